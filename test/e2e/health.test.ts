@@ -62,10 +62,13 @@ describe('checking the health of a cluster', () => {
   it('shows the new report, not the text that VS Code still has of one whose tab was closed', async () => {
     const { page } = workbench();
     const unhealthy = report().getByRole('heading', { name: '1 of 3 members is unhealthy' });
+    // An open report is also renewed automatically, and would not show when the command has ended.
+    await runCommand(page, 'View: Close All Editors');
+    await page.locator('.tab').waitFor({ state: 'detached' });
     await etcd.members[2]?.restart();
     await runCommand(page, 'etcd: Run Health Check');
-    await unhealthy.waitFor({ state: 'detached' });
     await heading().waitFor();
+    await unhealthy.waitFor({ state: 'detached' });
     await runCommand(page, 'View: Close All Editors');
     await page.locator('.tab').waitFor({ state: 'detached' });
     await haveThirdFollow(etcd);

@@ -1,4 +1,4 @@
-import type { Locator, Page } from 'playwright-core';
+import { errors, type Locator, type Page } from 'playwright-core';
 import { escapePattern } from './patterns';
 
 /** The open quick pick or input box. */
@@ -6,15 +6,31 @@ export function quickInput(page: Page): Locator {
   return page.locator('.quick-input-widget:visible');
 }
 
-/** Runs a command from the palette, by its title or by `Category: Title`. */
+/** Milliseconds for each step of an attempt to run a command. The last attempt has the page's limit. */
+const attemptTimeouts = [10_000, 10_000, undefined];
+
+/**
+ * Runs a command from the palette, by its title or by `Category: Title`. A panel takes the focus some time after it appears, which closes
+ * the palette. Like a person, this then opens it again.
+ */
 export async function runCommand(page: Page, title: string): Promise<void> {
-  await page.keyboard.press('F1');
-  await quickInput(page).locator('input').first().fill(`>${title}`);
   // The row whose whole label it is, since the palette also lists what merely resembles it.
   const label = quickInput(page)
     .locator('.monaco-list-row .label-name')
     .filter({ hasText: new RegExp(`(^|: )${escapePattern(title)}$`) });
-  await label.first().click();
+  for (const timeout of attemptTimeouts) {
+    try {
+      await page.keyboard.press('F1');
+      await quickInput(page).locator('input').first().fill(`>${title}`, { timeout });
+      // Not waiting for a navigation: a click that has run the command must never fail.
+      await label.first().click({ timeout, noWaitAfter: true });
+      return;
+    } catch (error) {
+      if (timeout === undefined || !(error instanceof errors.TimeoutError)) {
+        throw error;
+      }
+    }
+  }
 }
 
 /** Types into the open input box, or filters the open quick pick, and accepts. */
