@@ -231,6 +231,7 @@ export const settings = {
   watchEvents: 'watch.events',
   kubernetesLanguage: 'kubernetes.language',
   kubernetesHideManagedFields: 'kubernetes.hideManagedFields',
+  protobufTypes: 'protobufTypes',
   healthIntervalMinutes: 'health.intervalMinutes',
   healthThresholds: 'health.thresholds',
 } as const;

@@ -1,4 +1,6 @@
 /** Everything that reads text or bytes from a cluster, a server or a file, as work on a text or a value. */
+
+import { FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt';
 import { bytesFromText, emptyBytes } from '../../src/core/base/bytes';
 import { describeError, isEtcdscopeError } from '../../src/core/base/errors';
 import { linksOf } from '../../src/core/changes/restoration/objectLinks';
@@ -28,6 +30,9 @@ import {
 } from '../../src/core/kubernetes';
 import { textOfMessagePack } from '../../src/core/kubernetes/encode/messagePack';
 import { packedTextsOf } from '../../src/core/kubernetes/layers/packedTexts';
+import { fitOf } from '../../src/core/kubernetes/messages/messageFit';
+import { registryOf } from '../../src/core/kubernetes/messages/messageRegistry';
+import { textOfMessage } from '../../src/core/kubernetes/messages/messageText';
 import { findReferences } from '../../src/core/kubernetes/references';
 import { describeStoredKey } from '../../src/core/kubernetes/registryObjects';
 import { describeRegistryKey } from '../../src/core/kubernetes/registryPath';
@@ -72,6 +77,9 @@ const l10n = { t: (text: string) => text };
 function configMap(data: JsonObject): JsonObject {
   return { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'a', namespace: 'default' }, data };
 }
+
+/** A well-known type that contains itself, lists and maps. */
+const anyMessage = { name: 'google.protobuf.Value', schema: { descriptors: emptyBytes, digest: '' } };
 
 const stored = decodeValue(key, encodeNew(key, JSON.stringify(configMap({ a: 'b' })), 'json'));
 
@@ -255,6 +263,11 @@ export const workOnValues: readonly HostileWork<Uint8Array>[] = [
   { name: 'metadata', run: decodeValueMetadata },
   { name: 'layers', run: value => unpackValue(value) },
   { name: 'packed texts', run: value => packedTextsOf([value]) },
+  { name: 'protobuf message', limit: inThread, run: value => textOfMessage(value, anyMessage) },
+  {
+    name: 'type of a protobuf message',
+    run: value => fitOf(value, FileDescriptorSetSchema, registryOf(anyMessage.schema)),
+  },
   { name: 'MessagePack', run: textOfMessagePack },
   { name: 'uids', run: value => replaceUids(value, new Map([['', '']])) },
   { name: 'links to other objects', run: linksOf },

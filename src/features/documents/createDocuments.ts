@@ -134,7 +134,7 @@ export function createDocuments(
 
 /** Reloads documents without unsaved changes when a setting that affects their text changes. */
 function followSettings(fileSystem: KeyFileSystem): Disposable {
-  const names = [settings.kubernetesLanguage, settings.kubernetesHideManagedFields];
+  const names = [settings.kubernetesLanguage, settings.kubernetesHideManagedFields, settings.protobufTypes];
   return vscode.workspace.onDidChangeConfiguration(change => {
     if (names.some(name => change.affectsConfiguration(`${settings.section}.${name}`))) {
       fileSystem.fireChanges(openDocuments().map(({ uri }) => ({ type: vscode.FileChangeType.Changed, uri })));

@@ -14,6 +14,7 @@ import { contextKeys, views } from '../../host/ids';
 import { lastSegment } from '../../host/keys/keyInput';
 import type { KeyTarget } from '../../host/keys/keyTarget';
 import type { Services } from '../../host/services';
+import { loadDescribeChange } from '../../host/values/messageTypes';
 import { HistoryFollower } from './historyFollower';
 import { joinedHistory } from './joinedHistory';
 import { readTimes } from './readTimes';
@@ -167,7 +168,13 @@ export class HistoryView implements Disposable, vscode.TreeDataProvider<Revision
   private async readDetails(connectionId: string, signal: AbortSignal): Promise<void> {
     try {
       const { connections } = this.services;
-      await readRevisionDetails(id => connections.reader(id), this.rows, this.services.atRest, signal);
+      await readRevisionDetails(
+        id => connections.reader(id),
+        this.rows,
+        this.services.atRest,
+        signal,
+        await loadDescribeChange(),
+      );
       const state = connections.find(connectionId)?.state;
       const store = state?.kind === 'connected' ? state.store : undefined;
       for (const row of this.rows) {

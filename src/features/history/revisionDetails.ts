@@ -1,6 +1,7 @@
 import { throwIfAborted } from '../../core/base/limiter';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { readPast } from '../../core/keyspace/readKey';
+import type { describeChange } from '../../core/kubernetes';
 import type { AtRestValues } from '../../host/atRest/atRestValues';
 import type { KeyTarget } from '../../host/keys/keyTarget';
 import { loadKubernetes } from '../../host/lazy';
@@ -27,6 +28,7 @@ interface ReadValue {
 /**
  * Reads the values of rows, newest first, decrypts them if the connection has the keys, and sets the details of the rows. The
  * value that a write replaced is the value of the next row, so each value is read only once.
+ * @param describe replaces `describeChange`.
  * @throws what the reader throws; `cancelled`.
  */
 export async function readRevisionDetails(
@@ -34,8 +36,9 @@ export async function readRevisionDetails(
   rows: readonly RevisionRow[],
   atRest: Pick<AtRestValues, 'open'>,
   signal: AbortSignal,
+  describe?: typeof describeChange,
 ): Promise<void> {
-  const tools = await loadKubernetes();
+  const tools = { ...(await loadKubernetes()), ...(describe && { describeChange: describe }) };
   const budget = { pluginCalls: maxPluginCalls };
   let bytes = 0;
   const read = async ({ key }: KeyTarget, { connectionId, modRevision, readRevision }: SourcedRevision) => {

@@ -20,9 +20,10 @@ import { connectionLine, kubernetesLine } from '../../host/keys/deletionQuestion
 import { quoted } from '../../host/keys/keyInput';
 import { keysText } from '../../host/keys/objectDetailTexts';
 import { emptiedText, ownerlessText, recreatedText } from '../../host/keys/omittedObjects';
-import { loadChanges, loadKubernetes } from '../../host/lazy';
+import { loadChanges } from '../../host/lazy';
 import { numberText } from '../../host/numberText';
 import type { Services } from '../../host/services';
+import { loadDescribeChange } from '../../host/values/messageTypes';
 import { hostNotes } from './hostNotes';
 import { isLeaseGone, type LeaseTimes, leaseNotes, leaseWords, readLeaseTimes } from './leaseNotes';
 
@@ -168,7 +169,7 @@ function namesOf(keys: readonly Uint8Array[]): string {
 
 /** Returns a line for each change, without the values of Secrets. */
 async function changeLines(changes: readonly PlannedChange[], leases: LeaseTimes): Promise<readonly string[]> {
-  const { describeChange } = await loadKubernetes();
+  const describeChange = await loadDescribeChange();
   const lines: string[] = [];
   for (const change of changes.slice(0, maxListed)) {
     await yieldIfDue();

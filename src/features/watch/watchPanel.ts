@@ -11,6 +11,7 @@ import { localization, textLanguage } from '../../host/numberText';
 import { Panel } from '../../host/panels/panel';
 import type { Services } from '../../host/services';
 import { watchEvents } from '../../host/settings';
+import { loadDescribeChange } from '../../host/values/messageTypes';
 import { maxRows, type WatchStart as StartData, watch } from '../../protocol/watch';
 import { actOnKey, type EventAction } from './actOnKey';
 import { Batcher } from './batcher';
@@ -132,7 +133,7 @@ export class WatchPanel implements Disposable {
   }
 
   private async loadTools(): Promise<void> {
-    const { describeChange, describeDecryptedChange } = await loadKubernetes();
+    const [{ describeDecryptedChange }, describeChange] = await Promise.all([loadKubernetes(), loadDescribeChange()]);
     if (this.disposables.isDisposed) {
       return;
     }

@@ -1,4 +1,5 @@
 import type { DecodedValue, Notation } from '../../core/kubernetes';
+import type { MessageType } from '../../core/kubernetes/messages/messageType';
 import { describeRegistryKey } from '../../core/kubernetes/registryPath';
 
 /**
@@ -13,6 +14,8 @@ export interface ObjectForm {
   readonly hideManagedFields: boolean;
   /** The notation of a binary value that the user edits. Without it, the value is a hex dump, which is read-only. */
   readonly notation?: Notation | 'messagePack';
+  /** The type of a protobuf message whose text is YAML, see `messageTypes.ts`. */
+  readonly messageType?: MessageType;
   /** The encoding of a text that is not UTF-8, by its name in VS Code. Only the user can know it. */
   readonly encoding?: string;
   /** True to show a value as it is stored, although it is packed. */

@@ -6,6 +6,7 @@ import { keyText } from '../../core/keyspace/keyText';
 import type { LayerKind } from '../../core/kubernetes';
 import type { MergedChanges } from '../../core/kubernetes/changes';
 import { isJsonObject } from '../../core/kubernetes/json';
+import type { MessageType } from '../../core/kubernetes/messages/messageType';
 import type { BrokenText } from '../../core/kubernetes/text/findBrokenText';
 import type { KeyTarget } from '../keys/keyTarget';
 import { loadKubernetes, loadKubernetesThread } from '../lazy';
@@ -26,6 +27,7 @@ export interface ValueCodec
   > {
   readonly encodeEdit: InTime<Kubernetes['encodeEdit']>;
   readonly encodeNew: InTime<Kubernetes['encodeNew']>;
+  readonly encodeMessageText: (text: string, type: MessageType, stored?: Uint8Array) => Promise<Uint8Array>;
   readonly findBrokenText: (before: string, after: string) => Promise<BrokenText | undefined>;
 }
 
@@ -42,6 +44,7 @@ export async function loadCodec(): Promise<ValueCodec> {
     unpackValue,
     encodeEdit: thread.encodeEditInThread,
     encodeNew: thread.encodeNewInThread,
+    encodeMessageText: thread.encodeMessageTextInThread,
     findBrokenText: thread.findBrokenTextInThread,
   };
 }
@@ -108,6 +111,9 @@ async function encodeContent(
       throw invalid(target, 'notInEncoding');
     }
     return encoded;
+  }
+  if (form?.messageType) {
+    return codec.encodeMessageText(textOf(target, content), form.messageType, stored);
   }
   if (form?.notation === 'messagePack') {
     const { messagePackOf } = await import('../../core/kubernetes/encode/messagePack');

@@ -5,7 +5,6 @@ import type { KeyValue } from '../../../src/core/base/keyValue';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import * as kubernetes from '../../../src/core/kubernetes';
 import { decodeValue, isEditError, type JsonObject, renderYaml } from '../../../src/core/kubernetes';
-import { findBrokenTextInThread } from '../../../src/core/kubernetes/thread';
 import { DocumentStates } from '../../../src/features/documents/documentStates';
 import {
   DocumentSaver,
@@ -15,6 +14,7 @@ import {
 import { digestOfContent, digestOfText, stateOf } from '../../../src/features/documents/saving/edition';
 import type { KeyTarget } from '../../../src/host/keys/keyTarget';
 import type { ObjectForm } from '../../../src/host/values/documentFormat';
+import { loadCodec } from '../../../src/host/values/encodeDocument';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { storedKeys } from '../../support/kubernetesA';
 
@@ -56,12 +56,13 @@ describe('saving a document @anyEtcd', function () {
 
   const save = (content: string | Uint8Array, request: Partial<SaveRequest> = {}, from: EtcdStore = store) => {
     const saver = new DocumentSaver({
+      presumeForm: async () => ({}),
       askToReplace: async conflict => {
         conflicts.push(conflict);
         const chosen = await answer(conflict);
         return chosen === true ? 'overwrite' : chosen || undefined;
       },
-      loadCodec: async () => ({ ...kubernetes, findBrokenText: findBrokenTextInThread }),
+      loadCodec,
       confirmBrokenText: async (_, error) => confirmBroken(error),
       // Nothing here is encrypted: see savingEncrypted.test.ts.
       atRest: { open: async (_, value) => ({ plaintext: value }), seal: async (_, value) => ({ value }) },

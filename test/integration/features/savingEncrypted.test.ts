@@ -10,9 +10,7 @@ import { Emitter } from '../../../src/core/base/emitter';
 import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../../src/core/base/errors';
 import { decryptAtRest, encryptAtRest, parseAtRest, parseEncryptionConfiguration } from '../../../src/core/encryption';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
-import * as kubernetes from '../../../src/core/kubernetes';
 import { decodeValue, renderYaml } from '../../../src/core/kubernetes';
-import { findBrokenTextInThread } from '../../../src/core/kubernetes/thread';
 import { DocumentStates } from '../../../src/features/documents/documentStates';
 import { DocumentSaver } from '../../../src/features/documents/saving/documentSaver';
 import { digestOfText, stateOf } from '../../../src/features/documents/saving/edition';
@@ -20,6 +18,7 @@ import type { Protection } from '../../../src/host/atRest/atRestValues';
 import { ConnectionVaults } from '../../../src/host/atRest/connectionVaults';
 import type { Connection, ConnectionConfiguration } from '../../../src/host/connections/connection';
 import type { KeyTarget } from '../../../src/host/keys/keyTarget';
+import { loadCodec } from '../../../src/host/values/encodeDocument';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { startKmsPlugin, type TestKmsPlugin } from '../../support/kmsPlugin';
 import { storedKeys } from '../../support/kubernetesA';
@@ -131,8 +130,9 @@ describe('documents of encrypted values @anyEtcd', function () {
   const save = (key: Uint8Array | string, text: string) => {
     const target = targetOf(key);
     const saver = new DocumentSaver({
+      presumeForm: async () => ({}),
       askToReplace: () => assert.fail('nothing was to be asked'),
-      loadCodec: async () => ({ ...kubernetes, findBrokenText: findBrokenTextInThread }),
+      loadCodec,
       confirmBrokenText: () => assert.fail('nothing was to be asked'),
       atRest: vaults,
       chooseEncryption: async (_target, { next }) => {

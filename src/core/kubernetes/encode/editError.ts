@@ -40,7 +40,12 @@ export type EditProblemCode =
   | 'notEditable'
   /** The text of a binary value is not in the notation in which it was shown. */
   | 'notHexadecimal'
-  | 'notBase64';
+  | 'notBase64'
+  /** In a protobuf message. `declared` is the type of the field, the names of its enum, or the other field of its oneof. */
+  | 'notOfType'
+  | 'notInEnum'
+  | 'excludedField'
+  | 'missingField';
 
 /** The required type, if a value has a different one. */
 export type ExpectedType =
@@ -73,6 +78,8 @@ export interface EditProblem {
   readonly expected?: ExpectedType;
   /** The existing field name that is nearest to the unknown one. */
   readonly suggestion?: string;
+  /** Names from a `.proto` file, see {@link EditProblemCode}. */
+  readonly declared?: string;
 }
 
 /**
@@ -121,7 +128,7 @@ export class ProblemList {
   add(
     code: EditProblemCode,
     { start, end }: TextRange,
-    more: Pick<EditProblem, 'expected' | 'suggestion'> & { readonly name?: string } = {},
+    more: Pick<EditProblem, 'expected' | 'suggestion' | 'declared'> & { readonly name?: string } = {},
   ): void {
     if (this.hasRoom) {
       const { name, ...facts } = more;

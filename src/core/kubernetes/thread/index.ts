@@ -8,6 +8,8 @@ import { type EditOptions, encodeEdit, encodeNew } from '../encode/encodeEdit';
 import type { EditLanguage } from '../encode/readYamlText';
 import type { PackedText } from '../layers/packedTexts';
 import { isPacked } from '../layers/unpackValue';
+import type { MessageText } from '../messages/messageText';
+import type { MessageType } from '../messages/messageType';
 import { findReferences, type LocatedReferences } from '../references/findReferences';
 import { renderEntry } from '../render/renderEntry';
 import { type RenderOptions, renderJson, renderYaml } from '../render/renderValue';
@@ -66,6 +68,27 @@ export async function renderEntryInThread(key: string, value: Uint8Array): Promi
   return value.length <= maxRenderedAtOnce && !isPacked(value)
     ? renderEntry(key, value)
     : callThread('renderEntry', key, copied(value));
+}
+
+/**
+ * Like `textOfMessage`, but reads large values in a thread, and those that can unpack to large ones. Also returns undefined if that takes too
+ * much time or memory. The limit is that of texts, because each two bytes can be a message with many fields that have their default value.
+ */
+export async function textOfMessageInThread(value: Uint8Array, type: MessageType): Promise<MessageText | undefined> {
+  return value.length <= maxAtOnce && !isPacked(value)
+    ? (await import('../messages/messageText')).textOfMessage(value, type)
+    : unlessTooLarge(callThread('textOfMessage', copied(value), type));
+}
+
+/** Like `encodeMessageText`, but parses long texts in a thread. @throws {EditError} */
+export async function encodeMessageTextInThread(
+  text: string,
+  type: MessageType,
+  stored?: Uint8Array,
+): Promise<Uint8Array> {
+  return Math.max(text.length, stored?.length ?? 0) <= maxAtOnce
+    ? (await import('../messages/messageText')).encodeMessageText(text, type, stored)
+    : callThread('encodeMessageText', text, type, stored && copied(stored));
 }
 
 /** Like `packedTextsOf`, but unpacks in a thread. Returns no texts if that takes too much time or memory. */

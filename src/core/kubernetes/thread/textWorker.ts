@@ -8,6 +8,7 @@ import { type EditProblem, isEditError } from '../encode/editError';
 import { type EditOptions, encodeEdit, encodeNew } from '../encode/encodeEdit';
 import type { EditLanguage } from '../encode/readYamlText';
 import { packedTextsOf } from '../layers/packedTexts';
+import { encodeMessageText, textOfMessage } from '../messages/messageText';
 import { findReferences } from '../references/findReferences';
 import { renderEntry } from '../render/renderEntry';
 import { type RenderOptions, renderJson, renderYaml } from '../render/renderValue';
@@ -23,11 +24,13 @@ const searchLimits = { maxMilliseconds, maxParsed: Number.POSITIVE_INFINITY, max
 const calls = {
   encodeEdit: (value: Uint8Array, text: string, language: EditLanguage, options: EditOptions) =>
     encodeEdit(decodeValue(options.key ?? value, value), text, language, options),
+  encodeMessageText,
   encodeNew,
   findBrokenText,
   findReferences,
   packedTextsOf: (values: readonly Uint8Array[]) => packedTextsOf(values),
   renderEntry,
+  textOfMessage,
   render: (value: Uint8Array, language: EditLanguage, options: RenderOptions) =>
     (language === 'json' ? renderJson : renderYaml)(decodeValue(value, value), options),
   matchValue: (value: Uint8Array, query: ValueQuery) => matchValues([value], query, searchLimits)[0],

@@ -140,7 +140,7 @@ function readOnlyText(connection: Connection): string {
     : vscode.l10n.t('read-only snapshot of revision {0}', revision);
 }
 
-function editingText({ isEditable, protection }: DocumentFacts, { uri, isPermitted }: DocumentContext): string {
+function editingText({ isEditable, form, protection }: DocumentFacts, { uri, isPermitted }: DocumentContext): string {
   const { format, revision } = targetFromUri(uri);
   if (!isPermitted) {
     return vscode.l10n.t('Cannot be edited: your user has no write permission for this key');
@@ -153,6 +153,9 @@ function editingText({ isEditable, protection }: DocumentFacts, { uri, isPermitt
   }
   if (isEditable) {
     return vscode.l10n.t('Can be edited');
+  }
+  if (form?.messageType && !protection) {
+    return vscode.l10n.t('Cannot be edited: saving would lose a field, see the first line');
   }
   return protection?.kind === 'locked'
     ? vscode.l10n.t('Cannot be edited: the value is encrypted and could not be decrypted')
@@ -183,7 +186,7 @@ function formOf(uri: vscode.Uri): readonly string[] {
   }
 }
 
-function formatOf({ format, kind: storedKind, atRest }: DocumentFacts): string {
+function formatOf({ format, form, kind: storedKind, atRest }: DocumentFacts): string {
   const kind = storedKind && nameText(storedKind);
   switch (format) {
     case 'kubernetes-protobuf':
@@ -199,7 +202,7 @@ function formatOf({ format, kind: storedKind, atRest }: DocumentFacts): string {
         ? vscode.l10n.t('Encrypted: {0}', [atRest.provider, atRest.version].map(nameText).join(' '))
         : vscode.l10n.t('Encrypted');
     case 'protobuf':
-      return vscode.l10n.t('Protobuf');
+      return form?.messageType ? nameText(form.messageType.name) : vscode.l10n.t('Protobuf');
     case 'text':
       return vscode.l10n.t('Text');
     case 'binary':

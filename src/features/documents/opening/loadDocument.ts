@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { bytesFromText } from '../../../core/base/bytes';
+import { bytesFromText, emptyBytes } from '../../../core/base/bytes';
 import { hasCode } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';
 import { readKey } from '../../../core/keyspace/readKey';
@@ -7,15 +7,18 @@ import { describeRegistryKey } from '../../../core/kubernetes/registryPath';
 import type { AtRestValues } from '../../../host/atRest/atRestValues';
 import type { Connections } from '../../../host/connections/connection';
 import { readWritePermissions } from '../../../host/connections/writePermissions';
+import { shortened } from '../../../host/dialogs/messageText';
 import { type DocumentFormat, targetFromUri } from '../../../host/keys/keyUri';
 import { loadKubernetes, loadKubernetesThread } from '../../../host/lazy';
 import { localization } from '../../../host/numberText';
 import type { Services } from '../../../host/services';
 import { isObjectKey, type ObjectForm } from '../../../host/values/documentFormat';
+import { loadMessageType } from '../../../host/values/messageTypes';
 import { fileReader } from '../fileSystem/fileReader';
 import { findOpenDocument, hasEditor } from '../openDocuments';
 import type { LoadedDocument, RenderedValue } from './loadedDocument';
 import type { ObjectForms } from './objectForms';
+import { renderMessage } from './renderMessage';
 
 /**
  * Renders the value of a key as a document, in its default form or in the format that its URI specifies. An encrypted value is
@@ -30,10 +33,10 @@ export async function renderKey(
 ): Promise<LoadedDocument> {
   const { key, value } = keyValue;
   const { plaintext, protection } = await atRest.open({ connectionId, key }, value);
-  const [{ decodeContent, decodeValue, renderYaml, renderHex, textOfBytes }, { renderInThread }] = await Promise.all([
-    loadKubernetes(),
-    loadKubernetesThread(),
-  ]);
+  const [
+    { decodeContent, decodeValue, renderYaml, renderHex, textOfBytes },
+    { renderInThread, textOfMessageInThread },
+  ] = await Promise.all([loadKubernetes(), loadKubernetesThread()]);
   const tools = { renderYaml, renderHex, textOfBytes, renderInThread, l10n: localization };
   const decoded = (form.isStored || format === 'hex' ? decodeValue : decodeContent)(key, plaintext);
   const locked = protection?.kind === 'locked' ? await whyLocked(protection.error, connections) : undefined;
@@ -43,7 +46,14 @@ export async function renderKey(
       const { renderAs } = await import('./renderAs');
       return renderAs(decoded, format, form, tools);
     }
-    return renderValue(key, decoded, form, tools, locked);
+    const isChosen = form.isStored || form.notation || form.encoding;
+    const type = isChosen || locked ? undefined : await loadMessageType(key);
+    const message = type && (await textOfMessageInThread(plaintext, type));
+    if (message) {
+      return { ...renderMessage(message, type, form, localization), ...(decoded.layers && { layers: decoded.layers }) };
+    }
+    const otherType = type && vscode.l10n.t('It cannot be read as {0}, the type of its prefix.', shortened(type.name));
+    return renderValue(key, decoded, form, tools, locked ?? otherType);
   };
   const rendered = await withoutManyBrackets(await render(), decoded, tools);
   const isEditable = rendered.isEditable && (protection?.kind !== 'opened' || protection.canSeal);
@@ -85,7 +95,7 @@ export async function loadDocument(uri: vscode.Uri, sources: DocumentSources): P
     return { ...(await renderKey(connectionId, keyValue, forms.formOf(uri), sources, format)), generation };
   }
   const text = pendingKeys.get(uri.toString());
-  return text === undefined ? undefined : { generation, rendered: newDocument(key, text, forms.formOf(uri)) };
+  return text === undefined ? undefined : { generation, rendered: await newDocument(key, text, forms.formOf(uri)) };
 }
 
 /**
@@ -116,7 +126,14 @@ async function readWithoutQuorum(uri: vscode.Uri, connections: Connections, erro
  * Returns the document of a new key. At a key where an API server would store an object, the user is about to write one. A Secret is marked
  * as such from the beginning, so that no other extension suggests or collects what the user types.
  */
-function newDocument(key: Uint8Array, text: string, { language }: ObjectForm): RenderedValue {
+async function newDocument(key: Uint8Array, text: string, form: ObjectForm): Promise<RenderedValue> {
+  const { language } = form;
+  const type = await loadMessageType(key);
+  if (type) {
+    // A message with required fields cannot be empty.
+    const empty = await (await loadKubernetesThread()).textOfMessageInThread(emptyBytes, type);
+    return renderMessage(empty ?? { text: '\n' }, type, form, localization);
+  }
   return {
     content: bytesFromText(text),
     isEditable: true,

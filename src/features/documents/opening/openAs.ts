@@ -1,14 +1,16 @@
 import * as vscode from 'vscode';
 import { layersText } from '../../../core/kubernetes/layers/layer';
+import { describeRegistryKey } from '../../../core/kubernetes/registryPath';
 import { showInformationMessage, showQuickPick } from '../../../host/dialogs/dialogs';
 import { errorAbout } from '../../../host/errors/errorSubject';
 import { commands } from '../../../host/ids';
 import { givenTarget } from '../../../host/keys/commandTarget';
 import { titleOfDocument } from '../../../host/keys/documentTitle';
 import { type DocumentFormat, uriFromKey } from '../../../host/keys/keyUri';
-import { loadKubernetes } from '../../../host/lazy';
+import { loadKubernetes, loadKubernetesThread } from '../../../host/lazy';
 import type { Services } from '../../../host/services';
 import { editModeOf, isEditableAsBytes, isSecret } from '../../../host/values/documentFormat';
+import { loadMessageType } from '../../../host/values/messageTypes';
 import type { KeyFileSystem } from '../fileSystem/keyFileSystem';
 import { type ChosenForm, chooseForm, type ObjectForms } from './objectForms';
 import { pickEncoding } from './pickEncoding';
@@ -24,6 +26,8 @@ interface FormatItem extends vscode.QuickPickItem {
   readonly isDecodedData?: boolean;
   /** Set for text whose encoding the user selects next. */
   readonly needsEncoding?: boolean;
+  /** Set for a protobuf message whose type the user selects next. */
+  readonly needsType?: boolean;
 }
 
 export interface OpenAsParts {
@@ -46,10 +50,14 @@ export async function openAs({ services, forms, fileSystem }: OpenAsParts, given
     const { language, isStored } = forms.formOf(uri);
     const decoded = isStored ? (await loadKubernetes()).decodeValue(key, plaintext) : content;
     const mode = editModeOf(key, decoded);
-    const own = mode === 'text' ? 'text' : decoded.object === undefined ? 'hex' : language;
+    const type = isStored ? undefined : await loadMessageType(key);
+    const message = type && (await (await loadKubernetesThread()).textOfMessageInThread(plaintext, type));
+    const own = message ? undefined : mode === 'text' ? 'text' : decoded.object === undefined ? 'hex' : language;
     const isBinary = revision === undefined && isEditableAsBytes(decoded);
     const items = [
+      ...(message ? [{ label: type.name, description: vscode.l10n.t('the key itself'), form: {} }] : []),
       ...itemsFor(formatsOf(decoded), own, decoded.layers !== undefined),
+      ...(message || (isEditableAsBytes(decoded) && !describeRegistryKey(key)) ? [messageItem()] : []),
       ...(isBinary ? [...notationItems(), encodingItem(), messagePackItem()] : []),
       ...(content.layers && revision === undefined ? [layersItem(layersText(content.layers), isStored === true)] : []),
       ...(isSecret(decoded) ? [decodedDataItem()] : []),
@@ -60,6 +68,9 @@ export async function openAs({ services, forms, fileSystem }: OpenAsParts, given
     });
     if (picked?.isDecodedData) {
       await vscode.commands.executeCommand(commands.showDecodedData, target);
+      return;
+    }
+    if (picked?.needsType && !(await (await import('./pickMessageType')).pickMessageType(key, decoded.value))) {
       return;
     }
     const form = picked?.needsEncoding ? await pickEncoding(decoded.value) : picked?.form;
@@ -98,6 +109,15 @@ function encodingItem(): FormatItem {
   };
 }
 
+function messageItem(): FormatItem {
+  return {
+    label: vscode.l10n.t('Protobuf Message…'),
+    description: vscode.l10n.t('with the names of a .proto file'),
+    needsType: true,
+    form: {},
+  };
+}
+
 function messagePackItem(): FormatItem {
   return { label: 'MessagePack', description: vscode.l10n.t('as JSON'), form: { notation: 'messagePack' } };
 }
@@ -115,7 +135,7 @@ function layersItem(layers: string, isStored: boolean): FormatItem {
 
 function itemsFor(
   formats: readonly DocumentFormat[],
-  own: DocumentFormat | 'text',
+  own: DocumentFormat | 'text' | undefined,
   isPacked: boolean,
 ): readonly FormatItem[] {
   const readOnly = vscode.l10n.t('read-only');

@@ -4,6 +4,7 @@ import { type Localization, shortened } from '../../../host/dialogs/messageText'
 /** Returns a sentence that explains why a text cannot be stored, shown at the position of the problem. */
 export function editProblemSentence(problem: EditProblem, l10n: Localization): string {
   const field = shortened(problem.path);
+  const { declared = '' } = problem;
   switch (problem.code) {
     case 'syntax':
       return l10n.t('Syntax error: check the brackets, quotes and indentation.');
@@ -61,6 +62,16 @@ export function editProblemSentence(problem: EditProblem, l10n: Localization): s
       return l10n.t('Write each byte as two hexadecimal digits.');
     case 'notBase64':
       return l10n.t('This is not valid base64.');
+    case 'notOfType':
+      return field
+        ? l10n.t("'{field}' must be a valid {declared}.", { field, declared })
+        : l10n.t('The text is not a valid {declared}.', { declared });
+    case 'notInEnum':
+      return l10n.t("'{field}' must be one of {declared}.", { field, declared });
+    case 'excludedField':
+      return l10n.t("'{field}' and '{declared}' are in the same oneof. Remove one of them.", { field, declared });
+    case 'missingField':
+      return l10n.t("The required field '{field}' is missing.", { field });
   }
 }
 

@@ -6,6 +6,7 @@ import { createAskToReplace } from './askToReplace';
 import { EncryptionChooser } from './chooseEncryption';
 import { confirmBrokenText } from './confirmBrokenText';
 import { DocumentSaver } from './documentSaver';
+import { presumeForm } from './presumeForm';
 import { type Memory, SaveWarning } from './saveWarning';
 
 /** Creates the saver of this window with its questions to the user. Loaded with the first save. */
@@ -16,6 +17,7 @@ export function createSaver({ atRest, connections, log }: Services, memory: Memo
     askToReplace: createAskToReplace(connections, error => log.error('Reloading a document', error)),
     loadCodec,
     atRest,
+    presumeForm,
     chooseEncryption: (target, change) => chooser.choose(target, change),
     confirmBrokenText: (target, error) => confirmBrokenText(connections, target, error),
     confirmWrite: async (target, value) => {

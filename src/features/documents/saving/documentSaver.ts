@@ -67,6 +67,8 @@ export interface DocumentSaverOptions {
   readonly askToReplace: AskToReplace;
   loadCodec(): Promise<ValueCodec>;
   readonly atRest: Pick<AtRestValues, 'open' | 'seal'>;
+  /** Returns the form of a document's text whose base is unknown. */
+  presumeForm(text: DocumentText, stored: Uint8Array | undefined): Promise<Pick<DocumentText, 'form' | 'layers'>>;
   /**
    * Asks the user before a write changes the encryption key of a value, or stores it as plaintext.
    * @throws EtcdscopeError `cancelled` if the user dismisses the question.
@@ -98,7 +100,7 @@ export class DocumentSaver {
   async save(request: SaveRequest, reader: KeyspaceReader, writer: KeyWriter): Promise<SaveResult> {
     const { target, content, origin, generation, mayCreate, mayReplace } = request;
     const { key } = target;
-    const { atRest, askToReplace, confirmWrite } = this.options;
+    const { atRest, askToReplace, confirmWrite, presumeForm } = this.options;
     const base = origin?.base;
     const { form, layers } = base?.facts ?? {};
     const text: DocumentText = { target, content, form, layers, isFromEditor: origin !== undefined };
@@ -120,7 +122,8 @@ export class DocumentSaver {
         return { kind: 'outdated' };
       }
       throwIfLocked(opened);
-      let plaintext = await this.encode({ ...text, isConflict }, opened?.plaintext);
+      const presumed = origin && !base ? await presumeForm(text, opened?.plaintext) : {};
+      let plaintext = await this.encode({ ...text, ...presumed, isConflict }, opened?.plaintext);
       if (opened && equalBytes(opened.plaintext, plaintext)) {
         return { kind: 'same', keyValue: current };
       }

@@ -62,6 +62,9 @@ export function userTexts(l10n: Localization): ErrorTexts<'configuration' | 'fil
         if (fact('file') === 'encryptionConfiguration') {
           return configurationFile(l10n, path, fact('reason'));
         }
+        if (fact('file') === 'protobuf') {
+          return schemaFile(l10n, path, fact);
+        }
         if (fact('file') === 'etcdConfiguration') {
           return l10n.t(
             '{path} cannot be read as a manifest or a configuration file of etcd. Choose a different one.',
@@ -139,6 +142,29 @@ export function userTexts(l10n: Localization): ErrorTexts<'configuration' | 'fil
       sentence: () => l10n.t('Canceled. Nothing was changed.'),
     },
   };
+}
+
+function schemaFile(l10n: Localization, path: string, fact: (name: string) => string | undefined): string {
+  switch (fact('reason')) {
+    case 'notProto':
+      return (
+        ending(fact('line'), line => l10n.t('{path} has an error in line {line}.', { path, line })) ??
+        l10n.t('{path} is not a valid .proto file.', { path })
+      );
+    case 'notDescriptors':
+      return l10n.t(
+        '{path} is neither a .proto file nor a complete descriptor set. Create one with protoc --include_imports --descriptor_set_out, or with buf build.',
+        { path },
+      );
+    case 'noMessage':
+      return l10n.t('{path} does not define the message {message}.', { path, message: fact('message') ?? '' });
+    case 'tooLarge':
+      return l10n.t('{path} and its imports are too large to be read.', { path });
+    case 'ENOENT':
+      return l10n.t('{path} does not exist on the machine where the extension runs.', { path });
+    default:
+      return l10n.t('{path} cannot be read ({reason}).', { path, reason: fact('reason') ?? '' });
+  }
 }
 
 /** Returns the text for an error code of Node. */

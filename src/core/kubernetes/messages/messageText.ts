@@ -1,0 +1,96 @@
+/** Converts protobuf messages to YAML and back, in protobuf's standard JSON format (protobuf.dev/programming-guides/json). */
+import { isDeepStrictEqual } from 'node:util';
+import { fromBinary, fromJson, toBinary, toJson } from '@bufbuild/protobuf';
+import { bytesFromText, emptyBytes } from '../../base/bytes';
+import type { ChangedValue } from '../changes/describeChange';
+import { ProblemList } from '../encode/editError';
+import { readText } from '../encode/readYamlText';
+import type { JsonValue } from '../json';
+import { decodeContent } from '../layers/decodeContent';
+import { writeYaml } from '../render/writeYaml';
+import { fitOf } from './messageFit';
+import { findMessageProblems, libraryValue } from './messageProblems';
+import { descriptorOf, registryOf } from './messageRegistry';
+import type { MessageType } from './messageType';
+
+interface ReadMessage {
+  /** With the names of the `.proto` file, and with the fields of proto3 that have their default value. */
+  readonly object: JsonValue;
+  /** The first field that saving would lose, see `MessageFit`. Such a message must not be saved. */
+  readonly lostField?: string;
+}
+
+export interface MessageText extends Omit<ReadMessage, 'object'> {
+  /** YAML. Its first line is empty, for a comment that names the type. */
+  readonly text: string;
+}
+
+/**
+ * Reads a value, which can be packed, as a message of a type. Returns undefined if it is something else: bytes that contradict the type, a
+ * value with a format of its own such as JSON, or a text that the type does not describe completely.
+ */
+function readMessage(value: Uint8Array, type: MessageType, maxUnpacked?: number): ReadMessage | undefined {
+  const { format, value: bytes, layers, problem } = decodeContent(emptyBytes, value, maxUnpacked);
+  if (
+    !['protobuf', 'binary', 'text'].includes(format) ||
+    (layers && format === 'binary' && problem?.code === 'tooLarge')
+  ) {
+    return undefined;
+  }
+  const [descriptor, registry] = [descriptorOf(type), registryOf(type.schema)];
+  const fit = fitOf(bytes, descriptor, registry);
+  if (fit.kind === 'none' || (fit.kind === 'partial' && format === 'text')) {
+    return undefined;
+  }
+  try {
+    const options = { registry, useProtoFieldName: true, alwaysEmitImplicit: true };
+    const object = toJson(descriptor, fromBinary(descriptor, bytes), options) as JsonValue;
+    return { object, ...(fit.kind === 'partial' && { lostField: fit.lostField }) };
+  } catch {
+    // The format has no text for it: a required field is missing, a time is out of range, or the type of an Any is unknown.
+    return undefined;
+  }
+}
+
+/** Like {@link readMessage}, as the text of a document. */
+export function textOfMessage(value: Uint8Array, type: MessageType): MessageText | undefined {
+  const { object, ...about } = readMessage(value, type) ?? {};
+  return object === undefined ? undefined : { text: `\n${writeYaml(object)}`, ...about };
+}
+
+/** Maximum size in bytes of a message whose changes are described, which happens for each row of a watch. */
+const maxDescribed = 3 * 1024;
+
+/** Returns a change with its messages as JSON, for `describeChange`; the change itself if that would not show all of it. */
+export function readableChange(change: ChangedValue, type: MessageType): ChangedValue {
+  const [before, after] = [change.before, change.after].map(value => {
+    const message = value && value.length <= maxDescribed ? readMessage(value, type, maxDescribed) : undefined;
+    return message && !message.lostField ? JSON.stringify(message.object) : undefined;
+  });
+  return before && after && before !== after
+    ? { key: change.key, before: bytesFromText(before), after: bytesFromText(after) }
+    : change;
+}
+
+/**
+ * Returns the bytes of the message that a YAML or JSON text describes.
+ * @param stored the bytes that are replaced, unpacked. They are returned if they are the same message: it can be encoded in many ways.
+ * @throws {EditError} with the position of each problem.
+ */
+export function encodeMessageText(text: string, type: MessageType, stored?: Uint8Array): Uint8Array {
+  const [descriptor, registry] = [descriptorOf(type), registryOf(type.schema)];
+  const problems = new ProblemList(text);
+  const node = readText(text, 'yaml', problems);
+  let bytes: Uint8Array;
+  try {
+    bytes = toBinary(descriptor, fromJson(descriptor, libraryValue(node), { registry }));
+  } catch {
+    findMessageProblems(node, descriptor, registry, problems);
+    problems.throwIfAny();
+    // Such as the key of a map that is not a number.
+    return problems.fail('notOfType', node, { declared: type.name });
+  }
+  problems.throwIfAny();
+  const [before, after] = [stored && readMessage(stored, type), readMessage(bytes, type)];
+  return stored && before && isDeepStrictEqual(before, after) ? stored : bytes;
+}

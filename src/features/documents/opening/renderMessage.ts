@@ -1,0 +1,33 @@
+import { bytesFromText } from '../../../core/base/bytes';
+import type { MessageText } from '../../../core/kubernetes/messages/messageText';
+import type { MessageType } from '../../../core/kubernetes/messages/messageType';
+import { type Localization, shortened } from '../../../host/dialogs/messageText';
+import type { ObjectForm } from '../../../host/values/documentFormat';
+import type { RenderedValue } from './loadedDocument';
+
+/** Renders a protobuf message whose type is known. The comment has one line, because searches count the lines of the text. */
+export function renderMessage(
+  { text, lostField }: MessageText,
+  messageType: MessageType,
+  form: ObjectForm,
+  l10n: Localization,
+): RenderedValue {
+  const type = shortened(messageType.name);
+  const comment =
+    lostField === undefined
+      ? type
+      : l10n.t(
+          'Read-only: saving as {type} would lose the field {field}. Is the type right, and its file up to date?',
+          {
+            type,
+            field: shortened(lostField),
+          },
+        );
+  return {
+    content: bytesFromText(`# ${comment}${text}`),
+    language: 'yaml',
+    format: 'protobuf',
+    isEditable: lostField === undefined,
+    form: { ...form, messageType },
+  };
+}

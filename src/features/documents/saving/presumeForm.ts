@@ -1,0 +1,23 @@
+import { loadKubernetes, loadKubernetesThread } from '../../../host/lazy';
+import type { DocumentText } from '../../../host/values/encodeDocument';
+import { loadMessageType } from '../../../host/values/messageTypes';
+
+/**
+ * Returns the form of a text that VS Code has kept from an earlier window: the one in which the key opens now. Otherwise, the content of a
+ * packed value would be stored unpacked, and the YAML of a protobuf message as text.
+ * @param stored the current value, decrypted; undefined for a key that does not exist.
+ */
+export async function presumeForm(
+  { target: { key }, content }: DocumentText,
+  stored: Uint8Array | undefined,
+): Promise<Pick<DocumentText, 'form' | 'layers'>> {
+  const [{ decodeContent }, { textOfMessageInThread }] = await Promise.all([loadKubernetes(), loadKubernetesThread()]);
+  // The user can have chosen to edit the value as it is stored.
+  if (decodeContent(key, content).layers) {
+    return {};
+  }
+  const layers = stored && decodeContent(key, stored).layers;
+  const messageType = await loadMessageType(key);
+  const isMessage = messageType && (!stored || (await textOfMessageInThread(stored, messageType)));
+  return { layers, ...(isMessage && { form: { language: 'yaml', hideManagedFields: true, messageType } }) };
+}
