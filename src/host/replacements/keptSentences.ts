@@ -6,9 +6,8 @@ import type { KeyGroup, PlannedReplacements } from './planReplacements';
 /** Says in which keys a text is not replaced, and why. */
 export function keptSentences(kept: PlannedReplacements['kept']): readonly string[] {
   const { l10n } = vscode;
-  const [named, refused, skipped, secret, denied] = (['named', 'refused', 'skipped', 'secret', 'denied'] as const).map(
-    why => groupText(kept.get(why)),
-  );
+  const reasons = ['named', 'refused', 'skipped', 'secret', 'denied', 'notText'] as const;
+  const [named, refused, skipped, secret, denied, notText] = reasons.map(why => groupText(kept.get(why)));
   return [
     denied && l10n.t('Not changed, because you have no write permission: {0}.', denied),
     named &&
@@ -19,6 +18,7 @@ export function keptSentences(kept: PlannedReplacements['kept']): readonly strin
     refused && l10n.t('Not changed, because the new values would be invalid: {0}.', refused),
     secret && l10n.t('Not changed, because secret values can only be changed one by one: {0}.', secret),
     skipped && l10n.t('Not changed, because the search takes too long in their values: {0}.', skipped),
+    notText && l10n.t('Not searched and not changed, because the values are not UTF-8 text: {0}.', notText),
   ].filter(sentence => sentence !== undefined);
 }
 

@@ -32,9 +32,10 @@ export interface ReplacedValue {
 
 /**
  * Why a text is not replaced in a value that has it. `refused`: the value would be invalid, or cannot be edited. `secret`: its text must not
- * be shown. `skipped`: the search takes too long in it. `named`: the text is only in the name of the object.
+ * be shown. `skipped`: the search takes too long in it. `named`: the text is only in the name of the object. `notText`: the value is
+ * binary, or in a different encoding than UTF-8, so it is unknown if it has the text.
  */
-export type KeptReason = 'refused' | 'secret' | 'skipped' | 'named';
+export type KeptReason = 'refused' | 'secret' | 'skipped' | 'named' | 'notText';
 
 export interface ValueReplacer {
   /**
@@ -67,7 +68,10 @@ export async function valueReplacer(connectionId: string, changes: readonly Text
       const isObject = mode ? mode === 'object' : isKubernetesObject(decoded) && decoded.object !== undefined;
       const form: ObjectForm | undefined = isObject ? { language: 'yaml', hideManagedFields: true } : undefined;
       const shown = form ? await renderInThread(decoded, form.language, form) : decoded.text;
-      const text = (shown ?? '').replace(/^\ufeff/, '');
+      if (shown === undefined) {
+        return 'notText';
+      }
+      const text = shown.replace(/^\ufeff/, '');
       const matches = joined(await Promise.all(changes.map(change => matchesOf(text, change))));
       if (!matches || matches.length === 0) {
         return matches ? undefined : 'skipped';

@@ -6,6 +6,7 @@ import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { keyText } from '../../../src/core/keyspace/keyText';
 import {
   chosenPlace,
+  filtered,
   type LeftOut,
   type PlannedReplacements,
   planReplacements,
@@ -73,6 +74,31 @@ describe('replacing a text in values @anyEtcd', () => {
     assert.deepEqual(
       planned.values.map(({ key, excerpts }) => [keyText(key), excerpts]),
       [['/text', [{ line: 0, before: '', removed: 'old', added: 'n"ew', after: '' }]]],
+    );
+    await store.deletePrefix(bytesFromText('/'));
+  });
+
+  it('names the values in other encodings that can have the text, and copies their bytes as they are', async () => {
+    const config = 'greeting=Grüße from staging1\n';
+    const values = {
+      '/a/gbk': Buffer.from('c4fabac30a', 'hex'),
+      '/a/latin1': Buffer.from(config, 'latin1'),
+      '/a/utf16': Buffer.from(config, 'utf16le'),
+      '/a/utf8': Buffer.from(config),
+    };
+    for (const [key, value] of Object.entries(values)) {
+      await store.put(bytesFromText(key), value);
+    }
+    const changes = [change('staging1', 'qa')];
+    const request = { from: bytesFromText('/a/'), to: bytesFromText('/b/'), isPrefix: true, isCopy: true };
+    const planned = await planReplacements(store, { connectionId, changes, source: { prefix: request.from } });
+    assert.deepEqual([planned.count, keptKeys(planned)], [1, { notText: ['/a/latin1', '/a/utf16'] }]);
+    const replacer = await filtered(await valueReplacer(connectionId, changes), changes);
+    await moveKeys(store, request, { rewrite: reviewedCopies(planned, replacer, new Map()) });
+    const copies = await store.range(prefixRange(request.to));
+    assert.deepEqual(
+      copies.keyValues.map(({ value }) => Buffer.from(value)),
+      Object.values({ ...values, '/a/utf8': Buffer.from('greeting=Grüße from qa\n') }),
     );
     await store.deletePrefix(bytesFromText('/'));
   });

@@ -349,6 +349,43 @@ describe('searchValues', () => {
     assert.deepEqual([found, last?.skippedKeys.map(keyText)], [['/c'], ['/bomb']]);
   });
 
+  it('names the values that are not UTF-8 text if they can have a match', async () => {
+    const config = 'host: db.old.example\ngreeting: Grüße\n';
+    const reader = new MemoryReader();
+    reader.put(
+      ['/empty', emptyBytes],
+      ['/gbk', Buffer.from('c4fabac30a', 'hex')],
+      ['/latin1', Buffer.from(config, 'latin1')],
+      // This is also field 9 of a protobuf message, with a number.
+      ['/like-protobuf', Buffer.from('Hüt', 'latin1')],
+      ['/packed', gzipSync(Buffer.from(config, 'latin1'))],
+      ['/protobuf', Uint8Array.of(0x08, 0x01)],
+      ['/utf16be', Buffer.from(config, 'utf16le').swap16()],
+      ['/utf16le', Buffer.from(`\ufeff${config}`, 'utf16le')],
+      ['/utf8', bytesFromText(config)],
+    );
+    const outcome = async (query: ValueQuery | undefined) => {
+      assert.ok(query);
+      const found: string[] = [];
+      let last: ValuesProgress | undefined;
+      const onProgress = (progress: ValuesProgress) => {
+        last = progress;
+      };
+      for await (const { key } of searchValues(reader, query, { onProgress })) {
+        found.push(keyText(key));
+      }
+      assert.equal(last?.notText, last?.notTextKeys.length);
+      return [found, last?.notTextKeys.map(keyText)];
+    };
+    const all = ['/gbk', '/latin1', '/like-protobuf', '/packed', '/utf16be', '/utf16le'];
+    assert.deepEqual(await outcome({ kind: 'text', text: '您好' }), [[], all]);
+    assert.deepEqual(await outcome({ kind: 'regularExpression', text: 'Gr.ße' }), [['/utf8'], all]);
+    // The bytes of the others show that they do not have the word.
+    const some = ['/latin1', '/packed', '/utf16be', '/utf16le'];
+    assert.deepEqual(await outcome({ kind: 'text', text: 'old.EXAMPLE' }), [['/utf8'], some]);
+    assert.deepEqual(await outcome(parseFieldQuery('host = db.old.example')), [['/utf8'], some]);
+  });
+
   it('counts the values that it cannot search', async () => {
     const reader = new MemoryReader();
     reader.put(['/registry/secrets/shop/db', bytesFromText('k8s:enc:aescbc:v1:key1:0123456789abcdef')]);

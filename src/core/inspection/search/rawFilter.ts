@@ -10,34 +10,46 @@ const escapedWord = /\\u00(?:3\d|[4-7])/i;
  * Rules out values by their bytes, which is a hundred times faster than decoding them. Strings are stored as they are in protobuf, JSON, CBOR
  * and text. So a word of the query must be in the bytes, unless it can come from the decoder: the names of fields, numbers, times, and long
  * words that can be bytes in base64. The names of the fields in a condition must be in the bytes, too, unless the value is protobuf.
+ *
+ * Most other encodings of text have the same bytes for such words. Values that have them in UTF-16 pass, too, so that they are reported.
  */
 export class RawFilter {
-  /** Lower case, ASCII. Undefined if every value has to be decoded. */
-  private readonly word: string | undefined;
-  private readonly names: readonly string[];
+  /** The spellings of a word: lower case, ASCII. Undefined if every value has to be decoded. */
+  private readonly word: readonly string[] | undefined;
+  /** The spellings of each name. */
+  private readonly names: readonly (readonly string[])[];
 
   constructor(query: ValueQuery) {
     const text =
       query.kind === 'text' ? query.text : query.kind === 'field' && isText(query.operator) ? query.value : '';
     const words = text.toLowerCase().match(/[a-z0-9]{3,}/g) ?? [];
-    this.word = /[^\x20-\x7e]|[\w+/]{16}/.test(text)
+    const word = /[^\x20-\x7e]|[\w+/]{16}/.test(text)
       ? undefined
       : words.filter(word => !isGenerated(word)).sort((a, b) => b.length - a.length)[0];
+    this.word = word === undefined ? undefined : spellingsOf(word);
     // JSON and YAML can escape other characters.
-    this.names = query.kind === 'field' ? query.path.filter(name => /^[\w/-]+$/.test(name)) : [];
+    this.names = query.kind === 'field' ? query.path.filter(name => /^[\w/-]+$/.test(name)).map(spellingsOf) : [];
   }
 
   /** Returns false if the value cannot match. */
   mayMatch(value: Uint8Array): boolean {
-    const bytes = Buffer.from(value.buffer, value.byteOffset, value.byteLength);
-    const text = bytes.toString('latin1');
+    const text = Buffer.from(value.buffer, value.byteOffset, value.byteLength).toString('latin1');
     return (
-      ((this.word === undefined || text.toLowerCase().includes(this.word)) &&
-        (hasEnvelope(value) || this.names.every(name => bytes.includes(name)))) ||
+      ((this.word === undefined || includesAny(text.toLowerCase(), this.word)) &&
+        (hasEnvelope(value) || this.names.every(name => includesAny(text, name)))) ||
       escapedWord.test(text) ||
       isPacked(value)
     );
   }
+}
+
+/** Returns the bytes of an ASCII word as they are in UTF-8, and in UTF-16 of either byte order. */
+function spellingsOf(word: string): readonly string[] {
+  return [word, [...word].join('\0')];
+}
+
+function includesAny(text: string, spellings: readonly string[]): boolean {
+  return spellings.some(spelling => text.includes(spelling));
 }
 
 function isText(operator: string): boolean {

@@ -26,9 +26,13 @@ export interface ValuesProgress extends InspectionProgress {
   readonly skipped: number;
   /** The first keys of these values. */
   readonly skippedKeys: readonly Uint8Array[];
+  /** The number of values that can have a match, but were not searched, because they are binary or text in a different encoding than UTF-8. */
+  readonly notText: number;
+  /** The first keys of these values. */
+  readonly notTextKeys: readonly Uint8Array[];
 }
 
-/** The maximum number of {@link ValuesProgress.skippedKeys}. */
+/** The maximum number of {@link ValuesProgress.skippedKeys}, and of {@link ValuesProgress.notTextKeys}. */
 const maxNamed = 10;
 
 export interface SearchValuesOptions extends Omit<ReadOptions, 'onProgress'> {
@@ -55,7 +59,8 @@ export async function* searchValues(
     patternOf(query);
   }
   const skippedKeys: Uint8Array[] = [];
-  let [locked, skipped] = [0, 0];
+  const notTextKeys: Uint8Array[] = [];
+  let [locked, skipped, notText] = [0, 0, 0];
   const pages = readPages(reader, { ...readOptions, takesAnyOrder: true });
   for await (const { keyValues, walked, total, withoutValue } of pages) {
     const candidates: Candidate[] = [];
@@ -75,19 +80,24 @@ export async function* searchValues(
       query,
     );
     for (const [index, { keyValue, isSecret }] of candidates.entries()) {
-      const { lines, count } = results[index] ?? { lines: [], count: undefined };
+      const found = results[index];
       // The key shares the memory of its page.
-      if (count === undefined) {
+      if (!found) {
         skipped++;
         if (skippedKeys.length < maxNamed) {
           skippedKeys.push(keyValue.key.slice());
         }
-      } else if (count > 0) {
+      } else if (found.isNotText) {
+        notText++;
+        if (notTextKeys.length < maxNamed) {
+          notTextKeys.push(keyValue.key.slice());
+        }
+      } else if (found.count > 0) {
         const { key, modRevision } = keyValue;
-        yield { key: key.slice(), modRevision, lines: isSecret ? [] : lines, count };
+        yield { key: key.slice(), modRevision, lines: isSecret ? [] : found.lines, count: found.count };
       }
     }
-    onProgress?.({ inspected: walked, total, withoutValue, locked, skipped, skippedKeys });
+    onProgress?.({ inspected: walked, total, withoutValue, locked, skipped, skippedKeys, notText, notTextKeys });
   }
 }
 

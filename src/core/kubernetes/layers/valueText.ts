@@ -1,5 +1,6 @@
 import type { DecodedValue } from '../decodedValue';
 import { renderYaml } from '../render/renderValue';
+import { mayBeEncodedText } from '../text/encodedText';
 import { decodeContent } from './decodeContent';
 
 /**
@@ -20,6 +21,14 @@ export function textOfContent(decoded: DecodedValue): string {
     return `\n\n${renderYaml(decoded)}`;
   }
   return isKubernetesObject(decoded) ? renderYaml(decoded, { hideManagedFields: true }) : (decoded.text ?? '');
+}
+
+/** Returns true if a value can contain a text that {@link textOfContent} lacks: one in a different encoding than UTF-8, or in unknown bytes. */
+export function mayHideText(decoded: DecodedValue): boolean {
+  // A short text can be a protobuf message by chance.
+  return decoded.format === 'protobuf'
+    ? mayBeEncodedText(decoded.value)
+    : decoded.text === undefined && !isKubernetesObject(decoded);
 }
 
 /** Returns true if a value is a Kubernetes object that could be read at least in part. */

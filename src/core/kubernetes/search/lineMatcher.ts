@@ -20,6 +20,8 @@ export interface FoundLines {
   readonly lines: readonly FoundLine[];
   /** All matches, at most {@link maxMatches}. */
   readonly count: number;
+  /** True if there is no match, but the value cannot be read as text, so that it can have one. */
+  readonly isNotText?: true;
 }
 
 /** The maximum number of lines of a value. */

@@ -5,7 +5,7 @@ import type { DecodedValue } from '../decodedValue';
 import { isJsonObject, type JsonValue } from '../json';
 import { decodeContent } from '../layers/decodeContent';
 import { packedTextsOf } from '../layers/packedTexts';
-import { isKubernetesObject, textOfContent } from '../layers/valueText';
+import { isKubernetesObject, mayHideText, textOfContent } from '../layers/valueText';
 import { type FieldPlace, locateFields } from '../references/findReferences';
 import type { FieldPath } from '../references/referencesOf';
 import { writeYaml } from '../render/writeYaml';
@@ -46,13 +46,15 @@ export function matchValues(
     query.kind === 'field'
       ? decoded.map(each => matchFields(each, query, mayParse))
       : matchTexts(decoded, new LineMatcher(query), { maxMilliseconds, maxUnpacked });
-  return decoded.map(({ layers, format, kind, problem, value }, index) => {
+  return decoded.map((content, index) => {
+    const { layers, format, kind, problem, value } = content;
     // A text has this problem if it is only too large to be read as an object.
     const isPacked = layers && format === 'binary' && problem?.code === 'tooLarge';
     const each = isPacked ? undefined : found?.[index];
-    return each && each.count > 0 && (isSecretKind(kind) || containsSecretObject(value))
-      ? { ...each, lines: [] }
-      : each;
+    if (each?.count === 0) {
+      return mayHideText(content) ? { ...each, isNotText: true } : each;
+    }
+    return each && (isSecretKind(kind) || containsSecretObject(value)) ? { ...each, lines: [] } : each;
   });
 }
 

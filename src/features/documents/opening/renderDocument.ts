@@ -5,6 +5,7 @@ import { invalidJsonAt } from '../../../core/kubernetes/invalidJson';
 import { isJsonObject } from '../../../core/kubernetes/json';
 import { layersText } from '../../../core/kubernetes/layers/layer';
 import { describeRegistryKey } from '../../../core/kubernetes/registryPath';
+import { mayBeEncodedText } from '../../../core/kubernetes/text/encodedText';
 import { type Localization, nameText, shortened } from '../../../host/dialogs/messageText';
 import { binaryLanguage } from '../../../host/ids';
 import {
@@ -103,9 +104,7 @@ async function renderChosen(
 
 /** Returns where to read a value as text if it can be one. Its bytes do not say in which encoding. */
 function encodingNotice({ format, value, layers }: DecodedValue, l10n: Localization): string | undefined {
-  const isText =
-    format === 'binary' && !layers && value.every(byte => byte >= 0x20 || [0x09, 0x0a, 0x0d].includes(byte));
-  return isText
+  return format === 'binary' && !layers && mayBeEncodedText(value)
     ? l10n.t('If this is text in a different encoding than UTF-8, run "etcd: Open As…" and choose the encoding.')
     : undefined;
 }

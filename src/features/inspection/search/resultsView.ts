@@ -155,8 +155,8 @@ export class ResultsView implements Disposable, vscode.TreeDataProvider<ResultNo
   /** Returns sentences about keys that were not searched. */
   private gapsOf({ request, progress, dismissed }: ValueSearch): readonly string[] {
     const { l10n } = vscode;
-    const { locked = 0, withoutValue = 0, skipped = 0, skippedKeys = [] } = progress ?? {};
-    const names = skippedKeys.slice(0, maxNamed).map(quoted).join(', ');
+    const { locked = 0, withoutValue = 0, skipped = 0, skippedKeys = [], notText = 0, notTextKeys = [] } = progress ?? {};
+    const names = (keys: readonly Uint8Array[]) => keys.slice(0, maxNamed).map(quoted).join(', ');
     return [
       dismissed.size > 0 ? l10n.t('Dismissed, and not listed: {0}.', keysText(dismissed.size)) : undefined,
       locked === 1
@@ -168,7 +168,14 @@ export class ResultsView implements Disposable, vscode.TreeDataProvider<ResultNo
         ? l10n.t('Not searched, because no file has their values: {0}.', keysText(withoutValue))
         : undefined,
       skipped > 0
-        ? l10n.t('Not searched, because it takes too long: {0}, such as {1}.', keysText(skipped), names)
+        ? l10n.t('Not searched, because it takes too long: {0}, such as {1}.', keysText(skipped), names(skippedKeys))
+        : undefined,
+      notText > 0
+        ? l10n.t(
+            'Not searched, because the values are not UTF-8 text: {0}, such as {1}. To read one in a different encoding, use "Open As…".',
+            keysText(notText),
+            names(notTextKeys),
+          )
         : undefined,
       isPartlyReadable(this, request.connectionId)
         ? l10n.t('Only the keys that you can read were searched.')
