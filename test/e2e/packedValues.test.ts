@@ -41,6 +41,14 @@ describe('reading packed values', function () {
     await store.put(bytesFromText('/app/greeting'), Buffer.from('c4fabac30a', 'hex'));
     await store.put(bytesFromText('/collectors/ring'), Buffer.from(ring, 'base64'));
     await store.put(secretKey, encodeNew(secretKey, JSON.stringify(secret), 'json'));
+    const configMapKey = bytesFromText('/registry/configmaps/shop/sh.helm.release.v1.api.v1');
+    const configMap = {
+      apiVersion: 'v1',
+      kind: 'ConfigMap',
+      metadata: { name: 'sh.helm.release.v1.api.v1', namespace: 'shop' },
+      data: { release: gzipSync(JSON.stringify({ name: 'api', info: { status: 'failed' } })).toString('base64') },
+    };
+    await store.put(configMapKey, encodeNew(configMapKey, JSON.stringify(configMap), 'json'));
     store.close();
   });
   after(() => etcd?.stop());
@@ -96,5 +104,16 @@ describe('reading packed values', function () {
     await panel.getByText('kind: Service').waitFor();
     await screenshot('Helm release');
     assert.equal(await panel.getByText('replicas: 3').count(), 0);
+  });
+
+  it('treats a Helm release in a ConfigMap as a Secret', async () => {
+    const { page } = workbench();
+    await runCommand(page, 'View: Close All Editors');
+    await open('/registry/configmaps/shop/sh.helm.release.v1.api.v1');
+    await page.locator('.part.statusbar').getByText('etcd Secret (YAML)').waitFor();
+    await runCommand(page, 'etcd: Show Decoded Data');
+    const panel = panelPage(page);
+    await panel.getByRole('button', { name: 'Reveal release › status' }).click();
+    await panel.getByText('status: failed').waitFor();
   });
 });

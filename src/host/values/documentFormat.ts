@@ -1,5 +1,6 @@
 import type { DecodedValue, Notation } from '../../core/kubernetes';
 import { describeRegistryKey } from '../../core/kubernetes/registryPath';
+import { isHelmConfigMap } from '../../core/kubernetes/secretData';
 
 /**
  * Maximum size of a value that is shown completely, in bytes. Editors are slow with larger ones; etcd accepts 1.5 MiB by default.
@@ -80,7 +81,10 @@ function isYamlText(key: Uint8Array, { format, object, text = '' }: DecodedValue
   return format === 'yaml' && (object === undefined || !isObjectKey(key) || /(?:^|\s)#/.test(text));
 }
 
-/** Returns true if an object is a Kubernetes Secret, whose data is base64. */
-export function isSecret({ apiVersion, kind }: { readonly apiVersion?: string; readonly kind?: string }): boolean {
-  return apiVersion === 'v1' && kind === 'Secret';
+/** Returns true if a value, or the document with these facts, is a Kubernetes Secret or a ConfigMap with a Helm release. */
+export function isSecret(
+  value: Pick<DecodedValue, 'apiVersion' | 'kind' | 'object'> & { readonly hasRelease?: boolean },
+): boolean {
+  const { apiVersion, kind, object, hasRelease = isHelmConfigMap(object) } = value;
+  return apiVersion === 'v1' && (kind === 'Secret' || hasRelease);
 }

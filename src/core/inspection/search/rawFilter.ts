@@ -2,6 +2,7 @@ import { isPacked } from '../../kubernetes/layers/unpackValue';
 import { hasEnvelope } from '../../kubernetes/protobuf/envelope';
 import { apiTable } from '../../kubernetes/schema/schema';
 import type { ValueQuery } from '../../kubernetes/search/valueQuery';
+import { packedReleaseStart } from '../../kubernetes/secretData';
 
 /** Letters and digits that JSON writes as escapes. Only decoding shows which words such a value has. */
 const escapedWord = /\\u00(?:3\d|[4-7])/i;
@@ -38,6 +39,7 @@ export class RawFilter {
       ((this.word === undefined || includesAny(text.toLowerCase(), this.word)) &&
         (hasEnvelope(value) || this.names.every(name => includesAny(text, name)))) ||
       escapedWord.test(text) ||
+      text.includes(packedReleaseStart) ||
       isPacked(value)
     );
   }

@@ -1,5 +1,6 @@
 import { identityOf, matchElements } from '../encode/matchElements';
 import { equalJson, isJsonObject, type JsonObject, type JsonValue } from '../json';
+import { isHelmConfigMap } from '../secretData';
 import { changedLines, hasLines, type MatchingBudget, newMatchingBudget } from './lineChanges';
 import {
   hidesValues,
@@ -101,7 +102,7 @@ function compare(walk: Walk, path: Path, before: JsonValue | undefined, after: J
 
 function compareMembers(walk: Walk, path: Path, before: JsonObject, after: JsonObject): void {
   const { secretDepth } = walk;
-  if (secretDepth === undefined && (isSecretKind(before.kind) || isSecretKind(after.kind))) {
+  if (secretDepth === undefined && [before, after].some(each => isSecretKind(each.kind) || isHelmConfigMap(each))) {
     walk.secretDepth = path.length;
   }
   for (const name of Object.keys(before)) {

@@ -1,6 +1,7 @@
 import { EtcdscopeError } from '../../base/errors';
 import type { DecodedValue } from '../decodedValue';
 import { writeYaml } from '../render/writeYaml';
+import { isHelmConfigMap } from '../secretData';
 import { type Manifest, madeNamespaces, manifestOf, type OmissionReason } from './manifestOf';
 import { placeOfKind } from './manifestOrder';
 import { objectIn } from './storedObject';
@@ -34,7 +35,7 @@ export class ManifestList {
     return this.added;
   }
 
-  /** The number of Secrets among them. */
+  /** The number of Secrets among them, with the ConfigMaps that contain a Helm release. */
   get secrets(): number {
     return this.documents.get(placeOfSecrets)?.length ?? 0;
   }
@@ -71,7 +72,7 @@ export class ManifestList {
     if (this.characters > maxCharacters) {
       throw new EtcdscopeError('message.tooLarge', { limit: maxCharacters });
     }
-    const place = placeOfKind(manifest.apiVersion, manifest.kind);
+    const place = isHelmConfigMap(value.object) ? placeOfSecrets : placeOfKind(manifest.apiVersion, manifest.kind);
     const documents = this.documents.get(place);
     if (documents) {
       documents.push(document);

@@ -9,6 +9,7 @@ import { isKubernetesObject, mayHideText, textOfContent } from '../layers/valueT
 import { type FieldPlace, locateFields } from '../references/findReferences';
 import type { FieldPath } from '../references/referencesOf';
 import { writeYaml } from '../render/writeYaml';
+import { isHelmConfigMap, secretDataOf } from '../secretData';
 import { type FoundLines, LineMatcher, maxLines } from './lineMatcher';
 import { relevantLines } from './relevantLines';
 import { type FieldQuery, type FoundField, fieldsThatMatch, type ValueQuery } from './valueQuery';
@@ -47,14 +48,16 @@ export function matchValues(
       ? decoded.map(each => matchFields(each, query, mayParse))
       : matchTexts(decoded, new LineMatcher(query), { maxMilliseconds, maxUnpacked });
   return decoded.map((content, index) => {
-    const { layers, format, kind, problem, value } = content;
+    const { layers, format, kind, object, problem, value } = content;
     // A text has this problem if it is only too large to be read as an object.
     const isPacked = layers && format === 'binary' && problem?.code === 'tooLarge';
     const each = isPacked ? undefined : found?.[index];
     if (each?.count === 0) {
       return mayHideText(content) ? { ...each, isNotText: true } : each;
     }
-    return each && (isSecretKind(kind) || containsSecretObject(value)) ? { ...each, lines: [] } : each;
+    return each && (isSecretKind(kind) || isHelmConfigMap(object) || containsSecretObject(value))
+      ? { ...each, lines: [] }
+      : each;
   });
 }
 
@@ -84,7 +87,7 @@ function matchTexts(
 
 /** Returns the decoded data of a Secret, and what is packed in it; empty for other values, and undefined if it is too large. */
 function textOfSecret(decoded: DecodedValue, maxUnpacked: number): string | undefined {
-  const data = Object.values(secretData(decoded));
+  const data = secretDataOf(decoded).map(([, bytes]) => bytes);
   const texts = packedTextsOf(data, maxUnpacked).map(
     (packed, index) =>
       packed && [textFromBytes(data[index] as Uint8Array) ?? '', ...packed.map(({ text }) => text)].join('\n'),
@@ -101,7 +104,7 @@ function matchFields(
   const { object, text = '' } = decoded;
   if (isKubernetesObject(decoded)) {
     const isSecret = isJsonObject(object) && isSecretKind(decoded.kind);
-    const texts = Object.entries(secretData(decoded)).map(([name, bytes]) => [name, textFromBytes(bytes) ?? '']);
+    const texts = secretDataOf(decoded).map(([name, bytes]) => [name, textFromBytes(bytes) ?? '']);
     const found = fieldsThatMatch(isSecret ? { ...object, data: Object.fromEntries(texts) } : (object ?? null), query);
     return foundLines(found, () => linesInDocument(decoded, found));
   }
@@ -178,12 +181,4 @@ function withValueAt(value: JsonValue, [name, ...rest]: FieldPath, replacement: 
     return value.map((item, index) => (index === name ? withValueAt(item, rest, replacement) : item));
   }
   return isJsonObject(value) ? { ...value, [name]: withValueAt(value[name] ?? null, rest, replacement) } : value;
-}
-
-/** Returns the data of a Secret, decoded from base64, by its names. */
-function secretData({ kind, object }: DecodedValue): Readonly<Record<string, Uint8Array>> {
-  const data = kind === 'Secret' && isJsonObject(object) && isJsonObject(object.data) ? object.data : {};
-  return Object.fromEntries(
-    Object.entries(data).map(([name, value]) => [name, Buffer.from(typeof value === 'string' ? value : '', 'base64')]),
-  );
 }

@@ -32,6 +32,8 @@ export interface RenderedValue {
   /** Present for a Kubernetes object. */
   readonly apiVersion?: string;
   readonly kind?: string;
+  /** True for a ConfigMap with a Helm release. */
+  readonly hasRelease?: boolean;
   readonly atRest?: AtRestNames;
   /** Present for a value that is encrypted at rest. */
   readonly protection?: Protection;

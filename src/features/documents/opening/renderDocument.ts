@@ -5,6 +5,7 @@ import { invalidJsonAt } from '../../../core/kubernetes/invalidJson';
 import { isJsonObject } from '../../../core/kubernetes/json';
 import { layersText } from '../../../core/kubernetes/layers/layer';
 import { describeRegistryKey } from '../../../core/kubernetes/registryPath';
+import { isHelmConfigMap } from '../../../core/kubernetes/secretData';
 import { mayBeEncodedText } from '../../../core/kubernetes/text/encodedText';
 import { type Localization, nameText, shortened } from '../../../host/dialogs/messageText';
 import { binaryLanguage } from '../../../host/ids';
@@ -127,7 +128,7 @@ export async function withoutManyBrackets(
 
 /** Returns what is known about a value, regardless of how it is rendered. */
 export function aboutValue(
-  { format, apiVersion, kind, atRest, layers }: DecodedValue,
+  { format, apiVersion, kind, object, atRest, layers }: DecodedValue,
   isEditable: boolean,
 ): Omit<RenderedValue, 'content'> {
   return {
@@ -135,6 +136,7 @@ export function aboutValue(
     isEditable,
     ...(apiVersion !== undefined && { apiVersion }),
     ...(kind !== undefined && { kind }),
+    ...(isHelmConfigMap(object) && { hasRelease: true }),
     ...(atRest && { atRest }),
     ...(layers && { layers }),
   };

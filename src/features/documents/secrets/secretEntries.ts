@@ -1,6 +1,6 @@
 import { textFromBytes } from '../../../core/base/bytes';
 import type { DecodedValue } from '../../../core/kubernetes';
-import { isJsonObject } from '../../../core/kubernetes/json';
+import { secretDataOf } from '../../../core/kubernetes/secretData';
 import { loadKubernetesThread } from '../../../host/lazy';
 import { isSecret } from '../../../host/values/documentFormat';
 
@@ -16,17 +16,14 @@ export interface SecretEntry {
 }
 
 /**
- * Returns the data of a Secret, decoded from base64, each value followed by the texts that are packed in it, such as the parts of a Helm
+ * Returns the data of a Secret, see `secretDataOf`, each value followed by the texts that are packed in it, such as the parts of a Helm
  * release. Undefined for any other value.
  */
 export async function secretEntries(decoded: DecodedValue): Promise<readonly SecretEntry[] | undefined> {
-  const { object } = decoded;
-  if (!isSecret(decoded) || !isJsonObject(object)) {
+  if (!isSecret(decoded) || decoded.object === undefined) {
     return undefined;
   }
-  const values = Object.entries(isJsonObject(object.data) ? object.data : {}).map(
-    ([name, value]) => [name, Buffer.from(typeof value === 'string' ? value : '', 'base64')] as const,
-  );
+  const values = secretDataOf(decoded);
   const { packedTextsInThread } = await loadKubernetesThread();
   const packed = await packedTextsInThread(values.map(([, bytes]) => bytes));
   return values.flatMap(([name, bytes], index) => [

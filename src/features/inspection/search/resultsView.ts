@@ -155,7 +155,14 @@ export class ResultsView implements Disposable, vscode.TreeDataProvider<ResultNo
   /** Returns sentences about keys that were not searched. */
   private gapsOf({ request, progress, dismissed }: ValueSearch): readonly string[] {
     const { l10n } = vscode;
-    const { locked = 0, withoutValue = 0, skipped = 0, skippedKeys = [], notText = 0, notTextKeys = [] } = progress ?? {};
+    const {
+      locked = 0,
+      withoutValue = 0,
+      skipped = 0,
+      skippedKeys = [],
+      notText = 0,
+      notTextKeys = [],
+    } = progress ?? {};
     const names = (keys: readonly Uint8Array[]) => keys.slice(0, maxNamed).map(quoted).join(', ');
     return [
       dismissed.size > 0 ? l10n.t('Dismissed, and not listed: {0}.', keysText(dismissed.size)) : undefined,
