@@ -18,3 +18,8 @@ export function decodeContent(key: Uint8Array, value: Uint8Array, maxSize?: numb
     ? { format: 'binary', value, layers, problem: { code: 'tooLarge', offset: 0 } }
     : { ...decodeValue(key, content), layers };
 }
+
+/** Returns true if {@link decodeContent} did not unpack a value. A text has the same problem if it is only too large to be read as an object. */
+export function isTooLargeToUnpack({ layers, format, problem }: DecodedValue): boolean {
+  return layers !== undefined && format === 'binary' && problem?.code === 'tooLarge';
+}

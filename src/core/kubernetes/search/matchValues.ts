@@ -3,7 +3,7 @@ import { containsSecretObject } from '../changes/secretKeys';
 import { isSecretKind, pathText } from '../changes/shownValue';
 import type { DecodedValue } from '../decodedValue';
 import { isJsonObject, type JsonValue } from '../json';
-import { decodeContent } from '../layers/decodeContent';
+import { decodeContent, isTooLargeToUnpack } from '../layers/decodeContent';
 import { packedTextsOf } from '../layers/packedTexts';
 import { isKubernetesObject, mayHideText, textOfContent } from '../layers/valueText';
 import { type FieldPlace, locateFields } from '../references/findReferences';
@@ -48,10 +48,8 @@ export function matchValues(
       ? decoded.map(each => matchFields(each, query, mayParse))
       : matchTexts(decoded, new LineMatcher(query), { maxMilliseconds, maxUnpacked });
   return decoded.map((content, index) => {
-    const { layers, format, kind, object, problem, value } = content;
-    // A text has this problem if it is only too large to be read as an object.
-    const isPacked = layers && format === 'binary' && problem?.code === 'tooLarge';
-    const each = isPacked ? undefined : found?.[index];
+    const { kind, object, value } = content;
+    const each = isTooLargeToUnpack(content) ? undefined : found?.[index];
     if (each?.count === 0) {
       return mayHideText(content) ? { ...each, isNotText: true } : each;
     }

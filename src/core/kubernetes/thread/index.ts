@@ -6,6 +6,7 @@ import type { DecodedValue } from '../decodedValue';
 import { isEditError } from '../encode/editError';
 import { type EditOptions, encodeEdit, encodeNew } from '../encode/encodeEdit';
 import type { EditLanguage } from '../encode/readYamlText';
+import { decodeContent, isTooLargeToUnpack } from '../layers/decodeContent';
 import type { PackedText } from '../layers/packedTexts';
 import { isPacked } from '../layers/unpackValue';
 import { findReferences, type LocatedReferences } from '../references/findReferences';
@@ -31,6 +32,21 @@ export const maxRenderedAtOnce = 32 * 1024;
 
 /** Milliseconds for a regular expression, after which a thread continues with it. */
 const maxSearchedAtOnce = 50;
+
+/** Maximum size in bytes of packed contents that are decoded directly: what etcd accepts by default, and so more than a Kubernetes object has. */
+const maxUnpackedAtOnce = 1.5 * 1024 * 1024;
+
+/**
+ * Like `decodeContent`, but decodes large contents in a thread. Their `object` and `structure` are empty, so the result is only for
+ * documents: {@link renderInThread} reads the bytes again.
+ */
+export async function decodeContentInThread(key: Uint8Array, value: Uint8Array): Promise<DecodedValue> {
+  const decoded = decodeContent(key, value, maxUnpackedAtOnce);
+  return isTooLargeToUnpack(decoded)
+    ? ((await unlessTooLarge(callThread('decodeLargeContent', copied(key), copied(value), maxUnpackedAtOnce))) ??
+        decoded)
+    : decoded;
+}
 
 /** Like `encodeEdit`, but parses long texts in a thread. @throws {EditError} */
 export async function encodeEditInThread(

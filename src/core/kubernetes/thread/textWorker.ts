@@ -3,10 +3,12 @@
  * directly. Other modules import only its types.
  */
 import { parentPort } from 'node:worker_threads';
+import type { DecodedValue } from '../decodedValue';
 import { decodeValue } from '../decodeValue';
 import { type EditProblem, isEditError } from '../encode/editError';
 import { type EditOptions, encodeEdit, encodeNew } from '../encode/encodeEdit';
 import type { EditLanguage } from '../encode/readYamlText';
+import { decodeContent } from '../layers/decodeContent';
 import { packedTextsOf } from '../layers/packedTexts';
 import { findReferences } from '../references/findReferences';
 import { renderEntry } from '../render/renderEntry';
@@ -20,7 +22,17 @@ import { findBrokenText } from '../text/findBrokenText';
 const maxMilliseconds = 2000;
 const searchLimits = { maxMilliseconds, maxParsed: Number.POSITIVE_INFINITY, maxUnpacked: 16 * 1024 * 1024 };
 
+/** Empties the fields of a content that is larger than a size in bytes: receiving them would take as long as parsing them. */
+function decodeLargeContent(key: Uint8Array, value: Uint8Array, maxWhole: number): DecodedValue {
+  const decoded = decodeContent(key, value);
+  const { object, structure, unknownFields: _, ...rest } = decoded;
+  return decoded.value.length <= maxWhole
+    ? decoded
+    : { ...rest, ...(object !== undefined && { object: {} }), ...(structure && { structure: [] }) };
+}
+
 const calls = {
+  decodeLargeContent,
   encodeEdit: (value: Uint8Array, text: string, language: EditLanguage, options: EditOptions) =>
     encodeEdit(decodeValue(options.key ?? value, value), text, language, options),
   encodeNew,

@@ -30,12 +30,10 @@ export async function renderKey(
 ): Promise<LoadedDocument> {
   const { key, value } = keyValue;
   const { plaintext, protection } = await atRest.open({ connectionId, key }, value);
-  const [{ decodeContent, decodeValue, renderYaml, renderHex, textOfBytes }, { renderInThread }] = await Promise.all([
-    loadKubernetes(),
-    loadKubernetesThread(),
-  ]);
+  const [{ decodeValue, renderYaml, renderHex, textOfBytes }, { decodeContentInThread, renderInThread }] =
+    await Promise.all([loadKubernetes(), loadKubernetesThread()]);
   const tools = { renderYaml, renderHex, textOfBytes, renderInThread, l10n: localization };
-  const decoded = (form.isStored || format === 'hex' ? decodeValue : decodeContent)(key, plaintext);
+  const decoded = await (form.isStored || format === 'hex' ? decodeValue : decodeContentInThread)(key, plaintext);
   const locked = protection?.kind === 'locked' ? await whyLocked(protection.error, connections) : undefined;
   const { renderValue, withoutManyBrackets } = await import('./renderDocument');
   const render = async () => {

@@ -3,14 +3,14 @@ import type { KeyValue } from '../../../core/base/keyValue';
 import { readKey } from '../../../core/keyspace/readKey';
 import type { DecodedValue } from '../../../core/kubernetes';
 import type { KeyTarget } from '../../../host/keys/keyTarget';
-import { loadKubernetes } from '../../../host/lazy';
+import { loadKubernetesThread } from '../../../host/lazy';
 import type { Services } from '../../../host/services';
 
 export interface DecodedKey {
   readonly keyValue: KeyValue;
   /** Decrypted, if possible. */
   readonly plaintext: Uint8Array;
-  /** The content of the value, see `decodeContent`. */
+  /** The content of the value, see `decodeContentInThread`. */
   readonly decoded: DecodedValue;
 }
 
@@ -29,5 +29,5 @@ export async function readDecoded(
     throw new EtcdscopeError('key.notFound');
   }
   const { plaintext } = await atRest.open(target, keyValue.value);
-  return { keyValue, plaintext, decoded: (await loadKubernetes()).decodeContent(key, plaintext) };
+  return { keyValue, plaintext, decoded: await (await loadKubernetesThread()).decodeContentInThread(key, plaintext) };
 }
