@@ -7,7 +7,7 @@ import { type RunningEtcd, startEtcd } from '../support/etcd';
 import { waitForActiveTab, waitForEditorText } from './support/editor';
 import { panelPage } from './support/panel';
 import { enterText, runCommand } from './support/quickInput';
-import { openViewContainer, revealRow } from './support/tree';
+import { chooseFromContextMenu, openViewContainer, revealRow, treeRow } from './support/tree';
 import { useWorkbench } from './support/workbench';
 
 const ring =
@@ -90,6 +90,15 @@ describe('reading packed values', function () {
     await screenshot('choosing an encoding');
     await enterText(page, 'GBK');
     await waitForEditorText(page, /^您好/);
+  });
+
+  it('says that a search has not read that text', async () => {
+    const { page } = workbench();
+    await chooseFromContextMenu(treeRow(page, 'lab'), 'Search Values…');
+    await enterText(page, '您好');
+    const results = page.locator('.pane', { has: page.getByText('Search Results') });
+    await results.getByText(/not UTF-8 text: 1 key, such as '\/app\/greeting'/).waitFor();
+    await results.getByText('partial').waitFor();
   });
 
   it('shows the parts of a Helm release as decoded data', async () => {

@@ -350,7 +350,7 @@ describe('searchValues', () => {
   });
 
   it('names the values that are not UTF-8 text if they can have a match', async () => {
-    const config = 'host: db.old.example\ngreeting: Grüße\n';
+    const config = 'host: db.staging1\ngreeting: Grüße\n';
     const reader = new MemoryReader();
     reader.put(
       ['/empty', emptyBytes],
@@ -382,8 +382,8 @@ describe('searchValues', () => {
     assert.deepEqual(await outcome({ kind: 'regularExpression', text: 'Gr.ße' }), [['/utf8'], all]);
     // The bytes of the others show that they do not have the word.
     const some = ['/latin1', '/packed', '/utf16be', '/utf16le'];
-    assert.deepEqual(await outcome({ kind: 'text', text: 'old.EXAMPLE' }), [['/utf8'], some]);
-    assert.deepEqual(await outcome(parseFieldQuery('host = db.old.example')), [['/utf8'], some]);
+    assert.deepEqual(await outcome({ kind: 'text', text: 'db.STAGING1' }), [['/utf8'], some]);
+    assert.deepEqual(await outcome(parseFieldQuery('host = db.staging1')), [['/utf8'], some]);
   });
 
   it('counts the values that it cannot search', async () => {
