@@ -2,6 +2,7 @@
 import { contract, unchecked } from './contract';
 import type { Level } from './report';
 import { count, flag, nothing, oneOf, optional, record, type ShapeType, text } from './shape';
+import type { Verdict } from './verdict';
 
 /** The maximum numbers of items that the panel displays at a time. The rest is summarized. */
 export const maxResources = 500;
@@ -71,11 +72,8 @@ export interface AuditView {
   readonly configuration?: string;
   readonly progress?: ProgressView;
   /** Absent while the audit runs. */
-  readonly verdict?: {
-    readonly level: Level;
-    readonly sentence: string;
+  readonly verdict?: Verdict & {
     readonly summary: string;
-    readonly detail: string;
     readonly actions?: readonly FindingAction[];
   };
   readonly resources: readonly ResourceView[];

@@ -2,6 +2,7 @@
 import { contract, unchecked } from './contract';
 import type { Unit } from './quantityText';
 import { count, nothing, record, text } from './shape';
+import type { Verdict } from './verdict';
 
 export type Level = 'good' | 'information' | 'warning' | 'bad';
 
@@ -116,7 +117,7 @@ export interface ReportView {
   readonly facts: readonly string[];
   /** The reason why the report may be outdated. */
   readonly notice?: Prose;
-  readonly verdict: { readonly level: Level; readonly sentence: string; readonly detail: string };
+  readonly verdict: Verdict;
   readonly sections: readonly ReportSection[];
   readonly actions: readonly ReportAction[];
 }

@@ -57,11 +57,10 @@ const statesToFix: readonly AtRestState[] = ['unreadable', 'plaintext', 'stale']
 
 export function auditDocument(audit: AuditedCluster, l10n: Localization): ReportView {
   const { view, record } = audit;
-  const { sentence = '', detail = '', level = 'information' } = view.verdict ?? {};
   return {
     title: l10n.t('Encryption at Rest: {name}', { name: record.connection }),
     facts: view.facts,
-    verdict: { level, sentence, detail },
+    verdict: view.verdict ?? { level: 'information', sentence: '', detail: '' },
     sections: [
       subjectSection(audit, l10n),
       methodSection(audit, l10n),

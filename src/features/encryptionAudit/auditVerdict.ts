@@ -1,7 +1,8 @@
 import { type AuditReport, type ProviderCount, type UnreadableReason, unreadableEvidence } from '../../core/encryption';
 import type { Localization } from '../../host/dialogs/messageText';
 import type { AuditView, FindingAction } from '../../protocol/encryptionAudit';
-import type { Level } from '../../protocol/report';
+import type { ReportView } from '../../protocol/report';
+import { goodIfSeen } from '../../protocol/verdict';
 import { countText, type IsExpected, isEncrypted, plaintext, resourceText } from './atRestState';
 
 type Verdict = NonNullable<AuditView['verdict']>;
@@ -31,8 +32,7 @@ interface Proof {
 /** Returns the answer to "Is the data encrypted?", and what it is based on. */
 export function verdictText(report: AuditReport, context: VerdictContext): Verdict {
   const proof = proofOf(report);
-  return {
-    level: levelOf(report, proof, context),
+  const wording = {
     ...headlineOf(report, proof, context),
     detail: [
       ...(report.policy?.isMet ? [context.l10n.t('The policy of this connection is met.')] : []),
@@ -44,24 +44,25 @@ export function verdictText(report: AuditReport, context: VerdictContext): Verdi
     ]
       .filter(Boolean)
       .join(' '),
-    actions: actionsOf(proof, context),
   };
+  const { severity } = report.verdict;
+  const verdict: ReportView['verdict'] =
+    severity === 'ok'
+      ? goodIfSeen(isProven(report, proof, context), wording, { ...wording, level: 'information' })
+      : { ...wording, level: severity === 'critical' ? 'bad' : 'warning' };
+  return { ...wording, ...verdict, actions: actionsOf(proof, context) };
 }
 
-function levelOf({ verdict, earlier, logged }: AuditReport, proof: Proof, context: VerdictContext): Level {
-  const { status, severity } = verdict;
-  if (severity !== 'ok') {
-    return severity === 'critical' ? 'bad' : 'warning';
-  }
+function isProven({ verdict, earlier, logged }: AuditReport, proof: Proof, context: VerdictContext): boolean {
   const isReadWhole = !earlier?.problem && earlier?.isConfirmed !== false && logged?.isComplete !== false;
   // A label alone proves nothing.
-  const isProven =
-    status !== 'empty' &&
+  return (
+    verdict.status !== 'empty' &&
     context.hasConfiguration &&
     proof.decrypted === proof.encrypted &&
     proof.encrypted > 0 &&
-    isReadWhole;
-  return isProven ? 'good' : 'information';
+    isReadWhole
+  );
 }
 
 function headlineOf(

@@ -14,6 +14,7 @@ import {
   type ReportView,
 } from '../../protocol/report';
 import { dateTimeText } from '../../protocol/timeText';
+import { goodIfSeen } from '../../protocol/verdict';
 import { type HealthOutcome, type HealthResult, storesKubernetes, type Unreached } from './healthOutcome';
 import {
   clusterText,
@@ -111,7 +112,11 @@ function examined(result: HealthResult, { wording, language }: ReportOptions): C
   const views = checkViews(result, wording);
   const [reason = '', ...others] = verdictReasons(views, l10n);
   const isGrave = report.verdict === 'critical' || report.verdict === 'warning';
-  const detail = [...(isGrave ? others.map(sentence => `${sentence}.`) : [`${reason}.`]), countsText(report, l10n)];
+  const detail = [
+    ...(report.notChecked.length > 0 ? [notCheckedText(report, views, l10n)] : []),
+    ...(isGrave ? others.map(sentence => `${sentence}.`) : [`${reason}.`]),
+    countsText(report, l10n),
+  ].join(' ');
   return {
     facts: [
       configuration.name,
@@ -119,15 +124,17 @@ function examined(result: HealthResult, { wording, language }: ReportOptions): C
       dateTimeText(report.takenAt, language),
       l10n.t('took {time}', { time: millisecondsText(report.durationMilliseconds, l10n) }),
     ],
-    verdict: {
-      level: levels[report.verdict],
-      sentence: isGrave
-        ? reason
-        : report.notChecked.length > 0
-          ? l10n.t('No problem was found, but not everything could be checked')
-          : verdictWord(report.verdict, l10n),
-      detail: [...(report.notChecked.length > 0 ? [notCheckedText(report, views, l10n)] : []), ...detail].join(' '),
-    },
+    verdict: isGrave
+      ? { level: report.verdict === 'critical' ? 'bad' : 'warning', sentence: reason, detail }
+      : goodIfSeen(
+          report.notChecked.length === 0,
+          { sentence: verdictWord(report.verdict, l10n), detail },
+          {
+            level: 'information',
+            sentence: l10n.t('No problem was found, but not everything could be checked'),
+            detail,
+          },
+        ),
     sections: [
       ...findingSection(result, views, wording),
       memberSection(result, wording, language),

@@ -3,6 +3,7 @@ import { maxQuotaUse } from '../../core/operations/plan';
 import type { Localization } from '../../host/dialogs/messageText';
 import { quantityText, shareText } from '../../protocol/quantityText';
 import { prose, type ReportAction, type ReportBar, type ReportSection, type ReportView } from '../../protocol/report';
+import { goodIfSeen } from '../../protocol/verdict';
 import { forgottenView, type OperationState, operationActions, operationView, type ViewWords } from './operationView';
 import { durationText, memberName } from './stepTexts';
 
@@ -56,21 +57,36 @@ function planVerdict(plan: FreeSpacePlan, { l10n, language }: ViewWords): Report
       { l10n, language },
     );
   }
-  const use = quotaUse(plan);
-  if (use !== undefined && use < roomy) {
+  const { use, isComplete } = quotaUse(plan);
+  const estimate = estimateVerdict(plan, freed, { l10n, language });
+  if (use < roomy) {
     const details = [
       ...(freed < noticeable ? [] : [l10n.t('The plan would free about {amount}.', { amount })]),
       l10n.t('It removes history, and each member pauses for a moment.'),
     ];
-    return {
-      level: 'good',
-      sentence:
-        use < 0.01
-          ? l10n.t('Not needed: less than 1% of the quota is used')
-          : l10n.t('Not needed: {share} of the quota is used', { share: shareText(use, language) }),
-      detail: plan.steps.length === 0 ? l10n.t('There is nothing to free either.') : details.join(' '),
-    };
+    return goodIfSeen(
+      isComplete,
+      {
+        sentence:
+          use < 0.01
+            ? l10n.t('Not needed: less than 1% of the quota is used')
+            : l10n.t('Not needed: {share} of the quota is used', { share: shareText(use, language) }),
+        detail: plan.steps.length === 0 ? l10n.t('There is nothing to free either.') : details.join(' '),
+      },
+      estimate,
+    );
   }
+  return estimate;
+}
+
+/** @param freed in bytes, on all members together. */
+function estimateVerdict(
+  plan: FreeSpacePlan,
+  freed: number,
+  { l10n, language }: Pick<ViewWords, 'l10n' | 'language'>,
+): ReportView['verdict'] {
+  const amount = quantityText(freed, 'bytes', language);
+  const cause = causeText(plan, l10n);
   if (!isMeasured(plan)) {
     return {
       level: 'information',
@@ -84,7 +100,15 @@ function planVerdict(plan: FreeSpacePlan, { l10n, language }: ViewWords): Report
     };
   }
   return plan.steps.length === 0
-    ? { level: 'good', sentence: l10n.t('Nothing to free'), detail: cause }
+    ? goodIfSeen(
+        plan.space.length >= plan.members.length,
+        { sentence: l10n.t('Nothing to free'), detail: cause },
+        {
+          level: 'information',
+          sentence: l10n.t('Nothing to free on the members that reported their size'),
+          detail: cause,
+        },
+      )
     : {
         level: 'information',
         sentence:
@@ -101,10 +125,10 @@ const noticeable = 1024 ** 2;
 /** The share of its quota below which a database needs no maintenance. */
 const roomy = 0.5;
 
-/** Returns the highest share of its quota that a database takes. Undefined if a member does not report both. */
-function quotaUse({ members, space }: FreeSpacePlan): number | undefined {
-  const uses = space.map(({ size, quota }) => (quota ? size / quota : undefined));
-  return space.length < members.length || uses.includes(undefined) ? undefined : Math.max(...(uses as number[]));
+/** Returns the highest share of its quota that a database takes, and whether each member reports both. */
+function quotaUse({ members, space }: FreeSpacePlan): { readonly use: number; readonly isComplete: boolean } {
+  const uses = space.flatMap(({ size, quota }) => (quota ? [size / quota] : []));
+  return { use: Math.max(0, ...uses), isComplete: uses.length >= members.length };
 }
 
 /** Returns false if only the compaction shows how much the plan frees. */
@@ -217,7 +241,8 @@ function obstacleText({ reason, member }: PlanObstacle, plan: FreeSpacePlan, l10
 }
 
 function isNeeded(plan: FreeSpacePlan): boolean {
-  return plan.steps.some(({ kind }) => kind === 'disarmAlarm') || (quotaUse(plan) ?? 1) >= roomy;
+  const { use, isComplete } = quotaUse(plan);
+  return plan.steps.some(({ kind }) => kind === 'disarmAlarm') || !isComplete || use >= roomy;
 }
 
 /** The share of its quota from which on a database is soon full again. */
@@ -252,16 +277,21 @@ function resultVerdict(plan: FreeSpacePlan, report: PlanReport, { l10n, language
           ),
     };
   }
+  if (use < nearlyFull) {
+    const unknown = l10n.t('The quota of a member is unknown, so its database can still be nearly full.');
+    return goodIfSeen(
+      quotaUse(plan).isComplete,
+      { sentence, detail: `${l10n.t('All members are healthy.')} ${time}` },
+      { level: 'information', sentence, detail: `${unknown} ${time}` },
+    );
+  }
   return {
-    level: use < nearlyFull ? 'good' : 'warning',
+    level: 'warning',
     sentence,
-    detail:
-      use < nearlyFull
-        ? `${l10n.t('All members are healthy.')} ${time}`
-        : `${l10n.t(
-            'The largest database still takes {share} of its quota. Keep less history, delete keys that are not needed, or raise the quota.',
-            { share: shareText(use, language) },
-          )} ${time}`,
+    detail: `${l10n.t(
+      'The largest database still takes {share} of its quota. Keep less history, delete keys that are not needed, or raise the quota.',
+      { share: shareText(use, language) },
+    )} ${time}`,
   };
 }
 

@@ -10,6 +10,7 @@ import type {
 import { votesOf } from '../../core/operations/plan';
 import { type Localization, nameText } from '../../host/dialogs/messageText';
 import type { ReportSeats, ReportSection, ReportView } from '../../protocol/report';
+import { goodIfSeen } from '../../protocol/verdict';
 import { changeLabel, obstacleText, votesText } from './memberTexts';
 import { forgottenView, type OperationState, operationActions, operationView, type ViewWords } from './operationView';
 import { startCommand } from './startCommand';
@@ -128,13 +129,14 @@ function resultVerdict(plan: MemberPlan, report: PlanReport, words: ViewWords): 
     ...(votes.voters === 2 ? [l10n.t('Two members tolerate no failures. Add a third one.')] : []),
     ...(plan.changesEndpoints ? [l10n.t('Edit the connection, so that its endpoints are those of the members.')] : []),
   ].join(' ');
-  return absent.length > 0
-    ? { level: 'warning', sentence: l10n.t('Done, but {names} does not answer', { names: absent.join(', ') }), detail }
-    : {
-        level: votes.voters === 2 ? 'warning' : 'good',
-        sentence: l10n.t('Done. {votes}', { votes: votesText(votes, l10n) }),
+  const done = { sentence: l10n.t('Done. {votes}', { votes: votesText(votes, l10n) }), detail };
+  return votes.voters === 2 && absent.length === 0
+    ? { ...done, level: 'warning' }
+    : goodIfSeen(absent.length === 0, done, {
+        level: 'warning',
+        sentence: l10n.t('Done, but {names} does not answer', { names: absent.join(', ') }),
         detail,
-      };
+      });
 }
 
 const nameOrder = new Intl.Collator('en', { numeric: true });

@@ -3,6 +3,7 @@ import { type Localization, nameText } from '../../host/dialogs/messageText';
 import { revisionText } from '../../host/revisionText';
 import { prose, type ReportView } from '../../protocol/report';
 import { dateTimeText, timeText } from '../../protocol/timeText';
+import { goodIfSeen } from '../../protocol/verdict';
 import { type LostKey, lostIn, type Period, type RevisionSpan, type Timeline } from './timeline';
 
 /** What the tab of a file shows. */
@@ -250,19 +251,12 @@ function verdict(
       detail: isPartial ? doubt : rest,
     };
   }
-  if (lost.length === 0 && isPartial) {
-    return {
-      level: 'information',
-      sentence: l10n.t('No deletions were found, but there can be some'),
-      detail: doubt,
-    };
-  }
   if (lost.length === 0) {
-    return {
-      level: 'good',
-      sentence: l10n.t('No keys are missing'),
-      detail: rest,
-    };
+    return goodIfSeen(
+      !isPartial,
+      { sentence: l10n.t('No keys are missing'), detail: rest },
+      { level: 'information', sentence: l10n.t('No deletions were found, but there can be some'), detail: doubt },
+    );
   }
   const detail = l10n.t('Deleted from {from} to {to}, and missing at the end: {count}.', {
     ...whole,

@@ -3,6 +3,7 @@ import { type Localization, shortened } from '../../host/dialogs/messageText';
 import { againAction } from '../../host/panels/againAction';
 import { quantityText, shareText } from '../../protocol/quantityText';
 import { type Prose, prose, type ReportSection, type ReportView } from '../../protocol/report';
+import { goodIfSeen } from '../../protocol/verdict';
 
 /** The file that a status is about. */
 export interface StatusSubject {
@@ -79,13 +80,14 @@ function verdict(description: SnapshotDescription, l10n: Localization): ReportVi
     const sentence = l10n.t('Readable, but the file has {size} after its end', { size: bytes(extraBytes, l10n) });
     return { level: 'bad', sentence, detail: content };
   }
-  const sentences = {
-    right: l10n.t('The snapshot is intact'),
-    absent: l10n.t('The database is readable. It has no digest'),
-    wrong: l10n.t('Changed after it was saved: the digest is wrong'),
-  };
-  const levels = { right: 'good', absent: 'information', wrong: 'bad' } as const;
-  return { level: levels[digest], sentence: sentences[digest], detail: content };
+  if (digest === 'wrong') {
+    return { level: 'bad', sentence: l10n.t('Changed after it was saved: the digest is wrong'), detail: content };
+  }
+  return goodIfSeen(
+    digest === 'right',
+    { sentence: l10n.t('The snapshot is intact'), detail: content },
+    { level: 'information', sentence: l10n.t('The database is readable. It has no digest'), detail: content },
+  );
 }
 
 /** Returns what is known about a file with additional bytes after its end. */

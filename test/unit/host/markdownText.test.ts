@@ -121,7 +121,7 @@ describe('text from a cluster in Markdown', () => {
     for (let round = 0; round < 200; round++) {
       const items = [prose()];
       const section = { title: 'a', text: prose(), items, table: { rows: [[prose(), prose()]] } };
-      const verdict = { level: 'good', sentence: 'a', detail: '' } as const;
+      const verdict = { level: 'bad', sentence: 'a', detail: '' } as const;
       const markdown = markdownOfReport({ title: 'a', facts: [], verdict, sections: [section], actions: [] });
       assert.doesNotMatch(renderer.render(markdown), /<(a|img)\b/, markdown);
     }

@@ -11,6 +11,7 @@ import {
   type ReportStep,
   type ReportView,
 } from '../../../protocol/report';
+import { goodIfSeen } from '../../../protocol/verdict';
 import { counted } from '../foundObjects';
 import { obstacleFinding } from './obstacleTexts';
 
@@ -112,19 +113,20 @@ function verdictOf(check: EtcdUpgradeCheck, levels: readonly string[], l10n: Loc
       detail: '',
     };
   }
-  return uncheckedOf(check).length > 0
-    ? {
-        level: 'information',
-        sentence: l10n.t('No problem found so far, but the check is not complete'),
-        detail: l10n.t('See below what is still to be checked.'),
-      }
-    : {
-        level: 'good',
-        sentence: isDowngrade
-          ? l10n.t('The cluster is ready for the downgrade to etcd {to}', { to })
-          : l10n.t('The cluster is ready for etcd {to}', { to }),
-        detail: '',
-      };
+  return goodIfSeen(
+    uncheckedOf(check).length === 0,
+    {
+      sentence: isDowngrade
+        ? l10n.t('The cluster is ready for the downgrade to etcd {to}', { to })
+        : l10n.t('The cluster is ready for etcd {to}', { to }),
+      detail: '',
+    },
+    {
+      level: 'information',
+      sentence: l10n.t('No problem found so far, but the check is not complete'),
+      detail: l10n.t('See below what is still to be checked.'),
+    },
+  );
 }
 
 function uncheckedSection(check: EtcdUpgradeCheck, l10n: Localization): readonly ReportSection[] {

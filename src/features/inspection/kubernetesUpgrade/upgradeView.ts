@@ -2,6 +2,7 @@ import type { StoredResource } from '../../../core/inspection';
 import type { Localization } from '../../../host/dialogs/messageText';
 import { againAction } from '../../../host/panels/againAction';
 import { prose, type ReportView } from '../../../protocol/report';
+import { goodIfSeen } from '../../../protocol/verdict';
 import { counted, otherRegistriesText } from '../foundObjects';
 import { type Parts, partsOf, type UpgradeCheck } from './upgradeConcerns';
 import {
@@ -162,17 +163,14 @@ function verdictOf(
   const everything = isCurrent
     ? l10n.t('Kubernetes {release} can read all API versions in etcd', { release })
     : l10n.t('Kubernetes {release} can read all API versions at this revision', { release });
+  const upToDate = { sentence: everything, detail: l10n.t('No object has to be rewritten before the upgrade.') };
   return outdated.length > 0
     ? {
         level: 'information',
         sentence: everything,
         detail: l10n.t('Some are stored in API versions that it no longer serves. It converts them.'),
       }
-    : {
-        level: isCurrent ? 'good' : 'information',
-        sentence: everything,
-        detail: l10n.t('No object has to be rewritten before the upgrade.'),
-      };
+    : goodIfSeen(isCurrent, upToDate, { ...upToDate, level: 'information' });
 }
 
 function versionTable(

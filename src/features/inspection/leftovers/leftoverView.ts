@@ -2,7 +2,8 @@ import type { Leftover, LeftoverReason, LeftoverReport, TerminatingNamespace } f
 import { isResourceName } from '../../../core/kubernetes/registryObjects';
 import type { Localization } from '../../../host/dialogs/messageText';
 import { againAction } from '../../../host/panels/againAction';
-import type { Level, ReportView } from '../../../protocol/report';
+import type { ReportView } from '../../../protocol/report';
+import { goodIfSeen, type NotGoodVerdict } from '../../../protocol/verdict';
 import { counted, otherRegistriesText } from '../foundObjects';
 import { leftoverFinding, levelOf, terminatingFinding } from './leftoverFindings';
 
@@ -143,7 +144,7 @@ function verdictOf(check: LeftoverCheck, l10n: Localization): ReportView['verdic
             ),
         )
       : '';
-  const verdict = (level: Level, sentence: string, ...details: readonly string[]) => ({
+  const verdict = (level: NotGoodVerdict['level'], sentence: string, ...details: readonly string[]) => ({
     level,
     sentence,
     detail: [...details, unchecked].filter(Boolean).join(' '),
@@ -192,13 +193,15 @@ function verdictOf(check: LeftoverCheck, l10n: Localization): ReportView['verdic
       ? verdict('information', l10n.t('There are no Kubernetes objects here'))
       : verdict('warning', l10n.t('No Kubernetes objects were found in the part that could be read'));
   }
-  if (isWhole(check) && !check.hasOtherRegistries && check.report.isEachChecked && encrypted.count === 0) {
-    return check.isCurrent
-      ? verdict('good', l10n.t('There are no leftovers'))
-      : verdict('information', l10n.t('There are no leftovers at this revision'));
-  }
-  return verdict(
-    isWhole(check) ? 'information' : 'warning',
-    l10n.t('No leftovers in the objects that could be checked'),
+  const isEachSeen = isWhole(check) && !check.hasOtherRegistries && check.report.isEachChecked && encrypted.count === 0;
+  return goodIfSeen(
+    isEachSeen && check.isCurrent,
+    { sentence: l10n.t('There are no leftovers'), detail: '' },
+    isEachSeen
+      ? verdict('information', l10n.t('There are no leftovers at this revision'))
+      : verdict(
+          isWhole(check) ? 'information' : 'warning',
+          l10n.t('No leftovers in the objects that could be checked'),
+        ),
   );
 }

@@ -86,6 +86,19 @@ describe('a plan to free space in words', () => {
     assert.match(detail ?? '', /has 99 MiB in use, of 100 MiB\. Delete keys/);
   });
 
+  it('is good at the end only if the quotas are known', () => {
+    const levelAfter = (first: HealthFacts['members'][number]) => {
+      const facts = { members: [first, member(2n), member(3n)] };
+      const plan = planFreeSpace(healthFacts(facts));
+      const times = { startedAt: 0, endedAt: 1000 };
+      const steps = plan.steps.map((step): StepReport => ({ step, outcome: 'done', ...times, sizeAfter: mebibyte }));
+      const report = { outcome: 'done', plan, members: plan.members, steps, ...times } as const;
+      return view(facts, { phase: 'ended', steps, report }).verdict.level;
+    };
+    assert.equal(levelAfter(member(1n)), 'good');
+    assert.equal(levelAfter(member(1n, { metrics: { problem: timeout } })), 'information');
+  });
+
   it('says after a stop what was done, and why it stopped', () => {
     const { plan } = { plan: planFreeSpace(healthFacts({ members })) };
     const [first, second] = plan.steps;

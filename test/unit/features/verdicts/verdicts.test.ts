@@ -5,6 +5,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { ReportView } from '../../../../src/protocol/report';
+import { goodIfSeen } from '../../../../src/protocol/verdict';
 import { repositoryRoot } from '../../../support/repositoryRoot';
 import * as clusterSubjects from './clusterSubjects';
 import * as keySubjects from './keySubjects';
@@ -59,6 +61,19 @@ describe('a verdict', function () {
       }
     });
   }
+
+  it('does not compile as a good one without a condition', () => {
+    const good = { sentence: 'All is well', detail: '' };
+    const otherwise = { level: 'information', sentence: 'A part is well', detail: '' } as const;
+    // @ts-expect-error It does not say what it has seen.
+    const written: ReportView['verdict'] = { ...good, level: 'good' };
+    // @ts-expect-error A constant has seen nothing.
+    goodIfSeen(true, good, otherwise);
+    assert.deepEqual(
+      [true, false].map(isAllSeen => goodIfSeen(isAllSeen, good, otherwise)),
+      [written, otherwise],
+    );
+  });
 
   it('is in the list, with what was not seen', async () => {
     const parts: string[] = [];
