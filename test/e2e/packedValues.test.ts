@@ -7,7 +7,7 @@ import { type RunningEtcd, startEtcd } from '../support/etcd';
 import { waitForActiveTab, waitForEditorText } from './support/editor';
 import { panelPage } from './support/panel';
 import { enterText, runCommand } from './support/quickInput';
-import { openViewContainer, revealRow } from './support/tree';
+import { chooseFromContextMenu, openViewContainer, revealRow, treeRow } from './support/tree';
 import { useWorkbench } from './support/workbench';
 
 const ring =
@@ -41,6 +41,14 @@ describe('reading packed values', function () {
     await store.put(bytesFromText('/app/greeting'), Buffer.from('c4fabac30a', 'hex'));
     await store.put(bytesFromText('/collectors/ring'), Buffer.from(ring, 'base64'));
     await store.put(secretKey, encodeNew(secretKey, JSON.stringify(secret), 'json'));
+    const configMapKey = bytesFromText('/registry/configmaps/shop/sh.helm.release.v1.api.v1');
+    const configMap = {
+      apiVersion: 'v1',
+      kind: 'ConfigMap',
+      metadata: { name: 'sh.helm.release.v1.api.v1', namespace: 'shop' },
+      data: { release: gzipSync(JSON.stringify({ name: 'api', info: { status: 'failed' } })).toString('base64') },
+    };
+    await store.put(configMapKey, encodeNew(configMapKey, JSON.stringify(configMap), 'json'));
     store.close();
   });
   after(() => etcd?.stop());
@@ -84,6 +92,15 @@ describe('reading packed values', function () {
     await waitForEditorText(page, /^您好/);
   });
 
+  it('says that a search has not read that text', async () => {
+    const { page } = workbench();
+    await chooseFromContextMenu(treeRow(page, 'lab'), 'Search Values…');
+    await enterText(page, '您好');
+    const results = page.locator('.pane', { has: page.getByText('Search Results') });
+    await results.getByText(/not UTF-8 text: 1 key, such as '\/app\/greeting'/).waitFor();
+    await results.getByText('partial').waitFor();
+  });
+
   it('shows the parts of a Helm release as decoded data', async () => {
     const { page, screenshot } = workbench();
     await open(`/registry/secrets/shop/${releaseName}`);
@@ -96,5 +113,16 @@ describe('reading packed values', function () {
     await panel.getByText('kind: Service').waitFor();
     await screenshot('Helm release');
     assert.equal(await panel.getByText('replicas: 3').count(), 0);
+  });
+
+  it('treats a Helm release in a ConfigMap as a Secret', async () => {
+    const { page } = workbench();
+    await runCommand(page, 'View: Close All Editors');
+    await open('/registry/configmaps/shop/sh.helm.release.v1.api.v1');
+    await page.locator('.part.statusbar').getByText('etcd Secret (YAML)').waitFor();
+    await runCommand(page, 'etcd: Show Decoded Data');
+    const panel = panelPage(page);
+    await panel.getByRole('button', { name: 'Reveal release › status' }).click();
+    await panel.getByText('status: failed').waitFor();
   });
 });

@@ -5,6 +5,8 @@ import { invalidJsonAt } from '../../../core/kubernetes/invalidJson';
 import { isJsonObject } from '../../../core/kubernetes/json';
 import { layersText } from '../../../core/kubernetes/layers/layer';
 import { describeRegistryKey } from '../../../core/kubernetes/registryPath';
+import { isHelmConfigMap } from '../../../core/kubernetes/secretData';
+import { mayBeEncodedText } from '../../../core/kubernetes/text/encodedText';
 import { type Localization, nameText, shortened } from '../../../host/dialogs/messageText';
 import { binaryLanguage } from '../../../host/ids';
 import {
@@ -103,9 +105,7 @@ async function renderChosen(
 
 /** Returns where to read a value as text if it can be one. Its bytes do not say in which encoding. */
 function encodingNotice({ format, value, layers }: DecodedValue, l10n: Localization): string | undefined {
-  const isText =
-    format === 'binary' && !layers && value.every(byte => byte >= 0x20 || [0x09, 0x0a, 0x0d].includes(byte));
-  return isText
+  return format === 'binary' && !layers && mayBeEncodedText(value)
     ? l10n.t('If this is text in a different encoding than UTF-8, run "etcd: Open As…" and choose the encoding.')
     : undefined;
 }
@@ -128,7 +128,7 @@ export async function withoutManyBrackets(
 
 /** Returns what is known about a value, regardless of how it is rendered. */
 export function aboutValue(
-  { format, apiVersion, kind, atRest, layers }: DecodedValue,
+  { format, apiVersion, kind, object, atRest, layers }: DecodedValue,
   isEditable: boolean,
 ): Omit<RenderedValue, 'content'> {
   return {
@@ -136,6 +136,7 @@ export function aboutValue(
     isEditable,
     ...(apiVersion !== undefined && { apiVersion }),
     ...(kind !== undefined && { kind }),
+    ...(isHelmConfigMap(object) && { hasRelease: true }),
     ...(atRest && { atRest }),
     ...(layers && { layers }),
   };
