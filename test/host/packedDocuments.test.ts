@@ -1,9 +1,15 @@
 import assert from 'node:assert/strict';
+import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { encode } from '@msgpack/msgpack';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../src/core/base/bytes';
-import { commands } from '../../src/host/ids';
+import { DocumentSaver } from '../../src/features/documents/saving/documentSaver';
+import { presumeForm } from '../../src/features/documents/saving/presumeForm';
+import { commands, settings } from '../../src/host/ids';
+import { loadCodec } from '../../src/host/values/encodeDocument';
+import { setMessageType } from '../../src/host/values/messageTypes';
+import { repositoryRoot } from '../support/repositoryRoot';
 import { closeEditors, openEditor, startTestCluster, type TestCluster, type, until, uriOf } from './testCluster';
 
 describe('documents of packed and encoded values', function () {
@@ -51,6 +57,36 @@ describe('documents of packed and encoded values', function () {
       '{"mode": "green"}',
     );
     assert.equal(document.getText(), '{"mode": "green"}');
+  });
+
+  it('are saved in their form also if their text is from an earlier window', async () => {
+    const saver = new DocumentSaver({
+      askToReplace: async () => 'overwrite',
+      loadCodec,
+      presumeForm,
+      atRest: { open: async (_, value) => ({ plaintext: value }), seal: async (_, value) => ({ value }) },
+      chooseEncryption: () => assert.fail(),
+      confirmBrokenText: () => assert.fail(),
+      confirmWrite: async () => undefined,
+    });
+    const saved = async (key: string, text: string) => {
+      const target = { connectionId: 'writable', key: bytesFromText(key) };
+      const request = { target, content: bytesFromText(text), origin: {}, mayCreate: true, mayReplace: true };
+      await saver.save(request, cluster.store, cluster.store);
+      return stored(key);
+    };
+    await cluster.put('/kept/packed', btoa('{"a":1}'));
+    assert.equal(String(await saved('/kept/packed', '{"a":2}')), btoa('{"a":2}'));
+    assert.equal(String(await saved('/kept/packed', btoa('{"a":3}'))), btoa('{"a":3}'));
+    const file = join(repositoryRoot, 'test/fixtures/protobuf/order.binpb');
+    await setMessageType({ prefix: '/kept/orders/', file, message: 'shop.v1.Order' });
+    try {
+      assert.equal((await saved('/kept/orders/1', 'id: 9')).toString('hex'), '0809');
+    } finally {
+      await vscode.workspace
+        .getConfiguration(settings.section)
+        .update(settings.protobufTypes, undefined, vscode.ConfigurationTarget.Global);
+    }
   });
 
   it('show the stored text if the user prefers it', async () => {

@@ -8,10 +8,11 @@ import { showInformationMessage, showInputBox } from '../../host/dialogs/dialogs
 import { withCancellableProgress } from '../../host/dialogs/progress';
 import type { ChangedCopies } from '../../host/keys/moving';
 import { keptSentences } from '../../host/replacements/keptSentences';
-import { filtered, planReplacements, reviewedCopies } from '../../host/replacements/planReplacements';
-import { type TextChange, valueReplacer } from '../../host/replacements/replaceInValue';
+import { planReplacements, replacerOf, reviewedCopies } from '../../host/replacements/planReplacements';
+import type { TextChange } from '../../host/replacements/replaceInValue';
 import { reviewReplacements } from '../../host/replacements/reviewReplacements';
 import type { Services } from '../../host/services';
+import { loadMessageTypes } from '../../host/values/messageTypes';
 import { parsePairs, suggestedPair } from './replacementPairs';
 
 /**
@@ -36,8 +37,9 @@ export async function duplicateDirectory(
   }
   const reader = await readableReader(connections, connectionId);
   const generation = connections.find(connectionId)?.generation;
+  const request = { connectionId, changes, source: { prefix: from }, messageTypeOf: await loadMessageTypes() };
   const planned = await withCancellableProgress(vscode.l10n.t('Preparing the changes'), undefined, (_report, signal) =>
-    planReplacements(reader, { connectionId, changes, source: { prefix: from } }, { signal }),
+    planReplacements(reader, request, { signal }),
   );
   const notes = keptSentences(planned.kept);
   if (planned.count === 0) {
@@ -45,7 +47,7 @@ export async function duplicateDirectory(
     await copy();
     return;
   }
-  const replacer = await filtered(await valueReplacer(connectionId, changes), changes);
+  const replacer = await replacerOf(request);
   await reviewReplacements(services, {
     connectionId,
     title: vscode.l10n.t('Replace in Copies'),

@@ -4,6 +4,7 @@ import { prefixRange } from '../../core/base/keyValue';
 import { yieldIfDue } from '../../core/base/yieldIfDue';
 import type { CopyRewrite, RewriteRequest } from '../../core/changes';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
+import type { MessageTypeOf } from '../../core/kubernetes/messages/messageType';
 import { loadChanges, loadInspection } from '../lazy';
 import { type Excerpt, excerptsOf } from './excerpts';
 import { type KeptReason, type TextChange, type ValueReplacer, valueReplacer } from './replaceInValue';
@@ -40,6 +41,7 @@ export interface PlannedReplacements extends RewriteRequest {
 export interface ReplacementRequest {
   readonly connectionId: string;
   readonly changes: readonly TextChange[];
+  readonly messageTypeOf?: MessageTypeOf;
   /** Which keys to read: some, or all with a prefix. */
   readonly source: { readonly keys: readonly Uint8Array[] } | { readonly prefix: Uint8Array };
   /** Returns false for keys that stay as they are, and are not reported. */
@@ -61,11 +63,12 @@ const maxNamed = 3;
  */
 export async function planReplacements(
   reader: KeyspaceReader,
-  { connectionId, changes, source, isConcerned = () => true, canWrite = () => true }: ReplacementRequest,
+  request: ReplacementRequest,
   { signal, onProgress }: PlanOptions = {},
 ): Promise<PlannedReplacements> {
   const { pagesBelow, pagesOf } = await loadChanges();
-  const replacer = await filtered(await valueReplacer(connectionId, changes), changes);
+  const { source, isConcerned = () => true, canWrite = () => true } = request;
+  const replacer = await replacerOf(request);
   const prefix = 'prefix' in source ? source.prefix : undefined;
   const wanted = 'keys' in source ? source.keys.map(key => ({ key })) : [];
   const first = prefix ? prefixRange(prefix) : { key: wanted[0]?.key ?? Uint8Array.of(0) };
@@ -110,13 +113,20 @@ export async function planReplacements(
   return { values, count, bytes, kept, keys, revision, ...(prefix && { prefix }) };
 }
 
-/** Passes over values whose bytes show that they do not have the text, which is a hundred times faster. */
-export async function filtered(replacer: ValueReplacer, changes: readonly TextChange[]): Promise<ValueReplacer> {
+/** Returns a replacer that skips values whose bytes show that they do not have the text, which is a hundred times faster. */
+export async function replacerOf({
+  connectionId,
+  changes,
+  messageTypeOf,
+}: Pick<ReplacementRequest, 'connectionId' | 'changes' | 'messageTypeOf'>): Promise<ValueReplacer> {
+  const replacer = await valueReplacer(connectionId, changes, messageTypeOf);
   const { RawFilter } = await loadInspection();
   const filters = changes.map(({ query }) => new RawFilter(query));
   return {
     replace: async (keyValue, isWanted) =>
-      filters.some(filter => filter.mayMatch(keyValue.value)) ? replacer.replace(keyValue, isWanted) : undefined,
+      messageTypeOf?.(keyValue.key) || filters.some(filter => filter.mayMatch(keyValue.value))
+        ? replacer.replace(keyValue, isWanted)
+        : undefined,
   };
 }
 

@@ -7,11 +7,14 @@ import type { TextQuery } from '../../core/inspection';
 import { isEncryptedAtRest } from '../../core/kubernetes/atRest/atRestNames';
 import { isEditError } from '../../core/kubernetes/encode/editError';
 import type { LayerKind } from '../../core/kubernetes/layers/layer';
+import type { MessageTypeOf } from '../../core/kubernetes/messages/messageType';
 import type { Replacement } from '../../core/kubernetes/search/replaceText';
 import { loadKubernetes, loadKubernetesThread } from '../lazy';
 import { editModeOf, isKubernetesObject, isSecret, type ObjectForm } from '../values/documentFormat';
 import { encodeDocument, type ValueCodec } from '../values/encodeDocument';
 import { loadRememberingCodec as loadCodec } from './rememberingCodec';
+
+const yamlForm: ObjectForm = { language: 'yaml', hideManagedFields: true };
 
 /** A text to replace. */
 export interface TextChange {
@@ -49,10 +52,14 @@ export interface ValueReplacer {
 }
 
 /** @throws {EtcdscopeError} `search.badPattern` with the first value. */
-export async function valueReplacer(connectionId: string, changes: readonly TextChange[]): Promise<ValueReplacer> {
+export async function valueReplacer(
+  connectionId: string,
+  changes: readonly TextChange[],
+  messageTypeOf?: MessageTypeOf,
+): Promise<ValueReplacer> {
   const codec = await loadCodec();
   const { containsSecretObject, isSecretByName } = await loadKubernetes();
-  const { copiedNames, renderInThread, replacementsInThread } = await loadKubernetesThread();
+  const { copiedNames, renderInThread, replacementsInThread, textOfMessageInThread } = await loadKubernetesThread();
   const matchesOf = (text: string, { query, replacement }: TextChange) =>
     replacementsInThread(text, query, replacement);
   return {
@@ -66,8 +73,10 @@ export async function valueReplacer(connectionId: string, changes: readonly Text
       const mode = editModeOf(key, decoded);
       // Also finds the text in an object that cannot be edited, to report it.
       const isObject = mode ? mode === 'object' : isKubernetesObject(decoded) && decoded.object !== undefined;
-      const form: ObjectForm | undefined = isObject ? { language: 'yaml', hideManagedFields: true } : undefined;
-      const shown = form ? await renderInThread(decoded, form.language, form) : decoded.text;
+      const messageType = messageTypeOf?.(key);
+      const message = messageType && (await textOfMessageInThread(value, messageType));
+      const form = message ? { ...yamlForm, messageType } : isObject ? yamlForm : undefined;
+      const shown = message?.text ?? (form ? await renderInThread(decoded, form.language, form) : decoded.text);
       if (shown === undefined) {
         return 'notText';
       }
@@ -79,7 +88,7 @@ export async function valueReplacer(connectionId: string, changes: readonly Text
       if (isSecret(decoded) || isSecretByName(key) || containsSecretObject(content)) {
         return 'secret';
       }
-      if (!mode) {
+      if (message ? message.lostField !== undefined : !mode) {
         return 'refused';
       }
       // The object keeps its name, and so must the copy that `kubectl apply` compares it with. Everything else changes in both.

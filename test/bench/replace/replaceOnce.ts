@@ -7,8 +7,7 @@ import { batchesOf } from '../../../src/core/base/collections';
 import { rewriteValues } from '../../../src/core/changes';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { walkValues } from '../../../src/core/keyspace/walkValues';
-import { filtered, planReplacements } from '../../../src/host/replacements/planReplacements';
-import { valueReplacer } from '../../../src/host/replacements/replaceInValue';
+import { planReplacements, replacerOf } from '../../../src/host/replacements/planReplacements';
 
 const prefix = bytesFromText('/app/');
 /** The keys of one transaction: the default of --max-txn-ops. */
@@ -46,7 +45,7 @@ async function replace(store: EtcdStore, text: string, replacement: string): Pro
   const connectionId = 'bench';
   const changes = [{ query: { kind: 'text', text } as const, replacement }];
   const request = await planReplacements(store, { connectionId, changes, source: { prefix } });
-  const replacer = await filtered(await valueReplacer(connectionId, changes), changes);
+  const replacer = await replacerOf({ connectionId, changes });
   const { changed } = await rewriteValues({ reader: store, store }, request, async keyValue => {
     const result = await replacer.replace(keyValue);
     return typeof result === 'object' ? result.value : undefined;

@@ -1,21 +1,25 @@
 import assert from 'node:assert/strict';
+import { join } from 'node:path';
 import { bytesFromText, hexFromBytes, textFromBytes } from '../../../src/core/base/bytes';
 import { prefixRange } from '../../../src/core/base/keyValue';
 import { moveKeys } from '../../../src/core/changes';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
+import { searchValues, type ValueQuery } from '../../../src/core/inspection';
 import { keyText } from '../../../src/core/keyspace/keyText';
+import { readSchemaFile } from '../../../src/core/kubernetes/messages/readSchemaFile';
 import {
   chosenPlace,
-  filtered,
   type LeftOut,
   type PlannedReplacements,
   planReplacements,
+  replacerOf,
   reviewedCopies,
   wantedIn,
   withoutInvalid,
 } from '../../../src/host/replacements/planReplacements';
 import { type TextChange, valueReplacer } from '../../../src/host/replacements/replaceInValue';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
+import { repositoryRoot } from '../../support/repositoryRoot';
 
 const connectionId = 'test';
 
@@ -93,13 +97,45 @@ describe('replacing a text in values @anyEtcd', () => {
     const request = { from: bytesFromText('/a/'), to: bytesFromText('/b/'), isPrefix: true, isCopy: true };
     const planned = await planReplacements(store, { connectionId, changes, source: { prefix: request.from } });
     assert.deepEqual([planned.count, keptKeys(planned)], [1, { notText: ['/a/latin1', '/a/utf16'] }]);
-    const replacer = await filtered(await valueReplacer(connectionId, changes), changes);
+    const replacer = await replacerOf({ connectionId, changes });
     await moveKeys(store, request, { rewrite: reviewedCopies(planned, replacer, new Map()) });
     const copies = await store.range(prefixRange(request.to));
     assert.deepEqual(
       copies.keyValues.map(({ value }) => Buffer.from(value)),
       Object.values({ ...values, '/a/utf8': Buffer.from('greeting=Grüße from qa\n') }),
     );
+    await store.deletePrefix(bytesFromText('/'));
+  });
+
+  it('searches and replaces in protobuf messages as their documents show them', async () => {
+    const { schema } = await readSchemaFile(join(repositoryRoot, 'test/fixtures/protobuf/order.binpb'));
+    const messageTypeOf = () => ({ name: 'shop.v1.Order', schema });
+    // Both have the state PAID, whose name is not in the bytes. The second one also has a field 100.
+    const [known, newer] = [bytesFromText('/orders/known'), bytesFromText('/orders/newer')];
+    const value = Buffer.from('08071801', 'hex');
+    await store.put(known, value);
+    await store.put(newer, Buffer.from('08081801a00601', 'hex'));
+    const found = async (query: ValueQuery) => {
+      const lines: string[] = [];
+      for await (const each of searchValues(store, query, { messageTypeOf })) {
+        lines.push(...each.lines.map(({ line, text }) => `${keyText(each.key)} ${line} ${text}`));
+      }
+      return lines;
+    };
+    assert.deepEqual(await found({ kind: 'text', text: 'PAID' }), [
+      '/orders/known 8 state: PAID',
+      '/orders/newer 8 state: PAID',
+    ]);
+    assert.deepEqual(await found({ kind: 'field', path: ['id'], operator: '>', value: '7' }), [
+      '/orders/newer 4 id: 8',
+    ]);
+
+    const request = { connectionId, messageTypeOf, changes: [change('PAID', 'NEW')], source: { keys: [known, newer] } };
+    assert.deepEqual(keptKeys(await planReplacements(store, request)), { refused: ['/orders/newer'] });
+    const replaced = await (await replacerOf(request)).replace({ key: known, value });
+    assert.equal(typeof replaced === 'object' && hexFromBytes(replaced.value), '0807');
+    const invalid = await replacerOf({ ...request, changes: [change('PAID', 'PAYED')] });
+    assert.equal(await invalid.replace({ key: known, value }), 'refused');
     await store.deletePrefix(bytesFromText('/'));
   });
 

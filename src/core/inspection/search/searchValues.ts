@@ -1,12 +1,14 @@
+import { bytesFromText } from '../../base/bytes';
 import type { KeyValue } from '../../base/keyValue';
 import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
 import { isEncryptedAtRest } from '../../kubernetes/atRest/atRestNames';
 import { isSecretByName } from '../../kubernetes/changes/secretKeys';
+import type { MessageTypeOf } from '../../kubernetes/messages/messageType';
 import { describeRegistryKey } from '../../kubernetes/registryPath';
 import type { FoundLine } from '../../kubernetes/search/lineMatcher';
 import { patternOf } from '../../kubernetes/search/textPattern';
 import type { ValueQuery } from '../../kubernetes/search/valueQuery';
-import { matchInThread } from '../../kubernetes/thread';
+import { matchInThread, textOfMessageInThread } from '../../kubernetes/thread';
 import { type InspectionProgress, type ReadOptions, readPages } from '../inspect';
 import { RawFilter } from './rawFilter';
 
@@ -36,6 +38,8 @@ export interface ValuesProgress extends InspectionProgress {
 const maxNamed = 10;
 
 export interface SearchValuesOptions extends Omit<ReadOptions, 'onProgress'> {
+  /** Protobuf messages of these types are searched as their documents show them. */
+  readonly messageTypeOf?: MessageTypeOf;
   /** Called after each page of keys. */
   readonly onProgress?: (progress: ValuesProgress) => void;
 }
@@ -52,7 +56,7 @@ export async function* searchValues(
   query: ValueQuery,
   options: SearchValuesOptions = {},
 ): AsyncGenerator<FoundValue, void, undefined> {
-  const { onProgress, ...readOptions } = options;
+  const { onProgress, messageTypeOf, ...readOptions } = options;
   const filter = new RawFilter(query);
   if (query.kind !== 'field') {
     // Fails before anything is read.
@@ -71,12 +75,17 @@ export async function* searchValues(
       const isSecret = describeRegistryKey(key)?.what === 'secret';
       if (plaintext === undefined) {
         locked++;
-      } else if (isSecret || filter.mayMatch(plaintext)) {
-        candidates.push({ keyValue, plaintext, isSecret: isSecret || isSecretByName(key) || plaintext !== value });
+        continue;
+      }
+      const type = messageTypeOf?.(key);
+      const message = type && (await textOfMessageInThread(plaintext, type));
+      const searched = message ? bytesFromText(message.text) : plaintext;
+      if (isSecret || filter.mayMatch(searched)) {
+        candidates.push({ keyValue, searched, isSecret: isSecret || isSecretByName(key) || plaintext !== value });
       }
     }
     const results = await matchInThread(
-      candidates.map(({ plaintext }) => plaintext),
+      candidates.map(({ searched }) => searched),
       query,
     );
     for (const [index, { keyValue, isSecret }] of candidates.entries()) {
@@ -103,7 +112,8 @@ export async function* searchValues(
 
 interface Candidate {
   readonly keyValue: KeyValue;
-  readonly plaintext: Uint8Array;
+  /** The decrypted value, or the text of a protobuf message. */
+  readonly searched: Uint8Array;
   /** True if its lines are not to be shown in a list: a Secret, a key whose name says so, and what somebody found worth encrypting. */
   readonly isSecret: boolean;
 }

@@ -2,6 +2,7 @@
  * Runs the functions of the parent folder that parse texts of any length outside of the caller's thread. YAML takes up
  * to 7 ms per thousand characters, and in VS Code all extensions share one thread. Short texts are parsed directly.
  */
+import { yieldIfDue } from '../../base/yieldIfDue';
 import type { DecodedValue } from '../decodedValue';
 import { isEditError } from '../encode/editError';
 import { type EditOptions, encodeEdit, encodeNew } from '../encode/encodeEdit';
@@ -91,6 +92,7 @@ export async function renderEntryInThread(key: string, value: Uint8Array): Promi
  * much time or memory. The limit is that of texts, because each two bytes can be a message with many fields that have their default value.
  */
 export async function textOfMessageInThread(value: Uint8Array, type: MessageType): Promise<MessageText | undefined> {
+  await yieldIfDue();
   return value.length <= maxAtOnce && !isPacked(value)
     ? (await import('../messages/messageText')).textOfMessage(value, type)
     : unlessTooLarge(callThread('textOfMessage', copied(value), type));

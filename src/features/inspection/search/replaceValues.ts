@@ -16,18 +16,19 @@ import { keysText } from '../../../host/keys/objectDetailTexts';
 import { unsavedKey } from '../../../host/keys/unsavedKey';
 import { keptSentences } from '../../../host/replacements/keptSentences';
 import {
-  filtered,
   type LeftOut,
   type PlannedReplacements,
   planReplacements,
   type ReplacementRequest,
+  replacerOf,
   wantedIn,
   withoutInvalid,
 } from '../../../host/replacements/planReplacements';
-import { type TextChange, type ValueReplacer, valueReplacer } from '../../../host/replacements/replaceInValue';
+import type { TextChange, ValueReplacer } from '../../../host/replacements/replaceInValue';
 import { reviewReplacements } from '../../../host/replacements/reviewReplacements';
 import { undoReplacementsText, writeReplacements } from '../../../host/replacements/writeReplacements';
 import type { Services } from '../../../host/services';
+import { loadMessageTypes } from '../../../host/values/messageTypes';
 import type { ValueSearch } from './valueSearch';
 
 /**
@@ -94,6 +95,7 @@ export async function replaceValues(services: Services, search: ValueSearch): Pr
   const wanted: ReplacementRequest = {
     connectionId,
     changes,
+    messageTypeOf: await loadMessageTypes(),
     source: isAll ? { prefix } : { keys: found },
     isConcerned: key => !search.dismissed.has(hexFromBytes(key)),
     canWrite,
@@ -109,7 +111,7 @@ export async function replaceValues(services: Services, search: ValueSearch): Pr
     void showInformationMessage([nothing, ...keptSentences(planned.kept)].join(' '));
     return false;
   }
-  const replacer = await filtered(await valueReplacer(connectionId, changes), changes);
+  const replacer = await replacerOf(wanted);
   const plan = { planned, wanted, replacer, reader, generation };
   const apply = async (leftOut: LeftOut) => isSaved() && askAndWrite(services, plan, leftOut);
   return reviewReplacements(services, { connectionId, title, planned, replacer, apply });

@@ -12,6 +12,7 @@ import { isConnectionTarget, isKeyTarget, isPrefixTarget, rowsOf } from '../../.
 import { directoryFromUri } from '../../../host/keys/keyUri';
 import { loadInspection } from '../../../host/lazy';
 import type { Services } from '../../../host/services';
+import { loadMessageTypes } from '../../../host/values/messageTypes';
 import { askQuery } from './askQuery';
 import { ResultsView } from './resultsView';
 import { type SearchRequest, ValueSearch } from './valueSearch';
@@ -104,6 +105,7 @@ export class ValueSearches implements Disposable {
     const { services, view } = this;
     const { reader, revision } = await shownKeyspace(services.connections, request.connectionId);
     const { searchValues } = await loadInspection();
+    const messageTypeOf = await loadMessageTypes();
     this.current?.dispose();
     const search = new ValueSearch(request, revision, dismissed);
     this.current = search;
@@ -112,6 +114,7 @@ export class ValueSearches implements Disposable {
     await search.run(options =>
       searchValues(reader, request.query, {
         ...options,
+        messageTypeOf,
         decrypt: decrypting(services, request.connectionId, options.signal),
       }),
     );
