@@ -9,7 +9,7 @@ import type { CallOptions, KeyValue } from '../base/keyValue';
 import { yieldIfDue } from '../base/yieldIfDue';
 import type { EtcdStore } from '../etcd';
 import { type KeyspaceReader, maxRangesTogether } from '../keyspace/keyspaceReader';
-import { walkValues } from '../keyspace/walkValues';
+import { type WalkValuesOptions, walkValues } from '../keyspace/walkValues';
 import { type AppliedChange, applyChanges, type ChangeReport } from './applyChanges';
 import { type PlannedChange, readTogether } from './changePlan';
 
@@ -165,9 +165,9 @@ interface ReadOptions extends CallOptions {
 export async function* pagesBelow(
   reader: KeyspaceReader,
   prefix: Uint8Array,
-  { signal, revision }: ReadOptions,
+  { signal, revision, sharesMemory = false }: ReadOptions & Pick<WalkValuesOptions, 'sharesMemory'>,
 ): AsyncGenerator<readonly KeyValue[]> {
-  const options = { signal, wholePages: true, ...(revision !== undefined && { revision }) };
+  const options = { signal, sharesMemory, wholePages: true, ...(revision !== undefined && { revision }) };
   for await (const { keyValues } of walkValues(reader, [prefix], options)) {
     yield keyValues;
   }

@@ -77,7 +77,8 @@ export async function rewriteValues(
       known.push({ key: change.key.slice(), modRevision: written, revision: written, content });
     }
   };
-  const pages = () => (prefix ? pagesBelow(reader, prefix, options) : pagesOf(reader, keys, options));
+  const pages = () =>
+    prefix ? pagesBelow(reader, prefix, { ...options, sharesMemory: !keepsValues }) : pagesOf(reader, keys, options);
   const report = await changePages(store, { pages, plan, didChange, isUnordered: true, maxRounds: 1 }, options);
   return { ...report, applied: keepsValues ? [...applied, ...report.unknown] : [], known };
 }

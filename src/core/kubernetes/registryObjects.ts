@@ -122,13 +122,24 @@ export function placeOfStoredKey(key: Uint8Array): StoredPlace | undefined {
     const described = describeRegistryKey(key, { prefixes: [known] });
     return described?.name === undefined ? undefined : { prefix: known, described };
   }
-  const parts = partsOf(text, maxPrefixParts + 1);
-  const found = parts.slice(0, maxPrefixParts).flatMap((_, index) => {
-    const prefix = parts.slice(0, index + 1).join('/');
-    const described = describeRegistryKey(key, { prefixes: [prefix] });
-    return described && isWholeObject(described) ? [{ prefix, described }] : [];
-  });
+  const parts = partsOf(text, maxPrefixParts + 2);
+  const found: StoredPlace[] = [];
+  for (let index = 1; index < parts.length - 1; index++) {
+    // Rules out most keys of other applications, which changes of many keys ask for one by one.
+    if (mayBeginObject(parts[index] as string)) {
+      const prefix = parts.slice(0, index).join('/');
+      const described = describeRegistryKey(key, { prefixes: [prefix] });
+      found.push(...(described && isWholeObject(described) ? [{ prefix, described }] : []));
+    }
+  }
   return found.find(({ described }) => described.what !== 'customResource') ?? found[0];
+}
+
+const firstDirectories = new Set([...knownResources.keys()].map(directory => directory.split('/')[0]));
+
+/** Returns true for a part of a key that can follow the prefix: a known directory, or a group. */
+function mayBeginObject(part: string): boolean {
+  return firstDirectories.has(part) || part.includes('.');
 }
 
 /** As {@link placeOfStoredKey}, without the prefix. */

@@ -70,7 +70,7 @@ export async function planReplacements(
   const wanted = 'keys' in source ? source.keys.map(key => ({ key })) : [];
   const first = prefix ? prefixRange(prefix) : { key: wanted[0]?.key ?? Uint8Array.of(0) };
   const { revision } = await reader.range({ ...first, countOnly: true }, { signal });
-  const options = { revision, ...(signal && { signal }) };
+  const options = { revision, sharesMemory: true, ...(signal && { signal }) };
   const values: PlannedValue[] = [];
   const keys: Pick<KeyValue, 'key' | 'modRevision'>[] = [];
   const kept = new Map<KeptReason | 'denied', KeyGroup>();

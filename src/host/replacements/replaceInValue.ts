@@ -108,6 +108,9 @@ function joined(matches: readonly (readonly Replacement[] | undefined)[]): reado
   if (matches.includes(undefined)) {
     return undefined;
   }
+  if (matches.length === 1) {
+    return matches[0];
+  }
   let end = 0;
   return matches
     .flatMap(each => each ?? [])

@@ -113,7 +113,6 @@ async function encodeContent(
     const { messagePackOf } = await import('../../core/kubernetes/encode/messagePack');
     return messagePackOf(textOf(target, content));
   }
-  const creation = { uid: randomUUID(), time: new Date().toISOString().replace(/\.\d+/, '') };
   if (form?.notation) {
     return codec.bytesFromNotation(textOf(target, content), form.notation);
   }
@@ -128,14 +127,14 @@ async function encodeContent(
     return codec.encodeEdit(decoded, text, language, {
       ...options,
       key,
-      creation,
+      creation: newCreation(),
       keepsIdentity: isConflict,
       mustHaveUid: isFromEditor && form !== undefined && !form.isTyped,
     });
   }
   if (form || (!decoded && isObjectKey(key))) {
     const text = textOf(target, content);
-    return codec.encodeNew(key, text, languageOf(text), creation);
+    return codec.encodeNew(key, text, languageOf(text), newCreation());
   }
   const edited = codec.decodeValue(key, content);
   if (edited.text === undefined) {
@@ -145,11 +144,17 @@ async function encodeContent(
     throw invalid(target, 'badJson', positionOfByte(content, edited.problem?.offset ?? 0));
   }
   const storedText = stored ? textFromBytes(stored) : '';
-  const broken = storedText && !mayBeBroken ? await codec.findBrokenText(storedText, edited.text) : undefined;
+  // JSON was checked above.
+  const needsCheck = !mayBeBroken && decoded?.format !== 'json';
+  const broken = storedText && needsCheck ? await codec.findBrokenText(storedText, edited.text) : undefined;
   if (broken) {
     throw invalid(target, 'brokenText', { ...broken });
   }
   return storedText === undefined || !isFromEditor ? content : bytesFromText(keepLineEndings(storedText, edited.text));
+}
+
+function newCreation(): { readonly uid: string; readonly time: string } {
+  return { uid: randomUUID(), time: new Date().toISOString().replace(/\.\d+/, '') };
 }
 
 export interface MergedDocument extends Omit<MergedChanges, 'object'> {

@@ -16,13 +16,17 @@ const beginsJson = /^\s*(?:\{\s*"|\[\s*[{"])/;
 /** Escapes of characters that can be in a line. Pairs of backslashes are included, so that the second one does not begin an escape. */
 const escapes = /\\(?:(["\\/])|u([0-9a-f]{4}))/gi;
 
+/** A replacement uses one query for each of its values. */
+const patterns = new WeakMap<TextQuery, RegExp>();
+
 /**
  * Returns all matches of a query that are not empty, in order. In JSON, a query finds the text as it is written, and also the characters
  * that it represents: many programs write `/` as `\/`, and letters beyond ASCII as `\u6771`.
  * @throws EtcdscopeError `search.badPattern`.
  */
 export function textMatches(query: TextQuery): (text: string) => Iterable<TextMatch> {
-  const pattern = patternOf(query);
+  const pattern = patterns.get(query) ?? patternOf(query);
+  patterns.set(query, pattern);
   return text => {
     const written = matchesOf(text, pattern);
     const unescaped = beginsJson.test(text) ? withoutEscapes(text) : undefined;
