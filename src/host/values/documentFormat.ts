@@ -1,6 +1,6 @@
 import type { DecodedValue, Notation } from '../../core/kubernetes';
 import { describeRegistryKey } from '../../core/kubernetes/registryPath';
-import { isHelmConfigMap } from '../../core/kubernetes/secretData';
+import { isHelmConfigMap } from '../../core/kubernetes/secretContent';
 
 /**
  * Maximum size of a value that is shown completely, in bytes. Editors are slow with larger ones; etcd accepts 1.5 MiB by default.

@@ -1,6 +1,6 @@
 import { identityOf, matchElements } from '../encode/matchElements';
 import { equalJson, isJsonObject, type JsonObject, type JsonValue } from '../json';
-import { isHelmConfigMap } from '../secretData';
+import { isHelmConfigMap } from '../secretContent';
 import { changedLines, hasLines, type MatchingBudget, newMatchingBudget } from './lineChanges';
 import {
   hidesValues,

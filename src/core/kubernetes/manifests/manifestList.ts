@@ -1,7 +1,7 @@
 import { EtcdscopeError } from '../../base/errors';
 import type { DecodedValue } from '../decodedValue';
 import { writeYaml } from '../render/writeYaml';
-import { isHelmConfigMap } from '../secretData';
+import { isHelmConfigMap } from '../secretContent';
 import { type Manifest, madeNamespaces, manifestOf, type OmissionReason } from './manifestOf';
 import { placeOfKind } from './manifestOrder';
 import { objectIn } from './storedObject';

@@ -9,7 +9,7 @@ import { isKubernetesObject, mayHideText, textOfContent } from '../layers/valueT
 import { type FieldPlace, locateFields } from '../references/findReferences';
 import type { FieldPath } from '../references/referencesOf';
 import { writeYaml } from '../render/writeYaml';
-import { isHelmConfigMap, secretDataOf } from '../secretData';
+import { isHelmConfigMap, secretDataOf } from '../secretContent';
 import { type FoundLines, LineMatcher, maxLines } from './lineMatcher';
 import { relevantLines } from './relevantLines';
 import { type FieldQuery, type FoundField, fieldsThatMatch, type ValueQuery } from './valueQuery';

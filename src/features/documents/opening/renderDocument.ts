@@ -5,7 +5,7 @@ import { invalidJsonAt } from '../../../core/kubernetes/invalidJson';
 import { isJsonObject } from '../../../core/kubernetes/json';
 import { layersText } from '../../../core/kubernetes/layers/layer';
 import { describeRegistryKey } from '../../../core/kubernetes/registryPath';
-import { isHelmConfigMap } from '../../../core/kubernetes/secretData';
+import { isHelmConfigMap } from '../../../core/kubernetes/secretContent';
 import { mayBeEncodedText } from '../../../core/kubernetes/text/encodedText';
 import { type Localization, nameText, shortened } from '../../../host/dialogs/messageText';
 import { binaryLanguage } from '../../../host/ids';

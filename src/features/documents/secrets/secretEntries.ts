@@ -1,6 +1,6 @@
 import { textFromBytes } from '../../../core/base/bytes';
 import type { DecodedValue } from '../../../core/kubernetes';
-import { secretDataOf } from '../../../core/kubernetes/secretData';
+import { secretDataOf } from '../../../core/kubernetes/secretContent';
 import { loadKubernetesThread } from '../../../host/lazy';
 import { isSecret } from '../../../host/values/documentFormat';
 
