@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { type RunningEtcd, startEtcd } from '../support/etcd';
 import { assertAccessible } from './support/accessibility';
+import { notificationTexts } from './support/messages';
 import { panelPage } from './support/panel';
 import { runCommand } from './support/quickInput';
 import { openViewContainer, treeRow } from './support/tree';
@@ -82,6 +83,16 @@ describe('checking the health of a cluster', () => {
     await report().getByText('was not kept when the window reloaded').waitFor();
     await report().getByRole('button', { name: 'Check Now' }).waitFor();
     await screenshot('health report reloaded');
+  });
+
+  it('leads from a lost quorum to a restore plan, with the second button of the finding', async () => {
+    const { page } = workbench();
+    await etcd.members[1]?.kill();
+    await report().getByRole('button', { name: 'Check Now' }).click();
+    await report().getByRole('button', { name: 'Restore Plan…' }).click();
+    while (!(await notificationTexts(page)).includes('No snapshot is open.')) {
+      await page.waitForTimeout(100);
+    }
   });
 });
 

@@ -169,7 +169,7 @@ export class ReportTabs<T> implements Disposable {
       const offered = [
         ...actions,
         ...sections.flatMap(({ findings = [], table }) => [
-          ...findings.map(({ action }) => action),
+          ...findings.flatMap(({ action, nextAction }) => [action, nextAction]),
           ...(table?.rowActions ?? []),
         ]),
       ];
