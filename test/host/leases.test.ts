@@ -94,6 +94,25 @@ describe('leases, and commands for values', function () {
     }
   });
 
+  it('says how many leases have no keys, as when a client takes a new one for each write', async () => {
+    const leases = await Promise.all([1, 2, 3].map(() => cluster.store.leases.grant(3600)));
+    let placeHolder = '';
+    Object.assign(vscode.window, {
+      showQuickPick: async (_items: unknown, options: vscode.QuickPickOptions) => {
+        placeHolder = options.placeHolder ?? '';
+      },
+    });
+    try {
+      // Other tests leave leases behind.
+      const count = (await cluster.store.leases.list()).length;
+      await cluster.store.put(bytesFromText('/node'), bytesFromText('1'), { lease: leases[0] ?? 0n });
+      await run(commands.showLeases, { connectionId: 'writable' });
+      assert.equal(placeHolder, `${count - 1} of ${count} leases have no keys. Choose a lease to see its keys`);
+    } finally {
+      await Promise.all(leases.map(lease => cluster.store.leases.revoke(lease)));
+    }
+  });
+
   it('revokes a lease only with the keys that the question named', async function () {
     const lease = await cluster.store.leases.grant(3600);
     const attach = (name: string) => cluster.store.put(bytesFromText(name), bytesFromText('1'), { lease });

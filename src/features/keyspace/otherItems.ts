@@ -91,8 +91,10 @@ function describeAction(item: vscode.TreeItem, { action, parent }: ActionNode): 
 
 function describeNotice(item: vscode.TreeItem, { notice }: NoticeNode): vscode.TreeItem {
   if (notice === 'emptyKeyspace') {
-    item.label = vscode.l10n.t('No keys yet');
-    item.tooltip = vscode.l10n.t('This cluster has no keys that you can read.');
+    item.label = vscode.l10n.t('No keys');
+    item.tooltip = vscode.l10n.t(
+      'This cluster has no keys that you can read. Keys of the old v2 API, as Patroni writes them with the setting etcd instead of etcd3, are stored separately: they are not shown here, and snapshots do not contain them.',
+    );
   } else {
     item.label = vscode.l10n.t('No keys can be read');
     item.tooltip = vscode.l10n.t(

@@ -42,11 +42,18 @@ export async function showLeases(services: Services, target: unknown): Promise<v
     return;
   }
   const items = leases.toSorted((a, b) => a.remaining - b.remaining).map(lease => ({ ...leaseItem(lease), lease }));
+  const unused = leases.filter(({ keys }) => keys.length === 0).length;
   const chosen = await showQuickPick(items, {
     title: isPartial ? vscode.l10n.t('Leases (partial): {0}', name) : `${title}: ${name}`,
     placeHolder: isPartial
       ? vscode.l10n.t('Only {0} of {1} leases were read: choose one', numberText(leases.length), numberText(count))
-      : vscode.l10n.t('Choose a lease to see its keys'),
+      : unused > 1
+        ? vscode.l10n.t(
+            '{0} of {1} leases have no keys. Choose a lease to see its keys',
+            numberText(unused),
+            numberText(leases.length),
+          )
+        : vscode.l10n.t('Choose a lease to see its keys'),
     matchOnDescription: true,
     matchOnDetail: true,
   });
