@@ -4,6 +4,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 /** What happens to the connections that pass through. */
 export interface TcpProxy {
   readonly port: number;
+  /** The port that it was started for. */
+  readonly targetPort: number;
   /** Connections taken so far. */
   readonly accepted: number;
   /** Bytes wait this long, in milliseconds, before they go on. */
@@ -106,6 +108,7 @@ export async function startTcpProxy(targetPort: number): Promise<TcpProxy> {
   }
   return {
     port: address.port,
+    targetPort,
     get accepted() {
       return accepted;
     },

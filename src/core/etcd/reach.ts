@@ -47,8 +47,9 @@ const maxRefusalBytes = 2000;
  * Resolves if the endpoint responds and its certificate, if any, is trusted for it.
  *
  * @throws {EtcdscopeError} a `connection.…` or `tls.…` code; facts `endpoint` and, if applicable, `stage` (`tcp`, `tls`,
- * `http2`), `reason` (the code of the system or of OpenSSL), `host`, `names`, `subject`, `issuer`, `validFrom`,
- * `validTo`, `expiredAt` (of the client certificate), `alert`, `answer` (`http1`, `noHttp2`, `closed`, `unknown`);
+ * `http2`), `isAccepted` (set if the server is silent after it has accepted the connection),
+ * `reason` (the code of the system or of OpenSSL), `host`, `names`, `subject`, `issuer`, `validFrom`,
+ * `validTo`, `expiredAt` and `usage` (of the client certificate), `alert`, `answer` (`http1`, `noHttp2`, `closed`, `unknown`);
  * `cancelled` if the signal fires.
  */
 export async function reach(endpoint: Endpoint, tls: TlsMaterial, options: ReachOptions): Promise<void> {
@@ -92,7 +93,7 @@ async function diagnose(
       : found;
   }
   if (answer.isTimeout) {
-    return problem('connection.timeout', { stage: answer.stage });
+    return problem('connection.timeout', { stage: answer.stage, isAccepted: true });
   }
   if (endpoint.isSecure) {
     const alert = alertOf(answer.error);
@@ -224,16 +225,23 @@ function alertProblem(
   if (/CERTIFICATE|UNKNOWN_CA|ACCESS_DENIED/.test(alert)) {
     // Go sends `bad certificate` for an expired certificate, as for any other that it rejects.
     return tls.certificate
-      ? new EtcdscopeError('tls.clientCertificateRejected', { ...facts, ...expiryOf(tls.certificate) }, { cause })
+      ? new EtcdscopeError('tls.clientCertificateRejected', { ...facts, ...flawsOf(tls.certificate) }, { cause })
       : new EtcdscopeError('tls.clientCertificateRequired', facts, { cause });
   }
   return new EtcdscopeError('tls.other', { ...facts, reason: cause?.code }, { cause });
 }
 
-/** Returns the expiry time of the certificate if it has expired. */
-function expiryOf(pem: Buffer): { readonly expiredAt?: string } {
-  const { validTo } = new X509Certificate(pem);
-  return Date.parse(validTo) < Date.now() ? { expiredAt: validTo } : {};
+/** clientAuth and anyExtendedKeyUsage (RFC 5280, 4.2.1.12). */
+const clientUsages = ['1.3.6.1.5.5.7.3.2', '2.5.29.37.0'];
+
+/** Returns the reasons for a rejection that the client certificate itself shows. */
+function flawsOf(pem: Buffer): ErrorFacts {
+  // `keyUsage` is the extended one. Without it, which the types of Node do not foresee, every usage is permitted.
+  const { validTo, keyUsage = clientUsages } = new X509Certificate(pem);
+  return {
+    ...(Date.parse(validTo) < Date.now() && { expiredAt: validTo }),
+    ...(!keyUsage.some(usage => clientUsages.includes(usage)) && { usage: 'notClient' }),
+  };
 }
 
 /** Connects, sends the preface, and waits for the first bytes. Never rejects. The socket is closed when this resolves. */

@@ -10,9 +10,11 @@ import {
   known,
   type MemberFacts,
   notAsked,
+  type RevisionGap,
 } from './healthFacts';
 import type { MemberStanding } from './members/collectMembers';
 import type { Deadline } from './members/deadline';
+import { leaderOf } from './members/quorum';
 
 export interface HashOptions {
   readonly access: MemberAccess;
@@ -74,6 +76,33 @@ export async function hashMembers(members: readonly MemberStanding[], options: H
     const newest = asked.reduce((most, each) => (each.revision > most ? each.revision : most), 0n);
     asked = asked.map((each, index) => (answers[index]?.value ? each : { ...each, revision: newest }));
   }
+}
+
+/**
+ * Finds out whether members count different revisions for the same writes. A member that only lags catches up before it answers a
+ * linearizable read, so a revision below one that was seen before is proof. Hashes miss this: up to the lowest revision they can be
+ * equal, and usually the other members have compacted it (etcd-io/etcd#13766).
+ * @throws {EtcdscopeError} `cancelled`.
+ */
+export async function findRevisionGap(
+  members: readonly MemberStanding[],
+  { access, deadline, signal }: HashOptions,
+): Promise<RevisionGap | undefined> {
+  // Members that follow different leaders can be separate clusters, which a different check reports.
+  const leader = leaderOf(members);
+  const followers = members.flatMap(({ endpoint, status: { value } }) =>
+    endpoint !== undefined && value && value.leader === leader && !value.isLearner
+      ? [{ endpoint, revision: value.header.revision }]
+      : [],
+  );
+  const revision = newest(followers.map(each => each.revision)) ?? 0n;
+  const options = { timeoutMilliseconds: deadline.left, signal };
+  const answers = await Promise.all(
+    followers
+      .filter(each => each.revision < revision)
+      .map(({ endpoint }) => factOf(access.look(endpoint, { key: anyKey, isSerializable: false }, options))),
+  );
+  return answers.some(({ value }) => value && value.revision < revision) ? { revision } : undefined;
 }
 
 function whyNot(members: readonly MemberStanding[]): ReturnType<typeof notAsked> | undefined {

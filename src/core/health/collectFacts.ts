@@ -1,6 +1,6 @@
 import { throwIfAborted } from '../base/limiter';
 import type { EtcdStore } from '../etcd';
-import { authenticationFacts, compactionFacts, hashMembers } from './clusterFacts';
+import { authenticationFacts, compactionFacts, findRevisionGap, hashMembers } from './clusterFacts';
 import {
   type AlarmFacts,
   type ClusterFacts,
@@ -83,17 +83,12 @@ export async function collectFacts(store: EtcdStore, options: CollectFactsOption
     chosen.giveUp();
     standings.giveUp();
   });
-  const hashing = standings.wait.then((members = []) =>
-    hashMembers(members, {
-      access: store.memberAccess,
-      deadline,
-      signal,
-    }),
-  );
-  const [cluster, whole, { consistency, hashes }] = await Promise.all([
+  const comparing = { access: store.memberAccess, deadline, signal };
+  const [cluster, whole, { consistency, hashes }, revisionGap] = await Promise.all([
     surveying,
     askCluster(store, chosen.wait, deadline, signal),
-    hashing,
+    standings.wait.then((members = []) => hashMembers(members, comparing)),
+    standings.wait.then((members = []) => findRevisionGap(members, comparing)),
   ]);
   const members = await Promise.all(cluster.members.map(member => probing.whole(member)));
   const facts: HealthFacts = {
@@ -104,6 +99,7 @@ export async function collectFacts(store: EtcdStore, options: CollectFactsOption
     hasClientCertificate: store.memberAccess.hasClientCertificate,
     ...whole,
     consistency,
+    ...(revisionGap && { revisionGap }),
     compaction: compactionFacts(members, hashes),
   };
   const sampled = await sampling;

@@ -148,6 +148,12 @@ export interface ConsistencyFacts {
   readonly revision: bigint;
 }
 
+/** Proof that the data of the members differs, see `findRevisionGap`. */
+export interface RevisionGap {
+  /** The revision that one member had before a different one answered a linearizable read with a lower one. */
+  readonly revision: bigint;
+}
+
 export interface CompactionFacts {
   readonly currentRevision: bigint;
   /** Revisions below it can no longer be read; 0n if the store was never compacted. */
@@ -224,6 +230,7 @@ export interface HealthFacts extends ClusterFacts {
   readonly alarmList: Fact<readonly AlarmFacts[]>;
   readonly authentication: Fact<AuthenticationFacts>;
   readonly consistency: Fact<ConsistencyFacts>;
+  readonly revisionGap?: RevisionGap;
   readonly compaction: Fact<CompactionFacts>;
   /** Absent if the store contains no Kubernetes objects. */
   readonly kubernetes?: Fact<KubernetesFacts>;

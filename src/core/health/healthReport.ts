@@ -80,6 +80,8 @@ export interface CheckMeasures {
   readonly readyz: { readonly ok: number; readonly asked: number };
   /** The advertised addresses that were tried, and how many of them do not lead to their member. */
   readonly advertisedAddresses: { readonly tried: number; readonly failed: number };
+  /** Members that work, but to whose peer URLs the others cannot connect. */
+  readonly peerUrls: { readonly unreached: number };
   readonly quorum: {
     readonly voters: number;
     readonly quorum: number;
@@ -95,8 +97,12 @@ export interface CheckMeasures {
   readonly memberCount: { readonly voters: number };
   /** `learners` is how many of them have no vote. */
   readonly unstartedMembers: { readonly unstarted: number; readonly learners: number };
-  /** Endpoints of the connection that belong to no member, although all members were found. */
-  readonly unusedEndpoints: { readonly endpoints: readonly string[] };
+  /** Endpoints of the connection that belong to no member, although all started members were found. */
+  readonly unusedEndpoints: {
+    readonly endpoints: readonly string[];
+    /** Set if a member has not joined yet. Its client URL is unknown, so it can be one of these. */
+    readonly hasUnstarted?: true;
+  };
   readonly learners: { readonly learners: number; readonly voters: number };
   readonly leaderAgreement: {
     readonly leaders: readonly string[];
@@ -150,7 +156,13 @@ export interface CheckMeasures {
     readonly equalAt?: string;
   };
   readonly alarmOther: { readonly raised: number };
-  readonly hashKv: { readonly revision: string; readonly hashes: number; readonly compared: number };
+  readonly hashKv: {
+    readonly revision: string;
+    readonly hashes: number;
+    readonly compared: number;
+    /** Set if a member is below `revision` although it has applied the same writes. No hashes are compared then. */
+    readonly hasGap?: true;
+  };
   readonly versionsEqual: { readonly versions: readonly string[] };
   readonly versionSupported: { readonly versions: readonly string[] };
   readonly versionKnownBad: {

@@ -68,7 +68,7 @@ function unmatchedViews(
     ...rows.map(row => knownMemberView(row.known, row.endpoints, context)),
     ...unmatchedEndpoints
       .filter(each => !shown.has(each))
-      .map(each => (unused.includes(each) ? unusedView(each, context) : endpointView(each, failed, context))),
+      .map(each => (unused.includes(each) ? unusedView(each, facts, context) : endpointView(each, failed, context))),
   ];
 }
 
@@ -137,11 +137,13 @@ function endpointView({ url, answeredBy }: EndpointFacts, failed: Level, context
 }
 
 /** Returns the row of an endpoint that remained after its member was replaced or removed. */
-function unusedView(endpoint: EndpointFacts, context: ViewContext): MemberView {
+function unusedView(endpoint: EndpointFacts, { members }: ClusterFacts, context: ViewContext): MemberView {
   const view = endpointView(endpoint, 'warning', context);
-  const text = context.l10n.t(
-    'All members were found at other addresses. If the member at this one was replaced or removed, edit the connection.',
-  );
+  const text = members.some(({ isStarted }) => !isStarted)
+    ? context.l10n.t('This can be the endpoint of the member that was added and has not joined yet. Run Health Check.')
+    : context.l10n.t(
+        'All members were found at other addresses. If the member at this one was replaced or removed, edit the connection.',
+      );
   return { ...view, notes: [...view.notes, { level: 'warning', text }] };
 }
 

@@ -66,7 +66,9 @@ function unreachableView(facts: ClusterFacts, { l10n }: ViewContext): QuorumView
           }
         : {
             sentence: l10n.t('No member is reachable.'),
-            detail: l10n.t('Check that the members are running and that this machine can reach them.'),
+            detail: l10n.t(
+              'Check that the members are running, that this machine can reach them, and that they can reach each other. After its start, a member does not answer until there is a quorum.',
+            ),
           };
   return {
     level: 'bad',

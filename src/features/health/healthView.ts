@@ -190,6 +190,7 @@ const byWeight = [
   'appliedLag',
   'walFsync',
   'leaderChanges',
+  'peerUrls',
   'authentication',
   'plainHttp',
   'versionKnownBad',

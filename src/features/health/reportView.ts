@@ -40,6 +40,7 @@ const usualRemedies: Readonly<Partial<Record<CheckId, Remedy>>> = {
   endpointHealth: 'replaceMember',
   unstartedMembers: 'removeMember',
   memberNodes: 'removeMember',
+  peerUrls: 'editPeerUrls',
   learners: 'promoteMember',
 };
 
@@ -190,6 +191,7 @@ function usualRemedy(view: Pick<CheckView, 'id' | 'members'>): readonly Remedy[]
 function actionsOf(remedies: readonly Remedy[], l10n: Wording['l10n']): Pick<ReportFinding, 'action' | 'nextAction'> {
   const labels: Readonly<Record<Remedy, string>> = {
     editConnection: l10n.t('Edit Connection…'),
+    editPeerUrls: l10n.t('Edit Peer URLs…'),
     freeSpace: l10n.t('Free Space…'),
     moveLeader: l10n.t('Move Leader…'),
     planRestore: l10n.t('Restore Plan…'),
@@ -297,10 +299,13 @@ function unreached(outcome: Unreached, { wording, language }: ReportOptions): Co
       {
         title: l10n.t('What to do'),
         text: [
-          // If the error is a missing leader, the endpoint did respond.
-          configuration.endpoints.length === 1 && error.code !== 'cluster.noLeader'
-            ? `${l10n.t('The only endpoint of this connection is not reachable.')} ${onlyEndpointAdvice(l10n)}`
-            : l10n.t('None of these endpoints is reachable from this machine:'),
+          error.code === 'cluster.noLeader' || error.facts.isAccepted
+            ? l10n.t(
+                'Check that a majority of the members is running, and that they can connect to each other on their peer port, usually 2380. These endpoints were tried:',
+              )
+            : configuration.endpoints.length === 1
+              ? `${l10n.t('The only endpoint of this connection is not reachable.')} ${onlyEndpointAdvice(l10n)}`
+              : l10n.t('None of these endpoints is reachable from this machine:'),
         ],
         items: configuration.endpoints.map(endpoint => [{ code: endpoint }]),
       },

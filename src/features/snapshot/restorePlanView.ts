@@ -4,6 +4,7 @@ import { againAction } from '../../host/panels/againAction';
 import type { RestoredMember } from '../../host/restoreCommands';
 import { prose, type ReportSection, type ReportView } from '../../protocol/report';
 import { type Compression, type RestoreFacts, type RestoreSystem, restoreSteps } from './restoreSteps';
+import { isCutOff } from './statusReport';
 
 /** The cluster that the snapshot is to replace. */
 export interface DamagedCluster {
@@ -95,6 +96,13 @@ function membersOf({ cluster, description }: RestorePlan, l10n: Localization): r
 }
 
 function verdict({ description, cluster }: RestorePlan, l10n: Localization): ReportView['verdict'] {
+  if (isCutOff(description)) {
+    return {
+      level: 'bad',
+      sentence: l10n.t('The snapshot is incomplete'),
+      detail: l10n.t('The file ends before its database does, as after an interrupted backup. Use a different one.'),
+    };
+  }
   if (description.damage.unreadablePages > 0 || description.digest === 'wrong') {
     return {
       level: 'bad',

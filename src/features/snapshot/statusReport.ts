@@ -51,7 +51,7 @@ export function statusReport(subject: StatusSubject, description: SnapshotDescri
 export const statusActions = { audit: 'audit', export: 'export' } as const;
 
 /** Returns true if the file ends before its database does, for example after an interrupted copy. */
-function isCutOff({ fileSize, pages, pageSize }: SnapshotDescription): boolean {
+export function isCutOff({ fileSize, pages, pageSize }: SnapshotDescription): boolean {
   return fileSize < pages * pageSize;
 }
 

@@ -1,36 +1,59 @@
 /** Situations from public issue trackers, rebuilt with a real etcd: what the reports say to somebody who is in them. */
 import assert from 'node:assert/strict';
-import { mkdtemp, open as openFile, rm } from 'node:fs/promises';
+import { execFile } from 'node:child_process';
+import { mkdtemp, open as openFile, readFile, rm, stat, truncate, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { hasCode } from '../../../src/core/base/errors';
+import { type EtcdscopeError, hasCode } from '../../../src/core/base/errors';
 import { endOfKeyspace } from '../../../src/core/base/keyValue';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { collectFacts, evaluateHealth } from '../../../src/core/health';
 import { findLeftovers, measureSpace, searchValues } from '../../../src/core/inspection';
 import { liveHistory } from '../../../src/core/keyspace/history/liveHistory';
 import { findLocks } from '../../../src/core/keyspace/locks';
+import { planMemberChange, runPlan } from '../../../src/core/operations';
 import { describeSnapshot, openSnapshot } from '../../../src/core/snapshot';
 import { healthReport } from '../../../src/features/health/reportView';
 import { revisionRows } from '../../../src/features/history/revisionRow';
 import { leftoverView } from '../../../src/features/inspection/leftovers/leftoverView';
 import { spaceView } from '../../../src/features/inspection/space/spaceView';
+import { restorePlanView } from '../../../src/features/snapshot/restorePlanView';
 import { statusReport } from '../../../src/features/snapshot/statusReport';
 import { markdownOfReport } from '../../../src/host/dialogs/reportMarkdown';
+import { problemText } from '../../../src/host/errors/problemText';
 import { startEtcd, withEtcd } from '../../support/etcd';
 import { fillQuota } from '../../support/etcd/fillQuota';
+import { findEtcd } from '../../support/etcd/findEtcd';
+import { freePorts } from '../../support/etcd/freePorts';
 import { startGuarded } from '../../support/etcd/guardedProcess';
 import { english } from '../../unit/features/encryptionAudit/localization';
+
+const wording = { l10n: english, connections: { all: [] } };
 
 async function healthOf(store: EtcdStore, endpoints: readonly string[]) {
   const facts = await collectFacts(store, {});
   const configuration = { id: 'a', name: 'production', endpoints };
   const outcome = { kind: 'examined', configuration, facts, report: evaluateHealth(facts) } as const;
-  const view = healthReport(outcome, { wording: { l10n: english, connections: { all: [] } }, language: 'en' });
+  const view = healthReport(outcome, { wording, language: 'en' });
   return { ...view, text: markdownOfReport(view).replaceAll('\\', '') };
 }
+
+/** Returns the error with which a connection fails. */
+const failureOf = (opening: Promise<EtcdStore>) =>
+  opening.then(
+    store => {
+      store.close();
+      return assert.fail('It has connected');
+    },
+    (error: EtcdscopeError) => error,
+  );
+
+/** Returns where a database has the index of the last raft entry that it contains. Unused pages have earlier ones. */
+const indexPositions = (database: Buffer) =>
+  [...database.toString('latin1').matchAll(/consistent_index/g)].map(match => match.index + match[0].length);
 
 const put = (store: EtcdStore, key: string, value: unknown) =>
   store.put(bytesFromText(key), bytesFromText(typeof value === 'string' ? value : JSON.stringify(value)));
@@ -235,5 +258,168 @@ describe('a situation from a public report @anyEtcd', function () {
       assert.deepEqual(finding?.commands, [
         "kubectl patch customresourcedefinitions widgets.stable.example.com --type=merge --patch '{spec: {conversion: {strategy: None, webhook: null}}}'",
       ]);
+    }));
+
+  it('etcd-io/etcd#13766: a member has lost writes, and counts its revisions from there', () =>
+    withEtcd({ members: 3 }, async ({ etcd, open }) => {
+      const [, , victim] = etcd.members;
+      assert.ok(victim);
+      const path = join(victim.dataDirectory, 'member/snap/db');
+      const store = await open({ endpoints: etcd.endpoints.slice(0, 1) });
+      await victim.terminate();
+      const before = await readFile(path);
+      await victim.restart();
+      for (let index = 0; index < 20; index++) {
+        await put(store, `/lost/${index}`, '');
+      }
+      // A linearizable read, for which it applies all writes.
+      await (await open({ endpoints: [victim.endpoint] })).range({ key: bytesFromText('/lost/0') });
+      await victim.terminate();
+      // As the bug did: the index is saved, but not the writes.
+      const after = await readFile(path);
+      const applied = Math.max(...indexPositions(after).map(position => Number(after.readBigUInt64BE(position))));
+      for (const position of indexPositions(before)) {
+        before.writeBigUInt64BE(BigInt(applied), position);
+      }
+      await writeFile(path, before);
+      await victim.restart();
+      const all = await open();
+      const assertFound = async () => {
+        const { text, verdict } = await healthOf(all, etcd.endpoints);
+        assert.match(verdict.sentence, /^The members hold different data: /);
+        assert.match(text, /`member2` · \S+ · revision 21\n- `member3` · \S+ · revision 1\n/);
+      };
+      // The hashes at revision 1 are equal.
+      await assertFound();
+      // Now there is no revision that all of them can hash.
+      await promisify(execFile)(etcd.binaries.etcdctl, [`--endpoints=${etcd.endpoints[0]}`, 'compact', '21']);
+      await assertFound();
+    }));
+
+  it('k3s-io/k3s#8824: the file of an interrupted backup is to be restored', () =>
+    withEtcd({}, async ({ etcd }) => {
+      const fileName = 'etcd-snapshot.part';
+      const path = join(folder, fileName);
+      await etcd.etcdctl(['snapshot', 'save', path]);
+      await truncate(path, (await stat(path)).size - 32 - 4096);
+      const description = await describeSnapshot(path);
+      assert.match(
+        statusReport({ name: 'a', path, isChanged: false }, description, english).verdict.sentence,
+        /^Incomplete/,
+      );
+      const plan = {
+        system: 'k3s',
+        dataDirectory: '/a',
+        folder,
+        fileName,
+        description,
+        hasKubernetes: true,
+        token: 'a',
+      } as const;
+      assert.equal(restorePlanView(plan, 'a', english).verdict.sentence, 'The snapshot is incomplete');
+    }));
+
+  it('etcd-io/etcd#13630: the certificate of a server is used for a client', () =>
+    withEtcd({ tls: 'mutual' }, async ({ etcd, open }) => {
+      assert.ok(etcd.certificates);
+      const { ca, serverOnly, otherClient } = etcd.certificates;
+      const sentenceFor = async (pair: typeof serverOnly) =>
+        problemText(await failureOf(open({ tls: { ca, ...pair } })), wording).sentence;
+      assert.match(await sentenceFor(serverOnly), /extended key usage does not include client authentication/);
+      assert.match(await sentenceFor(otherClient), /Choose one that the CA of the cluster signed/);
+    }));
+
+  it('apache/apisix-docker#387: a member advertises 0.0.0.0 to its clients', () =>
+    withEtcd({ advertise: ({ url }) => url.replace('127.0.0.1', '0.0.0.0') }, async ({ etcd, open }) => {
+      const { text } = await healthOf(await open(), etcd.endpoints);
+      assert.match(text, /Set `--advertise-client-urls` to an address at which clients reach it/);
+      assert.doesNotMatch(text, /nothing has to be done/);
+    }));
+
+  it('gardener/etcd-backup-restore#847: a member was added, and started as if the cluster were new', () =>
+    withEtcd({}, async ({ etcd, open }) => {
+      const [client = '', peer] = (await freePorts(2)).map(port => `http://127.0.0.1:${port}`);
+      const added = await etcd.etcdctl(['member', 'add', 'new', '--learner', `--peer-urls=${peer}`]);
+      const server = await startGuarded(etcd.binaries.etcd, [
+        ...[
+          '--name=new',
+          `--data-dir=${folder}`,
+          `--listen-client-urls=${client}`,
+          `--advertise-client-urls=${client}`,
+        ],
+        ...[`--listen-peer-urls=${peer}`, `--initial-advertise-peer-urls=${peer}`, '--initial-cluster-state=new'],
+        `--initial-cluster=${/ETCD_INITIAL_CLUSTER="(.+)"/.exec(added)?.[1]}`,
+      ]);
+      try {
+        while (!/cluster ID mismatch/.test(server.output())) {
+          assert.ok(!server.hasExited(), server.output());
+          await sleep(50);
+        }
+        const endpoints = [...etcd.endpoints, client];
+        const { text } = await healthOf(await open({ endpoints }), endpoints);
+        assert.match(text, /If its log says "cluster ID mismatch", stop it and move its data directory away first/);
+        assert.match(text, /It can also be the endpoint of the member that was added and has not joined yet\./);
+        assert.doesNotMatch(text, /--etcd-servers/);
+      } finally {
+        await server.kill();
+      }
+    }));
+
+  it('etcd-io/etcd#8377: a member is running, but a firewall blocks the peer port of the others', async () => {
+    const [client = '', peer, blocked] = (await freePorts(3)).map(port => `http://127.0.0.1:${port}`);
+    const server = await startGuarded((await findEtcd('3.5')).etcd, [
+      ...['--name=a', `--data-dir=${folder}`, `--listen-client-urls=${client}`, `--advertise-client-urls=${client}`],
+      ...[
+        `--listen-peer-urls=${peer}`,
+        `--initial-advertise-peer-urls=${peer}`,
+        `--initial-cluster=a=${peer},b=${blocked}`,
+      ],
+    ]);
+    try {
+      const connect = () => failureOf(openEtcd({ endpoints: [client], timeouts: { connect: 2000 } }));
+      let error = await connect();
+      for (; error.code === 'connection.refused'; error = await connect()) {
+        assert.ok(!server.hasExited(), server.output());
+        await sleep(50);
+      }
+      const configuration = { id: 'a', name: 'production', endpoints: [client] };
+      const view = healthReport({ kind: 'unreached', configuration, error, takenAt: 0 }, { wording, language: 'en' });
+      const text = markdownOfReport(view);
+      assert.match(view.verdict.sentence, /accepted the connection but did not answer in time$/);
+      assert.match(text, /a member does not answer until it has joined a quorum/);
+      assert.match(text, /connect to each other on their peer port/);
+      assert.doesNotMatch(text, /not reachable|None of these/);
+    } finally {
+      await server.kill();
+    }
+  });
+
+  it('k3s-io/k3s#5991: the address of a member has changed, and the member list has the old one', () =>
+    withEtcd({ members: 3, hasPeerProxies: true }, async ({ etcd, open }) => {
+      const store = await open();
+      const title = '1 member works, but the others cannot connect to its peer URL';
+      const findingOnce = async (isExpected: boolean) => {
+        for (;;) {
+          const { sections } = await healthOf(store, etcd.endpoints);
+          const finding = sections[0]?.findings?.find(each => each.title === title);
+          if ((finding !== undefined) === isExpected) {
+            return finding;
+          }
+          await sleep(100);
+        }
+      };
+      const old = etcd.peerProxies[2];
+      assert.ok(old);
+      await old.close();
+      const finding = await findingOnce(true);
+      assert.match(JSON.stringify(finding?.items), new RegExp(`member3.+peer URL http://127.0.0.1:${old.port}`));
+      assert.equal(finding?.action?.label, 'Edit Peer URLs…');
+
+      const facts = await collectFacts(store);
+      const member = facts.members.find(({ name }) => name === 'member3')?.id ?? 0n;
+      const peerUrls = [`http://127.0.0.1:${old.targetPort}`];
+      const { outcome } = await runPlan(store, planMemberChange(facts, { kind: 'updatePeerUrls', member, peerUrls }));
+      assert.equal(outcome, 'done');
+      await findingOnce(false);
     }));
 });

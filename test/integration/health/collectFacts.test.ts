@@ -5,7 +5,15 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Etcd3 } from 'etcd3';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { collectFacts, evaluateHealth, type HealthCheck, type HealthFacts } from '../../../src/core/health';
+import {
+  collectFacts,
+  collectMembers,
+  evaluateHealth,
+  type HealthCheck,
+  type HealthFacts,
+} from '../../../src/core/health';
+import { findRevisionGap } from '../../../src/core/health/clusterFacts';
+import { Deadline } from '../../../src/core/health/members/deadline';
 import { type EtcdMember, isEtcdUnderTest, type RunningEtcd, startRefusingProxy, withEtcd } from '../../support/etcd';
 
 const bytes = bytesFromText;
@@ -124,6 +132,23 @@ describe('facts of a health check', function () {
       const { status, members, measured } = check(facts, 'hashKv');
       assert.deepEqual([status, measured?.hashes, measured?.compared], ['critical', 2, 3]);
       assert.equal(new Set(members?.map(({ details }) => details?.[0])).size, 2);
+    }));
+
+  it('do not take a member that lags for one with different data', () =>
+    withEtcd({ members: 3 }, async ({ etcd, open }) => {
+      const store = await open();
+      await store.put(bytes('/a'), bytes('1'));
+      const earlier = await collectMembers(store, { deadlineMilliseconds: 30_000 });
+      await store.put(bytes('/a'), bytes('2'));
+      await etcd.etcdctl(['endpoint', 'health']);
+      const later = await collectMembers(store, { deadlineMilliseconds: 30_000 });
+      // One status from before the last write, as a member that lags reports it.
+      const [first] = earlier.members;
+      assert.ok(first);
+      const members = [first, ...later.members.filter(({ id }) => id !== first.id)];
+      assert.ok(new Set(members.map(({ status }) => status.value?.header.revision)).size > 1);
+      const options = { access: store.memberAccess, deadline: new Deadline(30_000) };
+      assert.equal(await findRevisionGap(members, options), undefined);
     }));
 
   it('find that the quota is used up, by alarm and by size', () =>

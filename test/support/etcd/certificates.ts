@@ -28,6 +28,8 @@ export interface TestCertificates {
   /** Valid, but for `elsewhere.example` and 192.0.2.1 only. */
   readonly wrongHostServer: CertificateAndKey;
   readonly expiredClient: CertificateAndKey;
+  /** Valid, but not for client authentication. */
+  readonly serverOnly: CertificateAndKey;
   /** An authority that signed none of the above, and a client of its own. */
   readonly otherCa: string;
   readonly otherClient: CertificateAndKey;
@@ -37,7 +39,7 @@ interface Subject {
   readonly commonName: string;
   /** DNS names and IP addresses; none for a client or an authority. */
   readonly hosts?: readonly string[];
-  readonly use: 'authority' | 'server' | 'client';
+  readonly use: 'authority' | 'server' | 'serverOnly' | 'client';
   readonly notBefore?: Date;
   readonly notAfter?: Date;
 }
@@ -83,6 +85,7 @@ export function makeCertificates(): TestCertificates {
       issue(authority, { commonName: 'elsewhere', hosts: ['elsewhere.example', '192.0.2.1'], use: 'server' }),
     ),
     expiredClient: pemPair(issue(authority, { commonName: 'client', use: 'client', ...long })),
+    serverOnly: pemPair(issue(authority, { commonName: 'server', hosts, use: 'serverOnly' })),
     otherCa: other.certificate,
     otherClient: pemPair(issue(other, { commonName: 'client', use: 'client' })),
   };
@@ -142,7 +145,10 @@ function extensionsFor(subject: Subject, publicKey: KeyObject, issuerKeyIdentifi
   ];
   if (!isAuthority) {
     // serverAuth and clientAuth. etcd's own gateway dials its server with the server's certificate: that needs both.
-    const uses = subject.use === 'server' ? ['1.3.6.1.5.5.7.3.1', '1.3.6.1.5.5.7.3.2'] : ['1.3.6.1.5.5.7.3.2'];
+    const uses = [
+      ...(subject.use === 'client' ? [] : ['1.3.6.1.5.5.7.3.1']),
+      ...(subject.use === 'serverOnly' ? [] : ['1.3.6.1.5.5.7.3.2']),
+    ];
     extensions.push(extension('2.5.29.37', derSequence(...uses.map(derObjectIdentifier))));
   }
   if (subject.hosts) {

@@ -76,11 +76,25 @@ function allAlarms({ alarmList, members }: HealthFacts): readonly AlarmFacts[] |
 
 /**
  * Compares the members' hashes at one revision. Two hashes are comparable only if both members had compacted to the same
- * revision.
+ * revision. Members whose revisions have drifted apart differ whatever their hashes are.
  */
-export const hashKv: Check<'hashKv'> = ({ consistency, members }) => {
+export const hashKv: Check<'hashKv'> = ({ consistency, revisionGap, members }) => {
   if (members.length === 1) {
     return undefined;
+  }
+  if (revisionGap) {
+    // Which side is right is not known: a member can also have applied writes twice.
+    const findings = members.flatMap(member => {
+      const revision = member.status.value?.header.revision;
+      return revision === undefined ? [] : [findingOf(member, { status: 'critical', details: [revision.toString()] })];
+    });
+    return {
+      id: 'hashKv',
+      theme: 'consistency',
+      status: 'critical',
+      measured: { revision: revisionGap.revision.toString(), hashes: 0, compared: findings.length, hasGap: true },
+      members: findings,
+    };
   }
   const { value, problem } = consistency;
   if (!value) {

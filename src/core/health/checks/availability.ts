@@ -156,6 +156,27 @@ export const advertisedAddresses: Check<'advertisedAddresses'> = ({ members }) =
   };
 };
 
+/**
+ * Finds members that work although no other member can connect to them, as after their IP address has changed. They get the writes over
+ * the connections that they open themselves, but a snapshot is sent to their peer URL (etcd-io/etcd, server/etcdserver/api/rafthttp).
+ */
+export const peerUrls: Check<'peerUrls'> = ({ members }) => {
+  const working = members.filter(({ linearizableRead }) => linearizableRead.value !== undefined);
+  const unreached = working.filter(({ id, status }) => {
+    const others = working.filter(other => other.id !== id && other.status.value?.leader === status.value?.leader);
+    return others.length > 0 && others.every(({ metrics }) => metrics.value?.activePeers?.includes(id) === false);
+  });
+  return unreached.length === 0
+    ? undefined
+    : {
+        id: 'peerUrls',
+        theme: 'availability',
+        status: 'warning',
+        measured: { unreached: unreached.length },
+        members: unreached.map(member => findingOf(member, { status: 'warning', details: member.peerUrls })),
+      };
+};
+
 function leadsTo({ answeredBy }: EndpointFacts, { id }: MemberFacts): boolean {
   return answeredBy?.value === id;
 }
@@ -193,13 +214,14 @@ export const memberCount: Check<'memberCount'> = (facts, thresholds) => {
 /** An endpoint that remained after its member was replaced makes no member unhealthy. */
 export const unusedEndpoints: Check<'unusedEndpoints'> = facts => {
   const unused = endpointsWithoutMember(facts);
+  const hasUnstarted = facts.members.some(({ isStarted }) => !isStarted);
   return unused.length === 0
     ? undefined
     : {
         id: 'unusedEndpoints',
         theme: 'availability',
         status: 'warning',
-        measured: { endpoints: unused.map(({ url }) => url) },
+        measured: { endpoints: unused.map(({ url }) => url), ...(hasUnstarted && { hasUnstarted }) },
         members: unused.map(endpoint => unmatched(endpoint, 'warning')),
       };
 };

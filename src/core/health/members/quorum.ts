@@ -41,7 +41,7 @@ export function unusedEndpoints({ memberList, members, unmatchedEndpoints }: Clu
 }
 
 /** Returns the leader that most members report; if several are tied, the one with the highest term. */
-export function leaderOf(members: readonly MemberFacts[]): bigint | undefined {
+export function leaderOf(members: readonly Pick<MemberFacts, 'status'>[]): bigint | undefined {
   const named = new Map<bigint, { count: number; term: bigint }>();
   for (const { status } of members) {
     if (status.value && status.value.leader !== 0n) {

@@ -1,3 +1,4 @@
+import type { UnusableAddress } from '../../../core/etcd';
 import type { CheckMeasures, CheckOf, MemberFinding } from '../../../core/health/healthReport';
 import type { Localization } from '../../../host/dialogs/messageText';
 import { onlyEndpointAdvice } from '../healthVerdict';
@@ -10,6 +11,7 @@ export const availabilityTexts: TextsOf<
   | 'livez'
   | 'readyz'
   | 'advertisedAddresses'
+  | 'peerUrls'
   | 'quorum'
   | 'memberCount'
   | 'unstartedMembers'
@@ -116,11 +118,31 @@ export const availabilityTexts: TextsOf<
             tried,
           }),
     why: l10n.t('Clients that discover the members, such as `etcdctl --cluster`, connect to these URLs.'),
-    advice: (_check, { etcdctl }) => ({
-      text: l10n.t(
-        'If this machine is outside the network of the cluster, nothing is wrong. Otherwise correct `--advertise-client-urls` of the member and restart it.',
-      ),
+    advice: (check, { etcdctl }) => ({
+      text: failing(check).some(({ problem }) => wrongEverywhere.has(problem?.facts.reason))
+        ? l10n.t(
+            'An address such as `0.0.0.0` or `localhost` leads no client on a different machine or in a different container to the member. Set `--advertise-client-urls` to an address at which clients reach it, and restart it.',
+          )
+        : l10n.t(
+            'If these addresses are meant for a network that this machine is not in, nothing has to be done. Otherwise correct `--advertise-client-urls` of the member and restart it.',
+          ),
       commands: [etcdctl(['member', 'list', '-w', 'table'])],
+    }),
+  },
+  peerUrls: {
+    name: l10n.t('Peer URLs'),
+    found: ({ unreached }) =>
+      unreached === 1
+        ? l10n.t('1 member works, but the others cannot connect to its peer URL')
+        : l10n.t('{unreached} members work, but the others cannot connect to their peer URLs', { unreached }),
+    said: ({ details = [] }) => l10n.t('peer URL {urls}', { urls: details.join(', ') }),
+    why: l10n.t(
+      'Such a member gets the writes over connections that it has opened itself. If it falls far behind, it cannot catch up: the leader sends snapshots to its peer URL.',
+    ),
+    advice: () => ({
+      text: l10n.t(
+        'If the member has just started, run the health check again. If its address has changed, edit its peer URLs: a new `--initial-advertise-peer-urls` alone does not change the member list. Otherwise, check its firewall and its peer certificate.',
+      ),
     }),
   },
   quorum: {
@@ -152,7 +174,7 @@ export const availabilityTexts: TextsOf<
             : measured?.unstarted !== undefined &&
                 measured.reachable + measured.notAsked + measured.unstarted >= measured.quorum
               ? l10n.t(
-                  'A member was added and has never started, and without it there is no quorum. Start it on its machine with `--initial-cluster-state=existing`: that solves the problem without data loss. Until then, it cannot be removed. If it cannot be started, save a snapshot from a member that is left, open the file, and follow its restore plan.',
+                  'A member was added and has never started, and without it there is no quorum. Start it on its machine with an empty data directory and `--initial-cluster-state=existing`: that solves the problem without data loss. Until then, it cannot be removed. If it cannot be started, save a snapshot from a member that is left, open the file, and follow its restore plan.',
                 )
               : l10n.t(
                   'Bring back members whose disks are intact: that restores the quorum without data loss. Copy their data directories first. Only if a majority is lost for good: save a snapshot from a member that is left, open the file, and follow its restore plan.',
@@ -193,19 +215,16 @@ export const availabilityTexts: TextsOf<
     why: l10n.t(
       'Even if it never starts, an added member counts towards the quorum, and an added learner prevents other members from joining as learners, as kubeadm, k3s and RKE2 do.',
     ),
-    advice: (check, { etcdctl, hasQuorum }) =>
-      hasQuorum
-        ? {
-            text: l10n.t(
-              'Start it with `--initial-cluster-state=existing` and the peer URL it was added with, or remove it:',
-            ),
-            commands: failing(check).map(({ memberId }) => etcdctl(['member', 'remove', memberId])),
-          }
-        : {
-            text: l10n.t(
-              'Start it with `--initial-cluster-state=existing` and the peer URL it was added with. Without a quorum, it cannot be removed.',
-            ),
-          },
+    advice: (check, { etcdctl, hasQuorum }) => ({
+      text: [
+        l10n.t('Start it with `--initial-cluster-state=existing` and the peer URL it was added with.'),
+        l10n.t(
+          'If it is already running, it could not join. If its log says "cluster ID mismatch", stop it and move its data directory away first: with data, etcd ignores that flag. Otherwise, check the firewall of its peer port.',
+        ),
+        hasQuorum ? l10n.t('If it is not needed, remove it:') : l10n.t('Without a quorum, it cannot be removed.'),
+      ].join(' '),
+      commands: hasQuorum ? failing(check).map(({ memberId }) => etcdctl(['member', 'remove', memberId])) : [],
+    }),
   },
   unusedEndpoints: {
     name: l10n.t('Endpoints of this connection'),
@@ -215,12 +234,16 @@ export const availabilityTexts: TextsOf<
         : l10n.t('This connection has {count} endpoints that no member uses', { count: endpoints.length }),
     said: ({ memberId }) => (memberId === '' ? '' : l10n.t('a member of a different cluster answers')),
     why: l10n.t(
-      'All members were found at other addresses. Such an endpoint is usually that of a member that was replaced or removed.',
+      'All started members were found at other addresses. Such an endpoint is usually that of a member that was replaced or removed.',
     ),
-    advice: () => ({
-      text: l10n.t(
-        'Remove the endpoint from this connection, and add that of the new member if there is one. Do the same for other clients, such as `--etcd-servers` of the API servers.',
-      ),
+    advice: ({ measured }) => ({
+      text: measured?.hasUnstarted
+        ? l10n.t(
+            'It can also be the endpoint of the member that was added and has not joined yet. Solve that first, and remove the endpoint only if this finding remains.',
+          )
+        : l10n.t(
+            'Remove the endpoint from this connection, and add that of the new member if there is one. Do the same for other clients, such as `--etcd-servers` of the API servers.',
+          ),
       remedies: ['editConnection'],
     }),
   },
@@ -241,6 +264,9 @@ export const availabilityTexts: TextsOf<
     }),
   },
 });
+
+/** The reasons why an advertised address is not used that do not depend on the network of this machine. */
+const wrongEverywhere: ReadonlySet<unknown> = new Set<UnusableAddress>(['unspecifiedAddress', 'loopbackAddress']);
 
 function isQuorumLost(measured: CheckMeasures['quorum'] | undefined): boolean {
   return measured !== undefined && !measured.isProven && measured.reachable + measured.notAsked < measured.quorum;

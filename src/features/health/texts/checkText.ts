@@ -4,6 +4,7 @@ import type { Localization } from '../../../host/dialogs/messageText';
 /** A command that a finding offers as a button. */
 export type Remedy =
   | 'editConnection'
+  | 'editPeerUrls'
   | 'freeSpace'
   | 'moveLeader'
   | 'planRestore'

@@ -50,20 +50,26 @@ export const consistencyTexts: TextsOf<
     },
     hashKv: {
       name: l10n.t('Data consistency'),
-      found: ({ revision, hashes, compared }) =>
-        hashes <= 1
-          ? l10n.t('{compared} members hold the same data at revision {revision}', { compared, revision })
-          : l10n.t('{compared} members hold {hashes} different versions of the data at revision {revision}', {
-              compared,
-              hashes,
-              revision,
-            }),
-      said: ({ details: [hash, compactRevision] = [] }) =>
-        hash === undefined
+      found: ({ revision, hashes, compared, hasGap }) =>
+        hasGap
+          ? l10n.t('The members hold different data: they have applied the same writes, but are at different revisions')
+          : hashes <= 1
+            ? l10n.t('{compared} members hold the same data at revision {revision}', { compared, revision })
+            : l10n.t('{compared} members hold {hashes} different versions of the data at revision {revision}', {
+                compared,
+                hashes,
+                revision,
+              }),
+      said: ({ details: [first, compactRevision] = [] }) =>
+        first === undefined
           ? ''
-          : l10n.t('hash {hash}, compacted at {revision}', { hash, revision: compactRevision ?? '0' }),
+          : compactRevision === undefined
+            ? l10n.t('revision {revision}', { revision: first })
+            : Number(compactRevision) > 0
+              ? l10n.t('hash {hash}, compacted at {revision}', { hash: first, revision: compactRevision })
+              : l10n.t('hash {hash}, never compacted', { hash: first }),
       why: l10n.t(
-        'Members whose data differs at the same revision do not recover automatically, and every write can make it worse.',
+        'What a client reads depends on the member that answers. Members whose data differs do not recover automatically, and every write can make it worse.',
       ),
       advice: (_check, cluster) => ({ text: replace, commands: snapshotOfEach(cluster) }),
     },

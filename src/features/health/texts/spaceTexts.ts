@@ -67,10 +67,10 @@ export const spaceTexts: TextsOf<
       advice: (_check, cluster) => ({
         text: cluster.hasKubernetes
           ? l10n.t(
-              'The API server compacts every five minutes. Check that it is running, and that it does not have `--etcd-compaction-interval=0`. To compact manually:',
+              'The API server compacts every five minutes. Check that it is running, and that it does not have `--etcd-compaction-interval=0`. Until then, compact manually.',
             )
           : l10n.t(
-              'Set `--auto-compaction-mode=periodic` and `--auto-compaction-retention=1h` on every member. To compact manually:',
+              'Set `--auto-compaction-mode=periodic` and `--auto-compaction-retention=1h` on every member. Until then, compact manually.',
             ),
         commands: compact(cluster),
       }),

@@ -27,10 +27,15 @@ export function reachingTexts(l10n: Localization): ErrorTexts<'connection' | 'tl
     },
     'connection.timeout': {
       summary: l10n.t('no answer in time'),
-      sentence: ({ cluster }) =>
-        l10n.t('Connecting to {cluster} timed out. Check the endpoint, the firewall and the load of the member.', {
-          cluster,
-        }),
+      sentence: ({ cluster, fact }) =>
+        fact('isAccepted') === 'true'
+          ? l10n.t(
+              '{cluster} accepted the connection but did not answer in time. After its start, a member does not answer until it has joined a quorum. It may also be hung or overloaded, or behind a proxy that cannot reach it.',
+              { cluster },
+            )
+          : l10n.t('Connecting to {cluster} timed out. Check the endpoint, the firewall and the load of the member.', {
+              cluster,
+            }),
     },
     'connection.lost': {
       summary: l10n.t('connection lost'),
@@ -137,10 +142,15 @@ export function reachingTexts(l10n: Localization): ErrorTexts<'connection' | 'tl
             { cluster, date },
           ),
         ) ??
-        l10n.t(
-          '{cluster} rejected the client certificate. Choose one that the CA of the cluster signed for client authentication.',
-          { cluster },
-        ),
+        (fact('usage') === 'notClient'
+          ? l10n.t(
+              '{cluster} rejected the client certificate: its extended key usage does not include client authentication (clientAuth). Choose a client certificate, or issue this one again with that usage.',
+              { cluster },
+            )
+          : l10n.t(
+              '{cluster} rejected the client certificate. Choose one that the CA of the cluster signed for client authentication.',
+              { cluster },
+            )),
     },
     'tls.badCertificateFile': {
       summary: l10n.t('bad certificate file'),

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { evaluateHealth } from '../../../../src/core/health/evaluateHealth';
 import { clusterView } from '../../../../src/features/dashboard/dashboardView';
 import { levelOfStatus } from '../../../../src/features/dashboard/viewContext';
-import { healthFacts, memberFacts, timeout, unreachable } from '../../../support/healthFacts';
+import { healthFacts, memberFacts, metricsFacts, timeout, unreachable } from '../../../support/healthFacts';
 import { context } from '../dashboard/clusterFacts';
 
 describe('the health report and the dashboard', () => {
@@ -10,9 +10,11 @@ describe('the health report and the dashboard', () => {
     healthFacts({
       members: Array.from({ length: up + down }, (_, index) => {
         const id = BigInt(index + 1);
+        const activePeers = Array.from({ length: up }, (_, peer) => BigInt(peer + 1)).filter(peer => peer !== id);
+        const metrics = metricsFacts(id, { activePeers });
         return index >= up
           ? unreachable(id)
-          : memberFacts(id, hasQuorum ? {} : { linearizableRead: { problem: timeout } });
+          : memberFacts(id, { metrics, ...(!hasQuorum && { linearizableRead: { problem: timeout } }) });
       }),
     });
   const verdictsOf = (facts: ReturnType<typeof clusterOf>) => {

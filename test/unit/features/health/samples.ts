@@ -18,6 +18,7 @@ export const sampleMeasures: CheckMeasures = {
   livez: { ok: 2, asked: 3 },
   readyz: { ok: 2, asked: 3 },
   advertisedAddresses: { tried: 3, failed: 1 },
+  peerUrls: { unreached: 1 },
   quorum: { voters: 3, quorum: 2, reachable: 2, notAsked: 0, tolerance: 0, isProven: true },
   memberCount: { voters: 4 },
   unstartedMembers: { unstarted: 1, learners: 0 },
