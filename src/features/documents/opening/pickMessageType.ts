@@ -108,7 +108,7 @@ function askPrefix(title: string, key: Uint8Array, message: string): Thenable<st
     title,
     value: current ?? (text.slice(0, text.lastIndexOf('/') + 1) || text),
     prompt: vscode.l10n.t(
-      'The prefix of the keys whose values are {0}, on all connections. A * between slashes stands for any name.',
+      'The prefix of the keys whose values are {0}, on all connections. A * between slashes matches any name.',
       message,
     ),
     validateInput: prefix =>

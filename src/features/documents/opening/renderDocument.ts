@@ -234,7 +234,7 @@ function titleOf({ format, kind, atRest, value }: DecodedValue, l10n: Localizati
     case 'cbor':
       return l10n.t('A CBOR value, as a hex dump.');
     case 'protobuf':
-      return l10n.t('Probably a protobuf message. For the names of its fields, run "etcd: Open As…".');
+      return l10n.t('Probably a protobuf message, as a hex dump. For its field names, run "etcd: Open As…".');
     default:
       return l10n.t('A binary value, as a hex dump.');
   }
