@@ -136,6 +136,8 @@ export interface ClusterFacts {
   readonly leader?: bigint;
   /** The certificate that the connection presents to the members. */
   readonly clientCertificate?: CertificateDetails;
+  /** Only from a health check, or with `isCompared`. Its absence does not prove that the data is the same. */
+  readonly revisionGap?: RevisionGap;
 }
 
 export interface AuthenticationFacts {
@@ -230,7 +232,6 @@ export interface HealthFacts extends ClusterFacts {
   readonly alarmList: Fact<readonly AlarmFacts[]>;
   readonly authentication: Fact<AuthenticationFacts>;
   readonly consistency: Fact<ConsistencyFacts>;
-  readonly revisionGap?: RevisionGap;
   readonly compaction: Fact<CompactionFacts>;
   /** Absent if the store contains no Kubernetes objects. */
   readonly kubernetes?: Fact<KubernetesFacts>;

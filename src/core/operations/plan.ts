@@ -47,6 +47,8 @@ export interface Plan {
   /** The members of the cluster. If one is added or removed, the plan is outdated. */
   readonly members: readonly PlanMember[];
   readonly steps: readonly PlanStep[];
+  /** Set if the data of the members is known to differ. It is no obstacle: a cluster that is out of space has to be compacted anyway. */
+  readonly hasDifferentData?: true;
 }
 
 /** The share of its quota that every database must be below before the alarm NOSPACE is disarmed. */

@@ -1,6 +1,8 @@
 import type { ClusterFacts, HealthFacts, MemberFacts, ResourceFacts } from '../health';
+import { hashKv } from '../health/checks/alarms';
 import { type MemberSpace, spaceOf } from '../health/members/memberSpace';
 import { wasNotAsked } from '../health/members/quorum';
+import { defaultThresholds } from '../health/thresholds';
 import type { Plan, PlanMember, PlanStep } from './plan';
 
 export interface FreeSpaceOptions {
@@ -62,6 +64,8 @@ export interface FreeSpacePlan extends Plan {
   readonly liveBytes?: number;
   /** True if there is history that a compaction can remove. */
   readonly hasHistory: boolean;
+  /** Set if the cluster was never compacted, and has no Kubernetes API server that would do it. */
+  readonly lacksCompaction?: true;
   /** How far history will reach back, in milliseconds; absent if unknown, or if the plan does not compact. */
   readonly keptHistory?: number;
   /** The prefixes with the most data, largest first. */
@@ -114,6 +118,8 @@ export function planFreeSpace(facts: HealthFacts, options: FreeSpaceOptions = {}
     space,
     ...(liveBytes !== undefined && { liveBytes }),
     hasHistory: (facts.compaction.value?.currentRevision ?? 0n) > (facts.compaction.value?.compactRevision ?? 0n),
+    ...(facts.compaction.value?.compactRevision === 0n && !facts.kubernetes && { lacksCompaction: true as const }),
+    ...(hashKv(facts, defaultThresholds)?.status === 'critical' && { hasDifferentData: true as const }),
     ...keptHistoryOf(facts, options, compactRevision),
     largest,
     obstacles,
@@ -150,7 +156,7 @@ export function planOf(facts: ClusterFacts, steps: readonly PlanStep[], options:
     const quota = quotaOf(spaceOf(member), options);
     return { id, name, peerUrls, isLearner, ...(quota !== undefined && { quota }) };
   });
-  return { clusterId: facts.clusterId ?? 0n, members, steps };
+  return { clusterId: facts.clusterId ?? 0n, members, steps, ...(facts.revisionGap && { hasDifferentData: true }) };
 }
 
 /** Only a quota that the member reports, or that the user knows: an assumed one can be wrong. */

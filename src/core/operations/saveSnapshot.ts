@@ -19,8 +19,7 @@ export interface SaveSnapshotOptions {
   readonly signal?: AbortSignal;
   readonly onProgress?: (progress: SaveProgress) => void;
   /**
-   * The endpoint of the member to save from, as in `MemberFacts`. Defaults to the leader or, without a quorum, to the
-   * member that has applied the most.
+   * The endpoint of the member to save from, as in `MemberFacts`. Defaults to the first of `snapshotSources`.
    */
   readonly member?: string;
   /**
@@ -79,7 +78,8 @@ export async function saveSnapshot(
 ): Promise<SavedSnapshot> {
   const { signal } = options;
   const endpoint =
-    options.member ?? snapshotSources(await collectMembers(store, { isBrief: true, signal }))[0].endpoint;
+    options.member ??
+    snapshotSources(await collectMembers(store, { isBrief: true, isCompared: true, signal }))[0].endpoint;
   return new Saving(store.memberAccess, endpoint, fullPath(path), options).run();
 }
 

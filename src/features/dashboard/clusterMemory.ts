@@ -52,6 +52,25 @@ export class KnownMembers {
   }
 }
 
+/** Milliseconds. */
+const maxGapAge = 60_000;
+
+/** Keeps the proof that the data differs: a check misses a gap if more writes than that arrive while it runs. */
+export class GapMemory {
+  private proof: ClusterFacts | undefined;
+
+  /** Returns the facts with a recent gap. A repair stops or removes a member, which ends the proof. */
+  completed(facts: ClusterFacts): ClusterFacts {
+    const proof = facts.revisionGap ? facts : this.proof;
+    const answering = ({ members }: ClusterFacts) => members.flatMap(({ id, status }) => (status.value ? [id] : []));
+    const isValid =
+      proof && facts.takenAt - proof.takenAt < maxGapAge && answering(proof).every(id => answering(facts).includes(id));
+    this.proof = isValid ? proof : undefined;
+    const revisionGap = this.proof?.revisionGap;
+    return { ...facts, ...(revisionGap && { revisionGap }) };
+  }
+}
+
 type Measures = Pick<MemberFacts, 'metrics' | 'certificate'>;
 
 const maxMembers = 100;

@@ -5,7 +5,7 @@ import { leaderOf } from '../../core/health/members/quorum';
 import { Poller } from '../../host/connections/poller';
 import type { SampleView } from '../../protocol/dashboard';
 import type { SampleHistory } from '../../protocol/sampleHistory';
-import { ClusterMemory, type KnownMembers, MeasuresMemory } from './clusterMemory';
+import { ClusterMemory, GapMemory, type KnownMembers, MeasuresMemory } from './clusterMemory';
 import { inOrderOfNames, memberKey } from './memberFacts';
 import type { Sampler } from './memberSampler';
 
@@ -49,6 +49,7 @@ export class ClusterWatch implements Disposable {
   private readonly changes = new Emitter<void>();
   private readonly samples = new Emitter<SampleView>();
   private readonly memory = new MeasuresMemory();
+  private readonly gaps = new GapMemory();
   private current: WatchState = { phase: 'connecting' };
   private fullCheckAt = Number.NEGATIVE_INFINITY;
 
@@ -134,7 +135,7 @@ export class ClusterWatch implements Disposable {
   }
 
   private take(answered: ClusterFacts): void {
-    const facts = { ...answered, members: inOrderOfNames(answered.members) };
+    const facts = { ...this.gaps.completed(answered), members: inOrderOfNames(answered.members) };
     this.known.learn(facts, this.options.generation?.());
     this.setState({ phase: 'live', facts });
     const { lastTime } = this.history;

@@ -129,7 +129,7 @@ export class DashboardPanel implements Disposable {
 
   private async collect(look: Look): Promise<ClusterFacts> {
     const [{ collectMembers }, store] = await Promise.all([loadHealth(), this.store()]);
-    return collectMembers(store, { ...look, isLinearizableEnough: true, deadlineMilliseconds });
+    return collectMembers(store, { ...look, isLinearizableEnough: true, isCompared: true, deadlineMilliseconds });
   }
 
   /**

@@ -1,5 +1,6 @@
 import type { ClusterFacts, MemberFacts, QuorumFacts } from '../../core/health';
 import { gravestStatus, memberCountStatus, quorumStatus } from '../../core/health/checks/checkTools';
+import { unreachedPeers } from '../../core/health/members/unreachedPeers';
 import { type HistoryView, maxMembers, type NoteView, type QuorumView } from '../../protocol/dashboard';
 import { certificateHeadline } from './certificateHeadline';
 import { highestIndexOf, memberKey, memberName, readProblemOf } from './memberFacts';
@@ -81,8 +82,9 @@ function unreachableView(facts: ClusterFacts, { l10n }: ViewContext): QuorumView
 }
 
 /**
- * Returns the headline. A lost quorum is the most severe problem, then an alarm, which blocks all writes, then a certificate
- * without which nobody can connect, then a slow leader, then the number of members that can still fail.
+ * Returns the headline. A lost quorum is the most severe problem, then an alarm, which blocks all writes, then data that
+ * differs, then a certificate without which nobody can connect, then a slow leader, then a peer URL, then the number of members that
+ * can still fail.
  */
 function headline(
   facts: ClusterFacts,
@@ -100,8 +102,10 @@ function headline(
     own.level === 'bad'
       ? undefined
       : (alarmHeadline(facts.members, context) ??
+        dataHeadline(facts, context) ??
         certificateHeadline(facts, context) ??
-        slowLeaderHeadline(facts, history, context));
+        slowLeaderHeadline(facts, history, context) ??
+        peerHeadline(facts, context));
   return graver ? { ...graver, detail: `${graver.detail} ${own.sentence}` } : own;
 }
 
@@ -125,6 +129,30 @@ function alarmHeadline(members: readonly MemberFacts[], { l10n }: ViewContext): 
     };
   }
   return undefined;
+}
+
+function dataHeadline({ revisionGap }: ClusterFacts, { l10n }: ViewContext): Headline | undefined {
+  return (
+    revisionGap && {
+      level: 'bad',
+      sentence: l10n.t('The members hold different data.'),
+      detail: l10n.t(
+        'They have applied the same writes, but are at different revisions. What a client reads depends on the member that answers. Run Health Check for the repair steps.',
+      ),
+    }
+  );
+}
+
+function peerHeadline({ members }: ClusterFacts, { l10n }: ViewContext): Headline | undefined {
+  // The metrics can be some seconds old. A member that had no connections itself then was down or cut off, and has just returned.
+  const [member] = unreachedPeers(members).filter(({ metrics }) => metrics.value?.activePeers?.length);
+  return (
+    member && {
+      level: 'warning',
+      sentence: l10n.t('The other members cannot connect to the peer URL of {member}.', { member: memberName(member) }),
+      detail: l10n.t('It works, but cannot catch up if it falls far behind. Run Health Check for the repair steps.'),
+    }
+  );
 }
 
 /** Returns the same verdict as the health report. */

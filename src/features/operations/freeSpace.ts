@@ -10,6 +10,7 @@ import type { Services } from '../../host/services';
 import { freeSpaceActions, freeSpaceView } from './freeSpaceView';
 import { askHistoryToKeep } from './historyQuestion';
 import { OperationTabs } from './operationTabs';
+import { differentDataWarnings } from './stepTexts';
 
 const gibibyte = 1024 ** 3;
 
@@ -25,19 +26,20 @@ export class FreeSpace implements Disposable {
       icon: 'archive',
       title: name => vscode.l10n.t('Free Space: {0}', name),
       view: freeSpaceView,
-      question: ({ members, steps }, name) => ({
+      question: (plan, name) => ({
         message: vscode.l10n.t("Free space in '{0}'?", name),
         warning: [
-          ...(steps.some(({ kind }) => kind === 'compact')
+          ...differentDataWarnings(plan, vscode.l10n),
+          ...(plan.steps.some(({ kind }) => kind === 'compact')
             ? [
                 vscode.l10n.t(
                   'Earlier revisions can no longer be read, and deleted keys can no longer be restored from them.',
                 ),
               ]
             : []),
-          members.length === 1
+          plan.members.length === 1
             ? vscode.l10n.t('The cluster does not answer requests while it is defragmented.')
-            : members.some(({ isAbsent }) => isAbsent)
+            : plan.members.some(({ isAbsent }) => isAbsent)
               ? vscode.l10n.t(
                   'One member at a time does not answer requests. Because a different one is down, requests to the whole cluster can wait until then.',
                 )

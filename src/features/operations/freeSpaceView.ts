@@ -5,7 +5,7 @@ import { quantityText, shareText } from '../../protocol/quantityText';
 import { prose, type ReportAction, type ReportBar, type ReportSection, type ReportView } from '../../protocol/report';
 import { goodIfSeen } from '../../protocol/verdict';
 import { forgottenView, type OperationState, operationActions, operationView, type ViewWords } from './operationView';
-import { durationText, memberName } from './stepTexts';
+import { differentDataWarnings, durationText, memberName } from './stepTexts';
 
 export type FreeSpaceState = OperationState<FreeSpacePlan>;
 
@@ -23,18 +23,34 @@ export function freeSpaceView(state: FreeSpaceState | undefined, words: ViewWord
     return forgottenView(title, detail, words);
   }
   const { phase, report, plan, steps } = state;
+  const verdict = phase === 'ended' && report ? resultVerdict(plan, report, words) : planVerdict(plan, words);
   return operationView(
     state,
     {
       title,
-      verdict: phase === 'ended' && report ? resultVerdict(plan, report, words) : planVerdict(plan, words),
+      verdict: plan.hasDifferentData ? differentDataVerdict(verdict, state, l10n) : verdict,
       leftOver: isStillFull(plan, steps) ? l10n.t('etcd still refuses to create or update keys.') : undefined,
       before: [membersSection(state, words)],
-      after: largestSection(state, words),
+      after: [...compactionSection(plan, l10n), ...largestSection(state, words)],
       actions: actionsOf(plan, l10n),
     },
     words,
   );
+}
+
+/** Data that differs is worse than anything about space, except that etcd refuses writes or that there is no plan. */
+function differentDataVerdict(
+  own: ReportView['verdict'],
+  { plan, phase }: FreeSpaceState,
+  l10n: Localization,
+): ReportView['verdict'] {
+  const [warning] = phase === 'planned' ? differentDataWarnings(plan, l10n) : [];
+  const sentence = l10n.t('The members hold different data');
+  const advice = l10n.t('Run Health Check for the repair steps.');
+  if (own.level === 'bad') {
+    return { ...own, detail: `${warning ?? `${sentence}.`} ${own.detail ?? ''}` };
+  }
+  return { level: 'bad', sentence, detail: `${own.sentence.replace(/\.?$/, '.')} ${warning ?? advice}` };
 }
 
 function planVerdict(plan: FreeSpacePlan, { l10n, language }: ViewWords): ReportView['verdict'] {
@@ -337,6 +353,13 @@ function membersSection({ plan, steps, phase }: FreeSpaceState, { l10n, language
       }),
     bars: plan.space.map(bar),
   };
+}
+
+function compactionSection({ lacksCompaction, steps }: FreeSpacePlan, l10n: Localization): readonly ReportSection[] {
+  const text = l10n.t(
+    'This cluster had never been compacted when the plan was made. Without automatic compaction, it will fill up again. Set `--auto-compaction-mode=periodic` and `--auto-compaction-retention=1h` on every member.',
+  );
+  return lacksCompaction && steps.length > 0 ? [{ title: l10n.t('Automatic Compaction'), text: prose(text) }] : [];
 }
 
 function largestSection({ plan }: FreeSpaceState, { l10n, language }: ViewWords): readonly ReportSection[] {

@@ -16,7 +16,7 @@ import { localization, textLanguage } from '../../host/numberText';
 import type { Services } from '../../host/services';
 import { quantityText } from '../../protocol/quantityText';
 import { askHistoryToKeep } from './historyQuestion';
-import { doneText, memberName, type StepWords, stepView } from './stepTexts';
+import { differentDataWarnings, doneText, memberName, type StepWords, stepView } from './stepTexts';
 
 interface QuestionContext {
   readonly title: string;
@@ -58,7 +58,8 @@ async function runSteps(services: Services, target: unknown, title: string, ask:
   const facts = await withCancellableProgress(
     vscode.l10n.t("Checking the members of '{0}'", name),
     undefined,
-    async (_report, signal): Promise<ClusterFacts> => (await loadHealth()).collectMembers(store, { signal }),
+    async (_report, signal): Promise<ClusterFacts> =>
+      (await loadHealth()).collectMembers(store, { isCompared: true, signal }),
   );
   const member = facts.members.find(({ id }) => isMemberTarget(target) && id.toString(16) === target.memberId);
   const steps = await ask(facts, { title, store, member });
@@ -132,7 +133,7 @@ function isConfirmed(plan: StepWords['plan'], title: string, name: string): Prom
   });
   return confirmDanger({
     message: questionOf(plan, name),
-    detail: lines.join('\n'),
+    detail: [...differentDataWarnings(plan, localization), ...lines].join('\n'),
     confirmLabel: title,
   });
 }

@@ -201,3 +201,14 @@ function expectation(step: PlanStep, { plan, l10n }: StepWords): string {
       return l10n.t('Then restart it with the new URLs. Until then, the other members do not reach it.');
   }
 }
+
+/** Returns what to know before a plan compacts members whose data differs; nothing for any other plan. */
+export function differentDataWarnings({ hasDifferentData, steps }: Plan, l10n: Localization): readonly string[] {
+  return hasDifferentData && steps.some(({ kind }) => kind === 'compact')
+    ? [
+        l10n.t(
+          'The members hold different data, and compacting removes the history that shows what happened. Run Health Check and save a snapshot of each member first.',
+        ),
+      ]
+    : [];
+}

@@ -22,7 +22,7 @@ import { askForFile } from '../../host/dialogs/saveText';
 import { errorSentence } from '../../host/errors/errorSentences';
 import { commands } from '../../host/ids';
 import { loadEncryption, loadHealth, loadOperations, loadSnapshot } from '../../host/lazy';
-import { textLanguage } from '../../host/numberText';
+import { numberText, textLanguage } from '../../host/numberText';
 import type { Services } from '../../host/services';
 import { quantityText } from '../../protocol/quantityText';
 import { ageText, type SavedResult, savedText } from './savedSnapshotText';
@@ -77,33 +77,45 @@ export async function save(services: Services, target: unknown): Promise<void> {
     void showErrorMessage(vscode.l10n.t('The snapshot was not saved. {0}', reason));
     return;
   }
-  await showResult({ saved, audit, isQuorumLost });
+  await showResult({
+    saved,
+    audit,
+    isQuorumLost,
+    differingSource: facts.revisionGap && (member.name || member.endpoint),
+  });
 }
 
 function membersOf(store: EtcdStore, name: string): Promise<ClusterFacts> {
   return withCancellableProgress(
     vscode.l10n.t("Checking the members of '{0}'", shortened(name)),
     undefined,
-    async (_report, signal) => (await loadHealth()).collectMembers(store, { isBrief: true, signal }),
+    async (_report, signal) => (await loadHealth()).collectMembers(store, { isBrief: true, isCompared: true, signal }),
   );
 }
 
 /**
  * Returns the leader. Without a quorum, lets the user choose among the members that answer, because the latest writes can
- * be missing from all of them.
+ * be missing from all of them. Also if their data differs, because the majority is not always right.
  */
 async function chooseMember(facts: ClusterFacts, isQuorumLost: boolean, title: string): Promise<Source | undefined> {
   const sources = (await loadOperations()).snapshotSources(facts);
-  if (!isQuorumLost) {
+  if (!isQuorumLost && !facts.revisionGap) {
     return sources[0];
   }
   const items = sources.map(source => ({
     label: shortened(source.name || source.endpoint),
     description: source.name ? source.endpoint : '',
-    detail: ageText(source, sources[0], vscode.l10n),
+    detail:
+      facts.revisionGap && source.status.value
+        ? vscode.l10n.t('Revision {0}', numberText(source.status.value.header.revision))
+        : ageText(source, sources[0], vscode.l10n),
     source,
   }));
-  const placeHolder = vscode.l10n.t('Choose a member: quorum is lost, so the latest writes can be missing');
+  const placeHolder = facts.revisionGap
+    ? vscode.l10n.t(
+        'Choose a member: the members hold different data. If most of them agree, the first is one of those',
+      )
+    : vscode.l10n.t('Choose a member: quorum is lost, so the latest writes can be missing');
   return (await showQuickPick(items, { title, placeHolder }))?.source;
 }
 

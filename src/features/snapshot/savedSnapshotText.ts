@@ -10,11 +10,13 @@ export interface SavedResult {
   /** How the Secrets in the file are encrypted; undefined if unknown. */
   readonly audit?: AuditReport | undefined;
   readonly isQuorumLost: boolean;
+  /** The name of the member that the file is from, if the data of the members differs. */
+  readonly differingSource?: string | undefined;
 }
 
 /** Says what a saved snapshot contains, and what the user must know about it. */
 export function savedText(
-  { saved, audit, isQuorumLost }: SavedResult,
+  { saved, audit, isQuorumLost, differingSource }: SavedResult,
   l10n: Localization,
   language: string,
 ): { readonly text: string; readonly isWarning: boolean } {
@@ -27,6 +29,12 @@ export function savedText(
     size: quantityText(size, 'bytes', language),
   });
   const warnings = [
+    differingSource === undefined
+      ? undefined
+      : l10n.t(
+          'The members hold different data, and the file has the data of {member}. Run Health Check before you restore it.',
+          { member: nameText(differingSource) },
+        ),
     disagreement && disagreementText(disagreement, l10n, number),
     isQuorumLost ? l10n.t('Quorum is lost, so the latest writes can be missing.') : undefined,
     audit && unprovenText(audit, l10n, number),

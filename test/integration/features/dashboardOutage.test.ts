@@ -18,7 +18,7 @@ it('the dashboard keeps names, versions and roles when all members are down @any
   withEtcd({ members: 3 }, async ({ etcd, open }) => {
     const store = await open();
     const watch = new ClusterWatch({
-      collect: look => collectMembers(store, { ...look, isLinearizableEnough: true }),
+      collect: look => collectMembers(store, { ...look, isLinearizableEnough: true, isCompared: true }),
       intervalMilliseconds: () => interval,
     });
     const viewOnce = (isExpected: (view: ClusterView) => boolean) =>
@@ -84,7 +84,7 @@ it('a leader that stops for moments is the cause of slow reads, not the follower
     const process = etcd.members.find(({ endpoint }) => endpoint === leading?.endpoint);
     assert.ok(leading && process);
     const watch = new ClusterWatch({
-      collect: look => collectMembers(store, { ...look, isLinearizableEnough: true }),
+      collect: look => collectMembers(store, { ...look, isLinearizableEnough: true, isCompared: true }),
       intervalMilliseconds: () => interval,
     });
     const ended = new AbortController();

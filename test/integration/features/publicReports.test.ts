@@ -10,17 +10,37 @@ import { bytesFromText } from '../../../src/core/base/bytes';
 import { type EtcdscopeError, hasCode } from '../../../src/core/base/errors';
 import { endOfKeyspace } from '../../../src/core/base/keyValue';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
-import { collectFacts, evaluateHealth } from '../../../src/core/health';
+import {
+  type ClusterFacts,
+  collectFacts,
+  collectMembers,
+  defaultThresholds,
+  evaluateHealth,
+} from '../../../src/core/health';
+import { findRevisionGap } from '../../../src/core/health/clusterFacts';
+import { Deadline } from '../../../src/core/health/members/deadline';
 import { findLeftovers, measureSpace, searchValues } from '../../../src/core/inspection';
 import { liveHistory } from '../../../src/core/keyspace/history/liveHistory';
 import { findLocks } from '../../../src/core/keyspace/locks';
-import { planMemberChange, runPlan } from '../../../src/core/operations';
+import {
+  planFreeSpace,
+  planMemberChange,
+  planOf,
+  runPlan,
+  saveSnapshot,
+  snapshotSources,
+} from '../../../src/core/operations';
 import { describeSnapshot, openSnapshot } from '../../../src/core/snapshot';
+import { GapMemory } from '../../../src/features/dashboard/clusterMemory';
+import { quorumView } from '../../../src/features/dashboard/quorumView';
 import { healthReport } from '../../../src/features/health/reportView';
 import { revisionRows } from '../../../src/features/history/revisionRow';
 import { leftoverView } from '../../../src/features/inspection/leftovers/leftoverView';
 import { spaceView } from '../../../src/features/inspection/space/spaceView';
+import { freeSpaceView } from '../../../src/features/operations/freeSpaceView';
+import { differentDataWarnings } from '../../../src/features/operations/stepTexts';
 import { restorePlanView } from '../../../src/features/snapshot/restorePlanView';
+import { savedText } from '../../../src/features/snapshot/savedSnapshotText';
 import { statusReport } from '../../../src/features/snapshot/statusReport';
 import { markdownOfReport } from '../../../src/host/dialogs/reportMarkdown';
 import { problemText } from '../../../src/host/errors/problemText';
@@ -80,6 +100,45 @@ async function addMember(etcdctl: (args: readonly string[]) => Promise<string>):
   ) {
     await sleep(500);
   }
+}
+
+type Cluster = Parameters<Parameters<typeof withEtcd>[1]>[0];
+
+/** Leaves member3 at revision 1, and the others at 21. */
+async function loseWrites({ etcd, open }: Pick<Cluster, 'etcd' | 'open'>): Promise<void> {
+  const [, , victim] = etcd.members;
+  assert.ok(victim);
+  const path = join(victim.dataDirectory, 'member/snap/db');
+  const store = await open({ endpoints: etcd.endpoints.slice(0, 1) });
+  await victim.terminate();
+  const before = await readFile(path);
+  await victim.restart();
+  for (let index = 0; index < 20; index++) {
+    await put(store, `/lost/${index}`, '');
+  }
+  // A linearizable read, for which it applies all writes.
+  await (await open({ endpoints: [victim.endpoint] })).range({ key: bytesFromText('/lost/0') });
+  await victim.terminate();
+  // As the bug did: the index is saved, but not the writes.
+  const after = await readFile(path);
+  const applied = Math.max(...indexPositions(after).map(position => Number(after.readBigUInt64BE(position))));
+  for (const position of indexPositions(before)) {
+    before.writeBigUInt64BE(BigInt(applied), position);
+  }
+  await writeFile(path, before);
+  await victim.restart();
+}
+
+const compared = (store: EtcdStore) => collectMembers(store, { isCompared: true });
+
+const headlineOf = (facts: ClusterFacts) =>
+  quorumView(facts, { ...wording, language: 'en', now: facts.takenAt, thresholds: defaultThresholds });
+
+async function freeSpaceOf(store: EtcdStore) {
+  const plan = planFreeSpace(await collectFacts(store));
+  const state = { plan, takenAt: 0, phase: 'planned', steps: [] } as const;
+  const view = freeSpaceView(state, { name: 'a', l10n: english, language: 'en' });
+  return { ...view, text: markdownOfReport(view) };
 }
 
 describe('a situation from a public report @anyEtcd', function () {
@@ -262,27 +321,7 @@ describe('a situation from a public report @anyEtcd', function () {
 
   it('etcd-io/etcd#13766: a member has lost writes, and counts its revisions from there', () =>
     withEtcd({ members: 3 }, async ({ etcd, open }) => {
-      const [, , victim] = etcd.members;
-      assert.ok(victim);
-      const path = join(victim.dataDirectory, 'member/snap/db');
-      const store = await open({ endpoints: etcd.endpoints.slice(0, 1) });
-      await victim.terminate();
-      const before = await readFile(path);
-      await victim.restart();
-      for (let index = 0; index < 20; index++) {
-        await put(store, `/lost/${index}`, '');
-      }
-      // A linearizable read, for which it applies all writes.
-      await (await open({ endpoints: [victim.endpoint] })).range({ key: bytesFromText('/lost/0') });
-      await victim.terminate();
-      // As the bug did: the index is saved, but not the writes.
-      const after = await readFile(path);
-      const applied = Math.max(...indexPositions(after).map(position => Number(after.readBigUInt64BE(position))));
-      for (const position of indexPositions(before)) {
-        before.writeBigUInt64BE(BigInt(applied), position);
-      }
-      await writeFile(path, before);
-      await victim.restart();
+      await loseWrites({ etcd, open });
       const all = await open();
       const assertFound = async () => {
         const { text, verdict } = await healthOf(all, etcd.endpoints);
@@ -295,6 +334,93 @@ describe('a situation from a public report @anyEtcd', function () {
       await promisify(execFile)(etcd.binaries.etcdctl, [`--endpoints=${etcd.endpoints[0]}`, 'compact', '21']);
       await assertFound();
     }));
+
+  it('etcd-io/etcd#13766: the member that has lost writes leads, and somebody watches, saves and compacts', () =>
+    withEtcd({ members: 3 }, async ({ etcd, open }) => {
+      await loseWrites({ etcd, open });
+      const store = await open();
+      const { members } = await collectMembers(store);
+      const victim = members.find(({ name }) => name === 'member3')?.id ?? 0n;
+      await etcd.etcdctl(['move-leader', victim.toString(16)]);
+      let facts = await compared(store);
+      while (
+        !facts.members.every(
+          ({ status, linearizableRead }) => status.value?.leader === victim && linearizableRead.value,
+        )
+      ) {
+        facts = await compared(store);
+      }
+      assert.deepEqual(
+        [headlineOf(facts)?.level, headlineOf(facts)?.sentence],
+        ['bad', 'The members hold different data.'],
+      );
+
+      const saved = await saveSnapshot(store, join(folder, 'a.db'));
+      assert.equal(saved.status.keys, 20);
+      const differingSource = snapshotSources(facts)[0].name;
+      const { text, isWarning } = savedText({ saved, isQuorumLost: false, differingSource }, english, 'en');
+      assert.match(text, /The members hold different data, and the file has the data of member[12]\./);
+      assert.ok(isWarning);
+
+      const warning = /compacting removes the history that shows what happened/;
+      assert.match(differentDataWarnings(planOf(facts, [{ kind: 'compact', revision: 21n }]), english).join(), warning);
+      const { verdict } = await freeSpaceOf(store);
+      assert.deepEqual([verdict.level, verdict.sentence], ['bad', 'The members hold different data']);
+      assert.match(verdict.detail ?? '', warning);
+
+      // The dashboard stays red after a check that missed the gap, but not for ever, and not after the member was stopped.
+      const missed = await collectMembers(store);
+      const gapAfter = (next: ClusterFacts) => {
+        const memory = new GapMemory();
+        memory.completed(facts);
+        return memory.completed(next).revisionGap;
+      };
+      assert.ok(gapAfter({ ...missed, takenAt: facts.takenAt + 2000 }));
+      assert.ok(!gapAfter({ ...missed, takenAt: facts.takenAt + 60_000 }));
+      await etcd.members[2]?.terminate();
+      assert.ok(!gapAfter({ ...(await compared(store)), takenAt: facts.takenAt + 2000 }));
+    }));
+
+  it('members that are only busy with writes do not hold different data', () =>
+    withEtcd({ members: 3 }, async ({ open }) => {
+      const store = await open();
+      let isWriting = true;
+      const writers = Array.from({ length: 8 }, async (_, index) => {
+        while (isWriting) {
+          await put(store, `/busy/${index}`, '');
+        }
+      });
+      try {
+        for (let check = 0; check < 10; check++) {
+          const earlier = await compared(store);
+          await put(store, '/busy/between', '');
+          const later = await compared(store);
+          // Members rarely report different revisions by chance. This is what one that lags reports.
+          const lagging = [...earlier.members.slice(0, 1), ...later.members.slice(1)];
+          const gap = await findRevisionGap(lagging, { access: store.memberAccess, deadline: new Deadline(10_000) });
+          assert.deepEqual([earlier.revisionGap, later.revisionGap, gap], [undefined, undefined, undefined]);
+        }
+        assert.doesNotMatch((await freeSpaceOf(store)).text, /different data/);
+      } finally {
+        isWriting = false;
+        await Promise.all(writers);
+      }
+    }));
+
+  it('a cluster that nobody compacts fills up again after space was freed', async () => {
+    const advice = /Without automatic compaction, it will fill up again/;
+    await withEtcd({}, async ({ etcd, open }) => {
+      const store = await open();
+      await put(store, '/app/a', '1');
+      await put(store, '/app/a', '2');
+      assert.match((await freeSpaceOf(store)).text, advice);
+      await put(store, '/registry/namespaces/default', { kind: 'Namespace', apiVersion: 'v1' });
+      assert.doesNotMatch((await freeSpaceOf(await open())).text, advice);
+      await etcd.etcdctl(['del', '/registry/namespaces/default']);
+      await etcd.etcdctl(['compact', '--physical', '2']);
+      assert.doesNotMatch((await freeSpaceOf(await open())).text, advice);
+    });
+  });
 
   it('k3s-io/k3s#8824: the file of an interrupted backup is to be restored', () =>
     withEtcd({}, async ({ etcd }) => {
@@ -414,6 +540,11 @@ describe('a situation from a public report @anyEtcd', function () {
       const finding = await findingOnce(true);
       assert.match(JSON.stringify(finding?.items), new RegExp(`member3.+peer URL http://127.0.0.1:${old.port}`));
       assert.equal(finding?.action?.label, 'Edit Peer URLs…');
+      const headline = headlineOf(await compared(store));
+      assert.deepEqual(
+        [headline?.level, headline?.sentence],
+        ['warning', 'The other members cannot connect to the peer URL of member3.'],
+      );
 
       const facts = await collectFacts(store);
       const member = facts.members.find(({ name }) => name === 'member3')?.id ?? 0n;
@@ -421,5 +552,6 @@ describe('a situation from a public report @anyEtcd', function () {
       const { outcome } = await runPlan(store, planMemberChange(facts, { kind: 'updatePeerUrls', member, peerUrls }));
       assert.equal(outcome, 'done');
       await findingOnce(false);
+      assert.doesNotMatch(headlineOf(await compared(store))?.sentence ?? '', /peer URL/);
     }));
 });

@@ -2,6 +2,7 @@
 import type { EndpointFacts, Fact, HealthFacts, MemberFacts, ProbeFacts } from '../healthFacts';
 import type { CheckOf, CheckStatus, MemberFinding } from '../healthReport';
 import { unusedEndpoints as endpointsWithoutMember, wasNotAsked } from '../members/quorum';
+import { unreachedPeers } from '../members/unreachedPeers';
 import {
   type Check,
   failedMemberStatus,
@@ -156,16 +157,8 @@ export const advertisedAddresses: Check<'advertisedAddresses'> = ({ members }) =
   };
 };
 
-/**
- * Finds members that work although no other member can connect to them, as after their IP address has changed. They get the writes over
- * the connections that they open themselves, but a snapshot is sent to their peer URL (etcd-io/etcd, server/etcdserver/api/rafthttp).
- */
 export const peerUrls: Check<'peerUrls'> = ({ members }) => {
-  const working = members.filter(({ linearizableRead }) => linearizableRead.value !== undefined);
-  const unreached = working.filter(({ id, status }) => {
-    const others = working.filter(other => other.id !== id && other.status.value?.leader === status.value?.leader);
-    return others.length > 0 && others.every(({ metrics }) => metrics.value?.activePeers?.includes(id) === false);
-  });
+  const unreached = unreachedPeers(members);
   return unreached.length === 0
     ? undefined
     : {

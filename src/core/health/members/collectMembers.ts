@@ -1,5 +1,6 @@
 import { throwIfAborted } from '../../base/limiter';
 import type { ClusterMember, EtcdStore, UnusableAddress } from '../../etcd';
+import { findRevisionGap } from '../clusterFacts';
 import {
   type ClusterFacts,
   type EndpointFacts,
@@ -31,11 +32,15 @@ export interface CollectMembersOptions {
    * should not repeatedly try addresses that may be unreachable from here.
    */
   readonly areEndpointsEnough?: boolean;
+  /** Also looks for a `revisionGap`. That takes one more read at each member that reported a lower revision than the others. */
+  readonly isCompared?: boolean;
   /** Called for each member as soon as its own answers are complete, while other members are still pending. */
   readonly onMember?: (member: MemberFacts) => void;
 }
 
 const defaultDeadlineMilliseconds = 3000;
+/** In addition to the deadline, which a silent member uses up. */
+const comparisonMilliseconds = 1000;
 
 /**
  * Milliseconds. During this time, only the first of the connection's endpoints are asked for the member list, and members
@@ -50,8 +55,16 @@ const headStart = 150;
  *
  * @throws {EtcdscopeError} `cancelled` when the signal fires; nothing else.
  */
-export function collectMembers(store: EtcdStore, options: CollectMembersOptions = {}): Promise<ClusterFacts> {
-  return surveyMembers(store, options);
+export async function collectMembers(store: EtcdStore, options: CollectMembersOptions = {}): Promise<ClusterFacts> {
+  const facts = await surveyMembers(store, options);
+  if (!options.isCompared) {
+    return facts;
+  }
+  const revisionGap = await findRevisionGap(
+    facts.members.filter(({ linearizableRead }) => linearizableRead.value !== undefined),
+    { access: store.memberAccess, deadline: new Deadline(comparisonMilliseconds), signal: options.signal },
+  );
+  return { ...facts, ...(revisionGap && { revisionGap }) };
 }
 
 /** A member that has answered; further answers are pending. */
