@@ -30,6 +30,7 @@ export type ErrorCode =
   | 'auth.failed'
   | 'auth.tokenExpired'
   | 'auth.required'
+  | 'auth.unknownUser'
   | 'auth.notEnabled'
   | 'auth.permissionDenied'
   | 'store.readOnly'

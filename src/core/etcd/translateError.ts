@@ -28,6 +28,7 @@ const codeByMessage: readonly (readonly [RegExp, ErrorCode])[] = [
   [/^etcdserver: authentication failed/, 'auth.failed'],
   [/^etcdserver: authentication is not enabled/, 'auth.notEnabled'],
   [/^(etcdserver|auth): user name is empty/, 'auth.required'],
+  [/^etcdserver: user name not found/, 'auth.unknownUser'],
   [/^(etcdserver|auth): (invalid auth token|revision (of auth store|in header) is old)/, 'auth.tokenExpired'],
   [/^etcdserver: .*not supported for learner/, 'call.unsupported'],
   // etcd changes its members only if they have been connected for five seconds, and a learner has caught up.
@@ -52,7 +53,6 @@ const keptMessages: ReadonlySet<string> = new Set([
   'etcdserver: lease is provided',
   'etcdserver: too many operations in txn request',
   'etcdserver: duplicate key given in txn request',
-  'etcdserver: user name not found',
   'etcdserver: role name not found',
   'etcdserver: invalid auth management',
   'etcdserver: not capable',

@@ -129,7 +129,11 @@ export interface CheckMeasures {
   readonly proposalsFailed: { readonly worst: number };
   readonly proposalsPending: { readonly worst: number };
   /** `largest` is what uses the most space, largest first; absent if the check is `ok`. */
-  readonly quotaUse: { readonly worst: number; readonly largest?: readonly SpaceUse[] };
+  readonly quotaUse: {
+    readonly worst: number;
+    readonly largest?: readonly SpaceUse[];
+    readonly smallQuota?: SmallQuota;
+  };
   readonly databaseSize: { readonly worst: number };
   /** The share of the database file that a defragmentation would free. */
   readonly reclaimableSpace: { readonly worst: number };
@@ -147,6 +151,7 @@ export interface CheckMeasures {
   readonly alarmNoSpace: {
     readonly raised: number;
     readonly largest?: readonly SpaceUse[];
+    readonly smallQuota?: SmallQuota;
     /** Set if every database has space again, so that only the alarm itself blocks writes. */
     readonly hasSpace?: true;
   };
@@ -249,4 +254,11 @@ export interface HealthReport {
   readonly durationMilliseconds: number;
   /** Hexadecimal; absent if no member reported it. */
   readonly clusterId?: string;
+}
+
+/** A member whose quota is smaller than that of another one, with which every database would have space. In bytes. */
+export interface SmallQuota {
+  readonly name: string;
+  readonly quota: number;
+  readonly largest: number;
 }

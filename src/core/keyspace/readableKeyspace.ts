@@ -139,7 +139,7 @@ async function limitOf(
 ): Promise<readonly Span[] | undefined> {
   const found = await source.permissions().catch(error => {
     // etcd does not know the user name, for example that of a certificate that it does not use for authentication.
-    if (hasCode(error, 'call.failed', 'auth.permissionDenied', 'auth.notEnabled')) {
+    if (hasCode(error, 'call.failed', 'auth.unknownUser', 'auth.permissionDenied', 'auth.notEnabled')) {
       return undefined;
     }
     throw error;

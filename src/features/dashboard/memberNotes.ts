@@ -57,7 +57,7 @@ function alarmSentence(type: AlarmType, { l10n }: ViewContext): string {
   switch (type) {
     case 'NOSPACE':
       return l10n.t(
-        'NOSPACE alarm: the database of this member has reached its quota. Keys cannot be created or updated. Run Free Space.',
+        'NOSPACE alarm: raised when the database of this member reached its quota. Keys cannot be created or updated until it is disarmed. Run Free Space.',
       );
     case 'CORRUPT':
       return l10n.t(

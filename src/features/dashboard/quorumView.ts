@@ -120,7 +120,9 @@ function alarmHeadline(members: readonly MemberFacts[], { l10n }: ViewContext): 
     return {
       level: 'bad',
       sentence: l10n.t('NOSPACE alarm: keys cannot be created or updated.'),
-      detail: l10n.t('Deletions still work. A database has reached its quota.'),
+      detail: l10n.t(
+        'Deletions still work. The alarm was raised when a database reached its quota, and stays until it is disarmed.',
+      ),
       remedy: 'freeSpace',
     };
   }

@@ -1,3 +1,4 @@
+import type { ErrorCode } from '../../core/base/errors';
 import { type HealthFacts, notAsked } from '../../core/health/healthFacts';
 import type {
   Allowance,
@@ -166,11 +167,18 @@ function clusterOf(result: HealthResult): Cluster {
       endpoint === undefined || isLearner ? [] : [{ memberId: id.toString(16), endpoint }],
     ),
     hasQuorum: facts.quorum?.isProven !== false,
+    hasInvalidCertificate: facts.members.some(({ status }) => invalidCertificate.has(status.problem?.code)),
     hasKubernetes: storesKubernetes(result),
     asksForPassword: configuration.username !== undefined,
     ...(leader !== undefined && { leader }),
   };
 }
+
+const invalidCertificate: ReadonlySet<unknown> = new Set<ErrorCode>([
+  'tls.wrongHost',
+  'tls.expired',
+  'tls.notYetValid',
+]);
 
 /** The checks by urgency: from data loss and outages to findings that can wait until the next working day. */
 const byWeight = [

@@ -308,7 +308,7 @@ function unreached(outcome: Unreached, { wording, language }: ReportOptions): Co
         text: [
           error.code === 'cluster.noLeader' || error.facts.isAccepted
             ? l10n.t(
-                'Check that a majority of the members is running, and that they can connect to each other on their peer port, usually 2380. These endpoints were tried:',
+                'Check that a majority of the members is running, and that they can connect to each other on their peer port, usually 2380. With TLS, each needs a valid peer certificate with its own address. These endpoints were tried:',
               )
             : configuration.endpoints.length === 1
               ? `${l10n.t('The only endpoint of this connection is not reachable.')} ${onlyEndpointAdvice(l10n)}`

@@ -1,3 +1,4 @@
+import { smallestQuota } from '../../core/health/members/memberSpace';
 import type { FreeSpacePlan, PlanObstacle, PlanReport, SpaceForecast, StepReport } from '../../core/operations';
 import { maxQuotaUse } from '../../core/operations/plan';
 import type { Localization } from '../../host/dialogs/messageText';
@@ -154,6 +155,30 @@ function fullVerdict(
     dead.length === 0
       ? ''
       : ` ${l10n.t('{names} does not answer: replace it afterwards. Until then, requests can wait while a different member is busy.', { names: dead.join(', ') })}`;
+  const { use, isComplete } = quotaUse(plan);
+  if (isComplete && use < roomy) {
+    return {
+      level: 'bad',
+      sentence: l10n.t('The NOSPACE alarm is still active, although all databases have space again'),
+      detail: l10n.t(
+        'etcd refuses to create or update keys until it is disarmed. Disarm Alarm is enough for that. This plan also frees space.',
+      ),
+    };
+  }
+  const small = smallestQuota(plan.space);
+  if (small) {
+    const advice = l10n.t(
+      'It has {quota}, while another member has {largest}. Give all members the largest --quota-backend-bytes, restart those that you changed, one at a time, then disarm the alarm. No keys have to be deleted.',
+      { quota: quantityText(small.quota, 'bytes', language), largest: quantityText(small.largest, 'bytes', language) },
+    );
+    return {
+      level: 'bad',
+      sentence: l10n.t('Out of space: the quota of {name} is too small', {
+        name: memberName(small.member.member, plan),
+      }),
+      detail: `${advice}${pause}`,
+    };
+  }
   const sentence = l10n.t('Out of space: etcd refuses to create or update keys');
   if (!stillFull) {
     return { level: 'bad', sentence, detail: `${estimate}${pause}` };

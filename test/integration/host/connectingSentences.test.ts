@@ -35,7 +35,7 @@ const mistakes: readonly Mistake[] = [
     title: 'a server certificate for a different host',
     server: { tls: 'server', serverCertificate: ({ wrongHostServer }) => wrongHostServer },
     sentence:
-      /is not valid for 127\.0\.0\.1\. It is valid for DNS:elsewhere\.example, IP Address:192\.0\.2\.1\. Use one/,
+      /is not valid for 127\.0\.0\.1\. It is valid for DNS:elsewhere\.example, IP Address:192\.0\.2\.1\. Use one.* If they belong to a different member/,
   },
   {
     title: 'no client certificate',

@@ -1,7 +1,7 @@
 /** Checks for the alarms that etcd itself raises. */
 import type { AlarmFacts, AlarmType, HashFacts, HealthFacts, MemberFacts } from '../healthFacts';
 import type { CheckOf, CheckStatus, MemberFinding } from '../healthReport';
-import { spaceOf } from '../members/memberSpace';
+import { enoughSpace, spaceOf } from '../members/memberSpace';
 import { type Check, findingOf, hex, type MemberAnswer, reported, withLargest } from './checkTools';
 export const alarmNoSpace: Check<'alarmNoSpace'> = facts => {
   const found = withLargest(alarm('alarmNoSpace', 'space', facts, 'NOSPACE', 'critical'), facts);
@@ -9,9 +9,6 @@ export const alarmNoSpace: Check<'alarmNoSpace'> = facts => {
     ? { ...found, measured: { ...found.measured, hasSpace: true } }
     : found;
 };
-
-/** The share of its quota below which a database can grow again. */
-const enoughSpace = 0.9;
 
 /** Returns true if a member reports that its database is below its quota, for example because that was raised. */
 function hasSpace(member: MemberFacts): boolean {

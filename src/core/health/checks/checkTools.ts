@@ -2,6 +2,7 @@
  * Functions that the checks share: comparing with a limit, creating findings per member, and converting values for the
  * report.
  */
+
 import type { Fact, HealthFacts, MemberFacts, Problem, QuorumFacts } from '../healthFacts';
 import type {
   Allowance,
@@ -14,6 +15,7 @@ import type {
   ReportedProblem,
   SpaceUse,
 } from '../healthReport';
+import { smallestQuota, spaceOf } from '../members/memberSpace';
 import { hasProvenQuorum } from '../members/quorum';
 import type { HealthThresholds } from '../thresholds';
 
@@ -149,14 +151,23 @@ export function spaceUses({ kubernetes, otherPrefixes }: HealthFacts): readonly 
 
 const maxSpaceUses = 3;
 
-/** Adds to a check that found too little space what uses the most of it. */
+/** Adds to a check that found too little space what uses the most of it, and the member whose quota is too small. */
 export function withLargest<Id extends 'quotaUse' | 'alarmNoSpace'>(
   check: CheckOf<Id> | undefined,
   facts: HealthFacts,
 ): CheckOf<Id> | undefined {
   const largest = spaceUses(facts).slice(0, maxSpaceUses);
-  return check?.measured && check.status !== 'ok' && largest.length > 0
-    ? { ...check, measured: { ...check.measured, largest } }
+  const found = smallestQuota(
+    facts.members
+      .map(member => ({ ...spaceOf(member), name: member.name }))
+      .filter(({ quotaSource }) => quotaSource !== 'assumed'),
+  );
+  const smallQuota = found && { name: found.member.name, quota: found.quota, largest: found.largest };
+  return check?.measured && check.status !== 'ok'
+    ? {
+        ...check,
+        measured: { ...check.measured, ...(largest.length > 0 && { largest }), ...(smallQuota && { smallQuota }) },
+      }
     : check;
 }
 

@@ -81,8 +81,8 @@ async function timeRead(
   try {
     await access.look(endpoint, { key: healthKey, isSerializable }, { timeoutMilliseconds: deadline.left, signal });
   } catch (error) {
-    // etcd checks permissions only after it has confirmed that it is up to date (server/etcdserver/v3_server.go, Range).
-    if (!hasCode(error, 'auth.permissionDenied')) {
+    // etcd checks the user and its permissions only after it has confirmed that it is up to date (server/etcdserver/v3_server.go, Range).
+    if (!hasCode(error, 'auth.permissionDenied', 'auth.required')) {
       return factOf(Promise.reject(error));
     }
   }

@@ -38,3 +38,21 @@ export function spaceOf({ status, metrics }: Pick<MemberFacts, 'status' | 'metri
 function numberOf(bytes: bigint | undefined): number | undefined {
   return bytes === undefined ? undefined : Number(bytes);
 }
+
+/** The share of its quota below which a database can grow again. */
+export const enoughSpace = 0.9;
+
+/**
+ * Returns the member with the smallest quota, if every database would have space with the largest one. Each member checks its own
+ * quota, but its alarm stops the writes of all (etcd-io/etcd, server/etcdserver/api/v3rpc/quota.go).
+ */
+export function smallestQuota<Member extends Pick<MemberSpace, 'size' | 'quota'>>(
+  members: readonly Member[],
+): { readonly member: Member; readonly quota: number; readonly largest: number } | undefined {
+  const quotas = members.flatMap(({ quota = 0 }) => (quota > 0 ? [quota] : []));
+  const [quota, largest] = [Math.min(...quotas), Math.max(...quotas)];
+  const member = members.find(each => each.quota === quota);
+  return member && quota < largest && members.every(({ size = 0 }) => size < largest * enoughSpace)
+    ? { member, quota, largest }
+    : undefined;
+}

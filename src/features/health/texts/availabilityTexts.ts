@@ -71,9 +71,11 @@ export const availabilityTexts: TextsOf<
             ? l10n.t(
                 'These members answer, and only wait for a quorum. Leave them running, and solve that problem first.',
               )
-            : l10n.t(
-                'Check the process, the log, the disk and the network of the members listed here. Bring them back before you touch the healthy members. Replace a member only if its machine or disk is lost.',
-              ),
+            : cluster.hasInvalidCertificate
+              ? certificateAdvice(l10n)
+              : l10n.t(
+                  'Check the process, the log, the disk and the network of the members listed here. Bring them back before you touch the healthy members. Replace a member only if its machine or disk is lost.',
+                ),
       commands: inspectMembers(cluster, l10n),
     }),
   },
@@ -152,7 +154,9 @@ export const availabilityTexts: TextsOf<
       'Without a quorum, etcd blocks all writes and linearizable reads. In Kubernetes, running pods keep running, but nothing is scheduled, changed or repaired.',
     ),
     advice: ({ status, measured }, cluster) => ({
-      ...(isQuorumLost(measured) && { remedies: ['saveSnapshot', 'planRestore'] }),
+      ...(isQuorumLost(measured) && {
+        remedies: cluster.hasInvalidCertificate ? ['saveSnapshot'] : ['saveSnapshot', 'planRestore'],
+      }),
       text:
         status !== 'critical'
           ? measured?.unstarted !== undefined &&
@@ -160,9 +164,11 @@ export const availabilityTexts: TextsOf<
             ? l10n.t(
                 'All members that have started are reachable. What is missing was added and has never started: start it, or remove it. Until then, do not restart, upgrade or defragment the others.',
               )
-            : l10n.t(
-                'Bring the missing members back now. Until then, do not restart, upgrade or defragment the others.',
-              )
+            : cluster.hasInvalidCertificate
+              ? `${certificateAdvice(l10n)} ${l10n.t('Until then, do not restart, upgrade or defragment the others.')}`
+              : l10n.t(
+                  'Bring the missing members back now. Until then, do not restart, upgrade or defragment the others.',
+                )
           : measured !== undefined && measured.reachable + measured.notAsked >= measured.quorum
             ? measured.notAsked > 0
               ? l10n.t(
@@ -176,9 +182,11 @@ export const availabilityTexts: TextsOf<
               ? l10n.t(
                   'A member was added and has never started, and without it there is no quorum. Start it on its machine with an empty data directory and `--initial-cluster-state=existing`: that solves the problem without data loss. Until then, it cannot be removed. If it cannot be started, save a snapshot from a member that is left, open the file, and follow its restore plan.',
                 )
-              : l10n.t(
-                  'Bring back members whose disks are intact: that restores the quorum without data loss. Copy their data directories first. Only if a majority is lost for good: save a snapshot from a member that is left, open the file, and follow its restore plan.',
-                ),
+              : cluster.hasInvalidCertificate
+                ? certificateAdvice(l10n)
+                : l10n.t(
+                    'Bring back members whose disks are intact: that restores the quorum without data loss. Copy their data directories first. Only if a majority is lost for good: save a snapshot from a member that is left, open the file, and follow its restore plan.',
+                  ),
       commands: inspectMembers(cluster, l10n),
     }),
   },
@@ -213,7 +221,7 @@ export const availabilityTexts: TextsOf<
             ? l10n.t('A learner was added but has never started')
             : l10n.t('1 member was added but has never started'),
     why: l10n.t(
-      'Even if it never starts, an added member counts towards the quorum, and an added learner prevents other members from joining as learners, as kubeadm, k3s and RKE2 do.',
+      'Even if it never starts, a voting member counts towards the quorum. A learner does not, but it prevents other members from joining as learners, as kubeadm, k3s and RKE2 do.',
     ),
     advice: (check, { etcdctl, hasQuorum }) => ({
       text: [
@@ -267,6 +275,12 @@ export const availabilityTexts: TextsOf<
 
 /** The reasons why an advertised address is not used that do not depend on the network of this machine. */
 const wrongEverywhere: ReadonlySet<unknown> = new Set<UnusableAddress>(['unspecifiedAddress', 'loopbackAddress']);
+
+function certificateAdvice(l10n: Localization): string {
+  return l10n.t(
+    'At least one member is running, but its server certificate is not valid for this connection. Check the peer certificates too: members reject one that has expired or is for a different host. Give each member valid certificates with its own addresses, and start those that are down. Certificates are no reason to restore a snapshot.',
+  );
+}
 
 function isQuorumLost(measured: CheckMeasures['quorum'] | undefined): boolean {
   return measured !== undefined && !measured.isProven && measured.reachable + measured.notAsked < measured.quorum;

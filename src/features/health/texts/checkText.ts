@@ -33,6 +33,8 @@ export interface Cluster {
   readonly members: readonly { readonly memberId: string; readonly endpoint: string }[];
   /** False if the cluster has no quorum, so that every command that changes its members fails. */
   readonly hasQuorum: boolean;
+  /** True if a member presents a certificate that is expired, not valid yet, or for a different host. */
+  readonly hasInvalidCertificate: boolean;
   /** True if the cluster stores Kubernetes objects; undefined if unknown. */
   readonly hasKubernetes: boolean | undefined;
   /** Hexadecimal member id. */

@@ -12,20 +12,38 @@ export const spaceTexts: TextsOf<
   const oneByOne = l10n.t(
     'Defragmentation blocks the member. Defragment one member at a time, the leader last, and wait until it is healthy again.',
   );
+  const sameQuota = l10n.t(
+    'The members have different quotas, and the smallest one limits the whole cluster. Give all of them the largest `--quota-backend-bytes`, and restart those that you changed, one at a time.',
+  );
+  const causes = ({ largest, smallQuota }: Pick<CheckMeasures['quotaUse'], 'largest' | 'smallQuota'>) =>
+    smallQuota
+      ? [
+          {
+            name: smallQuota.name,
+            text: l10n.t('a quota of {quota}, while another member has {largest}', {
+              quota: bytesText(smallQuota.quota),
+              largest: bytesText(smallQuota.largest),
+            }),
+          },
+        ]
+      : spaceItems(largest, l10n);
   return {
     quotaUse: {
       name: l10n.t('Quota'),
       found: ({ worst }) => l10n.t('The database uses {share} of its quota', { share: shareText(worst) }),
-      items: ({ largest }) => spaceItems(largest, l10n),
+      items: causes,
       why: l10n.t(
         'When the database reaches its quota, etcd raises the NOSPACE alarm, and keys can no longer be created or updated.',
       ),
-      advice: (check, cluster) => ({
-        text: `${l10n.t(
-          'Compact and defragment the database first: often, old revisions fill it. If that does not free enough, check whether the largest prefixes and resources are needed, or raise `--quota-backend-bytes` on every member, up to 8 GiB.',
-        )} ${oneByOne}`,
-        commands: [...compact(cluster), ...defragmentOneByOne(failing(check), cluster)],
-      }),
+      advice: (check, cluster) =>
+        check.measured?.smallQuota
+          ? { text: sameQuota }
+          : {
+              text: `${l10n.t(
+                'Compact and defragment the database first: often, old revisions fill it. If that does not free enough, check whether the largest prefixes and resources are needed, or raise `--quota-backend-bytes` on every member, up to 8 GiB.',
+              )} ${oneByOne}`,
+              commands: [...compact(cluster), ...defragmentOneByOne(failing(check), cluster)],
+            },
     },
     databaseSize: {
       name: l10n.t('Database size'),
@@ -87,14 +105,16 @@ export const spaceTexts: TextsOf<
             : raised === 1
               ? l10n.t('1 member is out of space: keys cannot be created or updated')
               : l10n.t('{raised} members are out of space: keys cannot be created or updated', { raised }),
-      items: ({ largest }) => spaceItems(largest, l10n),
+      items: causes,
       why: l10n.t(
         'The whole cluster is affected. Deletions still work. The alarm stays active until it is disarmed, even if space has been freed.',
       ),
       advice: ({ measured }, cluster) =>
-        measured?.hasSpace
+        measured?.hasSpace || measured?.smallQuota
           ? {
-              text: l10n.t('Disarm the alarm. Then check what fills the databases, or they will be full again.'),
+              text: measured.hasSpace
+                ? l10n.t('Disarm the alarm. Then check what fills the databases, or they will be full again.')
+                : `${sameQuota} ${l10n.t('Then disarm the alarm.')}`,
               commands: [cluster.etcdctl(['alarm', 'disarm']), cluster.etcdctl(['alarm', 'list'])],
             }
           : {

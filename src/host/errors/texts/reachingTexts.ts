@@ -123,6 +123,7 @@ export function reachingTexts(l10n: Localization): ErrorTexts<'connection' | 'tl
           ) ?? l10n.t('The server certificate of {cluster} is for a different host.', { cluster }),
           ending(fact('names'), names => l10n.t('It is valid for {names}.', { names })),
           l10n.t('Use one of these names in the endpoint, or as the server name of the connection.'),
+          l10n.t('If they belong to a different member, issue a separate certificate for this one instead.'),
         ),
     },
     'tls.clientCertificateRequired': {
@@ -239,6 +240,14 @@ export function reachingTexts(l10n: Localization): ErrorTexts<'connection' | 'tl
         l10n.t('{cluster} requires a user name. Edit the connection and enter one.', {
           cluster,
         }),
+    },
+    'auth.unknownUser': {
+      summary: l10n.t('unknown user'),
+      sentence: ({ cluster }) =>
+        l10n.t(
+          '{cluster} does not know the user of this connection. Without a user name, etcd uses the common name (CN) of the client certificate. Add a user of that name with a role, or edit the connection and enter a user name.',
+          { cluster },
+        ),
     },
     'auth.notEnabled': {
       summary: l10n.t('no login here'),
