@@ -53,7 +53,8 @@ function removeUnused(namespace: protobuf.NamespaceBase): void {
   }
   if (namespace instanceof Type) {
     for (const field of [...namespace.fieldsArray]) {
-      if (field.declaringField || !(scalarType(field.type) || namespace.lookup(field.type, [Type, Enum]))) {
+      // The field of an extension is removed together with its declaration.
+      if (!field.declaringField && !(scalarType(field.type) || namespace.lookup(field.type, [Type, Enum]))) {
         field.partOf?.remove(field);
         namespace.fields[field.name] && namespace.remove(field);
       }
