@@ -123,10 +123,12 @@ export async function replacerOf({
   const { RawFilter } = await loadInspection();
   const filters = changes.map(({ query }) => new RawFilter(query));
   return {
-    replace: async (keyValue, isWanted) =>
-      messageTypeOf?.(keyValue.key) || filters.some(filter => filter.mayMatch(keyValue.value))
-        ? replacer.replace(keyValue, isWanted)
-        : undefined,
+    replace: async (keyValue, isWanted) => {
+      const mayMatch = filters.some(filter => filter.mayMatch(keyValue.value));
+      // The text of a message also has the names of its type, but what it omits is only in the bytes.
+      const result = mayMatch || messageTypeOf?.(keyValue.key) ? await replacer.replace(keyValue, isWanted) : undefined;
+      return result === 'notText' && !mayMatch ? undefined : result;
+    },
   };
 }
 

@@ -83,12 +83,13 @@ export async function valueReplacer(
       const text = shown.replace(/^\ufeff/, '');
       const matches = joined(await Promise.all(changes.map(change => matchesOf(text, change))));
       if (!matches || matches.length === 0) {
-        return matches ? undefined : 'skipped';
+        // The text of a message lacks the fields that its type does not have.
+        return !matches ? 'skipped' : message?.lostField === undefined ? undefined : 'notText';
       }
-      if (isSecret(decoded) || isSecretByName(key) || containsSecretObject(content)) {
+      if (isSecret(decoded) || isSecretByName(key) || containsSecretObject(message ? bytesFromText(text) : content)) {
         return 'secret';
       }
-      if (message ? message.lostField !== undefined : !mode) {
+      if (message ? message.lostField !== undefined || message.mayBePacked : !mode) {
         return 'refused';
       }
       // The object keeps its name, and so must the copy that `kubectl apply` compares it with. Everything else changes in both.

@@ -10,7 +10,7 @@ import type { SchemaFile } from '../../core/kubernetes/messages/readSchemaFile';
 import { describeRegistryKey } from '../../core/kubernetes/registryPath';
 import { showWarningMessage } from '../dialogs/dialogs';
 import { settings } from '../ids';
-import { loadKubernetes } from '../lazy';
+import { loadKubernetes, loadKubernetesThread } from '../lazy';
 
 export interface MessageTypeEntry {
   /** See `matchesPrefix`. */
@@ -93,8 +93,7 @@ export async function loadSchemaFile(path: string): Promise<SchemaFile> {
   if (kept && kept.versions === (await versionsOf(kept.file.paths))) {
     return kept.file;
   }
-  const { readSchemaFile } = await import('../../core/kubernetes/messages/readSchemaFile');
-  const file = await readSchemaFile(path);
+  const file = await (await loadKubernetesThread()).readSchemaFileInThread(path);
   schemaFiles.set(path, { file, versions: await versionsOf(file.paths) });
   return file;
 }

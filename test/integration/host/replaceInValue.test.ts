@@ -136,6 +136,29 @@ describe('replacing a text in values @anyEtcd', () => {
     assert.equal(typeof replaced === 'object' && hexFromBytes(replaced.value), '0807');
     const invalid = await replacerOf({ ...request, changes: [change('PAID', 'PAYED')] });
     assert.equal(await invalid.replace({ key: known, value }), 'refused');
+
+    // Field 100 has the text, which the document does not show.
+    await store.put(newer, Buffer.concat([Buffer.from('0808a20606', 'hex'), Buffer.from('zurich')]));
+    for (const [text, expected] of [
+      ['zurich', ['/orders/newer']],
+      ['lisbon', undefined],
+    ] as const) {
+      let notSearched: readonly string[] = [];
+      const search = searchValues(
+        store,
+        { kind: 'text', text },
+        {
+          messageTypeOf,
+          onProgress: ({ notTextKeys }) => {
+            notSearched = notTextKeys.map(key => keyText(key));
+          },
+        },
+      );
+      assert.equal((await search.next()).done, true);
+      assert.deepEqual(notSearched, expected ?? []);
+      const planned = await planReplacements(store, { ...request, changes: [change(text, 'oslo')] });
+      assert.deepEqual(keptKeys(planned), expected ? { notText: expected } : {});
+    }
     await store.deletePrefix(bytesFromText('/'));
   });
 

@@ -80,15 +80,21 @@ export async function* searchValues(
       const type = messageTypeOf?.(key);
       const message = type && (await textOfMessageInThread(plaintext, type));
       const searched = message ? bytesFromText(message.text) : plaintext;
-      if (isSecret || filter.mayMatch(searched)) {
-        candidates.push({ keyValue, searched, isSecret: isSecret || isSecretByName(key) || plaintext !== value });
+      const mayHideMatch = message?.lostField !== undefined && filter.mayMatch(plaintext);
+      if (isSecret || mayHideMatch || filter.mayMatch(searched)) {
+        candidates.push({
+          keyValue,
+          searched,
+          mayHideMatch,
+          isSecret: isSecret || isSecretByName(key) || plaintext !== value,
+        });
       }
     }
     const results = await matchInThread(
       candidates.map(({ searched }) => searched),
       query,
     );
-    for (const [index, { keyValue, isSecret }] of candidates.entries()) {
+    for (const [index, { keyValue, mayHideMatch, isSecret }] of candidates.entries()) {
       const found = results[index];
       // The key shares the memory of its page.
       if (!found) {
@@ -96,7 +102,7 @@ export async function* searchValues(
         if (skippedKeys.length < maxNamed) {
           skippedKeys.push(keyValue.key.slice());
         }
-      } else if (found.isNotText) {
+      } else if (found.isNotText || (mayHideMatch && found.count === 0)) {
         notText++;
         if (notTextKeys.length < maxNamed) {
           notTextKeys.push(keyValue.key.slice());
@@ -114,6 +120,8 @@ interface Candidate {
   readonly keyValue: KeyValue;
   /** The decrypted value, or the text of a protobuf message. */
   readonly searched: Uint8Array;
+  /** True for a message whose type lacks a field, which can have a match. */
+  readonly mayHideMatch: boolean;
   /** True if its lines are not to be shown in a list: a Secret, a key whose name says so, and what somebody found worth encrypting. */
   readonly isSecret: boolean;
 }

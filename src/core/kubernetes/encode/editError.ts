@@ -45,7 +45,9 @@ export type EditProblemCode =
   | 'notOfType'
   | 'notInEnum'
   | 'excludedField'
-  | 'missingField';
+  | 'missingField'
+  /** The stored message has the field `declared`, which its type lacks. */
+  | 'lostField';
 
 /** The required type, if a value has a different one. */
 export type ExpectedType =

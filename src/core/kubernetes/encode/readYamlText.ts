@@ -14,9 +14,9 @@ const maxAliased = 10_000;
  *
  * @throws {EditError} if the text is not valid YAML or contains several documents.
  */
-function readYamlText(text: string, problems: ProblemList): TextNode {
+function readYamlText(text: string, problems: ProblemList, keepsNames: boolean): TextNode {
   const contents = parse(text, problems);
-  return new YamlReader(text, problems).node(contents, { start: 0, end: 0 }, 0);
+  return new YamlReader(text, problems, keepsNames).node(contents, { start: 0, end: 0 }, 0);
 }
 
 /** Returns the parser's nodes, or null for a text without a value. */
@@ -54,6 +54,7 @@ class YamlReader {
   constructor(
     private readonly text: string,
     private readonly problems: ProblemList,
+    private readonly keepsNames: boolean,
   ) {}
 
   /** @param place the position to report if there is no value. */
@@ -121,7 +122,7 @@ class YamlReader {
     if (value === null || (node.type === Scalar.PLAIN && value === '<<')) {
       return undefined;
     }
-    return String(value);
+    return String(this.keepsNames ? node.value : value);
   }
 
   private scalar(node: unknown, range: TextRange): ScalarNode {
@@ -162,10 +163,13 @@ export type EditLanguage = 'yaml' | 'json';
  */
 const maxText = 8 * 1024 * 1024;
 
-/** @throws {EditError} if the text cannot be parsed in its language. Other problems are added to `problems`. */
-export function readText(text: string, language: EditLanguage, problems: ProblemList): TextNode {
+/**
+ * @param keepsNames true to take keys as they are written. For an API server, `no` is the key `false`, and `010` the key `8`.
+ * @throws {EditError} if the text cannot be parsed in its language. Other problems are added to `problems`.
+ */
+export function readText(text: string, language: EditLanguage, problems: ProblemList, keepsNames = false): TextNode {
   if (text.length > maxText) {
     problems.fail('tooLarge', { start: maxText, end: maxText });
   }
-  return language === 'json' ? readJsonText(text, problems) : readYamlText(text, problems);
+  return language === 'json' ? readJsonText(text, problems) : readYamlText(text, problems, keepsNames);
 }

@@ -8,12 +8,14 @@ import { readSpans, type WireSpan } from '../encode/byteWriter';
 import { ProblemError, pathText, problemOf } from '../problem';
 import { WireReader, wireType } from '../protobuf/wireReader';
 
-export type MessageFit =
-  /** The type describes every byte. */
-  | { readonly kind: 'whole' }
-  /** The first field that decoding and encoding would lose, usually because the type lacks it, such as `items.7`. */
-  | { readonly kind: 'partial'; readonly lostField: string }
-  | { readonly kind: 'none' };
+export interface MessageFit {
+  /** `whole` if the type describes every byte. */
+  readonly kind: 'whole' | 'partial' | 'none';
+  /** If `partial`: the first field that decoding and encoding would lose, usually because the type lacks it, such as `items.7`. */
+  readonly lostField?: string;
+  /** About how many characters the names in its text have. Two bytes can be a message with hundreds of fields that have their default value. */
+  readonly namesLength: number;
+}
 
 /** As in the libraries of protobuf. */
 const maxDepth = 100;
@@ -28,6 +30,7 @@ type Content = Pick<DescField, 'scalar' | 'enum' | 'message' | 'utf8Validation'>
 /** Returns how much of the bytes a type describes. Never throws. */
 export function fitOf(bytes: Uint8Array, type: DescMessage, registry: Registry): MessageFit {
   let lostField: string | undefined;
+  let namesLength = 0;
   const lose = (path: readonly string[]) => {
     lostField ??= pathText(path);
   };
@@ -41,19 +44,29 @@ export function fitOf(bytes: Uint8Array, type: DescMessage, registry: Registry):
     demand(path.length <= maxDepth);
     const spans = readSpans(bytes, start, end);
     const packed = parent.message?.typeName === 'google.protobuf.Any' ? packedType(spans, path) : undefined;
+    const fields = parent.message && fieldsOf(parent.message);
+    namesLength += fields?.namesLength ?? 0;
+    const messages = new Set<number>();
     for (const span of spans) {
-      const field =
+      const field: Content | undefined =
         packed && span.number === 2
           ? { name: 'value', message: packed, scalar: undefined, enum: undefined, utf8Validation: false }
-          : (parent.entry?.(span.number) ??
-            contentOf(parent.message?.fields.find(({ number }) => number === span.number)));
+          : (parent.entry?.(span.number) ?? fields?.byNumber.get(span.number));
       // Groups are a relic of proto2.
       if (!field || span.wire === wireType.startGroup) {
         lose([...path, String(span.number)]);
       } else if (field.message || field.entry) {
         demand(span.wire === wireType.bytes);
+        // A message that occurs twice is merged, and the result can be something that neither of its parts is.
+        if (!field.isList && !field.entry && messages.has(span.number)) {
+          lose([...path, field.name]);
+        }
+        messages.add(span.number);
         checkFields(field, span.content, span.end, [...path, field.name]);
-      } else if (!fitsScalar(bytes, span, field)) {
+      } else if (
+        !fitsScalar(bytes, span, field) ||
+        !hasText(bytes.subarray(span.content, span.end), field, parent.message)
+      ) {
         lose([...path, field.name]);
       }
     }
@@ -73,17 +86,55 @@ export function fitOf(bytes: Uint8Array, type: DescMessage, registry: Registry):
 
   try {
     checkFields({ message: type }, 0, bytes.length, []);
-    return lostField === undefined ? { kind: 'whole' } : { kind: 'partial', lostField };
+    return lostField === undefined ? { kind: 'whole', namesLength } : { kind: 'partial', lostField, namesLength };
   } catch (error) {
     problemOf(error);
-    return { kind: 'none' };
+    return { kind: 'none', namesLength: 0 };
   }
 }
 
-function contentOf(field: DescField | undefined): Content | undefined {
-  if (!field) {
-    return undefined;
+interface Fields {
+  readonly byNumber: ReadonlyMap<number, Content>;
+  readonly namesLength: number;
+}
+
+const knownFields = new WeakMap<DescMessage, Fields>();
+
+/** Omits fields that the library confuses, such as `user_id` and `userId`: it has one property for both, or reads a name as that of the other. */
+function fieldsOf(type: DescMessage): Fields {
+  let fields = knownFields.get(type);
+  if (!fields) {
+    const namesOf = ({ name, jsonName, localName }: DescField) => [...new Set([name, jsonName, localName])];
+    const uses = new Map<string, number>();
+    for (const name of [...type.fields.flatMap(namesOf), ...type.oneofs.map(({ localName }) => localName)]) {
+      uses.set(name, (uses.get(name) ?? 0) + 1);
+    }
+    const distinct = type.fields.filter(field =>
+      namesOf(field).every(name => uses.get(name) === 1 && name !== '__proto__'),
+    );
+    fields = {
+      byNumber: new Map(distinct.map(field => [field.number, contentOf(field)])),
+      namesLength: type.fields.reduce((sum, { name }) => sum + `${name}: 0\n`.length, 0),
+    };
+    knownFields.set(type, fields);
   }
+  return fields;
+}
+
+/** Returns false for what the text of a well-known type omits or changes. */
+function hasText(content: Uint8Array, field: Content, parent: DescMessage | undefined): boolean {
+  switch (parent?.typeName) {
+    case 'google.protobuf.Any':
+      // A value is only checked here if its type is unknown.
+      return field.name !== 'value' || content.length === 0;
+    case 'google.protobuf.FieldMask':
+      return content.length > 0 && !content.includes(','.charCodeAt(0));
+    default:
+      return field.enum?.typeName !== 'google.protobuf.NullValue' || content.every(byte => byte === 0);
+  }
+}
+
+function contentOf(field: DescField): Content {
   const { name, scalar, message, utf8Validation } = field;
   const content = { name, scalar, enum: field.enum, message, utf8Validation };
   if (field.fieldKind !== 'map') {

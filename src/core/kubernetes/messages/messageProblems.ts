@@ -15,11 +15,11 @@ import { isNull, type MapNode, type TextNode } from '../encode/textNode';
 /** Maximum number of names of an enum in a problem. */
 const maxListed = 12;
 
-/** Returns the value of a node as the library takes it: large numbers are strings. */
+/** Returns the value of a node as the library takes it: integers that a double cannot hold are strings. */
 export function libraryValue(node: TextNode): LibraryValue {
   switch (node.kind) {
     case 'scalar':
-      return typeof node.value === 'bigint' ? String(node.value) : node.value;
+      return typeof node.value === 'bigint' ? integerValue(node.value) : node.value;
     case 'list':
       return node.items.map(libraryValue);
     case 'map':
@@ -27,7 +27,18 @@ export function libraryValue(node: TextNode): LibraryValue {
   }
 }
 
-/** Adds to `problems` why the library has refused a node. */
+function integerValue(value: bigint): number | string {
+  const rounded = Number(value);
+  return Number.isFinite(rounded) && BigInt(rounded) === value ? rounded : String(value);
+}
+
+/** Returns true for a time on a day such as February 30, which the library reads as a day in the next month. */
+function isAfterEndOfMonth(node: TextNode): boolean {
+  const day = node.kind === 'scalar' ? String(node.value).slice(0, 'YYYY-MM-DD'.length) : '';
+  return !new Date(day).toJSON()?.startsWith(day);
+}
+
+/** Adds to `problems` why a node is not a message of a type. */
 export function findMessageProblems(
   root: TextNode,
   rootType: DescMessage,
@@ -49,11 +60,11 @@ export function findMessageProblems(
   };
 
   const checkMessage = (node: TextNode, type: DescMessage) => {
+    const isTime = type.typeName === 'google.protobuf.Timestamp';
     if (node.kind === 'map' && !hasCustomJsonRepresentation(type)) {
       checkFields(node, type);
-    } else if (problems.hasRoom && !isRead(type, libraryValue(node))) {
-      const code = type.typeName === 'google.protobuf.Timestamp' ? 'badTime' : 'notOfType';
-      problems.add(code, node, { declared: type.typeName });
+    } else if (problems.hasRoom && (!isRead(type, libraryValue(node)) || (isTime && isAfterEndOfMonth(node)))) {
+      problems.add(isTime ? 'badTime' : 'notOfType', node, { declared: type.typeName });
     }
   };
 

@@ -3,10 +3,11 @@ import { isDeepStrictEqual } from 'node:util';
 import { fromBinary, fromJson, toBinary, toJson } from '@bufbuild/protobuf';
 import { bytesFromText, emptyBytes } from '../../base/bytes';
 import type { ChangedValue } from '../changes/describeChange';
+import { decodeValue } from '../decodeValue';
 import { ProblemList } from '../encode/editError';
 import { readText } from '../encode/readYamlText';
 import type { JsonValue } from '../json';
-import { decodeContent } from '../layers/decodeContent';
+import { decodeContent, isTooLargeToUnpack } from '../layers/decodeContent';
 import { writeYaml } from '../render/writeYaml';
 import { fitOf } from './messageFit';
 import { findMessageProblems, libraryValue } from './messageProblems';
@@ -18,6 +19,8 @@ interface ReadMessage {
   readonly object: JsonValue;
   /** The first field that saving would lose, see `MessageFit`. Such a message must not be saved. */
   readonly lostField?: string;
+  /** True if the bytes are both this message and a packed content. Only their writer knows which, so it must not be saved either. */
+  readonly mayBePacked?: true;
 }
 
 export interface MessageText extends Omit<ReadMessage, 'object'> {
@@ -25,27 +28,45 @@ export interface MessageText extends Omit<ReadMessage, 'object'> {
   readonly text: string;
 }
 
+/** Maximum of `MessageFit.namesLength`: a longer text cannot be saved, and is slow in an editor. */
+const maxNamesLength = 8 * 1024 * 1024;
+/** The same for a text that takes less than 50 ms. */
+const maxNamesAtOnce = 64 * 1024;
+
+/** Returns true if a small value that is not packed has a short text. */
+export function hasShortText(value: Uint8Array, type: MessageType): boolean {
+  return fitOf(value, descriptorOf(type), registryOf(type.schema)).namesLength <= maxNamesAtOnce;
+}
+
 /**
  * Reads a value, which can be packed, as a message of a type. Returns undefined if it is something else: bytes that contradict the type, a
- * value with a format of its own such as JSON, or a text that the type does not describe completely.
+ * value with a format of its own such as a Kubernetes object, or a text that the type does not describe completely.
  */
-function readMessage(value: Uint8Array, type: MessageType, maxUnpacked?: number): ReadMessage | undefined {
-  const { format, value: bytes, layers, problem } = decodeContent(emptyBytes, value, maxUnpacked);
-  if (
-    !['protobuf', 'binary', 'text'].includes(format) ||
-    (layers && format === 'binary' && problem?.code === 'tooLarge')
-  ) {
+function readMessage(
+  value: Uint8Array,
+  type: MessageType,
+  maxUnpacked?: number,
+  maxNames = maxNamesLength,
+): ReadMessage | undefined {
+  const [descriptor, registry] = [descriptorOf(type), registryOf(type.schema)];
+  const content = decodeContent(emptyBytes, value, maxUnpacked);
+  // Snappy has no signature: the bytes 08 1c are both the number 28 in field 1 and the beginning of eight packed bytes.
+  const mayBePacked = content.layers?.[0] === 'snappy' && fitOf(value, descriptor, registry).kind === 'whole';
+  const decoded = mayBePacked ? decodeValue(emptyBytes, value) : content;
+  const { format, value: bytes, text } = decoded;
+  if (!['protobuf', 'binary', 'text', 'json', 'yaml'].includes(format) || isTooLargeToUnpack(decoded)) {
     return undefined;
   }
-  const [descriptor, registry] = [descriptorOf(type), registryOf(type.schema)];
-  const fit = fitOf(bytes, descriptor, registry);
-  if (fit.kind === 'none' || (fit.kind === 'partial' && format === 'text')) {
+  const { kind, lostField, namesLength } = fitOf(bytes, descriptor, registry);
+  // Many words are unknown fields by chance. A line feed is how a string in field 1 begins, and hardly a text.
+  const isText = kind === 'partial' && text !== undefined && !text.startsWith('\n');
+  if (kind === 'none' || isText || namesLength > maxNames) {
     return undefined;
   }
   try {
     const options = { registry, useProtoFieldName: true, alwaysEmitImplicit: true };
     const object = toJson(descriptor, fromBinary(descriptor, bytes), options) as JsonValue;
-    return { object, ...(fit.kind === 'partial' && { lostField: fit.lostField }) };
+    return { object, ...(lostField !== undefined && { lostField }), ...(mayBePacked && { mayBePacked }) };
   } catch {
     // The format has no text for it: a required field is missing, a time is out of range, or the type of an Any is unknown.
     return undefined;
@@ -64,7 +85,8 @@ const maxDescribed = 3 * 1024;
 /** Returns a change with its messages as JSON, for `describeChange`; the change itself if that would not show all of it. */
 export function readableChange(change: ChangedValue, type: MessageType): ChangedValue {
   const [before, after] = [change.before, change.after].map(value => {
-    const message = value && value.length <= maxDescribed ? readMessage(value, type, maxDescribed) : undefined;
+    const message =
+      value && value.length <= maxDescribed ? readMessage(value, type, maxDescribed, maxNamesAtOnce) : undefined;
     return message && !message.lostField ? JSON.stringify(message.object) : undefined;
   });
   return before && after && before !== after
@@ -80,17 +102,21 @@ export function readableChange(change: ChangedValue, type: MessageType): Changed
 export function encodeMessageText(text: string, type: MessageType, stored?: Uint8Array): Uint8Array {
   const [descriptor, registry] = [descriptorOf(type), registryOf(type.schema)];
   const problems = new ProblemList(text);
-  const node = readText(text, 'yaml', problems);
+  const node = readText(text, 'yaml', problems, true);
+  const before = stored && readMessage(stored, type);
+  // Its document is read-only, but a different client can have written it since the text was rendered.
+  if (before?.lostField !== undefined) {
+    problems.add('lostField', { start: 0, end: 0 }, { declared: before.lostField });
+  }
+  problems.throwIfAny();
+  findMessageProblems(node, descriptor, registry, problems);
+  problems.throwIfAny();
   let bytes: Uint8Array;
   try {
     bytes = toBinary(descriptor, fromJson(descriptor, libraryValue(node), { registry }));
   } catch {
-    findMessageProblems(node, descriptor, registry, problems);
-    problems.throwIfAny();
     // Such as the key of a map that is not a number.
     return problems.fail('notOfType', node, { declared: type.name });
   }
-  problems.throwIfAny();
-  const [before, after] = [stored && readMessage(stored, type), readMessage(bytes, type)];
-  return stored && before && isDeepStrictEqual(before, after) ? stored : bytes;
+  return stored && before && isDeepStrictEqual(before.object, readMessage(bytes, type)?.object) ? stored : bytes;
 }

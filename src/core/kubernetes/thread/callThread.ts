@@ -16,6 +16,8 @@ const idleTime = 30_000;
 /** Limits the heap of the thread. A text that needs more memory ends the thread, not the extension host. */
 const resourceLimits = { maxOldGenerationSizeMb: 1024 };
 
+type ResultOf<Name extends CallName> = Awaited<ReturnType<ThreadCalls[Name]>>;
+
 interface Waiting {
   resolve(result: unknown): void;
   reject(error: unknown): void;
@@ -35,10 +37,10 @@ class CallThread {
     this.worker.on('exit', () => this.end());
   }
 
-  run<Name extends CallName>(name: Name, args: Parameters<ThreadCalls[Name]>): Promise<ReturnType<ThreadCalls[Name]>> {
+  run<Name extends CallName>(name: Name, args: Parameters<ThreadCalls[Name]>): Promise<ResultOf<Name>> {
     const call: ThreadCall = { id: this.calls++, name, args };
     return new Promise((resolve, reject) => {
-      this.waiting.set(call.id, { resolve: result => resolve(result as ReturnType<ThreadCalls[Name]>), reject });
+      this.waiting.set(call.id, { resolve: result => resolve(result as ResultOf<Name>), reject });
       this.wait();
       this.worker.postMessage(call);
     });
@@ -96,7 +98,7 @@ let thread: CallThread | undefined;
 export function callThread<Name extends CallName>(
   name: Name,
   ...args: Parameters<ThreadCalls[Name]>
-): Promise<ReturnType<ThreadCalls[Name]>> {
+): Promise<ResultOf<Name>> {
   const current =
     thread ??
     new CallThread(() => {

@@ -2,6 +2,7 @@
  * Runs the functions of the parent folder that parse texts of any length outside of the caller's thread. YAML takes up
  * to 7 ms per thousand characters, and in VS Code all extensions share one thread. Short texts are parsed directly.
  */
+import { EtcdscopeError } from '../../base/errors';
 import { yieldIfDue } from '../../base/yieldIfDue';
 import type { DecodedValue } from '../decodedValue';
 import { isEditError } from '../encode/editError';
@@ -12,6 +13,7 @@ import type { PackedText } from '../layers/packedTexts';
 import { isPacked } from '../layers/unpackValue';
 import type { MessageText } from '../messages/messageText';
 import type { MessageType } from '../messages/messageType';
+import type { SchemaFile } from '../messages/readSchemaFile';
 import { findReferences, type LocatedReferences } from '../references/findReferences';
 import { renderEntry } from '../render/renderEntry';
 import { type RenderOptions, renderJson, renderYaml } from '../render/renderValue';
@@ -89,12 +91,13 @@ export async function renderEntryInThread(key: string, value: Uint8Array): Promi
 
 /**
  * Like `textOfMessage`, but reads large values in a thread, and those that can unpack to large ones. Also returns undefined if that takes too
- * much time or memory. The limit is that of texts, because each two bytes can be a message with many fields that have their default value.
+ * much time or memory.
  */
 export async function textOfMessageInThread(value: Uint8Array, type: MessageType): Promise<MessageText | undefined> {
   await yieldIfDue();
-  return value.length <= maxAtOnce && !isPacked(value)
-    ? (await import('../messages/messageText')).textOfMessage(value, type)
+  const { hasShortText, textOfMessage } = await import('../messages/messageText');
+  return value.length <= maxAtOnce && !isPacked(value) && hasShortText(value, type)
+    ? textOfMessage(value, type)
     : unlessTooLarge(callThread('textOfMessage', copied(value), type));
 }
 
@@ -104,9 +107,19 @@ export async function encodeMessageTextInThread(
   type: MessageType,
   stored?: Uint8Array,
 ): Promise<Uint8Array> {
-  return Math.max(text.length, stored?.length ?? 0) <= maxAtOnce
-    ? (await import('../messages/messageText')).encodeMessageText(text, type, stored)
+  const { hasShortText, encodeMessageText } = await import('../messages/messageText');
+  return Math.max(text.length, stored?.length ?? 0) <= maxAtOnce && (!stored || hasShortText(stored, type))
+    ? encodeMessageText(text, type, stored)
     : callThread('encodeMessageText', text, type, stored && copied(stored));
+}
+
+/** Like `readSchemaFile`, but in a thread: the time that the parser takes grows faster than the size of a file. */
+export async function readSchemaFileInThread(path: string): Promise<SchemaFile> {
+  const result = await unlessTooLarge(callThread('readSchemaFile', path));
+  if (!result || 'facts' in result) {
+    throw new EtcdscopeError('file.unreadable', result?.facts ?? { path, reason: 'tooLarge', file: 'protobuf' });
+  }
+  return result;
 }
 
 /** Like `packedTextsOf`, but unpacks in a thread. Returns no texts if that takes too much time or memory. */

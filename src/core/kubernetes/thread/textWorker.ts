@@ -3,6 +3,7 @@
  * directly. Other modules import only its types.
  */
 import { parentPort } from 'node:worker_threads';
+import type { EtcdscopeError } from '../../base/errors';
 import type { DecodedValue } from '../decodedValue';
 import { decodeValue } from '../decodeValue';
 import { type EditProblem, isEditError } from '../encode/editError';
@@ -11,6 +12,7 @@ import type { EditLanguage } from '../encode/readYamlText';
 import { decodeContent } from '../layers/decodeContent';
 import { packedTextsOf } from '../layers/packedTexts';
 import { encodeMessageText, textOfMessage } from '../messages/messageText';
+import { readSchemaFile } from '../messages/readSchemaFile';
 import { findReferences } from '../references/findReferences';
 import { renderEntry } from '../render/renderEntry';
 import { type RenderOptions, renderJson, renderYaml } from '../render/renderValue';
@@ -41,6 +43,8 @@ const calls = {
   findBrokenText,
   findReferences,
   packedTextsOf: (values: readonly Uint8Array[]) => packedTextsOf(values),
+  // An error would lose its facts on the way.
+  readSchemaFile: (path: string) => readSchemaFile(path).catch(({ facts }: EtcdscopeError) => ({ facts })),
   renderEntry,
   textOfMessage,
   render: (value: Uint8Array, language: EditLanguage, options: RenderOptions) =>
@@ -66,11 +70,11 @@ export type ThreadAnswer = { readonly id: number } & (
   | { readonly kind: 'crashed'; readonly message: string }
 );
 
-function answer({ id, name, args }: ThreadCall): ThreadAnswer {
+async function answer({ id, name, args }: ThreadCall): Promise<ThreadAnswer> {
   try {
     // The caller is callThread.ts, whose types ensure that the arguments match the function.
     const call = calls[name] as (...args: readonly unknown[]) => unknown;
-    return { id, kind: 'done', result: call(...args) };
+    return { id, kind: 'done', result: await call(...args) };
   } catch (error) {
     return isEditError(error)
       ? { id, kind: 'refused', problems: error.problems }
@@ -78,4 +82,4 @@ function answer({ id, name, args }: ThreadCall): ThreadAnswer {
   }
 }
 
-parentPort?.on('message', (call: ThreadCall) => parentPort?.postMessage(answer(call)));
+parentPort?.on('message', (call: ThreadCall) => void answer(call).then(each => parentPort?.postMessage(each)));

@@ -155,7 +155,7 @@ function editingText({ isEditable, form, protection }: DocumentFacts, { uri, isP
     return vscode.l10n.t('Can be edited');
   }
   if (form?.messageType && !protection) {
-    return vscode.l10n.t('Cannot be edited: saving would lose a field, see the first line');
+    return vscode.l10n.t('Cannot be edited: saving could lose data, see the first line');
   }
   return protection?.kind === 'locked'
     ? vscode.l10n.t('Cannot be edited: the value is encrypted and could not be decrypted')

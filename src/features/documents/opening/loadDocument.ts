@@ -50,7 +50,8 @@ export async function renderKey(
     const type = isChosen || locked ? undefined : await loadMessageType(key);
     const message = type && (await textOfMessageInThread(plaintext, type));
     if (message) {
-      return { ...renderMessage(message, type, form, localization), ...(decoded.layers && { layers: decoded.layers }) };
+      const layers = message.mayBePacked ? undefined : decoded.layers;
+      return { ...renderMessage(message, type, form, localization), ...(layers && { layers }) };
     }
     const otherType = type && vscode.l10n.t('It cannot be read as {0}, the type of its prefix.', shortened(type.name));
     return renderValue(key, decoded, form, tools, locked ?? otherType);

@@ -7,14 +7,15 @@ import type { RenderedValue } from './loadedDocument';
 
 /** Renders a protobuf message whose type is known. The comment has one line, because searches count the lines of the text. */
 export function renderMessage(
-  { text, lostField }: MessageText,
+  { text, lostField, mayBePacked }: MessageText,
   messageType: MessageType,
   form: ObjectForm,
   l10n: Localization,
 ): RenderedValue {
   const type = shortened(messageType.name);
-  const comment =
-    lostField === undefined
+  const comment = mayBePacked
+    ? l10n.t('Read-only: these bytes are both a valid {type} and a value that is compressed with Snappy.', { type })
+    : lostField === undefined
       ? type
       : l10n.t(
           'Read-only: saving as {type} would lose the field {field}. Is the type right, and its file up to date?',
@@ -27,7 +28,7 @@ export function renderMessage(
     content: bytesFromText(`# ${comment}${text}`),
     language: 'yaml',
     format: 'protobuf',
-    isEditable: lostField === undefined,
+    isEditable: lostField === undefined && !mayBePacked,
     form: { ...form, messageType },
   };
 }

@@ -70,6 +70,10 @@ export function editProblemSentence(problem: EditProblem, l10n: Localization): s
       return l10n.t("'{field}' must be one of {declared}.", { field, declared });
     case 'excludedField':
       return l10n.t("'{field}' and '{declared}' are in the same oneof. Remove one of them.", { field, declared });
+    case 'lostField':
+      return l10n.t("Saving would lose the field '{declared}' of the current value. Is the .proto file up to date?", {
+        declared,
+      });
     case 'missingField':
       return l10n.t("The required field '{field}' is missing.", { field });
   }

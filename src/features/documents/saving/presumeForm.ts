@@ -16,8 +16,9 @@ export async function presumeForm(
   if (decodeContent(key, content).layers) {
     return {};
   }
-  const layers = stored && decodeContent(key, stored).layers;
   const messageType = await loadMessageType(key);
-  const isMessage = messageType && (!stored || (await textOfMessageInThread(stored, messageType)));
+  const message = messageType && stored && (await textOfMessageInThread(stored, messageType));
+  const isMessage = messageType && (!stored || message);
+  const layers = stored && !message?.mayBePacked ? decodeContent(key, stored).layers : undefined;
   return { layers, ...(isMessage && { form: { language: 'yaml', hideManagedFields: true, messageType } }) };
 }

@@ -7,10 +7,19 @@ import { gzipSync } from 'node:zlib';
 import { bytesFromText, emptyBytes } from '../../../../src/core/base/bytes';
 import { hasCode } from '../../../../src/core/base/errors';
 import { describeChange, isEditError } from '../../../../src/core/kubernetes';
-import { encodeMessageText, readableChange, textOfMessage } from '../../../../src/core/kubernetes/messages/messageText';
+import {
+  encodeMessageText,
+  hasShortText,
+  readableChange,
+  textOfMessage,
+} from '../../../../src/core/kubernetes/messages/messageText';
 import { type MessageType, matchesPrefix } from '../../../../src/core/kubernetes/messages/messageType';
 import { readSchemaFile } from '../../../../src/core/kubernetes/messages/readSchemaFile';
-import { encodeMessageTextInThread, textOfMessageInThread } from '../../../../src/core/kubernetes/thread';
+import {
+  encodeMessageTextInThread,
+  readSchemaFileInThread,
+  textOfMessageInThread,
+} from '../../../../src/core/kubernetes/thread';
 import { repositoryRoot } from '../../../support/repositoryRoot';
 import { seededRandom } from '../../../support/seededRandom';
 
@@ -100,6 +109,19 @@ for (const file of ['shop/v1/order.proto', 'order.binpb']) {
       assert.equal(textOfMessage(hex(`7a2a 0a24${host}${customer} 1202 4801`), type)?.lostField, 'extra.value.9');
     });
 
+    it('do not replace a value that has got an unknown field in the meantime', () => {
+      assert.throws(
+        () => encodeMessageText('id: 8', type, hex('0807 a00601')),
+        error => isEditError(error) && error.problems[0]?.code === 'lostField',
+      );
+    });
+
+    it('are not unpacked if they are a block of Snappy by chance', () => {
+      const { text = '', mayBePacked } = textOfMessage(hex('081c 1206 616263646566'), type) ?? {};
+      assert.match(text, /^id: "28"$/m);
+      assert.equal(mayBePacked, true);
+    });
+
     it('are not shown if the bytes contradict the type, or are something else', () => {
       const others = {
         'a string for a number': hex('0a0100'),
@@ -163,6 +185,8 @@ timeout: 1h
       assert.deepEqual(problemsOf('gifts: {a: {}}'), ['1 notOfType  shop.v1.Order']);
       assert.deepEqual(problemsOf(''), ['1 notOfType  shop.v1.Order']);
       assert.deepEqual(problemsOf('id: 18446744073709551615'), []);
+      assert.deepEqual(problemsOf('placed: 2026-02-30T00:00:00Z'), ['1 badTime placed google.protobuf.Timestamp']);
+      assert.deepEqual(problemsOf('placed: 2028-02-29T23:00:00-05:00'), []);
     });
 
     it('are read and written in a thread if they are large', async () => {
@@ -191,7 +215,7 @@ describe('files with protobuf types', () => {
   after(() => rm(folder, { recursive: true }));
   const read = async (name: string, text: string) => {
     await writeFile(join(folder, name), text);
-    return readSchemaFile(join(folder, name));
+    return readSchemaFileInThread(join(folder, name));
   };
 
   it('list their messages and those of their imports', async () => {
@@ -220,6 +244,76 @@ describe('files with protobuf types', () => {
     assert.deepEqual(missingImports, ['vendor/options.proto']);
     assert.deepEqual(textOfMessage(emptyBytes, { name: 'Ring', schema }), { text: '\nname: ""\n' });
     assert.equal(textOfMessage(hex('1200'), { name: 'Ring', schema })?.lostField, '2');
+  });
+
+  it('can extend their own messages', async () => {
+    const { schema } = await read(
+      'extended.proto',
+      'syntax = "proto2"; message A { optional int32 a = 1; extensions 9; } extend A { optional int32 b = 9; }',
+    );
+    assert.equal(textOfMessage(hex('0801 4801'), { name: 'A', schema })?.lostField, '9');
+  });
+
+  describe('with unusual values', () => {
+    let type: MessageType;
+    before(async () => {
+      const { schema } = await read(
+        'unusual.proto',
+        `syntax = "proto3";
+        ${['any', 'field_mask', 'struct'].map(name => `import "google/protobuf/${name}.proto";`).join('')}
+        message A {
+          string text = 1; double number = 2; google.protobuf.Value value = 3; google.protobuf.Any any = 5;
+          google.protobuf.FieldMask mask = 6; map<string, bool> flags = 7; uint64 large = 8;
+          B b = 9; repeated A children = 11;
+        }
+        message B { string user_id = 1; string userId = 2; }`,
+      );
+      type = { name: 'A', schema };
+    });
+
+    it('keep negative zero and large numbers', () => {
+      const values = ['11 0000000000000080', '1a09 11 dabc047e3ac51a44', '1a09 11 00c84e676dc1ab43'].map(hex);
+      assert.deepEqual(
+        values.map(value => encodeMessageText(textOfMessage(value, type)?.text ?? '', type)),
+        values,
+      );
+      assert.deepEqual(encodeMessageText('value: 1000000000000000000', type), values[2]);
+      assert.deepEqual(encodeMessageText('large: 9223372036854775808', type), hex('40 80808080808080808001'));
+    });
+
+    it('take the keys of maps as they are written', () => {
+      assert.deepEqual(
+        encodeMessageText('flags: {no: true, 010: true, 1.10: true}', type),
+        encodeMessageText('flags: {"no": true, "010": true, "1.10": true}', type),
+      );
+    });
+
+    it('are read-only if their text omits or changes something', () => {
+      const lost = {
+        '2a03 120161': 'any.value',
+        '3205 0a03612c62': 'mask.paths',
+        '1a02 0803': 'value.null_value',
+        '2a00 2a00': 'any',
+        '4a06 0a0161 120162': 'b.1',
+      };
+      assert.deepEqual(
+        Object.keys(lost).map(value => textOfMessage(hex(value), type)?.lostField),
+        Object.values(lost),
+      );
+    });
+
+    it('are messages also if their bytes are a text', () => {
+      // A line feed is field 1, a space the length 32, and a quote field 4.
+      const json = JSON.stringify({ a: 'b'.repeat(24) });
+      assert.ok(textOfMessage(bytesFromText(`\n ${json}`), type)?.text.includes('text: '));
+      assert.equal(textOfMessage(bytesFromText(`\n ${json}" ${json}`), type)?.lostField, '4');
+    });
+
+    it('are not read directly, or not at all, if a few bytes have a long text', () => {
+      const children = (count: number) => hex('5a00'.repeat(count));
+      assert.deepEqual([hasShortText(children(10), type), hasShortText(children(1500), type)], [true, false]);
+      assert.equal(textOfMessage(children(100_000), type), undefined);
+    });
   });
 
   it('are refused with a reason that does not quote them', async () => {
