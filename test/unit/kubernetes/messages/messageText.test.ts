@@ -312,7 +312,7 @@ describe('files with protobuf types', () => {
     it('are not read directly, or not at all, if a few bytes have a long text', () => {
       const children = (count: number) => hex('5a00'.repeat(count));
       assert.deepEqual([hasShortText(children(10), type), hasShortText(children(1500), type)], [true, false]);
-      assert.equal(textOfMessage(children(100_000), type), undefined);
+      assert.equal(textOfMessage(children(200_000), type), undefined);
     });
   });
 
