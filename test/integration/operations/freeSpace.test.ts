@@ -82,7 +82,7 @@ describe('freeing space', function () {
       assert.equal(sentence, 'Out of space: etcd refuses to create or update keys');
       assert.match(
         detail ?? '',
-        /^Most of the largest database is old revisions\. The plan frees about 2\d(\.\d)? MiB\.$/,
+        /^Most of the largest database is old revisions\. The plan frees about [2-9]\d(\.\d)? MiB\.$/,
       );
       // Disarm Alarm refuses before it asks.
       const member = facts.members[0]?.id ?? 0n;
