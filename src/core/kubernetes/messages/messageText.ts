@@ -12,6 +12,7 @@ import { fitOf } from './messageFit';
 import { findMessageProblems, libraryValue } from './messageProblems';
 import { descriptorOf, registryOf } from './messageRegistry';
 import type { MessageType } from './messageType';
+import { withShortFloats } from './shortFloats';
 
 interface ReadMessage {
   /** With the names of the `.proto` file, and with the fields of proto3 that have their default value. */
@@ -44,7 +45,8 @@ function readMessage(value: Uint8Array, type: MessageType, maxUnpacked?: number)
   }
   try {
     const options = { registry, useProtoFieldName: true, alwaysEmitImplicit: true };
-    const object = toJson(descriptor, fromBinary(descriptor, bytes), options) as JsonValue;
+    const json = toJson(descriptor, fromBinary(descriptor, bytes), options) as JsonValue;
+    const object = withShortFloats(json, descriptor, registry);
     return { object, ...(fit.kind === 'partial' && { lostField: fit.lostField }) };
   } catch {
     // The format has no text for it: a required field is missing, a time is out of range, or the type of an Any is unknown.

@@ -222,6 +222,38 @@ describe('files with protobuf types', () => {
     assert.equal(textOfMessage(hex('1200'), { name: 'Ring', schema })?.lostField, '2');
   });
 
+  it('show floats with the digits that were written', async () => {
+    const { schema } = await read(
+      'floats.proto',
+      `syntax = "proto3";
+      import "google/protobuf/any.proto";
+      import "google/protobuf/wrappers.proto";
+      message Part { float share = 1; }
+      message Mix {
+        google.protobuf.Any any = 1; double exact = 2; repeated float list = 3; map<string, Part> parts = 4;
+        google.protobuf.FloatValue wrapped = 5;
+      }`,
+    );
+    const type = { name: 'Mix', schema };
+    const text = `
+any:
+  '@type': type.googleapis.com/Part
+  share: 0.7
+exact: 0.10000000149011612
+list:
+- 0.1
+- 1.0000001
+- 3.4028234e+38
+- NaN
+parts:
+  a:
+    share: 0.3
+wrapped: 0.2
+`;
+    const bytes = encodeMessageText(text, type);
+    assert.equal(textOfMessage(bytes, type)?.text, text);
+  });
+
   it('are refused with a reason that does not quote them', async () => {
     const factsOf = (reading: Promise<unknown>) =>
       reading.then(
