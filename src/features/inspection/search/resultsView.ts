@@ -119,7 +119,7 @@ export class ResultsView implements Disposable, vscode.TreeDataProvider<ResultNo
     const { connectionId, prefix, text } = search.request;
     const name = this.connections.find(connectionId)?.configuration.name ?? connectionId;
     return [
-      ...(search.isPartial || (search.state.kind !== 'running' && isPartlyReadable(this, connectionId))
+      ...(search.isPartial || (search.state.kind !== 'running' && isPartlyReadable(this, connectionId, prefix))
         ? [vscode.l10n.t('partial')]
         : []),
       shortened(text),
@@ -184,7 +184,7 @@ export class ResultsView implements Disposable, vscode.TreeDataProvider<ResultNo
             names(notTextKeys),
           )
         : undefined,
-      isPartlyReadable(this, request.connectionId)
+      isPartlyReadable(this, request.connectionId, request.prefix)
         ? l10n.t('Only the keys that you can read were searched.')
         : undefined,
     ].filter(sentence => sentence !== undefined);
