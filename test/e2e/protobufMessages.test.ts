@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { appendFile } from 'node:fs/promises';
+import { appendFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { bytesFromText, hexFromBytes } from '../../src/core/base/bytes';
 import { type EtcdStore, openEtcd } from '../../src/core/etcd';
@@ -95,6 +95,13 @@ describe('editing protobuf messages', function () {
     await waitForEditorText(page, /would.lose.the.field.100/);
     await page.locator('.part.statusbar').getByText('Read-Only').waitFor();
     await screenshot('protobuf with an unknown field');
+  });
+
+  it('shows the field of the newer program as soon as the file has it', async () => {
+    const { page, folder } = workbench();
+    const newer = fixture('shop/v1/order.proto').replace('uint64 id = 1;', '$& bool added = 100;');
+    await writeFile(join(folder, 'api/shop/v1/order.proto'), newer);
+    await waitForEditorText(page, /added:.true/);
   });
 
   it('begins a new key with an empty message', async () => {

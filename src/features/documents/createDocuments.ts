@@ -12,6 +12,7 @@ import { keepDocumentContexts } from './marks/documentContexts';
 import { followKeys } from './marks/documentFollower';
 import { showLenses } from './marks/documentLenses';
 import { nameClusterOfTabs, showDocumentStatus } from './marks/documentStatus';
+import { followMessageTypes } from './marks/followMessageTypes';
 import { showLeaseStatus } from './marks/leaseStatus';
 import { markProtection } from './marks/protectionMarks';
 import { OnceNotice } from './onceNotice';
@@ -86,6 +87,7 @@ export function createDocuments(
   disposables.add(completeNewObjects(bases, forms));
   disposables.add(followKeys(services, fileSystem, bases));
   disposables.add(followSettings(fileSystem));
+  disposables.add(followMessageTypes(fileSystem));
   disposables.add(
     atRest.onDidChange(connectionId =>
       fileSystem.fireChanges(

@@ -1,5 +1,4 @@
-import * as vscode from 'vscode';
-import { type Disposable, DisposableStore } from '../../core/base/disposable';
+import { DisposableStore } from '../../core/base/disposable';
 import { Emitter } from '../../core/base/emitter';
 import type { Connections } from '../connections/connection';
 import type { Log } from '../log';
@@ -11,7 +10,10 @@ export function createAtRestValues(services: { readonly connections: Connections
   const changes = disposables.add(new Emitter<string>());
   let loading: Promise<Omit<AtRestValues, 'onDidChange'>> | undefined;
   const create = async () => {
-    const { ConnectionVaults } = await import('./connectionVaults');
+    const [{ ConnectionVaults }, { watchFile }] = await Promise.all([
+      import('./connectionVaults'),
+      import('../watchFile'),
+    ]);
     return disposables.add(new ConnectionVaults({ ...services, watchFile }, id => changes.fire(id)));
   };
   const load = () => {
@@ -26,17 +28,4 @@ export function createAtRestValues(services: { readonly connections: Connections
     kmsKeyId: connectionId => async (plugin, options) => (await load()).kmsKeyId(connectionId)(plugin, options),
     dispose: () => disposables.dispose(),
   };
-}
-
-/** Reports the creation, change and removal of a file, including files outside the workspace. */
-function watchFile(path: string, changed: () => void): Disposable {
-  const uri = vscode.Uri.file(path);
-  const name = uri.path.slice(uri.path.lastIndexOf('/') + 1);
-  const watcher = vscode.workspace.createFileSystemWatcher(
-    new vscode.RelativePattern(vscode.Uri.joinPath(uri, '..'), name.replace(/[[\]{}*?]/g, '?')),
-  );
-  watcher.onDidCreate(changed);
-  watcher.onDidChange(changed);
-  watcher.onDidDelete(changed);
-  return watcher;
 }

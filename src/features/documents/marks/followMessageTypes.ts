@@ -1,0 +1,34 @@
+import * as vscode from 'vscode';
+import { type Disposable, DisposableStore } from '../../../core/base/disposable';
+import { settings } from '../../../host/ids';
+import { entryOfKey, messageTypeEntries } from '../../../host/values/messageTypes';
+import { watchFile } from '../../../host/watchFile';
+import { findTarget } from '../fileSystem/fileOfKey';
+import type { KeyFileSystem } from '../fileSystem/keyFileSystem';
+import { openDocuments } from '../openDocuments';
+
+/** Reloads the documents of protobuf messages when the file of their type changes. Its imports are not watched. */
+export function followMessageTypes(fileSystem: Pick<KeyFileSystem, 'fireChanges'>): Disposable {
+  const reload = (file: string) =>
+    fileSystem.fireChanges(
+      openDocuments().flatMap(({ uri }) => {
+        const target = findTarget(uri);
+        return target && entryOfKey(target.key)?.file === file ? [{ type: vscode.FileChangeType.Changed, uri }] : [];
+      }),
+    );
+  const watchAll = () => {
+    const all = new DisposableStore();
+    for (const file of new Set(messageTypeEntries().map(entry => entry.file))) {
+      all.add(watchFile(file, () => reload(file)));
+    }
+    return all;
+  };
+  let watchers = watchAll();
+  const listener = vscode.workspace.onDidChangeConfiguration(change => {
+    if (change.affectsConfiguration(`${settings.section}.${settings.protobufTypes}`)) {
+      watchers.dispose();
+      watchers = watchAll();
+    }
+  });
+  return vscode.Disposable.from(listener, { dispose: () => watchers.dispose() });
+}
