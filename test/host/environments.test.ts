@@ -2,13 +2,16 @@ import assert from 'node:assert/strict';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { prefixRange } from '../../src/core/base/keyValue';
 import { type EtcdStore, openEtcd } from '../../src/core/etcd';
 import { snapshotEntry } from '../../src/features/snapshot/snapshotEntry';
-import { commands } from '../../src/host/ids';
+import { commands, settings } from '../../src/host/ids';
+import { setMessageType } from '../../src/host/values/messageTypes';
 import { type RunningEtcd, startEtcd } from '../support/etcd';
+import { repositoryRoot } from '../support/repositoryRoot';
 import { skip } from '../support/skip';
 import { startTcpProxy, type TcpProxy } from '../support/tcpProxy';
 import { answering, closeEditors, startTestCluster, type TestCluster, until } from './testCluster';
@@ -75,6 +78,9 @@ describe('environments that are prefixes', function () {
   afterEach(async () => {
     Object.assign(vscode.window, { showErrorMessage, showInformationMessage, showInputBox, showQuickPick });
     await vscode.commands.executeCommand(commands.clearComparison);
+    await vscode.workspace
+      .getConfiguration(settings.section)
+      .update(settings.protobufTypes, undefined, vscode.ConfigurationTarget.Global);
     await closeEditors();
   });
 
@@ -122,6 +128,45 @@ describe('environments that are prefixes', function () {
     await until(() => messages.includes('Copied 2 of 2 keys to production. | Undo'));
     await answering(this, ['Undo'], run(commands.undoLastChange));
     assert.deepEqual(await contents(other, '/'), before);
+  });
+
+  /** A `shop.v1.Order` with a `callback_url`. */
+  const order = (url: string) => Buffer.concat([Uint8Array.of(0x08, 0x07, 0x12, url.length), bytes(url)]);
+  const setOrderType = (prefix: string) =>
+    setMessageType({
+      prefix,
+      file: join(repositoryRoot, 'test/fixtures/protobuf/order.binpb'),
+      message: 'shop.v1.Order',
+    });
+
+  it('are copied with a warning about the host names in packed values and protobuf messages', async function () {
+    for (const [store, prefix, name] of [
+      [cluster.store, '/shop/staging/', 'staging'],
+      [other, '/shop/', 'production'],
+    ] as const) {
+      await store.put(bytes(`${prefix}packed`), gzipSync(`{"host":"cdn.${name}.internal"}`));
+      await store.put(bytes(`${prefix}orders/1`), order(`https://pay.${name}.internal`));
+      await store.put(bytes(`${prefix}untyped`), order(`https://tax.${name}.internal`));
+    }
+    await setOrderType('/shop/orders/');
+    await compare(/^production$/, '/shop/');
+    const { dialogs } = await answering(this, ['Copy'], run(commands.copyToRight));
+    const detail = dialogs[0]?.detail ?? '';
+    assert.match(detail, /cdn\.production\.internal → cdn\.staging\.internal/);
+    assert.match(detail, /pay\.production\.internal → pay\.staging\.internal/);
+    assert.match(detail, /Not checked for host names, .*: '\/shop\/untyped'\./);
+  });
+
+  it('are compared as protobuf messages if only one of them has the type', async () => {
+    const left = { connectionId: 'staging', key: bytes('/shop/staging/orders/1') };
+    const right = { connectionId: 'production', key: bytes('/shop/orders/1') };
+    await cluster.store.put(left.key, order('blue'));
+    await other.put(right.key, order('green'));
+    await setOrderType('/shop/staging/orders/');
+    presses.push('Use for Both Sides');
+    await vscode.commands.executeCommand(commands.compareSelected, left, [left, right]);
+    await until(() => vscode.workspace.textDocuments.some(each => each.getText().includes('callback_url: green')));
+    assert.match(messages.join(), /type shop\.v1\.Order\. Use it also for the keys that begin with '\/shop\/orders\/'/);
   });
 
   it('are copied in the other direction', async function () {

@@ -19,7 +19,7 @@ export { bytesFromNotation, type Notation, textOfBytes } from './encode/notation
 export type { EditLanguage } from './encode/readYamlText';
 export { hasLostLastFinalizer, hasLostNamespaceFinalizer } from './finalizers';
 export { isJsonObject, type JsonObject, type JsonValue } from './json';
-export { decodeContent } from './layers/decodeContent';
+export { decodeContent, isTooLargeToUnpack } from './layers/decodeContent';
 export { type LayerKind, layersText } from './layers/layer';
 export { packLike, packValue, unpackValue } from './layers/unpackValue';
 export { textOfValue } from './layers/valueText';

@@ -6,6 +6,7 @@ import { lastSegment } from '../../host/keys/keyInput';
 import { isKeyTarget, type KeyTarget, rowsOf } from '../../host/keys/keyTarget';
 import { uriFromKey } from '../../host/keys/keyUri';
 import type { Services } from '../../host/services';
+import { offerMessageType } from './offerMessageType';
 import { nameOf } from './openDifference';
 
 /** Opens a diff of the values of two selected keys. */
@@ -17,6 +18,7 @@ export async function compareSelected(services: Services, row: unknown, selected
   }
   const uris = [left, right].map(target => uriFromKey(target, { revision: target.revision }));
   await vscode.commands.executeCommand('vscode.diff', ...uris, titleOf(services, left, right), { preview: true });
+  void offerMessageType([left.key, right.key]);
 }
 
 /** Names the keys by what distinguishes them: their last segment, the whole key, or the connection. */

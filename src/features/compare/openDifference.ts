@@ -10,6 +10,7 @@ import { missingUri, uriFromKey } from '../../host/keys/keyUri';
 import type { Services } from '../../host/services';
 import type { ComparisonRequest, Side } from './comparison';
 import type { ListedDifference } from './differenceList';
+import { offerMessageType } from './offerMessageType';
 
 interface SideDocument {
   readonly uri: vscode.Uri;
@@ -40,6 +41,8 @@ export async function openDifference(
   ]);
   await showDiff(difference.key, left, right, options);
   if (left.exists && right.exists) {
+    // Not awaited, because the diff is already open.
+    void offerMessageType([difference.leftKey ?? difference.key, difference.key]);
     await explainHiddenFields(difference.key, left, right);
   }
   return { left: left.uri, right: right.uri };

@@ -159,7 +159,7 @@ async function askName(
 
 function promptOf(from: Uint8Array, isPrefix: boolean, isCopy: boolean): string {
   if (isPrefix) {
-    return vscode.l10n.t('The prefix that these keys are to have. You see a preview first.');
+    return vscode.l10n.t('The new prefix of these keys. You see a preview first.');
   }
   if (kubernetesLine(from)) {
     return vscode.l10n.t(

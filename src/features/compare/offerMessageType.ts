@@ -1,0 +1,26 @@
+import * as vscode from 'vscode';
+import { textFromBytes } from '../../core/base/bytes';
+import { describeRegistryKey } from '../../core/kubernetes/registryPath';
+import { showInformationMessage } from '../../host/dialogs/dialogs';
+import { shortened } from '../../host/dialogs/messageText';
+import { entryOfKey, setMessageType } from '../../host/values/messageTypes';
+
+/** Offers the protobuf type of one side of a diff for the directory of the other. Without it, YAML is compared with a hex dump. */
+export async function offerMessageType(keys: readonly [Uint8Array, Uint8Array]): Promise<void> {
+  const entry = entryOfKey(keys[0]) ?? entryOfKey(keys[1]);
+  const other = keys.find(key => !entryOfKey(key) && !describeRegistryKey(key));
+  const text = (other && textFromBytes(other)) ?? '';
+  const prefix = text.slice(0, text.lastIndexOf('/') + 1) || text;
+  if (!entry || prefix === '') {
+    return;
+  }
+  const use = vscode.l10n.t('Use for Both Sides');
+  const message = vscode.l10n.t(
+    "Only one side has the protobuf type {0}. Use it also for the keys that begin with '{1}'?",
+    shortened(entry.message),
+    shortened(prefix),
+  );
+  if ((await showInformationMessage(message, use)) === use) {
+    await setMessageType({ ...entry, prefix });
+  }
+}
