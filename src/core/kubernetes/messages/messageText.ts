@@ -13,6 +13,7 @@ import { fitOf } from './messageFit';
 import { findMessageProblems, libraryValue } from './messageProblems';
 import { descriptorOf, registryOf } from './messageRegistry';
 import type { MessageType } from './messageType';
+import { withShortFloats } from './shortFloats';
 
 interface ReadMessage {
   /** With the names of the `.proto` file, and with the fields of proto3 that have their default value. */
@@ -65,7 +66,8 @@ function readMessage(
   }
   try {
     const options = { registry, useProtoFieldName: true, alwaysEmitImplicit: true };
-    const object = toJson(descriptor, fromBinary(descriptor, bytes), options) as JsonValue;
+    const json = toJson(descriptor, fromBinary(descriptor, bytes), options) as JsonValue;
+    const object = withShortFloats(json, descriptor, registry);
     return { object, ...(lostField !== undefined && { lostField }), ...(mayBePacked && { mayBePacked }) };
   } catch {
     // The format has no text for it: a required field is missing, a time is out of range, or the type of an Any is unknown.
