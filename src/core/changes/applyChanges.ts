@@ -31,6 +31,8 @@ export interface AppliedChange {
   readonly conflict?: Uint8Array;
   /** True if that key no longer exists, for example because its lease has expired. */
   readonly isGone?: boolean;
+  /** True for an object that was written without its owners, and is not known to have them since: see `applyReturning.ts`. */
+  readonly lacksOwner?: boolean;
 }
 
 export interface ChangeReport {

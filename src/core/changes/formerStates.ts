@@ -1,6 +1,7 @@
 import { hexFromBytes } from '../base/bytes';
 import { RecentMap } from '../base/collections';
 import type { KeyValue } from '../base/keyValue';
+import type { AppliedChange } from './applyChanges';
 
 /** The maximum number of states to remember: about 2 MB. */
 const maxStates = 20_000;
@@ -12,6 +13,8 @@ const maxStates = 20_000;
 export class FormerStates {
   private readonly revisions = new RecentMap<string, bigint>(maxStates);
   private readonly newUids = new RecentMap<string, string>(maxStates);
+  /** The writes of the last Undo that were not confirmed, with the revisions that they bring back. At most those that are sent at once. */
+  readonly unconfirmed = new Map<AppliedChange, bigint>();
 
   /** The uids that Kubernetes objects have since they were brought back, by their former ones. */
   get uids(): ReadonlyMap<string, string> {

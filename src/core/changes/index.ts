@@ -62,5 +62,6 @@ export {
   rewriteValues,
   undoRewrite,
 } from './rewriteValues';
+export { settleChanges } from './settleChanges';
 export { type SparedKeys, sparedKeys } from './sparedKeys';
 export { type UndoOptions, type UndoResult, undoChanges, undoDeletion, undoOf } from './undo';

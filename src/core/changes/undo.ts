@@ -65,7 +65,9 @@ export interface UndoResult {
   readonly leftToKubernetes?: number;
   /** Claims that returned without their volumes, and get new, empty ones. */
   readonly emptied?: readonly Uint8Array[];
-  /** The changes that were not undone. */
+  /** Objects that have returned, but may lack their owners. If it has ended early, undoing again gives them these. */
+  readonly withoutOwner?: readonly Uint8Array[];
+  /** The changes that were not undone, or not completely. */
   readonly left?: readonly AppliedChange[];
   /** Why it has ended early. */
   readonly reason?: EtcdscopeError;
@@ -89,6 +91,7 @@ export async function undoChanges(
   report: Pick<ChangeReport, 'changes'>,
   { states = new FormerStates(), ...options }: UndoOptions = {},
 ): Promise<UndoResult> {
+  await settleEarlierUndo(store, states, options);
   const changes = await settleChanges(store, report.changes, options);
   const written = changes.filter(applied => reversed(applied).length > 0);
   // Objects of Kubernetes can have new uids since an earlier Undo.
@@ -105,8 +108,13 @@ export async function undoChanges(
       change.before &&
       states.revisionOf(state) === states.revisionOf(change.before) &&
       equalBytes(state.value, change.before.value);
+    // An Undo that was interrupted can have brought back objects that still lack their owners.
+    const former = done.change.before;
+    const isUnfinished = state && former && !change.before && states.revisionOf(state) === states.revisionOf(former);
     const isRestored = !found.has(name) && !change.movedFrom;
-    return isRestored ? [] : [{ done, change: isSame ? { ...change, before: state } : change }];
+    return isRestored
+      ? []
+      : [{ done, isUnfinished, change: isSame || isUnfinished ? { ...change, before: state } : change }];
   });
   // Of a key that exists, the write itself compares the value.
   const deleted = pending.filter(({ change }) => !change.before).map(({ done }) => done);
@@ -118,13 +126,10 @@ export async function undoChanges(
   const plan = { ...returning, changes: changesNow, unchanged: 0 };
   const applied = await applyReturning(store, plan, { codec: plainCodec, ...options });
   const left = returning.changes
-    .filter((_, index) => applied.changes[index]?.outcome !== 'done')
+    .filter((_, index) => applied.changes[index]?.outcome !== 'done' || applied.changes[index].lacksOwner)
     .map(({ done }) => done);
-  for (const [index, { change, revision }] of applied.changes.entries()) {
-    const former = returning.changes[index]?.done.change.before?.modRevision;
-    if (revision !== undefined && former !== undefined) {
-      states.add(change.key, revision, former);
-    }
+  for (const [index, each] of applied.changes.entries()) {
+    remember(states, each, returning.changes[index]?.done.change.before?.modRevision);
   }
   const result = resultOf(applied);
   const restored = result.restored + written.length - pending.length;
@@ -136,6 +141,25 @@ export async function undoChanges(
     ...(leftToKubernetes > 0 && { leftToKubernetes }),
     ...(left.length > 0 && { left }),
   };
+}
+
+/** Records that a write has brought back the state of a former revision, or may have. */
+function remember(states: FormerStates, applied: AppliedChange, former: bigint | undefined): void {
+  if (former !== undefined && applied.revision !== undefined) {
+    states.add(applied.change.key, applied.revision, former);
+  } else if (former !== undefined && applied.outcome === 'unknown') {
+    states.unconfirmed.set(applied, former);
+  }
+}
+
+/** Otherwise, what an interrupted Undo has written would be taken for the write of another client. */
+async function settleEarlierUndo(store: EtcdStore, states: FormerStates, options: CallOptions): Promise<void> {
+  const formers = [...states.unconfirmed.values()];
+  const settled = await settleChanges(store, [...states.unconfirmed.keys()], options);
+  for (const [index, applied] of settled.entries()) {
+    remember(states, applied, formers[index]);
+  }
+  states.unconfirmed.clear();
 }
 
 /** Returns the changes that bring back the volume claims that Kubernetes has deleted with their owners. */
@@ -202,15 +226,14 @@ async function* restoreDeleted(
   revision: bigint,
   { states = new FormerStates(), spared, codec = plainCodec, ...options }: UndoDeletionOptions,
 ): AsyncGenerator<UndoResult, void, undefined> {
+  await settleEarlierUndo(store, states, options);
   const before = revision - 1n;
   const former = new Map<string, bigint>();
   const objects: FormerKey[] = [];
   const deleted: Pick<KeyValue, 'key' | 'value'>[] = [];
   const resultNow = (applied: ResultOfChanges): UndoResult => {
-    for (const { change, revision: written } of applied.changes) {
-      if (written !== undefined) {
-        states.add(change.key, written, former.get(hexFromBytes(change.key)) ?? written);
-      }
+    for (const each of applied.changes) {
+      remember(states, each, former.get(hexFromBytes(each.change.key)));
     }
     return resultOf(applied);
   };
@@ -317,7 +340,9 @@ function resultOf({ changes, reason, outcome: end }: ResultOfChanges): UndoResul
   const count = (wanted: AppliedChange['outcome']) => changes.filter(({ outcome }) => outcome === wanted).length;
   const [restored, conflicts, unknown] = [count('done'), count('conflict'), count('unknown')];
   const first = changes.find(({ outcome }) => outcome === 'conflict')?.change.key;
+  const withoutOwner = changes.flatMap(({ change, lacksOwner }) => (lacksOwner ? [change.key] : []));
   return {
+    ...(withoutOwner.length > 0 && { withoutOwner }),
     restored,
     conflicts,
     ...goneOf(changes.filter(({ isGone }) => isGone).length),

@@ -1,18 +1,20 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as vscode from 'vscode';
-import { EtcdscopeError } from '../../core/base/errors';
+import { EtcdscopeError, isOutage } from '../../core/base/errors';
 import { prefixRange } from '../../core/base/keyValue';
-import type { FormerKey, RestorationReport } from '../../core/changes';
+import type { AppliedChange, FormerKey, RestorationReport } from '../../core/changes';
 import { keyText } from '../../core/keyspace/keyText';
 import { valueCodec } from '../../host/atRest/connectionCodec';
+import { showError } from '../../host/commandRegistry';
 import type { Connections } from '../../host/connections/connection';
 import { liveStore } from '../../host/connections/liveStore';
 import { writerOf } from '../../host/connections/writePermissions';
-import { showInformationMessage } from '../../host/dialogs/dialogs';
+import { showInformationMessage, showWarningMessage } from '../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../host/dialogs/progress';
 import { errorSentence } from '../../host/errors/errorSentences';
 import { namesOf } from '../../host/keys/namesOf';
 import { keysText } from '../../host/keys/objectDetailTexts';
+import { withoutOwnerText } from '../../host/keys/omittedObjects';
 import { outcomeSentences } from '../../host/keys/outcomeSentences';
 import { recoveryNoteOf } from '../../host/keys/recoveryNote';
 import { loadChanges } from '../../host/lazy';
@@ -34,6 +36,8 @@ export interface ComparedKeys {
   readonly generation: number | undefined;
   /** The number of differences that were found, but not listed, so that they cannot be restored yet. */
   readonly unlisted: number;
+  /** The uids that an interrupted restoration has written. The key of an owner cannot always be derived from its kind. */
+  readonly uids?: ReadonlyMap<string, string>;
 }
 
 /**
@@ -43,7 +47,7 @@ export interface ComparedKeys {
 export async function restoreKeys(
   services: Services,
   request: ComparisonRequest,
-  { differences, generation, unlisted }: ComparedKeys,
+  { differences, generation, unlisted, uids: earlierUids = new Map() }: ComparedKeys,
 ): Promise<void> {
   const { connections, keyChanges, log, recentWrites } = services;
   const { connectionId } = request.right;
@@ -63,9 +67,10 @@ export async function restoreKeys(
   const { carryOutRestoration, findObstacles, journaled, planRestoration } = await loadChanges();
   const target = { reader: store, codec: valueCodec(services, connectionId) };
   const preparing = vscode.l10n.t('Preparing to restore {0}', keysText(all.deleted.length + all.changed.length));
-  const restoration = await withCancellableProgress(preparing, undefined, (_report, signal) =>
+  const planned = await withCancellableProgress(preparing, undefined, (_report, signal) =>
     planRestoration(source, store, [...all.deleted, ...all.changed].map(formerKeyOf), { signal }),
   );
+  const restoration = { ...planned, uids: new Map([...earlierUids, ...planned.uids]) };
   const plan = planWithout(all, restoration);
   if (plan.deleted.length + plan.changed.length === 0) {
     const [, reason] = leftOutTexts(plan).find(([keys]) => keys.length > 0) ?? [];
@@ -140,6 +145,58 @@ export async function restoreKeys(
     void (await recentWrites()).announce(write, note);
   }
   void followRestoration(services, write, { applied: result.applied, newUids: restoration.uids.values() });
+  const withoutOwner = written.flatMap(({ change, lacksOwner }) => (lacksOwner ? [change.key] : []));
+  if (withoutOwner.length > 0 && result.reason) {
+    const chosen = differences.filter(({ key }) => wanted.has(keyText(key)));
+    const finish = async () => {
+      const rest = await restOf(services, connectionId, chosen, written);
+      await restoreKeys(services, request, { differences: rest, generation, unlisted: 0, uids: restoration.uids });
+    };
+    offerToFinish(services, withoutOwner, finish).catch(error => showError(services, error));
+  } else if (withoutOwner.length > 0) {
+    void showWarningMessage(withoutOwnerText(withoutOwner, undefined));
+  }
+}
+
+/** These objects exist, so a search for deleted keys no longer finds them: only this button gives them their owners. */
+async function offerToFinish(services: Services, keys: readonly Uint8Array[], finish: () => Promise<void>) {
+  const button = vscode.l10n.t('Finish Restoring');
+  const text = withoutOwnerText(keys, vscode.l10n.t('Choose Finish Restoring as soon as the cluster accepts writes.'));
+  while ((await showWarningMessage(text, button)) === button) {
+    try {
+      return await finish();
+    } catch (error) {
+      if (!isOutage(error)) {
+        throw error;
+      }
+      void showError(services, error);
+    }
+  }
+}
+
+/** Returns the differences that an interrupted restoration has left: keys that were not written, and objects without their owners. */
+async function restOf(
+  { connections }: Services,
+  connectionId: string,
+  differences: readonly ListedDifference[],
+  written: readonly AppliedChange[],
+): Promise<readonly ListedDifference[]> {
+  const { settleChanges } = await loadChanges();
+  const settled = await settleChanges(await liveStore(connections, connectionId), written);
+  const states = new Map(
+    written.map(({ change: { key, lease }, lacksOwner }, index) => [
+      keyText(key),
+      { lease, lacksOwner, revision: settled[index]?.revision },
+    ]),
+  );
+  return differences.flatMap(difference => {
+    const { revision, lease = 0n, lacksOwner } = states.get(keyText(difference.key)) ?? {};
+    if (revision === undefined) {
+      return [difference];
+    }
+    const right = { createRevision: revision, modRevision: revision, version: 1n, lease };
+    return lacksOwner ? [{ ...difference, kind: 'changed', right }] : [];
+  });
 }
 
 function formerKeyOf({ kind, key, left, leftRevision, right }: ListedDifference): FormerKey {

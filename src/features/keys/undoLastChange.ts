@@ -16,9 +16,10 @@ import { confirmChange } from '../../host/keys/confirmChange';
 import { connectionLine } from '../../host/keys/deletionQuestion';
 import { quoted } from '../../host/keys/keyInput';
 import { keysText } from '../../host/keys/objectDetailTexts';
-import { emptiedText } from '../../host/keys/omittedObjects';
+import { emptiedText, withoutOwnerText } from '../../host/keys/omittedObjects';
 import type { RecentWrite, RecentWrites } from '../../host/keys/recentWrites';
 import { recoveryNote } from '../../host/keys/recoveryNote';
+import { untilSettled } from '../../host/keys/settleWrites';
 import { unsavedKey } from '../../host/keys/unsavedKey';
 import { loadChanges } from '../../host/lazy';
 import type { Services } from '../../host/services';
@@ -76,6 +77,7 @@ export async function undoLastChange(services: Services, given: unknown): Promis
     const title = vscode.l10n.t('Undoing the last change');
     const states = recentWrites.statesOf(connectionId);
     const { journaled } = await loadChanges();
+    await untilSettled(connectionId, store);
     result = await withCancellableProgress(title, undefined, (_report, signal) =>
       journaled(store, journalOf(write, title), () =>
         write.rewrite
@@ -96,7 +98,8 @@ export async function undoLastChange(services: Services, given: unknown): Promis
     }
   }
   const isWhole = result.conflicts + result.failed + result.unknown === 0 && !result.reason && !result.isCancelled;
-  if (!isWhole && (result.restored > 0 || result.isCancelled || !write.isRest)) {
+  const isToContinue = result.isCancelled || (result.reason && result.withoutOwner);
+  if (!isWhole && (result.restored > 0 || isToContinue || !write.isRest)) {
     // The former values are not lost: the user can remove what is in the way. Other changes come first, and nothing is offered for ever.
     const moved = Math.max(0, (write.move?.report.moved ?? 0) - result.restored);
     const { rewrite } = write;
@@ -108,7 +111,7 @@ export async function undoLastChange(services: Services, given: unknown): Promis
       ...(write.move && { move: { ...write.move, report: { ...write.move.report, moved } } }),
       isRest: true,
     };
-    if (result.isCancelled) {
+    if (isToContinue) {
       recentWrites.add(rest);
     } else {
       recentWrites.postpone(rest);
@@ -240,6 +243,7 @@ function undoneText(restored: number, { range, applied, deletedPrefix }: RecentW
 function sentencesOf(result: UndoResult, write: RecentWrite, isWhole: boolean): readonly string[] {
   const { restored, conflicts, gone = 0, unknown, firstConflict, leftToKubernetes = 0, emptied = [] } = result;
   const unreached = unreachedSentence(result);
+  const again = result.reason && vscode.l10n.t('To finish, run Undo Last Change again.');
   return [
     ...(restored > 0 ? [undoneText(restored, write)] : []),
     ...(restored + unknown > 0
@@ -255,6 +259,7 @@ function sentencesOf(result: UndoResult, write: RecentWrite, isWhole: boolean): 
       : []),
     ...(conflicts > 0 ? [conflictSentence(conflicts, gone, firstConflict)] : []),
     ...(unreached ? [unreached] : []),
+    ...(result.withoutOwner ? [withoutOwnerText(result.withoutOwner, again)] : []),
     ...(emptied.length > 0 ? [emptiedText(emptied)] : []),
     ...(leftToKubernetes > 0
       ? [

@@ -20,3 +20,11 @@ export function emptiedText(keys: readonly Uint8Array[]): string {
     namesOf(keys),
   );
 }
+
+/** @param next How to finish. Without it, nothing has failed: another client has written the objects before they got their owners. */
+export function withoutOwnerText(keys: readonly Uint8Array[], next: string | undefined): string {
+  return [
+    vscode.l10n.t('Restored, but possibly WITHOUT THEIR OWNERS: {0}.', namesOf(keys)),
+    next ?? vscode.l10n.t('Another client has written them in the meantime. Check their ownerReferences.'),
+  ].join(' ');
+}

@@ -13,6 +13,7 @@ import { sampleKeys } from '../../core/keyspace/countKeys';
 import { readPast } from '../../core/keyspace/readKey';
 import type { Connection } from '../connections/connection';
 import { showInformationMessage, showWarningMessage } from '../dialogs/dialogs';
+import { withCancellableProgress } from '../dialogs/progress';
 import { loadChanges } from '../lazy';
 import type { Services } from '../services';
 import { quoted } from './keyInput';
@@ -29,6 +30,26 @@ const maxTime = 60 * 60_000;
 const maxLate = 10_000;
 /** The number of deleted keys that show later whether the cluster still has the same history. */
 const sampleSize = 10;
+
+/** The writes that a cluster can still carry out. */
+const unsettled = new Set<Lost>();
+
+/**
+ * Waits until the cluster can no longer carry out a write that it did not confirm. Undo would find nothing to take back, and the write would
+ * follow it.
+ * @throws {EtcdscopeError} errors of reading while the cluster does not respond; `cancelled`.
+ */
+export async function untilSettled(connectionId: string, store: EtcdStore): Promise<void> {
+  const title = vscode.l10n.t('Waiting for writes that the cluster can still carry out');
+  const nextKey = () => [...unsettled].find(lost => lost.connectionId === connectionId)?.write.ranges[0]?.key;
+  await withCancellableProgress(title, undefined, async (_report, signal) => {
+    for (let key = nextKey(); key; key = nextKey()) {
+      // Only to fail if the cluster does not respond.
+      await store.range({ key, countOnly: true }, { signal });
+      await sleep(pauseTime);
+    }
+  });
+}
 
 /** Follows the writes of all connections to clusters. */
 export function followLostWrites(services: Services): Disposable {
@@ -62,7 +83,8 @@ interface Lost {
   readonly write: LostWrite;
 }
 
-async function settle(services: Services, { connectionId, store, write }: Lost): Promise<void> {
+async function settle(services: Services, lost: Lost): Promise<void> {
+  const { connectionId, store, write } = lost;
   const { connections, keyChanges, log } = services;
   const recentWrites = await services.recentWrites();
   const { generation } = connections.find(connectionId) ?? {};
@@ -73,7 +95,11 @@ async function settle(services: Services, { connectionId, store, write }: Lost):
   if (!write.isReported) {
     recentWrites.add(pending);
   }
-  const found = await findOut(write).finally(() => {
+  const finding = findOut(write);
+  unsettled.add(lost);
+  // Closing a connection does not take back what the cluster has received.
+  void finding.catch(() => sleep(maxLate, undefined, { ref: false })).then(() => unsettled.delete(lost));
+  const found = await finding.finally(() => {
     recentWrites.take(pending);
     for (const each of write.ranges) {
       keyChanges.fire({ connectionId, ...each, isByOtherClient: true });

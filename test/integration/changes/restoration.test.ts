@@ -31,6 +31,7 @@ import { keyText } from '../../../src/core/keyspace/keyText';
 import { isInNamespace, isShortLived } from '../../../src/core/kubernetes';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { storedKeys } from '../../support/kubernetesA';
+import { ownedObjects } from '../../support/ownedObjects';
 
 /** What garbage collection and controllers do is described in src/core/changes/restoration/planReturn.ts. */
 describe('restoring Kubernetes objects @anyEtcd', function () {
@@ -197,6 +198,7 @@ describe('restoring Kubernetes objects @anyEtcd', function () {
   it('is no difference to a snapshot if only uids are new, but every other change is', async () => {
     const { revision } = await store.range({ key: bytesFromText('/') });
     await restore(key => isInNamespace(key, { namespace: 'shop' }));
+    const side = { reader: store, codec: plainCodec };
     const compare = async () => {
       const now = await store.range({ key: bytesFromText('/') });
       const found: KeyDifference[] = [];
@@ -206,7 +208,7 @@ describe('restoring Kubernetes objects @anyEtcd', function () {
       })) {
         found.push(...(each.kind === 'changed' ? [each] : []));
       }
-      const same = await sameExceptUids({ reader: store, revision }, { reader: store, revision: now.revision }, found);
+      const same = await sameExceptUids({ ...side, revision }, { ...side, revision: now.revision }, found);
       return { found, same };
     };
     const { found, same } = await compare();
@@ -381,17 +383,7 @@ describe('restoring Kubernetes objects @anyEtcd', function () {
   for (const end of ['cancelled', 'interrupted']) {
     it(`gives all objects their owner if undoing is ${end} while they return, and undone again`, async () => {
       const prefix = bytesFromText('/registry/configmaps/many/');
-      const owner = '00000000-0000-4000-8000-000000000000';
-      const objects = Array.from({ length: 600 }, (_, index) => {
-        const uid = `${String(index).padStart(8, '0')}-0000-4000-8000-000000000000`;
-        const ownerReferences = [{ apiVersion: 'v1', kind: 'ConfigMap', name: '0', uid: owner }];
-        const metadata = { name: String(index), namespace: 'many', uid, ...(index > 0 && { ownerReferences }) };
-        const object = { apiVersion: 'v1', kind: 'ConfigMap', metadata };
-        return {
-          key: bytesFromText(`/registry/configmaps/many/${index}`),
-          value: bytesFromText(JSON.stringify(object)),
-        };
-      });
+      const objects = ownedObjects('many', 600);
       await applyChanges(store, await planChanges(store, objects));
       const { revision } = await store.deletePrefix(prefix);
       const states = new FormerStates();
@@ -417,6 +409,66 @@ describe('restoring Kubernetes objects @anyEtcd', function () {
       assert.equal(links.filter(({ owners }) => owners[0]?.uid === current).length, objects.length - 1);
       await store.deletePrefix(prefix);
     });
+  }
+
+  for (const how of ['keys', 'a prefix']) {
+    for (const [step, name, owners] of [
+      ['objects without their owner', '250', 0],
+      ['the owner', '000', 0],
+      ['the owner of the others', '250', 1],
+    ] as const) {
+      it(`names what lacks its owner if Undo of ${how} loses the cluster at ${step}, and repairs it`, async () => {
+        const prefix = bytesFromText('/registry/configmaps/many/');
+        const objects = ownedObjects('many', 300);
+        await applyChanges(store, await planChanges(store, objects));
+        const deletion = await planChanges(
+          store,
+          objects.map(({ key }) => ({ key })),
+        );
+        const { revision } = await store.range({ key: prefix });
+        let changes = how === 'keys' ? (await applyChanges(store, deletion)).changes : [];
+        await store.deletePrefix(prefix);
+        const states = new FormerStates();
+        const undo = (target: EtcdStore) =>
+          how === 'keys'
+            ? undoChanges(target, { changes }, { states })
+            : undoDeletion(target, prefix, revision + 1n, { states });
+        let isAway = false;
+        const writeTogether: EtcdStore['writeTogether'] = async (writes, options) => {
+          if (isAway) {
+            throw new EtcdscopeError('call.timeout');
+          }
+          const isLast = writes.some(
+            ({ key, value = key }) => keyText(key).endsWith(`/${name}`) && linksOf(value).owners.length === owners,
+          );
+          isAway = isLast;
+          const result = await store.writeTogether(writes, options);
+          return isLast ? Promise.reject(new EtcdscopeError('call.timeout', { outcome: 'unknown' })) : result;
+        };
+        const { withoutOwner = [], left = [] } = await undo(
+          Object.create(store, { writeTogether: { value: writeTogether } }),
+        );
+        const now = async () => (await store.range(prefixRange(prefix))).keyValues;
+        const lacking = names((await now()).filter(({ value }) => linksOf(value).owners.length === 0)).filter(
+          each => !each.endsWith('/000'),
+        );
+        const named = new Set(names(withoutOwner.map(key => ({ key }))));
+        assert.ok(lacking.length > 0);
+        assert.deepEqual(
+          lacking.filter(each => !named.has(each)),
+          [],
+        );
+
+        changes = left;
+        const again = await undo(store);
+        assert.deepEqual([again.conflicts, again.withoutOwner], [0, undefined]);
+        const [owner = assert.fail(), ...owned] = await now();
+        const { uid } = linksOf(owner.value);
+        assert.equal(owned.filter(({ value }) => linksOf(value).owners[0]?.uid === uid).length, 299);
+        // The garbage collector would have deleted one that names its owner earlier.
+        assert.ok(owned.every(({ modRevision }) => modRevision >= owner.createRevision));
+      });
+    }
   }
 
   it('does not blame Kubernetes for objects that a compaction makes unavailable while they return', async () => {

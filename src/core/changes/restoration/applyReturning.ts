@@ -1,7 +1,7 @@
 /**
  * Writes objects that return, also if an owner has more of them than one transaction can write. Written before their owner, they would be
  * deleted by the garbage collector; written after it, its controller would create new ones at once: claims with empty volumes, Secrets with
- * new passwords. So those that do not fit are written without their owners first.
+ * new passwords. So those that do not fit are written without their owners first. The report says which of them have stayed so.
  */
 import { batchesOf } from '../../base/collections';
 import type { EtcdStore } from '../../etcd';
@@ -108,7 +108,15 @@ async function applyLarge(
     detached.push({ ...change, value: await withoutOwners(codec, change) });
   }
   const first = await applyChanges(store, { changes: detached, unchanged: 0 });
-  const results = new Map(created.map((change, index) => [change, first.changes[index] as AppliedChange]));
+  const results = new Map<PlannedChange, AppliedChange>();
+  for (const [index, change] of created.entries()) {
+    const applied = first.changes[index] as AppliedChange;
+    const isWritten = applied.outcome === 'done' || applied.outcome === 'unknown';
+    results.set(
+      change,
+      isWritten && applied.change.value !== change.value ? { ...applied, lacksOwner: true } : applied,
+    );
+  }
   const reportOf = ({ outcome, reason }: ChangeReport): ChangeReport => ({
     outcome,
     ...(reason && { reason }),
@@ -142,7 +150,6 @@ async function applyLarge(
     } else if (applied.outcome === 'done' && firstRevision !== undefined) {
       results.set(change, { ...applied, change, firstRevision: written.firstRevision ?? firstRevision });
     }
-    // Otherwise a controller has adopted the object, or it stays without an owner. It is restored.
   }
   return reportOf(third);
 }

@@ -21,6 +21,12 @@ import { replaceUids } from './replaceUids';
 import { plainCodec, type ValueCodec } from './valueCodec';
 import { valueToWrite } from './valueToWrite';
 
+interface ReturningItem {
+  readonly change: PlannedChange;
+  /** True if it overwrites an object that has returned without its owners, so that it must not be written before them. */
+  readonly isUnfinished?: boolean | undefined;
+}
+
 export interface ReturningChanges<T> {
   /** In the order in which they must be written, without the objects that Kubernetes creates again itself, or would not keep. */
   readonly changes: readonly T[];
@@ -40,7 +46,7 @@ export interface ReturningChanges<T> {
  * first.
  * @throws {EtcdscopeError} whatever the reader and the codec throw.
  */
-export async function returningChanges<T extends { readonly change: PlannedChange }>(
+export async function returningChanges<T extends ReturningItem>(
   target: KeyspaceReader,
   items: readonly T[],
   { codec = plainCodec, ...options }: CallOptions & { readonly codec?: ValueCodec | undefined } = {},
@@ -51,7 +57,12 @@ export async function returningChanges<T extends { readonly change: PlannedChang
     await yieldIfDue();
     const { key, before, value, movedFrom } = item.change;
     // An object that is being deleted is replaced by its former state, and keeps its uid.
-    if ((before && !linksOf(before.value).isTerminating) || !value || movedFrom || !placeOfStoredKey(key)) {
+    if (
+      (before && !item.isUnfinished && !linksOf(before.value).isTerminating) ||
+      !value ||
+      movedFrom ||
+      !placeOfStoredKey(key)
+    ) {
       others.push(item);
     } else {
       const plaintext = await codec.plaintextOf(key, value);
