@@ -5,6 +5,7 @@ import { Emitter } from '../../core/base/emitter';
 import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../core/base/errors';
 import { type KeyValue, prefixRange } from '../../core/base/keyValue';
 import { Limiter } from '../../core/base/limiter';
+import type { ValueCodec } from '../../core/changes';
 import {
   type CompareProgress,
   compareKeyspaces,
@@ -59,6 +60,7 @@ export class Comparison implements Disposable {
   constructor(
     readonly request: ComparisonRequest,
     private readonly reader: (connectionId: string) => Promise<KeyspaceReader>,
+    private readonly codecs: Readonly<Record<Side, Pick<ValueCodec, 'plaintextOf'>>>,
     /** Returns what the user of a connection can read; undefined if that is everything. */
     private readonly partsOf: (connectionId: string) => Promise<readonly Span[] | undefined> = async () => undefined,
   ) {}
@@ -179,8 +181,8 @@ export class Comparison implements Disposable {
   ): Promise<ReadonlySet<KeyDifference>> {
     const { sameExceptUids } = await loadChanges();
     const sides = [
-      { reader: left, revision: leftRevision },
-      { reader: right, revision: rightRevision },
+      { reader: left, revision: leftRevision, codec: this.codecs.left },
+      { reader: right, revision: rightRevision, codec: this.codecs.right },
     ] as const;
     return sameExceptUids(...sides, changed, { signal: this.controller.signal });
   }
@@ -319,7 +321,9 @@ export class Comparison implements Disposable {
     }
     const left = await this.readNow(this.request.left, mappedKey(key, mappingFrom('right', this.request)) ?? key);
     const [a, b] = [left.keyValue, right.keyValue];
-    const isRestored = a && b && (await loadChanges()).areSameExceptUids(key, a.value, b.value);
+    const plaintextOf = (side: Side, state: KeyValue) => this.codecs[side].plaintextOf(state.key, state.value);
+    const { areSameExceptUids } = await loadChanges();
+    const isRestored = a && b && areSameExceptUids(key, await plaintextOf('left', a), await plaintextOf('right', b));
     this.list.restored[isRestored ? 'add' : 'delete'](keyText(key));
     const isEqual = a && b ? isRestored || equalBytes(a.value, b.value) : !a && !b;
     const difference = isEqual ? undefined : differenceOf(a, b);

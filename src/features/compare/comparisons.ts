@@ -1,7 +1,9 @@
 import * as vscode from 'vscode';
 import { hexFromBytes } from '../../core/base/bytes';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
+import { hasCode } from '../../core/base/errors';
 import { isInNamespace, namespaceOfKey } from '../../core/kubernetes/registryObjects';
+import { valueCodec } from '../../host/atRest/connectionCodec';
 import { showError } from '../../host/commandRegistry';
 import { readableParts } from '../../host/connections/shownKeyspace';
 import { pickWritableConnection } from '../../host/dialogs/chooseConnection';
@@ -19,7 +21,7 @@ import { askComparison, askKinds, askText } from './askComparison';
 import { placeName } from './comparedPlaces';
 import { mappingFrom } from './comparedPrefixes';
 import { compareSelected } from './compareSelected';
-import { Comparison, type ComparisonRequest, type Side } from './comparison';
+import { type ComparedConnection, Comparison, type ComparisonRequest, type Side } from './comparison';
 import { differenceDecorations, kindText } from './differenceItem';
 import { type DifferenceList, differenceLines, type ListedDifference, noFilter } from './differenceList';
 import { DifferencesView } from './differencesView';
@@ -28,6 +30,9 @@ import { askDeletedKeys, askRestoration } from './formerKeys';
 import { openDifference } from './openDifference';
 import { restoreKey } from './restoreKey';
 import { restoreKeys, unlistedText } from './restoreKeys';
+
+/** The number of calls of KMS plugins that a comparison can make for each side, to recognize restored objects. */
+const maxPluginCalls = 100;
 
 /** The comparison of this window and the commands for it. There is at most one comparison at a time. */
 export class Comparisons implements Disposable {
@@ -253,9 +258,11 @@ export class Comparisons implements Disposable {
   private async start(request: ComparisonRequest, filter = noFilter): Promise<void> {
     const { connections, log } = this.services;
     this.current?.dispose();
+    const codecOf = ({ connectionId }: ComparedConnection) => valueCodec(this.services, connectionId, maxPluginCalls);
     const comparison = new Comparison(
       request,
       id => connections.reader(id),
+      { left: codecOf(request.left), right: codecOf(request.right) },
       id => readableParts(connections, id),
     );
     comparison.setFilter(filter);
@@ -310,8 +317,11 @@ export class Comparisons implements Disposable {
         ? Promise.all(current.keysTouchedBy(change).map(key => current.compareAgain(key)))
         : this.refreshComparison();
     following.catch(error => {
-      this.services.log.error('Following a change', error);
-      void showError(this.services, error);
+      // A newer comparison has replaced this one.
+      if (!hasCode(error, 'cancelled')) {
+        this.services.log.error('Following a change', error);
+        void showError(this.services, error);
+      }
     });
   }
 

@@ -4,6 +4,7 @@ import * as vscode from 'vscode';
 import { DisposableStore } from '../../core/base/disposable';
 import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../core/base/errors';
 import type { AppliedChange, RestorationCheck, RestoredKey } from '../../core/changes';
+import { valueCodec } from '../../host/atRest/connectionCodec';
 import { showError } from '../../host/commandRegistry';
 import { liveStore } from '../../host/connections/liveStore';
 import { showInformationMessage, showWarningMessage, withProgress } from '../../host/dialogs/dialogs';
@@ -59,7 +60,7 @@ export async function followRestoration(
   const disposables = new DisposableStore();
   try {
     const { restoredKeys } = await loadChanges();
-    const restored = await restoredKeys(applied, plaintextsOf(services, connectionId));
+    const restored = await restoredKeys(applied, valueCodec(services, connectionId, maxPluginCalls).plaintextOf);
     if (restored.length > 0) {
       end = await endOf(services, write, disposables);
       const followed = { connectionId, generation, range, restored, newUids: new Set(newUids), startedAt };
@@ -119,7 +120,7 @@ async function checkNow(
       throw new EtcdscopeError('cluster.replaced', { connectionId });
     }
     const { checkRestored } = await loadChanges();
-    const plaintextOf = plaintextsOf(services, connectionId);
+    const { plaintextOf } = valueCodec(services, connectionId, maxPluginCalls);
     const check = await checkRestored(store, restored, { signal, newUids, plaintextOf });
     log.info(`Checked restored keys on ${connectionId}: ${check.kept.length} kept, ${check.findings.length} not`);
     return check;
@@ -130,12 +131,6 @@ async function checkNow(
     const reason = hasCode(error, 'cancelled') ? new EtcdscopeError('connection.closed', { connectionId }) : error;
     return { kept: [], findings: [], reason };
   }
-}
-
-function plaintextsOf({ atRest }: Services, connectionId: string) {
-  const budget = { pluginCalls: maxPluginCalls };
-  return async (key: Uint8Array, value: Uint8Array) =>
-    (await atRest.open({ connectionId, key }, value, { budget })).plaintext;
 }
 
 async function report(services: Services, followed: FollowedKeys, check: RestorationCheck): Promise<void> {

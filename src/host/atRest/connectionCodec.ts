@@ -2,9 +2,17 @@ import type { ValueCodec } from '../../core/changes';
 import { isEncryptedAtRest } from '../../core/kubernetes/atRest/atRestNames';
 import type { Services } from '../services';
 
-/** Decrypts values as a connection permits, and encrypts changed ones with the key that they had. */
-export function valueCodec({ atRest }: Pick<Services, 'atRest'>, connectionId: string): ValueCodec {
-  const open = async (key: Uint8Array, value: Uint8Array) => atRest.open({ connectionId, key }, value);
+/**
+ * Decrypts values as a connection permits, and encrypts changed ones with the key that they had.
+ * @param maxPluginCalls After so many calls of KMS plugins, values stay encrypted.
+ */
+export function valueCodec(
+  { atRest }: Pick<Services, 'atRest'>,
+  connectionId: string,
+  maxPluginCalls?: number,
+): ValueCodec {
+  const limits = maxPluginCalls === undefined ? {} : { budget: { pluginCalls: maxPluginCalls } };
+  const open = async (key: Uint8Array, value: Uint8Array) => atRest.open({ connectionId, key }, value, limits);
   return {
     plaintextOf: async (key, value) => (isEncryptedAtRest(value) ? (await open(key, value)).plaintext : value),
     stored: async (key, plaintext, former) => {

@@ -9,6 +9,7 @@ import { placeOfStoredKey } from '../../kubernetes/registryObjects';
 import { linksOf } from './objectLinks';
 import { replaceUids, uidsIn } from './replaceUids';
 import { readStates } from './usableStates';
+import type { ValueCodec } from './valueCodec';
 
 /**
  * Returns true if two values are the same object with a different uid, as it is after it was restored. Its own uid can differ, those of the same
@@ -69,6 +70,8 @@ function claimUid(key: Uint8Array, value: Uint8Array): string | undefined {
 export interface ComparedState {
   readonly reader: KeyspaceReader;
   readonly revision: bigint;
+  /** An encrypted object is encrypted again if its owner has a new uid. */
+  readonly codec: Pick<ValueCodec, 'plaintextOf'>;
 }
 
 /**
@@ -100,8 +103,12 @@ export async function sameExceptUids(
     await yieldIfDue();
     const [one, other] = [lefts[index], rights[index]];
     const isRead = one && other && one !== 'compacted' && other !== 'compacted';
-    if (isRead && areSameExceptUids(candidate.key, one.value, other.value)) {
-      same.add(candidate);
+    if (isRead) {
+      const { key } = candidate;
+      const former = await left.codec.plaintextOf(key, one.value);
+      if (areSameExceptUids(key, former, await right.codec.plaintextOf(key, other.value))) {
+        same.add(candidate);
+      }
     }
   }
   return same;

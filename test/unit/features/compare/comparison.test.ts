@@ -1,13 +1,14 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, emptyBytes } from '../../../../src/core/base/bytes';
 import { prefixRange } from '../../../../src/core/base/keyValue';
+import { plainCodec } from '../../../../src/core/changes/restoration/valueCodec';
 import { Comparison, type ComparisonRequest } from '../../../../src/features/compare/comparison';
 import { differenceLines } from '../../../../src/features/compare/differenceList';
 import { MemoryReader } from '../../../support/memoryReader';
 
 function comparing(left: MemoryReader, right: MemoryReader, request: Partial<ComparisonRequest> = {}): Comparison {
   const whole = { left: { connectionId: 'left' }, right: { connectionId: 'right' }, prefix: emptyBytes, ...request };
-  return new Comparison(whole, async id => (id === 'left' ? left : right));
+  return new Comparison(whole, async id => (id === 'left' ? left : right), { left: plainCodec, right: plainCodec });
 }
 
 function letters({ list }: Comparison): readonly string[] {
