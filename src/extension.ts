@@ -70,7 +70,7 @@ export function activate(context: vscode.ExtensionContext): void {
 
   own(registerConnections({ ...connectionServices, ...services }));
   own(registerKeyspace(services));
-  own(registerDocuments({ ...services, memory: context.globalState }));
+  own(registerDocuments({ ...services, memory: context.globalState, storageUri: context.globalStorageUri }));
   own(registerReferences(services));
   own(registerKeys(services));
   own(registerLeases(services));

@@ -19,6 +19,7 @@ import { onDidCloseEditors, openDocuments, trackDocumentStates } from './openDoc
 import { setDocumentLanguages } from './opening/documentLanguage';
 import { loadDocument, renderKey } from './opening/loadDocument';
 import { ObjectForms } from './opening/objectForms';
+import { connectOpenedFolder } from './opening/openedFolder';
 import { EditProblems } from './problems/editProblems';
 import { checkEdits, showStoredProblems } from './problems/showProblems';
 import { type EditingParts, explainBackups } from './saving/backupNotice';
@@ -29,7 +30,7 @@ import { explainMissingPermission } from './saving/missingPermission';
 import type { Memory } from './saving/saveWarning';
 
 /** `memory` persists for which connections the user turned off warnings. Without it, that option is not offered. */
-export type DocumentServices = Services & { readonly memory?: Memory };
+export type DocumentServices = Services & { readonly memory?: Memory; readonly storageUri: vscode.Uri };
 
 /** The file system for keys, and everything that its open documents require. */
 export interface Documents extends Disposable {
@@ -66,6 +67,7 @@ export function createDocuments(
     new KeyFileSystem(services, {
       bases,
       changes,
+      connecting: connectOpenedFolder(services).catch(error => log.error('Connecting a folder', error)),
       forms,
       permissions,
       problems,

@@ -136,6 +136,8 @@ const expected: Readonly<Record<string, readonly string[]>> = {
   'connection live disconnected writable': [
     'Connect',
     '-',
+    'Recover Deleted Keys…',
+    '-',
     'Run Health Check',
     'Compare With…',
     'Free Space…',

@@ -24,11 +24,14 @@ import { isDirectory, readDirectory } from './keyDirectory';
 import type { LoadedFileSystem } from './lazyFileSystem';
 import type { PairedReads } from './pairedReads';
 import { CopiedFiles, DeletedFiles, EmptyFolders } from './rememberedFiles';
+import { UnreadFolders } from './unreadFolders';
 
 export interface KeyFileSystemParts {
   readonly bases: DocumentStates;
   /** Notifies VS Code of changed files. */
   readonly changes: { fireChanges(changes: vscode.FileChangeEvent[]): void };
+  /** Resolves when the cluster of a folder that the user has just opened is connected, or cannot be. */
+  readonly connecting: Promise<void>;
   readonly permissions: EditPermissions;
   readonly reads: PairedReads<LoadedDocument | undefined>;
   readonly problems: EditProblems;
@@ -50,6 +53,7 @@ export class KeyFileSystem implements LoadedFileSystem, Disposable {
   private readonly emptyFolders = new EmptyFolders();
   private readonly deletedFiles = new DeletedFiles();
   private readonly copiedFiles = new CopiedFiles();
+  private readonly unreadFolders: UnreadFolders;
   private readonly unavailable = new RecentMap<string, true>(maxUnavailable);
 
   constructor(
@@ -57,10 +61,14 @@ export class KeyFileSystem implements LoadedFileSystem, Disposable {
     private readonly parts: KeyFileSystemParts,
   ) {
     this.writer = new FileWriter(services, parts, changes => this.fireChanges(changes));
+    this.unreadFolders = new UnreadFolders(services.connections, folder => {
+      this.showFolder(folder).catch(error => services.log.error(folder.path, error));
+    });
   }
 
   dispose(): void {
     this.writer.dispose();
+    this.unreadFolders.dispose();
     this.deletedFiles.dispose();
     this.copiedFiles.dispose();
   }
@@ -81,7 +89,7 @@ export class KeyFileSystem implements LoadedFileSystem, Disposable {
   }
 
   stat(uri: vscode.Uri): Promise<vscode.FileStat> {
-    return this.answer(uri, async () => {
+    return this.answerAboutFolder(uri, async () => {
       const stat = this.writer.takeStatAfterSave(uri) ?? (await this.statOfKey(uri).catch(ignoreRefusal));
       if (stat) {
         return stat;
@@ -161,7 +169,7 @@ export class KeyFileSystem implements LoadedFileSystem, Disposable {
   }
 
   readDirectory(uri: vscode.Uri): Promise<[string, vscode.FileType][]> {
-    return this.answer(uri, async () => {
+    return this.answerAboutFolder(uri, async () => {
       const entries = await readDirectory(await fileReader(this.services.connections, uri), uri.path);
       if (!entries) {
         throw vscode.FileSystemError.FileNotFound(uri);
@@ -219,6 +227,28 @@ export class KeyFileSystem implements LoadedFileSystem, Disposable {
         }),
       }
     );
+  }
+
+  /** Reports one of the files in a folder as new, so that VS Code reads the whole folder again. */
+  private async showFolder(folder: vscode.Uri): Promise<void> {
+    const [entry] = (await readDirectory(await fileReader(this.services.connections, folder), folder.path)) ?? [];
+    if (entry) {
+      this.fireChanges([{ type: vscode.FileChangeType.Created, uri: vscode.Uri.joinPath(folder, entry.name) }]);
+    }
+  }
+
+  /** As {@link answer}, for both calls with which the Explorer opens a folder. */
+  private async answerAboutFolder<T>(uri: vscode.Uri, task: () => Promise<T>): Promise<T> {
+    await this.parts.connecting;
+    try {
+      return await this.answer(uri, task);
+    } catch (error) {
+      const isUnavailable = error instanceof vscode.FileSystemError && error.code === 'Unavailable';
+      if (isUnavailable && vscode.workspace.getWorkspaceFolder(uri)) {
+        this.unreadFolders.add(uri);
+      }
+      throw error;
+    }
   }
 
   /** @param didFail Receives the error for VS Code and the original one. Not called if the user cancelled. */

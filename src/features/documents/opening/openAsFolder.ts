@@ -7,11 +7,12 @@ import { showInformationMessage, showWarningMessage } from '../../../host/dialog
 import { shortened } from '../../../host/dialogs/messageText';
 import { keyScheme } from '../../../host/ids';
 import { isPrefixTarget } from '../../../host/keys/keyTarget';
-import type { Services } from '../../../host/services';
+import type { DocumentServices } from '../createDocuments';
 import { openDocuments } from '../openDocuments';
+import { rememberFolder } from './openedFolder';
 
 /** Adds a directory of keys, or a whole connection, to the folders of the workspace. */
-export async function openAsFolder(services: Services, row: unknown): Promise<void> {
+export async function openAsFolder(services: DocumentServices, row: unknown): Promise<void> {
   const title = vscode.l10n.t('Open as Folder');
   const connection = await chooseConnection(services, row, { title });
   if (!connection) {
@@ -38,6 +39,9 @@ export async function openAsFolder(services: Services, row: unknown): Promise<vo
     return;
   }
   const name = [...(prefix.length > 0 ? [keyText(prefix)] : []), connectionName].map(shortened).join(' · ');
+  if (!vscode.workspace.workspaceFile) {
+    await rememberFolder(services, uri);
+  }
   vscode.workspace.updateWorkspaceFolders(folders.length, 0, { uri, name });
 }
 
@@ -50,7 +54,7 @@ async function isConfirmed(folders: readonly vscode.WorkspaceFolder[]): Promise<
   const notes = [
     ...(vscode.workspace.workspaceFile
       ? []
-      : [l10n.t('The window reloads, with a new workspace. Connect in the etcd view again to see the keys.')]),
+      : [l10n.t('The window reloads, with a new workspace, and connects again.')]),
     ...(folders.some(({ uri }) => uri.scheme !== keyScheme)
       ? []
       : [

@@ -1,0 +1,99 @@
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { bytesFromText } from '../../src/core/base/bytes';
+import { openEtcd } from '../../src/core/etcd';
+import { type RunningEtcd, startEtcd } from '../support/etcd';
+import { dialogText, notificationTexts, pressDialogButton } from './support/messages';
+import { panelPage } from './support/panel';
+import { enterText, quickInput } from './support/quickInput';
+import { chooseFromContextMenu, contextMenuTitles, expandRow, openViewContainer, treeRow } from './support/tree';
+import { useWorkbench } from './support/workbench';
+
+describe('a directory that is opened as a folder', function () {
+  this.timeout(180_000);
+  let etcd: RunningEtcd;
+
+  before(async () => {
+    etcd = await startEtcd();
+  });
+  after(() => etcd?.stop());
+
+  const workbench = useWorkbench(() => ({
+    workspaceFiles: {
+      'prepared.code-workspace': JSON.stringify({
+        folders: [{ path: '.' }, { uri: 'etcd://lab/shop', name: 'build output' }],
+      }),
+    },
+    settings: {
+      'etcdscope.connections': [{ id: 'lab', name: 'Laboratory', endpoints: etcd.endpoints }],
+      'explorer.compactFolders': false,
+    },
+  }));
+
+  it('can be searched for when all keys are deleted, also before the cluster is connected', async () => {
+    const { page } = workbench();
+    await etcd.etcdctl(['put', '/shop/gone', '1']);
+    await etcd.etcdctl(['del', '/shop/gone']);
+    await openViewContainer(page, 'etcd');
+    await chooseFromContextMenu(treeRow(page, 'Laboratory'), 'Recover Deleted Keys…');
+    await quickInput(page).getByText('Parts of what was deleted').waitFor();
+    await enterText(page, '');
+    await panelPage(page).getByRole('button', { name: 'Show Deleted Keys' }).waitFor();
+    await expandRow(treeRow(page, 'Laboratory'));
+    await treeRow(page, 'No keys yet').waitFor();
+    assert.ok((await contextMenuTitles(treeRow(page, 'Laboratory'))).includes('Recover Deleted Keys…'));
+  });
+
+  it('has its keys after the window has reloaded', async () => {
+    const { page, screenshot } = workbench();
+    const store = await openEtcd({ endpoints: etcd.endpoints });
+    for (const name of ['web/theme', 'web/title', 'orders/database']) {
+      await store.put(bytesFromText(`/shop/${name}`), bytesFromText(name));
+    }
+    store.close();
+    await chooseFromContextMenu(treeRow(page, 'Laboratory'), 'Refresh');
+    await chooseFromContextMenu(treeRow(page, '/shop'), 'Open as Folder');
+    assert.match(await dialogText(page), /connects again/);
+    await Promise.all([page.waitForEvent('load'), pressDialogButton(page, 'Open Folder')]);
+    await openViewContainer(page, 'Explorer');
+    await expandRow(treeRow(page, '/shop/ · Laboratory'));
+    await treeRow(page, 'web').waitFor();
+    await screenshot('folder after the reload');
+  });
+
+  it('shows the keys of a folder that was expanded during an outage', async () => {
+    const { page, screenshot } = workbench();
+    const member = etcd.members[0] ?? assert.fail();
+    member.pause();
+    try {
+      await expandRow(treeRow(page, 'web'));
+      while (!(await notificationTexts(page)).some(text => text.includes('Laboratory'))) {
+        await page.waitForTimeout(100);
+      }
+      await screenshot('folder during an outage');
+    } finally {
+      member.resume();
+    }
+    await treeRow(page, 'theme').waitFor();
+    await screenshot('folder after an outage');
+  });
+
+  it('is no permission for a different workspace with the same folders to connect', async () => {
+    const { page, folder } = workbench();
+    const url = (name: string, value: string) => `${new URL(page.url()).origin}/?${name}=${value}`;
+    await page.goto(url('folder', folder));
+    await openViewContainer(page, 'etcd');
+    await expandRow(treeRow(page, 'Laboratory'));
+    await chooseFromContextMenu(treeRow(page, '/shop'), 'Open as Folder');
+    // It opens instead of the workspace that VS Code has made.
+    const headers = { location: url('workspace', join(folder, 'prepared.code-workspace')) };
+    await page.route(/workspace=.*Untitled/, route => route.fulfill({ status: 302, headers }));
+    await Promise.all([page.waitForEvent('load'), pressDialogButton(page, 'Open Folder')]);
+    await openViewContainer(page, 'Explorer');
+    const row = treeRow(page, 'build output');
+    const unreadable = row.locator('[class*="monaco-decoration-itemBadge"]');
+    await unreadable.or(treeRow(page, 'web')).waitFor();
+    await openViewContainer(page, 'etcd');
+    assert.match((await treeRow(page, 'Laboratory').textContent()) ?? '', /disconnected/);
+  });
+});
