@@ -66,6 +66,10 @@ describe('environments of an application', () => {
     await screenshot('environments prefix');
     await enterText(page, '/shop/');
     await row('only-staging').waitFor();
+    await page
+      .locator('.part.sidebar')
+      .getByText(/\d+ only in .*staging/)
+      .waitFor();
     await screenshot('environments differences');
   });
 
@@ -106,5 +110,13 @@ describe('environments of an application', () => {
     await waitForActiveTab(page, 'wishlist');
     await waitForEditorText(page, 'staging');
     await screenshot('environments restored');
+  });
+
+  it('have a history that follows what other clients write', async () => {
+    const { revision } = await (stores[0] ?? assert.fail()).put(
+      bytesFromText('/features/wishlist'),
+      bytesFromText('again'),
+    );
+    await row(`Revision ${revision}`).waitFor();
   });
 });

@@ -15,21 +15,35 @@ export interface AskedQuery {
   readonly query: ValueQuery;
 }
 
+interface QueryOptions {
+  /** The text of the last search. */
+  readonly before: string;
+  /** Returns the number of keys to read. It is shown as soon as it is known. */
+  count(signal: AbortSignal): Promise<number>;
+  /** Decides the example. */
+  isKubernetes(): Promise<boolean | undefined>;
+}
+
 /**
  * Asks what to search for. Lists what the typed text can mean: a text, a regular expression, or a condition for a field. Returns undefined if
  * the user closes the list.
- * @param before the text of the last search.
- * @param count returns the number of keys to read. It is shown as soon as it is known.
  */
 export async function askQuery(
   title: string,
-  { before, count }: { readonly before: string; readonly count: (signal: AbortSignal) => Promise<number> },
+  { before, count, isKubernetes }: QueryOptions,
 ): Promise<AskedQuery | undefined> {
   const { parseFieldQuery } = await loadInspection();
   const disposables = new DisposableStore();
   const pick = disposables.add(createQuickPick<QueryItem>());
   pick.title = title;
-  pick.placeholder = vscode.l10n.t('Text in values, or a field: spec.replicas > 3');
+  const showExample = (isOfKubernetes?: boolean) => {
+    pick.placeholder = vscode.l10n.t(
+      'Text in values, or a field: {0}',
+      isOfKubernetes ? 'spec.replicas > 3' : 'rollout > 50',
+    );
+  };
+  showExample();
+  void isKubernetes().then(showExample, () => undefined);
   pick.value = before;
   const meanings = () => meaningsOf(pick.value, parseFieldQuery(pick.value));
   const list = () => {

@@ -4,6 +4,7 @@ import { type Disposable, DisposableStore } from '../../../core/base/disposable'
 import { countKeys } from '../../../core/keyspace/countKeys';
 import { keyText } from '../../../core/keyspace/keyText';
 import { decrypting } from '../../../host/atRest/decrypting';
+import { storesKubernetes } from '../../../host/connections/knownRegistries';
 import { shownKeyspace } from '../../../host/connections/shownKeyspace';
 import { chooseConnection } from '../../../host/dialogs/chooseConnection';
 import { shortened } from '../../../host/dialogs/messageText';
@@ -46,10 +47,11 @@ export class ValueSearches implements Disposable {
     const given = isConnectionTarget(target) ? target : this.services.selection.targets()[0];
     const prefix = isPrefixTarget(given) && given.connectionId === connectionId ? given.prefix : emptyBytes;
     const where = [name, ...(prefix.length > 0 ? [keyText(prefix)] : [])].map(shortened).join(' · ');
+    const reader = async () => (await shownKeyspace(this.services.connections, connectionId)).reader;
     const asked = await askQuery(`${title}: ${where}`, {
       before: this.current?.request.text ?? '',
-      count: async signal =>
-        countKeys((await shownKeyspace(this.services.connections, connectionId)).reader, prefix, { signal }),
+      count: async signal => countKeys(await reader(), prefix, { signal }),
+      isKubernetes: async () => storesKubernetes(await reader()),
     });
     if (asked) {
       await this.start({ connectionId, prefix, ...asked });
