@@ -68,7 +68,8 @@ describe('environments of an application', () => {
     await row('only-staging').waitFor();
     await page
       .locator('.part.sidebar')
-      .getByText(/\d+ only in .*staging/)
+      .getByText('1 only in staging, 1 only in production, 3 different')
+      .first()
       .waitFor();
     await screenshot('environments differences');
   });

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
+import { readdir } from 'node:fs/promises';
+import { basename, join } from 'node:path';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { openEtcd } from '../../src/core/etcd';
 import { type RunningEtcd, startEtcd } from '../support/etcd';
@@ -30,6 +31,24 @@ describe('a directory that is opened as a folder', function () {
     },
   }));
 
+  const url = (name: string, value: string) => `${new URL(workbench().page.url()).origin}/?${name}=${value}`;
+  const untilRestored = async () => {
+    const { page } = workbench();
+    await page.waitForFunction(() => 'driver' in globalThis);
+    await page.evaluate('driver.whenWorkbenchRestored()');
+  };
+  /** Confirms the question. In a browser on a busy machine, VS Code can reload its old address instead of that of the workspace. */
+  const openFolder = async (workspaceFile: () => Promise<string>) => {
+    const { page } = workbench();
+    await Promise.all([page.waitForEvent('load'), pressDialogButton(page, 'Open Folder')]);
+    const file = await workspaceFile();
+    if (!page.url().includes(basename(file))) {
+      await page.goto(url('workspace', file));
+    }
+    await untilRestored();
+    await openViewContainer(page, 'Explorer');
+  };
+
   it('can be searched for when all keys are deleted, also before the cluster is connected', async () => {
     const { page } = workbench();
     await etcd.etcdctl(['put', '/shop/gone', '1']);
@@ -54,8 +73,8 @@ describe('a directory that is opened as a folder', function () {
     await chooseFromContextMenu(treeRow(page, 'Laboratory'), 'Refresh');
     await chooseFromContextMenu(treeRow(page, '/shop'), 'Open as Folder');
     assert.match(await dialogText(page), /connects again/);
-    await Promise.all([page.waitForEvent('load'), pressDialogButton(page, 'Open Folder')]);
-    await openViewContainer(page, 'Explorer');
+    const untitled = join(workbench().folder, '../server/data/User/Workspaces');
+    await openFolder(async () => join(untitled, ...(await readdir(untitled))));
     await expandRow(treeRow(page, '/shop/ · Laboratory'));
     await treeRow(page, 'web').waitFor();
     await screenshot('folder after the reload');
@@ -80,16 +99,16 @@ describe('a directory that is opened as a folder', function () {
 
   it('is no permission for a different workspace with the same folders to connect', async () => {
     const { page, folder } = workbench();
-    const url = (name: string, value: string) => `${new URL(page.url()).origin}/?${name}=${value}`;
+    const prepared = join(folder, 'prepared.code-workspace');
     await page.goto(url('folder', folder));
+    await untilRestored();
     await openViewContainer(page, 'etcd');
     await expandRow(treeRow(page, 'Laboratory'));
     await chooseFromContextMenu(treeRow(page, '/shop'), 'Open as Folder');
     // It opens instead of the workspace that VS Code has made.
-    const headers = { location: url('workspace', join(folder, 'prepared.code-workspace')) };
+    const headers = { location: url('workspace', prepared) };
     await page.route(/workspace=.*Untitled/, route => route.fulfill({ status: 302, headers }));
-    await Promise.all([page.waitForEvent('load'), pressDialogButton(page, 'Open Folder')]);
-    await openViewContainer(page, 'Explorer');
+    await openFolder(async () => prepared);
     const row = treeRow(page, 'build output');
     const unreadable = row.locator('[class*="monaco-decoration-itemBadge"]');
     await unreadable.or(treeRow(page, 'web')).waitFor();

@@ -7,8 +7,12 @@ const memoryKey = 'openedFolder';
 /** Milliseconds in which a window reloads. */
 const maxAge = 2 * 60_000;
 
+/** True in the window before the reload. VS Code already reads the folder there, which must not use up what the next window requires. */
+let isReloading = false;
+
 /** Remembers a folder that is about to be opened. */
 export async function rememberFolder({ memory }: DocumentServices, folder: vscode.Uri): Promise<void> {
+  isReloading = true;
   await memory?.update(memoryKey, { folder: folder.toString(), time: Date.now() });
 }
 
@@ -17,7 +21,7 @@ export async function rememberFolder({ memory }: DocumentServices, folder: vscod
  * anybody else has prepared has a file of its own, and connects to nothing, even if it names the same folder at the same time.
  */
 export async function connectOpenedFolder({ connections, memory, storageUri }: DocumentServices): Promise<void> {
-  const opened = memory?.get<unknown>(memoryKey);
+  const opened = isReloading ? undefined : memory?.get<unknown>(memoryKey);
   const isRecent = isRecord(opened) && typeof opened.time === 'number' && Math.abs(Date.now() - opened.time) < maxAge;
   const folder = vscode.workspace.workspaceFolders?.find(({ uri }) => isRecent && uri.toString() === opened.folder);
   if (folder && isUntitledWorkspace(storageUri) && vscode.workspace.isTrusted) {
