@@ -66,6 +66,11 @@ describe('environments of an application', () => {
     await screenshot('environments prefix');
     await enterText(page, '/shop/');
     await row('only-staging').waitFor();
+    await page
+      .locator('.part.sidebar')
+      .getByText('1 only in staging, 1 only in production, 3 different')
+      .first()
+      .waitFor();
     await screenshot('environments differences');
   });
 
@@ -106,5 +111,13 @@ describe('environments of an application', () => {
     await waitForActiveTab(page, 'wishlist');
     await waitForEditorText(page, 'staging');
     await screenshot('environments restored');
+  });
+
+  it('have a history that follows what other clients write', async () => {
+    const { revision } = await (stores[0] ?? assert.fail()).put(
+      bytesFromText('/features/wishlist'),
+      bytesFromText('again'),
+    );
+    await row(`Revision ${revision}`).waitFor();
   });
 });

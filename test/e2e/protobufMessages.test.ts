@@ -93,6 +93,7 @@ describe('editing protobuf messages', function () {
     const { page, screenshot } = workbench();
     await open('/orders/newer');
     await waitForEditorText(page, /would.lose.the.field.100/);
+    await waitForEditorText(page, /#.100.varint:.1/);
     await page.locator('.part.statusbar').getByText('Read-Only').waitFor();
     await screenshot('protobuf with an unknown field');
   });

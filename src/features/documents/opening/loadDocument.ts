@@ -51,7 +51,15 @@ export async function renderKey(
     const message = type && (await textOfMessageInThread(plaintext, type));
     if (message) {
       const layers = message.mayBePacked ? undefined : decoded.layers;
-      return { ...renderMessage(message, type, form, localization), ...(layers && { layers }) };
+      // What the type lacks would be invisible otherwise.
+      const stored =
+        message.lostField && !message.mayBePacked && decoded.structure
+          ? `\n${await renderInThread(decoded, 'yaml')}`
+          : '';
+      return {
+        ...renderMessage({ ...message, text: message.text + stored }, type, form, localization),
+        ...(layers && { layers }),
+      };
     }
     const otherType = type && vscode.l10n.t('It cannot be read as {0}, the type of its prefix.', shortened(type.name));
     return renderValue(key, decoded, form, tools, locked ?? otherType);
