@@ -21,7 +21,7 @@ import { type AuditMeans, AuditRun } from './features/encryptionAudit/auditRun';
 import { viewOfReport } from './features/encryptionAudit/auditView';
 import { csvOfExport, htmlOfExport, jsonOfExport, markdownOfExport } from './features/encryptionAudit/exportFormats';
 import { type Corruption, findCorruption } from './host/connections/snapshot/snapshotFile';
-import { type Localization, shortened } from './host/dialogs/messageText';
+import { shortened } from './host/dialogs/messageText';
 import { notWrittenSentence } from './host/dialogs/notWrittenSentence';
 import { authorOfReport } from './host/dialogs/reportAuthor';
 import { errorSubject } from './host/errors/errorSubject';
@@ -47,14 +47,9 @@ Ends with
   3  if no violation was found, but not everything could be checked
 `;
 
-const english: Localization = {
-  t: (message: string, values: Record<string, string | number> = {}) =>
-    message.replace(/\{(\w+)\}/g, (place, name: string) => String(values[name] ?? place)),
-};
-
 const writers: Readonly<Record<string, (audit: AuditedCluster) => string>> = {
-  '.html': audit => htmlOfExport(audit, english),
-  '.md': audit => markdownOfExport(audit, english),
+  '.html': audit => htmlOfExport(audit),
+  '.md': audit => markdownOfExport(audit),
   '.json': jsonOfExport,
   '.csv': csvOfExport,
 };
@@ -120,7 +115,7 @@ async function run(): Promise<number> {
   }
   const { report, isExpected, startedAt, configurationDigest: digest } = state;
   const hasConfiguration = configuration !== undefined;
-  const drawn = viewOfReport(report, { isExpected, hasConfiguration, l10n: english });
+  const drawn = viewOfReport(report, { isExpected, hasConfiguration });
   const { corruption } = source;
   const outcome = outcomeOf(report, policy, corruption);
   process.stdout.write(`${outcomeTexts[outcome]} ${drawn.verdict?.sentence ?? ''}\n`);
@@ -157,7 +152,7 @@ async function run(): Promise<number> {
     try {
       await replacePrivateFile(values.report, Buffer.from(write(cluster)));
     } catch (error) {
-      process.stderr.write(`${notWrittenSentence(values.report, error, english)}\n`);
+      process.stderr.write(`${notWrittenSentence(values.report, error)}\n`);
       // A pipeline can ignore or repeat what ends with an error, and would miss the violation.
       return exitCodes[outcome] === exitCodes.violated ? exitCodes.violated : exitCodes.failed;
     }
@@ -170,7 +165,7 @@ async function checkFolder(path: string): Promise<void> {
   try {
     await access(dirname(path), constants.W_OK);
   } catch (error) {
-    throw new FileError(notWrittenSentence(path, error, english));
+    throw new FileError(notWrittenSentence(path, error));
   }
 }
 
@@ -269,7 +264,7 @@ function sentenceOf(error: unknown): string {
     return unreadableFileSentence(error);
   }
   if (isEtcdscopeError(error)) {
-    return errorTexts(english)[error.code].sentence(errorSubject(error, { all: [] }, english, 'en'));
+    return errorTexts()[error.code].sentence(errorSubject(error, { all: [] }));
   }
   return isUsageError(error) || error instanceof FileError ? error.message : describeError(error);
 }

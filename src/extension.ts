@@ -1,4 +1,4 @@
-import type * as vscode from 'vscode';
+import * as vscode from 'vscode';
 import { RecentMap } from './core/base/collections';
 import { type Disposable, DisposableStore } from './core/base/disposable';
 import { register as registerBackupSchedule } from './features/backupSchedule/register';
@@ -27,6 +27,7 @@ import { HeldValues } from './host/keys/heldValues';
 import { createKeyChanges } from './host/keys/keyChanges';
 import { registerMissingDocuments } from './host/keys/keyUri';
 import { Log } from './host/log';
+import { setLanguage } from './host/numberText';
 import type { Services } from './host/services';
 
 /** The maximum number of new keys that are not saved yet. Each belongs to an open editor, and is removed when that closes. */
@@ -34,6 +35,9 @@ const maxPendingKeys = 200;
 
 /** Creates the services that all features share, then registers the features. Everything is disposed with the window. */
 export function activate(context: vscode.ExtensionContext): void {
+  if (vscode.l10n.bundle) {
+    setLanguage(vscode.env.language, vscode.l10n.bundle);
+  }
   const disposables = new DisposableStore();
   context.subscriptions.push(disposables);
   const own = <T extends Disposable>(item: T): T => disposables.add(item);

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../core/base/disposable';
 import { hasCode } from '../core/base/errors';
@@ -65,7 +66,7 @@ export async function showError(services: Pick<Services, 'connections'>, error: 
     import('./errors/errorSentences'),
     import('./dialogs/messageText'),
   ]);
-  const showLog = vscode.l10n.t('Show Log');
+  const showLog = l10n.t('Show Log');
   // Its message is one of ours, or of VS Code.
   const sentence =
     error instanceof vscode.FileSystemError

@@ -1,29 +1,30 @@
-import * as vscode from 'vscode';
-import type { Localization } from './dialogs/messageText';
+/** The language of all texts, and of the numbers in them. Texts are translated with `l10n.t` of `@vscode/l10n`. */
+import * as l10n from '@vscode/l10n';
 
 /**
- * The language of our texts, as a BCP 47 tag: English if there is no translation for that of VS Code. Numbers and dates follow it,
+ * The language of our texts, as a BCP 47 tag: English if there is no translation for that of the user. Numbers and dates follow it,
  * because `1.469` in an English sentence is a fraction.
  */
-export const textLanguage = vscode.l10n.bundle ? vscode.env.language : 'en';
+export let textLanguage = 'en';
+
+/** Translates all texts from now on. A front end calls this once, before it makes a text. */
+export function setLanguage(language: string, translations: Readonly<Record<string, string>>): void {
+  textLanguage = language;
+  l10n.config({ contents: translations });
+}
 
 /** Formats a whole number, such as a count or a revision, with separators: `1,469`. */
 export function numberText(value: number | bigint): string {
   return value.toLocaleString(textLanguage);
 }
 
+/** Like {@link numberText}, for all values of a text. */
+export function numberTexts<Name extends string>(values: Readonly<Record<Name, number>>): Record<Name, string> {
+  const entries = Object.entries<number>(values).map(([name, value]) => [name, numberText(value)]);
+  return Object.fromEntries(entries);
+}
+
 /** Returns a title such as `web @ 1,469`. */
 export function atRevision(name: string, revision: bigint): string {
   return `${name} @ ${numberText(revision)}`;
 }
-
-/** `vscode.l10n`, which also formats the numbers in a text. For texts that are created without the API of VS Code. */
-export const localization: Localization = {
-  t: (message: string, args: Readonly<Record<string, string | number>> = {}) =>
-    vscode.l10n.t(
-      message,
-      Object.fromEntries(
-        Object.entries(args).map(([name, value]) => [name, typeof value === 'number' ? numberText(value) : value]),
-      ),
-    ),
-};

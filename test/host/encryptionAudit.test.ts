@@ -96,7 +96,7 @@ describe('encryption at rest', function () {
 
   it('leaves as HTML, Markdown, JSON and CSV, each opened where it can be read', async () => {
     const report = await auditEncryption(store);
-    const context = { isExpected: () => true, hasConfiguration: false, l10n: vscode.l10n };
+    const context = { isExpected: () => true, hasConfiguration: false };
     const frame = { phase: 'done', name: 'Audited', facts: [], objects: { listed: 0, omitted: 0 } } as const;
     const record = {
       connection: 'Audited',

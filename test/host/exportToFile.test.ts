@@ -80,7 +80,7 @@ describe('exporting keys to a file', function () {
     await access(file);
     // The user that runs the tests can be root, who can write everywhere.
     assert.equal(
-      notWrittenSentence('/etc/keys', Object.assign(new Error(), { code: 'EACCES' }), vscode.l10n),
+      notWrittenSentence('/etc/keys', Object.assign(new Error(), { code: 'EACCES' })),
       'The current user has no permission to write /etc/keys. Choose a different folder.',
     );
   });

@@ -72,7 +72,6 @@ const refused = { characters: 32 * 1024, beyond: 'refused' };
 const key = bytesFromText('/registry/configmaps/default/a');
 const fieldQuery = { kind: 'field', path: ['a'], operator: '!=', value: 'b' } as const;
 const atOnce = { maxMilliseconds: 50, maxParsed: maxAtOnce, maxUnpacked: maxRenderedAtOnce };
-const l10n = { t: (text: string) => text };
 
 function configMap(data: JsonObject): JsonObject {
   return { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'a', namespace: 'default' }, data };
@@ -225,8 +224,7 @@ export const workOnTexts: readonly HostileWork<string>[] = [
   { name: 'address of a server', run: text => attempt(() => parseEndpoints([text], false)) },
   {
     name: 'image of a pod',
-    run: image =>
-      cronJobFiles({ connection: { name: 'a', endpoints: [] }, schedule: schedules.daily }, { image }, l10n),
+    run: image => cronJobFiles({ connection: { name: 'a', endpoints: [] }, schedule: schedules.daily }, { image }),
   },
   { name: 'error of a server', run: text => translateWords(text, {}) },
   { name: 'message of any error', run: text => describeError(new Error(`a\n    at ${text}`)) },
@@ -282,7 +280,7 @@ export const workOnValues: readonly HostileWork<Uint8Array>[] = [
     run: value => new RequestReader(Buffer.from(value)).read(0, value.length),
   },
   { name: 'incremental backup', run: value => [...eventsIn(Buffer.from(value))] },
-  { name: 'raw bytes', run: value => labelledPlaintext(value, decodeValue(emptyBytes, value), l10n) },
+  { name: 'raw bytes', run: value => labelledPlaintext(value, decodeValue(emptyBytes, value)) },
 ];
 
 /** So much of a text that its JSON is as long as the text: a control character takes six, and etcd takes no longer value. */

@@ -124,9 +124,8 @@ describe('an error', () => {
 /** Checks what goes to the log and to notifications, and also all else that VS Code or a caller could print or store. */
 function checkError(error: unknown): void {
   assert.ok(isEtcdscopeError(error), String(error));
-  const l10n = { t: (text: string, values = {}) => `${text} ${JSON.stringify(values)}` };
-  const { sentence, summary } = errorTexts(l10n)[error.code];
-  const shown = [describeError(error), summary, sentence(errorSubject(error, { all: [] }, l10n))];
+  const { sentence, summary } = errorTexts()[error.code];
+  const shown = [describeError(error), summary, sentence(errorSubject(error, { all: [] }))];
   for (const text of [...shown, inspect(error, { depth: Number.POSITIVE_INFINITY, showHidden: true })]) {
     assert.doesNotMatch(text, secretText);
   }

@@ -1,4 +1,4 @@
-import type { Localization } from '../../host/dialogs/messageText';
+import * as l10n from '@vscode/l10n';
 import { type BackupPlan, backupScript, comment, lines, scriptPath } from './backupScript';
 
 /** A document for the user to save on the cluster's machines. */
@@ -9,7 +9,7 @@ export interface BackupFile {
 }
 
 /** Returns a script, and the service and the timer that run it. */
-export function systemdFiles(plan: BackupPlan, l10n: Localization): readonly BackupFile[] {
+export function systemdFiles(plan: BackupPlan): readonly BackupFile[] {
   const folder = '/etc/systemd/system';
   const instructions = [
     ...comment(l10n.t('Save the three files on one machine of the cluster that has etcdctl:')),
@@ -50,14 +50,14 @@ export function systemdFiles(plan: BackupPlan, l10n: Localization): readonly Bac
     'WantedBy=timers.target',
   );
   return [
-    { language: 'shellscript', text: backupScript(plan, instructions, l10n) },
+    { language: 'shellscript', text: backupScript(plan, instructions) },
     { language: 'ini', text: service },
     { language: 'ini', text: timer },
   ];
 }
 
 /** Returns a script whose comments contain the line for cron. */
-export function cronFiles(plan: BackupPlan, l10n: Localization): readonly BackupFile[] {
+export function cronFiles(plan: BackupPlan): readonly BackupFile[] {
   const instructions = [
     ...comment(
       l10n.t('Save this file as {path} on one machine of the cluster that has etcdctl. Test it once as root:', {
@@ -68,5 +68,5 @@ export function cronFiles(plan: BackupPlan, l10n: Localization): readonly Backup
     ...comment(l10n.t('Then add it to cron, which sends mail to root when a backup fails:')),
     `#   echo '${plan.schedule.cron} root ${scriptPath} >/dev/null' >/etc/cron.d/etcd-backup`,
   ];
-  return [{ language: 'shellscript', text: backupScript(plan, instructions, l10n) }];
+  return [{ language: 'shellscript', text: backupScript(plan, instructions) }];
 }

@@ -1,7 +1,8 @@
+import * as l10n from '@vscode/l10n';
 import type { ConnectionConfiguration } from '../../host/connections/connection';
 import { shellWord } from '../../host/connections/etcdctlCommand';
 import { visible } from '../../host/dialogs/markdownText';
-import { type Localization, nameText } from '../../host/dialogs/messageText';
+import { nameText } from '../../host/dialogs/messageText';
 import { restoreMemberCommands, setMemberAside } from '../../host/restoreCommands';
 
 /** When backups are saved, and how many are kept. */
@@ -38,11 +39,7 @@ export const incompleteFile = 'incomplete.db';
  * Returns the script that saves a backup on a machine of the cluster, for a POSIX shell.
  * @param instructions how to run it on a schedule: lines of comments.
  */
-export function backupScript(
-  { connection, schedule }: BackupPlan,
-  instructions: readonly string[],
-  l10n: Localization,
-): string {
+export function backupScript({ connection, schedule }: BackupPlan, instructions: readonly string[]): string {
   const { name, endpoints, tls, username } = connection;
   const variables = [
     ['CACERT', tls?.caFile],
@@ -57,7 +54,7 @@ export function backupScript(
     '#',
     ...instructions,
     '#',
-    ...backupNotes(l10n),
+    ...backupNotes(),
     '',
     'set -eu',
     'umask 077',
@@ -76,9 +73,9 @@ export function backupScript(
     ),
     `set -- ${endpoints.map(shellWord).join(' ')}`,
     ...variables.flatMap(([variable, value]) => (value ? [`export ETCDCTL_${variable}=${shellWord(value)}`] : [])),
-    ...(username ? readPassword(l10n) : []),
+    ...(username ? readPassword() : []),
     '',
-    ...copyFunction(l10n),
+    ...copyFunction(),
     '',
     ...failFunction,
     '',
@@ -102,7 +99,7 @@ export function backupScript(
     '  fail "etcdutl is missing, without which snapshots cannot be checked. Install it from the release of your etcd."',
     'fi',
     '',
-    ...healthNote(l10n),
+    ...healthNote(),
     'errors=',
     'until output=$(ETCDCTL_ENDPOINTS=$1 etcdctl get health --keys-only 2>&1); do',
     '  errors="$errors',
@@ -115,12 +112,12 @@ export function backupScript(
     `run etcdctl --command-timeout=15m snapshot save ${incompleteFile}`,
     `run "$checker" snapshot status ${incompleteFile}`,
     '',
-    ...keepSnapshot(l10n, copyToken(l10n)),
+    ...keepSnapshot(copyToken()),
   );
 }
 
 /** Returns comments before the command that checks a member. */
-export function healthNote(l10n: Localization): readonly string[] {
+export function healthNote(): readonly string[] {
   // Verified with etcd 3.5: without a quorum, `endpoint status` exits with 0. `endpoint health` also fails during a NOSPACE alarm, when a
   // backup is needed most.
   return comment(
@@ -131,7 +128,7 @@ export function healthNote(l10n: Localization): readonly string[] {
 }
 
 /** Returns comments on what a backup contains and how to restore it. */
-export function backupNotes(l10n: Localization): readonly string[] {
+export function backupNotes(): readonly string[] {
   return [
     ...comment(
       l10n.t(
@@ -173,7 +170,7 @@ function restoreCommands(): readonly string[] {
 }
 
 /** Reads the password from a file, because scripts are copied and committed. */
-function readPassword(l10n: Localization): readonly string[] {
+function readPassword(): readonly string[] {
   return [
     ...comment(
       l10n.t('FILL IN: create {file} with mode 0600 and the line {line}. The user requires the role root.', {
@@ -187,7 +184,7 @@ function readPassword(l10n: Localization): readonly string[] {
 }
 
 /** Defines the function that copies a snapshot, for the user to fill in. */
-export function copyFunction(l10n: Localization): readonly string[] {
+export function copyFunction(): readonly string[] {
   return [
     ...comment(
       l10n.t(
@@ -211,7 +208,7 @@ export const failFunction: readonly string[] = ['fail() {', '  echo "etcd backup
  * deletes old ones and copies it. Runs in BusyBox as well.
  * @param before What to do before old snapshots are deleted. The name of the new one is in `$snapshot`.
  */
-export function keepSnapshot(l10n: Localization, before: readonly string[] = []): readonly string[] {
+export function keepSnapshot(before: readonly string[] = []): readonly string[] {
   return [
     // Verified with etcd 3.4 and 3.5: the status of a file with a changed value is reported without an error.
     ...comment(
@@ -245,7 +242,7 @@ export function keepSnapshot(l10n: Localization, before: readonly string[] = [])
 }
 
 /** Copies the token of k3s and RKE2, which a restore on a new machine requires. It can change, so each snapshot has its own copy. */
-function copyToken(l10n: Localization): readonly string[] {
+function copyToken(): readonly string[] {
   return [
     ...comment(
       l10n.t(

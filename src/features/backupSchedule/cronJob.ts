@@ -1,4 +1,5 @@
-import { type Localization, nameText } from '../../host/dialogs/messageText';
+import * as l10n from '@vscode/l10n';
+import { nameText } from '../../host/dialogs/messageText';
 import type { BackupFile } from './backupFiles';
 import {
   type BackupPlan,
@@ -41,11 +42,7 @@ const etcdctl = [
  * Kubernetes' images of etcd have no shell since 3.6.5 (kubernetes/kubernetes#134251), so the steps that require one run in a second
  * image.
  */
-export function cronJobFiles(
-  { connection, schedule }: BackupPlan,
-  etcd: ClusterEtcd,
-  l10n: Localization,
-): readonly BackupFile[] {
+export function cronJobFiles({ connection, schedule }: BackupPlan, etcd: ClusterEtcd): readonly BackupFile[] {
   const { image, version } = usableEtcd(etcd);
   const statusTool = version && /^3\.[0-5]\./.test(version) ? 'etcdctl' : 'etcdutl';
   const etcdContainer = (name: string, command: readonly string[], mounts: readonly string[]) => [
@@ -64,13 +61,13 @@ export function cronJobFiles(
     'umask 077',
     `keep=${schedule.keep}`,
     '',
-    ...copyFunction(l10n),
+    ...copyFunction(),
     '',
     ...failFunction,
     '',
     'cd /backups',
     'chmod 700 .',
-    ...keepSnapshot(l10n),
+    ...keepSnapshot(),
   ];
   const text = lines(
     ...comment(
@@ -84,7 +81,7 @@ export function cronJobFiles(
     '#   kubectl -n kube-system wait --for=condition=complete --timeout=10m job/etcd-backup-test',
     '#   kubectl -n kube-system logs job/etcd-backup-test --all-containers',
     '#',
-    ...backupNotes(l10n),
+    ...backupNotes(),
     'apiVersion: batch/v1',
     'kind: CronJob',
     'metadata:',
@@ -129,10 +126,10 @@ export function cronJobFiles(
     `            - { name: certificates, hostPath: { path: ${certificates}, type: Directory } }`,
     `            - { name: backups, hostPath: { path: ${backupFolder}, type: DirectoryOrCreate } }`,
     '          initContainers:',
-    ...indented(12, imageNote({ image, version }, l10n)),
+    ...indented(12, imageNote({ image, version })),
     "            #   kubectl -n kube-system get pods -l component=etcd -o jsonpath='{..image}'",
     ...indented(12, [
-      ...healthNote(l10n),
+      ...healthNote(),
       ...etcdContainer('check-quorum', [...etcdctl, 'get', 'health', '--keys-only'], [certificatesMount]),
       ...etcdContainer(
         'save',
@@ -175,7 +172,7 @@ function usableEtcd({ image = '', version = '' }: ClusterEtcd): ClusterEtcd {
 }
 
 /** Returns comments before the command that shows the image of the cluster's etcd pods. */
-function imageNote({ image, version }: ClusterEtcd, l10n: Localization): readonly string[] {
+function imageNote({ image, version }: ClusterEtcd): readonly string[] {
   if (image) {
     return comment(
       l10n.t(

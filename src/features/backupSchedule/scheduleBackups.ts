@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../core/base/bytes';
 import { prefixRange } from '../../core/base/keyValue';
@@ -10,6 +11,7 @@ import { chooseConnection } from '../../host/dialogs/chooseConnection';
 import { showQuickPick } from '../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../host/dialogs/progress';
 import { loadKubernetes } from '../../host/lazy';
+import { numberText } from '../../host/numberText';
 import type { Services } from '../../host/services';
 import { type BackupFile, cronFiles, systemdFiles } from './backupFiles';
 import { type BackupPlan, schedules } from './backupScript';
@@ -23,7 +25,6 @@ const maxPods = 20;
 
 /** Asks how and when to back up a cluster, and opens the files for it as unsaved documents. */
 export async function scheduleBackups(services: Services, target: unknown): Promise<void> {
-  const { l10n } = vscode;
   const title = l10n.t('Schedule Backups');
   const connection = await chooseConnection(services, target, {
     title,
@@ -37,24 +38,24 @@ export async function scheduleBackups(services: Services, target: unknown): Prom
     {
       label: l10n.t('systemd Timer'),
       detail: l10n.t('A script, a service and a timer for a machine of the cluster'),
-      files: (plan: BackupPlan) => systemdFiles(plan, l10n),
+      files: (plan: BackupPlan) => systemdFiles(plan),
     },
     {
       label: l10n.t('cron'),
       detail: l10n.t('A script for a machine of the cluster, and a line for cron'),
-      files: (plan: BackupPlan) => cronFiles(plan, l10n),
+      files: (plan: BackupPlan) => cronFiles(plan),
     },
     {
       label: l10n.t('Kubernetes CronJob'),
       detail: l10n.t('For a control plane that was set up with kubeadm'),
-      files: async (plan: BackupPlan) => cronJobFiles(plan, await findEtcd(services, configuration.id), l10n),
+      files: async (plan: BackupPlan) => cronJobFiles(plan, await findEtcd(services, configuration.id)),
     },
   ];
   const system = await showQuickPick(systems, { title, placeHolder: l10n.t('Choose what runs the backups') });
   const times = [
     { label: l10n.t('Daily at 02:30'), schedule: schedules.daily },
     { label: l10n.t('Every 6 Hours'), schedule: schedules.everySixHours },
-  ].map(time => ({ ...time, description: l10n.t('keeps {0} backups', time.schedule.keep) }));
+  ].map(time => ({ ...time, description: l10n.t('keeps {0} backups', numberText(time.schedule.keep)) }));
   const time = system && (await showQuickPick(times, { title, placeHolder: l10n.t('Choose when to save a backup') }));
   if (time) {
     await openFiles(await system.files({ connection: configuration, schedule: time.schedule }));
@@ -65,7 +66,7 @@ export async function scheduleBackups(services: Services, target: unknown): Prom
 async function findEtcd({ connections, log }: Services, connectionId: string): Promise<ClusterEtcd> {
   let image: string | undefined;
   try {
-    image = await withCancellableProgress(vscode.l10n.t('Finding the image of etcd'), undefined, async (_, signal) => {
+    image = await withCancellableProgress(l10n.t('Finding the image of etcd'), undefined, async (_, signal) => {
       const [reader, { decodeValue }] = await Promise.all([
         readableReader(connections, connectionId),
         loadKubernetes(),

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { emptyBytes, equalBytes } from '../../core/base/bytes';
 import type { DifferenceKind } from '../../core/keyspace/compare/compareKeyspaces';
@@ -24,9 +25,9 @@ export async function askComparison(connections: Connections, target: unknown): 
   const own = isConnectionTarget(target)
     ? connections.find(target.connectionId)
     : await pickConnection(connections, {
-        title: vscode.l10n.t('Compare With'),
+        title: l10n.t('Compare With'),
         applies: () => true,
-        none: vscode.l10n.t('There is nothing to compare. Add a connection or open a snapshot file first.'),
+        none: l10n.t('There is nothing to compare. Add a connection or open a snapshot file first.'),
       });
   const sides = own && (await askSides(connections, own));
   const ownPrefix = sides && (isPrefixTarget(target) ? target.prefix : await askPrefix(own));
@@ -54,18 +55,18 @@ interface Sides extends Pick<ComparisonRequest, 'left' | 'right'> {
  * one. The older state is on the left: a snapshot, an earlier revision, or else the row that the command was called on.
  */
 async function askSides(connections: Connections, own: Connection): Promise<Sides | undefined> {
-  const title = vscode.l10n.t("Compare '{0}' With", shortened(own.configuration.name));
+  const title = l10n.t("Compare '{0}' With", shortened(own.configuration.name));
   const others = connections.all.filter(connection => connection !== own);
   const item = (connection: Connection, asksRevisions: boolean): OtherItem => ({
     label: asksRevisions
-      ? vscode.l10n.t('{0} at a Revision…', shortened(connection.configuration.name))
+      ? l10n.t('{0} at a Revision…', shortened(connection.configuration.name))
       : shortened(connection.configuration.name),
     description:
       connection !== own
         ? shortened(placeOf(connection.configuration))
         : asksRevisions
-          ? vscode.l10n.t('its own history')
-          : vscode.l10n.t('two prefixes in it'),
+          ? l10n.t('its own history')
+          : l10n.t('two prefixes in it'),
     iconPath: new vscode.ThemeIcon(asksRevisions ? 'history' : isSnapshot(connection) ? 'archive' : 'database'),
     connection,
     asksRevisions,
@@ -78,7 +79,7 @@ async function askSides(connections: Connections, own: Connection): Promise<Side
   ];
   const chosen = await showQuickPick(items, {
     title,
-    placeHolder: vscode.l10n.t('Choose what to compare it with'),
+    placeHolder: l10n.t('Choose what to compare it with'),
     matchOnDescription: true,
   });
   if (!chosen) {
@@ -86,7 +87,7 @@ async function askSides(connections: Connections, own: Connection): Promise<Side
   }
   const { connection: other, asksRevisions } = chosen;
   const revision = asksRevisions
-    ? await askRevision(connections, other.configuration.id, vscode.l10n.t('Compare at Revision'))
+    ? await askRevision(connections, other.configuration.id, l10n.t('Compare at Revision'))
     : other.browsedRevision;
   if (asksRevisions && revision === undefined) {
     return undefined;
@@ -115,8 +116,8 @@ function isSnapshot({ configuration }: Connection): boolean {
 
 function askPrefix({ configuration }: Connection): Promise<Uint8Array | undefined> {
   return enterPrefix({
-    title: vscode.l10n.t('Compare Keys of {0}', shortened(configuration.name)),
-    prompt: vscode.l10n.t('The prefix of the keys to compare. Leave empty for all keys.'),
+    title: l10n.t('Compare Keys of {0}', shortened(configuration.name)),
+    prompt: l10n.t('The prefix of the keys to compare. Leave empty for all keys.'),
     prefix: emptyBytes,
   });
 }
@@ -136,16 +137,16 @@ async function askOtherPrefix(
   const delimiters = delimitersFrom(configuration ? delimiterOf(configuration) : '/');
   const complete = (typed: Uint8Array) => endingLike(typed, prefix, delimiters);
   const typed = await enterPrefix({
-    title: vscode.l10n.t('Compare {0} of {1} With…', quoted(prefix), nameOf(connections, own.connectionId)),
+    title: l10n.t('Compare {0} of {1} With…', quoted(prefix), nameOf(connections, own.connectionId)),
     prompt: isSameState
-      ? vscode.l10n.t('The prefix to compare it with, such as /shop/qa/ for /shop/staging/.')
-      : vscode.l10n.t(
+      ? l10n.t('The prefix to compare it with, such as /shop/qa/ for /shop/staging/.')
+      : l10n.t(
           'The prefix on {0}. Change it if these keys are below a different one there.',
           nameOf(connections, other.connectionId),
         ),
     prefix,
     problemOf: text =>
-      isSameState && equalBytes(complete(text), prefix) ? vscode.l10n.t('Enter a different prefix.') : undefined,
+      isSameState && equalBytes(complete(text), prefix) ? l10n.t('Enter a different prefix.') : undefined,
   });
   return typed && complete(typed);
 }
@@ -164,7 +165,7 @@ async function enterPrefix({ title, prompt, prefix, problemOf }: PrefixQuestion)
     prompt,
     value,
     valueSelection: [value.length, value.length],
-    validateInput: typed => prefixProblem(typed, vscode.l10n) ?? problemOf?.(prefixFromInput(typed)),
+    validateInput: typed => prefixProblem(typed) ?? problemOf?.(prefixFromInput(typed)),
   });
   return text === undefined ? undefined : prefixFromInput(text);
 }
@@ -172,10 +173,8 @@ async function enterPrefix({ title, prompt, prefix, problemOf }: PrefixQuestion)
 /** Returns the text to filter keys by; undefined if the user dismisses the prompt. */
 export async function askText({ filter }: DifferenceList): Promise<string | undefined> {
   return showInputBox({
-    title: vscode.l10n.t('Filter Differences'),
-    prompt: vscode.l10n.t(
-      'Parts of a key, in any order; * matches any characters, ? matches one. Leave empty for all keys.',
-    ),
+    title: l10n.t('Filter Differences'),
+    prompt: l10n.t('Parts of a key, in any order; * matches any characters, ? matches one. Leave empty for all keys.'),
     value: filter.text,
   });
 }
@@ -192,8 +191,8 @@ export async function askKinds(
     difference,
   }));
   const chosen = await pickSeveral(items, {
-    title: vscode.l10n.t('Filter Differences'),
-    placeholder: vscode.l10n.t('Choose what is shown'),
+    title: l10n.t('Filter Differences'),
+    placeholder: l10n.t('Choose what is shown'),
   });
   return chosen && new Set(chosen.length === 0 ? differenceKinds : chosen.map(({ difference }) => difference));
 }

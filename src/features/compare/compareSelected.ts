@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { keyText } from '../../core/keyspace/keyText';
 import { showInformationMessage } from '../../host/dialogs/dialogs';
@@ -13,7 +14,7 @@ import { nameOf } from './openDifference';
 export async function compareSelected(services: Services, row: unknown, selected: unknown): Promise<void> {
   const [left, right, ...others] = rowsOf(row, selected).filter(isKeyTarget);
   if (!left || !right || others.length > 0) {
-    void showInformationMessage(vscode.l10n.t('Select two keys to compare their values.'));
+    void showInformationMessage(l10n.t('Select two keys to compare their values.'));
     return;
   }
   const uris = [left, right].map(target => uriFromKey(target, { revision: target.revision }));

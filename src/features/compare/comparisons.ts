@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { hexFromBytes } from '../../core/base/bytes';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
@@ -123,13 +124,13 @@ export class Comparisons implements Disposable {
   async restoreRevision(given: unknown): Promise<boolean> {
     const target = givenTarget(given);
     if (target?.revision === undefined) {
-      void showInformationMessage(vscode.l10n.t('Open an earlier revision of a key first.'));
+      void showInformationMessage(l10n.t('Open an earlier revision of a key first.'));
       return false;
     }
     const { connectionId, key, revision } = target;
     const { connections } = this.services;
     const to = connections.find(connectionId)?.configuration.snapshot
-      ? await pickWritableConnection(connections, vscode.l10n.t('Restore To'))
+      ? await pickWritableConnection(connections, l10n.t('Restore To'))
       : connections.find(connectionId);
     if (!to) {
       return false;
@@ -167,7 +168,7 @@ export class Comparisons implements Disposable {
       .map(({ key, leftKey = key }) => ({ connectionId, key: source === 'left' ? leftKey : key }));
     if (rows.length === 0) {
       const name = placeName(connections, request, source);
-      void showInformationMessage(vscode.l10n.t('There is nothing to copy: these keys do not exist in {0}.', name));
+      void showInformationMessage(l10n.t('There is nothing to copy: these keys do not exist in {0}.', name));
       return;
     }
     const target: CopyTarget = {
@@ -198,7 +199,7 @@ export class Comparisons implements Disposable {
       return;
     }
     if (current.list.visible.length + current.list.unlisted === 0) {
-      void showInformationMessage(vscode.l10n.t('There is nothing to restore: all of these keys are as they were.'));
+      void showInformationMessage(l10n.t('There is nothing to restore: all of these keys are as they were.'));
       return;
     }
     await this.restoreAll(current, current.list.visible);
@@ -339,7 +340,7 @@ export class Comparisons implements Disposable {
 
 /** Runs a comparison and shows a progress notification that can cancel it. */
 function runWithProgress(comparison: Comparison): Promise<void> {
-  return withCancellableProgress(vscode.l10n.t('Comparing keys'), undefined, (report, signal) => {
+  return withCancellableProgress(l10n.t('Comparing keys'), undefined, (report, signal) => {
     signal.addEventListener('abort', () => comparison.cancel());
     comparison.onDidChange(() => {
       const { compared = 0, total = 0 } = comparison.progress ?? {};
@@ -364,16 +365,16 @@ function isDirectoryNode(value: unknown): value is DirectoryNode {
 /** Asks for a file, writes the visible differences to it and opens it. Informs the user if some differences are not included. */
 async function exportDifferences({ visible, listed, unlisted }: DifferenceList): Promise<void> {
   const question = {
-    title: vscode.l10n.t('Export Differences'),
+    title: l10n.t('Export Differences'),
     name: 'differences',
     ending: 'jsonl',
-    format: vscode.l10n.t('JSON lines'),
+    format: l10n.t('JSON lines'),
   };
   if (await saveText(question, () => differenceLines(visible))) {
     const found = listed.length + unlisted;
     if (visible.length < found) {
       void showInformationMessage(
-        vscode.l10n.t(
+        l10n.t(
           'The file holds {0} of {1} differences, those that are listed.',
           numberText(visible.length),
           numberText(found),

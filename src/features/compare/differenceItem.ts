@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { hexFromBytes } from '../../core/base/bytes';
 import type { DifferenceKind } from '../../core/keyspace/compare/compareKeyspaces';
@@ -25,19 +26,19 @@ export const differenceLooks: Readonly<Record<DifferenceKind, Look>> = {
     letter: 'A',
     icon: 'diff-added',
     color: 'gitDecoration.addedResourceForeground',
-    word: () => vscode.l10n.t('created'),
+    word: () => l10n.t('created'),
   },
   changed: {
     letter: 'M',
     icon: 'diff-modified',
     color: 'gitDecoration.modifiedResourceForeground',
-    word: () => vscode.l10n.t('changed'),
+    word: () => l10n.t('changed'),
   },
   deleted: {
     letter: 'D',
     icon: 'diff-removed',
     color: 'gitDecoration.deletedResourceForeground',
-    word: () => vscode.l10n.t('deleted'),
+    word: () => l10n.t('deleted'),
   },
 };
 
@@ -54,14 +55,14 @@ const placeLooks: Readonly<Record<DifferenceKind, Look>> = {
     // An arrow would look like the buttons that copy.
     icon: 'layout-sidebar-right',
     color: 'charts.purple',
-    word: () => vscode.l10n.t('only on the right side'),
+    word: () => l10n.t('only on the right side'),
   },
-  changed: { ...differenceLooks.changed, letter: '≠', word: () => vscode.l10n.t('different') },
+  changed: { ...differenceLooks.changed, letter: '≠', word: () => l10n.t('different') },
   deleted: {
     letter: 'L',
     icon: 'layout-sidebar-left',
     color: 'charts.blue',
-    word: () => vscode.l10n.t('only on the left side'),
+    word: () => l10n.t('only on the left side'),
   },
 };
 
@@ -71,7 +72,7 @@ export function kindText(kind: DifferenceKind, places: Places | undefined): stri
     ? differenceLooks[kind].word()
     : kind === 'changed'
       ? placeLooks.changed.word()
-      : vscode.l10n.t('only in {0}', kind === 'created' ? places.right : places.left);
+      : l10n.t('only in {0}', kind === 'created' ? places.right : places.left);
 }
 
 /** Returns the counts as text, such as "3 created, 1 deleted". Zero counts are omitted. */
@@ -84,9 +85,9 @@ export function countsText({ created, changed, deleted }: KindCounts, places?: P
       .join(', ');
   }
   return [
-    created === 0 ? undefined : vscode.l10n.t('{0} created', numberText(created)),
-    changed === 0 ? undefined : vscode.l10n.t('{0} changed', numberText(changed)),
-    deleted === 0 ? undefined : vscode.l10n.t('{0} deleted', numberText(deleted)),
+    created === 0 ? undefined : l10n.t('{0} created', numberText(created)),
+    changed === 0 ? undefined : l10n.t('{0} changed', numberText(changed)),
+    deleted === 0 ? undefined : l10n.t('{0} deleted', numberText(deleted)),
   ]
     .filter(part => part !== undefined)
     .join(', ');
@@ -154,7 +155,7 @@ function directoryItem(
   item.tooltip = `${shortened(keyText(prefix))}\n${text}`;
   const has = { left: counts.deleted + counts.changed > 0, right: counts.created + counts.changed > 0 };
   item.contextValue = ['directory', ...writingTokens(has, { isWritable, places })].join(' ');
-  item.accessibilityInformation = { label: [name, vscode.l10n.t('directory'), text].join(', ') };
+  item.accessibilityInformation = { label: [name, l10n.t('directory'), text].join(', ') };
   return item;
 }
 
@@ -179,10 +180,10 @@ function keyItem(node: DifferenceNode, context: ItemContext): vscode.TreeItem {
   item.iconPath = new vscode.ThemeIcon(icon, new vscode.ThemeColor(color));
   const { isAfterEnd, isValueMissing, leftRevision } = node.difference;
   const deletion = isAfterEnd
-    ? vscode.l10n.t('after revision {0}', revisionOn('left', leftRevision))
-    : vscode.l10n.t('at revision {0}', revisionOn('left', leftRevision + 1n));
+    ? l10n.t('after revision {0}', revisionOn('left', leftRevision))
+    : l10n.t('at revision {0}', revisionOn('left', leftRevision + 1n));
   item.description = [
-    ...(isValueMissing ? [vscode.l10n.t('value not available')] : []),
+    ...(isValueMissing ? [l10n.t('value not available')] : []),
     ...(showsDeletion ? [deletion] : []),
   ].join(' · ');
   item.resourceUri = decoratedUri(node.difference, node.connectionId, places !== undefined);
@@ -197,7 +198,7 @@ function keyItem(node: DifferenceNode, context: ItemContext): vscode.TreeItem {
     ...(isRemovable ? ['removable'] : []),
     ...writingTokens(has, context),
   ].join(' ');
-  item.command = { command: commands.openDifference, title: vscode.l10n.t('Open Difference'), arguments: [node] };
+  item.command = { command: commands.openDifference, title: l10n.t('Open Difference'), arguments: [node] };
   item.accessibilityInformation = { label: [node.name, kindText(kind, places)].join(', ') };
   return item;
 }
@@ -206,20 +207,20 @@ function revisionLines({ difference }: DifferenceNode, context: ItemContext): re
   return (['left', 'right'] as const).map(side => {
     const numbers = difference[side];
     return numbers
-      ? vscode.l10n.t(
+      ? l10n.t(
           '{0}: last written at revision {1}',
           context[side],
           context.revisionOn(side, BigInt(numbers.modRevision)),
         )
-      : vscode.l10n.t('{0}: does not exist', context[side]);
+      : l10n.t('{0}: does not exist', context[side]);
   });
 }
 
 function moreItem({ prefix, count }: MoreNode): vscode.TreeItem {
-  const item = new vscode.TreeItem(vscode.l10n.t('{0} more', numberText(count)), vscode.TreeItemCollapsibleState.None);
+  const item = new vscode.TreeItem(l10n.t('{0} more', numberText(count)), vscode.TreeItemCollapsibleState.None);
   item.id = `more ${hexFromBytes(prefix)}`;
-  item.description = vscode.l10n.t('click to filter');
+  item.description = l10n.t('click to filter');
   item.iconPath = new vscode.ThemeIcon('info');
-  item.command = { command: commands.filterDifferences, title: vscode.l10n.t('Filter Differences…') };
+  item.command = { command: commands.filterDifferences, title: l10n.t('Filter Differences…') };
   return item;
 }

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { keyText } from '../../core/keyspace/keyText';
@@ -27,8 +28,8 @@ const maxOpened = 200;
 /** Describes the deleted keys: those in the history since a revision, and older ones in free pages. */
 function deletedText(found: string, since: string, listed: readonly ListedDifference[]): string {
   const remnants = listed.filter(({ isRemnant }) => isRemnant).length;
-  const history = [found || vscode.l10n.t('No deleted keys'), ...(remnants < listed.length || !found ? [since] : [])];
-  const older = vscode.l10n.t(
+  const history = [found || l10n.t('No deleted keys'), ...(remnants < listed.length || !found ? [since] : [])];
+  const older = l10n.t(
     'Only in unused parts of the file: {0}. Later values of them can be missing.',
     numberText(remnants),
   );
@@ -139,20 +140,16 @@ export class DifferencesView implements Disposable, vscode.TreeDataProvider<Diff
       ...(prefix.length === 0 || hasTwo ? [] : [shortened(keyText(prefix))]),
       ...parts
         .slice(0, maxNamedParts)
-        .map(part =>
-          'namespace' in part ? vscode.l10n.t('namespace {0}', shortened(part.namespace)) : nameOfPart(part),
-        ),
-      ...(parts.length > maxNamedParts
-        ? [vscode.l10n.t('and {0} more', numberText(parts.length - maxNamedParts))]
-        : []),
+        .map(part => ('namespace' in part ? l10n.t('namespace {0}', shortened(part.namespace)) : nameOfPart(part))),
+      ...(parts.length > maxNamedParts ? [l10n.t('and {0} more', numberText(parts.length - maxNamedParts))] : []),
     ];
     if (findsDeletedKeys) {
       const [source, target] = [left, right].map(({ connectionId }) => nameOf(this.connections, connectionId));
       const isSame = left.connectionId === right.connectionId;
       return [
         isSame
-          ? vscode.l10n.t('deleted on {0}', target as string)
-          : vscode.l10n.t('deleted in {0}, missing on {1}', source as string, target as string),
+          ? l10n.t('deleted on {0}', target as string)
+          : l10n.t('deleted in {0}, missing on {1}', source as string, target as string),
         ...scope,
       ].join(' · ');
     }
@@ -174,7 +171,6 @@ export class DifferencesView implements Disposable, vscode.TreeDataProvider<Diff
     list,
     isLimited,
   }: Comparison): string | undefined {
-    const { l10n } = vscode;
     const since =
       searched && searched.since > 0n && !request.deleted
         ? l10n.t('since revision {0}', revisionAndTime(searched.since, searched.time))
@@ -241,13 +237,13 @@ export class DifferencesView implements Disposable, vscode.TreeDataProvider<Diff
       const connection = this.connections.find(connectionId);
       const name = nameOf(this.connections, connectionId);
       if (isIncomplete(connection)) {
-        return vscode.l10n.t(
+        return l10n.t(
           '⚠ {0} is corrupted: keys that seem to be missing can be unreadable, and others can be outdated.',
           name,
         );
       }
       return lacksEarlierKeys(connection, revision) && !findsDeletedKeys
-        ? vscode.l10n.t('⚠ {0} lacks keys that were last written before it begins.', name)
+        ? l10n.t('⚠ {0} lacks keys that were last written before it begins.', name)
         : [];
     });
   }

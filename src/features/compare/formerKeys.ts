@@ -1,5 +1,5 @@
 /** Comparisons that find what can be restored: former keys of a row in the tree, and keys that were deleted. */
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import { emptyBytes } from '../../core/base/bytes';
 import { keyText } from '../../core/keyspace/keyText';
 import { unitedSpans } from '../../core/keyspace/limitedReader';
@@ -39,13 +39,11 @@ export async function askRestoration(
   const source = target && connections.find(target.connectionId);
   if (!target || !source || !showsFormerKeys(source)) {
     void showInformationMessage(
-      vscode.l10n.t('Select keys of a snapshot first, or of a cluster that you browse at an earlier revision.'),
+      l10n.t('Select keys of a snapshot first, or of a cluster that you browse at an earlier revision.'),
     );
     return undefined;
   }
-  const to = source.configuration.snapshot
-    ? await pickWritableConnection(connections, vscode.l10n.t('Restore To'))
-    : source;
+  const to = source.configuration.snapshot ? await pickWritableConnection(connections, l10n.t('Restore To')) : source;
   if (!to) {
     return undefined;
   }
@@ -94,7 +92,7 @@ function showsFormerKeys({ configuration, browsedRevision }: Connection): boolea
  * in its cluster, to which they can be restored.
  */
 export async function askDeletedKeys(services: Services, given: unknown): Promise<ComparisonRequest | undefined> {
-  const title = vscode.l10n.t('Show Deleted Keys');
+  const title = l10n.t('Show Deleted Keys');
   const connection = await chooseConnection(services, given, { title });
   const target = connection?.configuration.snapshot ? await clusterOfFile(services, connection, title) : connection;
   if (!connection || !target) {

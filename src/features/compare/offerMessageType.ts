@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import { textFromBytes } from '../../core/base/bytes';
 import { describeRegistryKey } from '../../core/kubernetes/registryPath';
 import { showInformationMessage } from '../../host/dialogs/dialogs';
@@ -14,8 +14,8 @@ export async function offerMessageType(keys: readonly [Uint8Array, Uint8Array]):
   if (!entry || prefix === '') {
     return;
   }
-  const use = vscode.l10n.t('Use for Both Sides');
-  const message = vscode.l10n.t(
+  const use = l10n.t('Use for Both Sides');
+  const message = l10n.t(
     "Only one side has the protobuf type {0}. Use it also for the keys that begin with '{1}'?",
     shortened(entry.message),
     shortened(prefix),

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { hasCode } from '../../core/base/errors';
 import { keyText } from '../../core/keyspace/keyText';
@@ -70,7 +71,7 @@ async function documentOf(
   const key = (side === 'left' && difference.leftKey) || difference.key;
   const revision = side === 'left' ? difference.leftRevision : difference.rightRevision;
   if (!difference[side]) {
-    const title = vscode.l10n.t('{0} (does not exist)', nameOf(connections, connectionId));
+    const title = l10n.t('{0} (does not exist)', nameOf(connections, connectionId));
     return { uri: missingUri({ connectionId, key }), title, exists: false };
   }
   const reader = await connections.reader(connectionId);
@@ -112,8 +113,8 @@ async function explainHiddenFields(key: Uint8Array, left: SideDocument, right: S
   if (before.getText() !== after.getText()) {
     return;
   }
-  const compareBytes = vscode.l10n.t('Compare Bytes');
-  const message = vscode.l10n.t(
+  const compareBytes = l10n.t('Compare Bytes');
+  const message = l10n.t(
     "The values of '{0}' differ only in parts that their documents do not show, such as managedFields or their encryption.",
     shortened(keyText(key)),
   );
@@ -138,7 +139,7 @@ export function sideText(
 ): string {
   const name = nameOf(connections, connectionId);
   return revision === undefined
-    ? vscode.l10n.t('{0}, current', name)
+    ? l10n.t('{0}, current', name)
     : `${name} @ ${revisionIn(connections.find(connectionId), revision)}`;
 }
 

@@ -1,5 +1,7 @@
 /** Checks in the background whether Kubernetes keeps restored keys: its controllers delete or replace some of them within seconds. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { DisposableStore } from '../../core/base/disposable';
 import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../core/base/errors';
@@ -13,7 +15,7 @@ import { errorSentence } from '../../host/errors/errorSentences';
 import { durationText, keysText } from '../../host/keys/objectDetailTexts';
 import type { RecentWrite } from '../../host/keys/recentWrites';
 import { loadChanges } from '../../host/lazy';
-import { localization, numberText } from '../../host/numberText';
+import { numberText } from '../../host/numberText';
 import type { Services } from '../../host/services';
 import { detailLines, verdictText } from './restoreCheckTexts';
 
@@ -40,8 +42,8 @@ export async function writtenText(applied: readonly AppliedChange[], all: number
   const done = applied.filter(({ outcome }) => outcome === 'done');
   const counts = [numberText(done.length), keysText(all)] as const;
   return done.some(({ change }) => mustStay(change))
-    ? vscode.l10n.t('Wrote {0} of {1}. Checking for a minute whether Kubernetes keeps them.', ...counts)
-    : vscode.l10n.t('Restored {0} of {1}.', ...counts);
+    ? l10n.t('Wrote {0} of {1}. Checking for a minute whether Kubernetes keeps them.', ...counts)
+    : l10n.t('Restored {0} of {1}.', ...counts);
 }
 
 /**
@@ -86,7 +88,7 @@ async function follow(
   followed: FollowedKeys,
   { delays, signal }: { readonly delays: readonly number[]; readonly signal: AbortSignal },
 ): Promise<void> {
-  const title = vscode.l10n.t('Checking whether Kubernetes keeps {0}', keysText(followed.restored.length));
+  const title = l10n.t('Checking whether Kubernetes keeps {0}', keysText(followed.restored.length));
   await withProgress({ location: vscode.ProgressLocation.Window, title }, async () => {
     let reported = 0;
     for (const [index, delay] of delays.entries()) {
@@ -138,27 +140,27 @@ async function report(services: Services, followed: FollowedKeys, check: Restora
   const checked = kept.length + findings.length;
   const after = durationText(Date.now() - followed.startedAt);
   const sentences = [
-    ...(findings.length > 0 || (checked > 0 && !reason) ? [verdictText(check, after, localization)] : []),
+    ...(findings.length > 0 || (checked > 0 && !reason) ? [verdictText(check, after)] : []),
     ...(reason ? [uncheckedText(followed.restored.length - checked), errorSentence(reason, services.connections)] : []),
   ];
   if (sentences.length === 0) {
     return;
   }
   const text = sentences.join(' ');
-  const [show, again] = [vscode.l10n.t('Show Keys'), vscode.l10n.t('Check Again')];
+  const [show, again] = [l10n.t('Show Keys'), l10n.t('Check Again')];
   const buttons = [...(findings.length > 0 ? [show] : []), ...(reason ? [again] : [])];
   const isFine = !reason && findings.every(({ cause }) => cause === 'finishedJob');
   const answer = await (isFine ? showInformationMessage : showWarningMessage)(text, ...buttons);
   if (answer === show) {
-    const lines = [text, ...detailLines(check, localization)];
-    await showPreview(lines.join('\n'), vscode.l10n.t('Restored Keys'));
+    const lines = [text, ...detailLines(check)];
+    await showPreview(lines.join('\n'), l10n.t('Restored Keys'));
   } else if (answer === again) {
     await follow(services, followed, { delays: [0], signal: new AbortController().signal });
   }
 }
 
 function uncheckedText(count: number): string {
-  return vscode.l10n.t('It is unknown whether Kubernetes has kept {0}.', keysText(count));
+  return l10n.t('It is unknown whether Kubernetes has kept {0}.', keysText(count));
 }
 
 /** Returns a signal that fires when there is nothing left to check: the connection was closed, or the write undone. */

@@ -1,8 +1,10 @@
 /** Says what has become of restored keys: the fact, its reason, and what to do. */
+import * as l10n from '@vscode/l10n';
 import type { RestorationCheck, RestoredFinding } from '../../core/changes';
 import { keyText } from '../../core/keyspace/keyText';
-import { type Localization, nameText } from '../../host/dialogs/messageText';
+import { nameText } from '../../host/dialogs/messageText';
 import { quoted } from '../../host/keys/keyInput';
+import { numberText } from '../../host/numberText';
 
 /** Maximum number of keys that each part of the list names. */
 const maxListed = 5000;
@@ -16,24 +18,24 @@ const problems: readonly Problem[] = ['otherVolume', 'lostVolume', 'deleted', 't
  * Returns the message about a check.
  * @param after The time since the keys were written, such as "60 seconds".
  */
-export function verdictText({ kept, findings, reason }: RestorationCheck, after: string, l10n: Localization): string {
+export function verdictText({ kept, findings, reason }: RestorationCheck, after: string): string {
   const total = kept.length + findings.length;
   if (findings.length === 0 && reason) {
     return l10n.t('Still there after {after}: {total} restored keys. The others could not be checked.', {
-      total,
+      total: numberText(total),
       after,
     });
   }
   if (findings.length === 0) {
     return total === 1
       ? l10n.t('The restored key is still there after {after}.', { after })
-      : l10n.t('All {total} restored keys are still there after {after}.', { total, after });
+      : l10n.t('All {total} restored keys are still there after {after}.', { total: numberText(total), after });
   }
-  const groups = groupsOf(findings, l10n);
+  const groups = groupsOf(findings);
   const [worst] = groups;
   const named = problems.flatMap(problem => {
     const keys = findings.filter(each => each.problem === problem).map(({ key }) => key);
-    return keys.length > 0 ? [labelled(problem, namesOf(keys, total, l10n), l10n)] : [];
+    return keys.length > 0 ? [labelled(problem, namesOf(keys, total))] : [];
   });
   return [
     ...named,
@@ -45,17 +47,22 @@ export function verdictText({ kept, findings, reason }: RestorationCheck, after:
 }
 
 /** Returns the lines that list every key. */
-export function detailLines({ kept, findings }: RestorationCheck, l10n: Localization): readonly string[] {
+export function detailLines({ kept, findings }: RestorationCheck): readonly string[] {
   const list = (heading: string, lines: readonly string[]) => {
     const more = lines.length - maxListed;
-    return ['', heading, ...lines.slice(0, maxListed), ...(more > 0 ? [l10n.t('and {more} more', { more })] : [])];
+    return [
+      '',
+      heading,
+      ...lines.slice(0, maxListed),
+      ...(more > 0 ? [l10n.t('and {more} more', { more: numberText(more) })] : []),
+    ];
   };
   return [
-    ...groupsOf(findings, l10n).flatMap(({ problem, reason, members }) =>
-      list(`${labelled(problem, countText(members.length, l10n), l10n)} ${reason}`, members.map(findingLine)),
+    ...groupsOf(findings).flatMap(({ problem, reason, members }) =>
+      list(`${labelled(problem, countText(members.length))} ${reason}`, members.map(findingLine)),
     ),
     ...(kept.length > 0
-      ? list(l10n.t('Still there: {keys}.', { keys: countText(kept.length, l10n) }), kept.map(keyText))
+      ? list(l10n.t('Still there: {keys}.', { keys: countText(kept.length) }), kept.map(keyText))
       : []),
   ];
 }
@@ -67,12 +74,12 @@ interface FindingGroup {
 }
 
 /** Puts findings together that have the same problem for the same reason: the most serious problems first, then the most frequent reasons. */
-function groupsOf(findings: readonly RestoredFinding[], l10n: Localization): readonly FindingGroup[] {
+function groupsOf(findings: readonly RestoredFinding[]): readonly FindingGroup[] {
   const groups = new Map<string, FindingGroup & { readonly members: RestoredFinding[] }>();
   for (const finding of findings) {
     const { problem, cause = '' } = finding;
     const name = `${problem} ${cause}`;
-    const group = groups.get(name) ?? { problem, reason: reasonText(finding, l10n), members: [] };
+    const group = groups.get(name) ?? { problem, reason: reasonText(finding), members: [] };
     groups.set(name, group);
     group.members.push(finding);
   }
@@ -81,7 +88,7 @@ function groupsOf(findings: readonly RestoredFinding[], l10n: Localization): rea
   );
 }
 
-function labelled(problem: Problem, keys: string, l10n: Localization): string {
+function labelled(problem: Problem, keys: string): string {
   switch (problem) {
     case 'otherVolume':
       return l10n.t('Not bound to the volume with its data: {keys}.', { keys });
@@ -96,22 +103,26 @@ function labelled(problem: Problem, keys: string, l10n: Localization): string {
   }
 }
 
-function namesOf(keys: readonly Uint8Array[], total: number, l10n: Localization): string {
+function namesOf(keys: readonly Uint8Array[], total: number): string {
   const key = quoted(keys[0] as Uint8Array);
   const count = keys.length;
   return total === 1
     ? key
     : count === 1
-      ? l10n.t('1 of {total} restored keys, {key}', { total, key })
-      : l10n.t('{count} of {total} restored keys, such as {key}', { count, total, key });
+      ? l10n.t('1 of {total} restored keys, {key}', { total: numberText(total), key })
+      : l10n.t('{count} of {total} restored keys, such as {key}', {
+          count: numberText(count),
+          total: numberText(total),
+          key,
+        });
 }
 
-function countText(count: number, l10n: Localization): string {
-  return count === 1 ? l10n.t('1 key') : l10n.t('{count} keys', { count });
+function countText(count: number): string {
+  return count === 1 ? l10n.t('1 key') : l10n.t('{count} keys', { count: numberText(count) });
 }
 
 /** Returns why it has happened, and what to do. */
-function reasonText({ problem, cause, owner, volume = '' }: RestoredFinding, l10n: Localization): string {
+function reasonText({ problem, cause, owner, volume = '' }: RestoredFinding): string {
   if (problem === 'otherVolume') {
     return l10n.t(
       'A controller created the claim anew, with a different volume. Scale down the workload, and keep the former volume ({volume}).',

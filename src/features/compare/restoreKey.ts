@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { equalBytes } from '../../core/base/bytes';
 import { EtcdscopeError } from '../../core/base/errors';
@@ -66,7 +67,7 @@ async function showAndRestore(
     const { value, fate, obstacles } = await prepare(services, request, { difference, from, current });
     if (current && equalBytes(current.value, value)) {
       keyChanges.fire(target);
-      void showInformationMessage(vscode.l10n.t('{0} already has this value. Nothing was written.', quoted(key)));
+      void showInformationMessage(l10n.t('{0} already has this value. Nothing was written.', quoted(key)));
       return false;
     }
     // Open the diff first, so that the user sees it behind the confirmation: what the restoration changes, not how the sides differ.
@@ -91,7 +92,7 @@ async function showAndRestore(
     await closeDifference(opened);
     // The diff has replaced the editor from which the key was restored, if that was a preview.
     await vscode.commands.executeCommand(commands.openKey, target, { preserveFocus: true });
-    const message = vscode.l10n.t(
+    const message = l10n.t(
       'Restored {0} on {1}, at revision {2}.',
       quoted(key),
       nameOf(connections, connectionId),
@@ -184,40 +185,37 @@ async function confirmRestoration(
       await connections.reader(right.connectionId),
     ));
   const opened = await atRest.open({ connectionId: left.connectionId, key }, from.value);
-  const notes = restoreNotes(
-    {
-      from,
-      ...(opened.protection && { encryption: opened.protection }),
-      decoded: decodeValue(key, opened.plaintext),
-      current,
-      keepsLease: lease !== undefined,
-      fate,
-      isFromDamaged: isIncomplete(source),
-      isAfterEnd: difference.isAfterEnd === true,
-      hasWrongDigest: source?.state.kind === 'connected' && source.state.snapshot?.corruption === 'wrongDigest',
-      isKubernetes: registryOfKey(key) !== undefined,
-    },
-    vscode.l10n,
-  );
+  const notes = restoreNotes({
+    from,
+    ...(opened.protection && { encryption: opened.protection }),
+    decoded: decodeValue(key, opened.plaintext),
+    current,
+    keepsLease: lease !== undefined,
+    fate,
+    isFromDamaged: isIncomplete(source),
+    isAfterEnd: difference.isAfterEnd === true,
+    hasWrongDigest: source?.state.kind === 'connected' && source.state.snapshot?.corruption === 'wrongDigest',
+    isKubernetes: registryOfKey(key) !== undefined,
+  });
   const detail = [
-    isOther ? vscode.l10n.t('⚠ THIS VALUE IS FROM A DIFFERENT CLUSTER.') : undefined,
-    difference.isLikely ? likelyText(quoted(key), vscode.l10n) : undefined,
-    difference.isRemnant ? remnantText(quoted(key), vscode.l10n) : undefined,
+    isOther ? l10n.t('⚠ THIS VALUE IS FROM A DIFFERENT CLUSTER.') : undefined,
+    difference.isLikely ? likelyText(quoted(key)) : undefined,
+    difference.isRemnant ? remnantText(quoted(key)) : undefined,
     configuration && connectionLine(configuration),
-    vscode.l10n.t('From: {0}', sideText(connections, left.connectionId, difference.leftRevision)),
+    l10n.t('From: {0}', sideText(connections, left.connectionId, difference.leftRevision)),
     stateLine(current, isRetry),
     '',
     ...obstacles,
     ...notes,
   ];
-  const message = vscode.l10n.t('Restore the key {0}?', quoted(key));
+  const message = l10n.t('Restore the key {0}?', quoted(key));
   const isConfirmed = await confirmDanger({
     message,
     detail: detail
       .filter(line => line !== undefined)
       .join('\n')
       .trim(),
-    confirmLabel: vscode.l10n.t('Restore Key'),
+    confirmLabel: l10n.t('Restore Key'),
   });
   return (
     isConfirmed && confirmChange(message, configuration, { existingKeys: current ? 1 : 0, isFromOtherCluster: isOther })
@@ -226,17 +224,17 @@ async function confirmRestoration(
 
 function connectionLine(configuration: ConnectionConfiguration): string {
   const where = `${shortened(configuration.name)} (${shortened(placeOf(configuration))})`;
-  return configuration.production ? vscode.l10n.t('PRODUCTION: {0}', where) : vscode.l10n.t('Connection: {0}', where);
+  return configuration.production ? l10n.t('PRODUCTION: {0}', where) : l10n.t('Connection: {0}', where);
 }
 
 function stateLine(current: KeyValue | undefined, isRetry: boolean): string {
   if (!current) {
     return isRetry
-      ? vscode.l10n.t('It was deleted in the meantime and will be created again. Nothing has been written yet.')
-      : vscode.l10n.t('The key does not exist and will be created.');
+      ? l10n.t('It was deleted in the meantime and will be created again. Nothing has been written yet.')
+      : l10n.t('The key does not exist and will be created.');
   }
   const revision = numberText(current.modRevision);
   return isRetry
-    ? vscode.l10n.t('It was changed at revision {0} in the meantime. Nothing has been written yet.', revision)
-    : vscode.l10n.t('The current value, last changed at revision {0}, will be replaced.', revision);
+    ? l10n.t('It was changed at revision {0} in the meantime. Nothing has been written yet.', revision)
+    : l10n.t('The current value, last changed at revision {0}, will be replaced.', revision);
 }

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import { EtcdscopeError, isOutage } from '../../core/base/errors';
 import { prefixRange } from '../../core/base/keyValue';
 import type { AppliedChange, FormerKey, RestorationReport } from '../../core/changes';
@@ -66,7 +66,7 @@ export async function restoreKeys(
   };
   const { carryOutRestoration, findObstacles, journaled, planRestoration } = await loadChanges();
   const target = { reader: store, codec: valueCodec(services, connectionId) };
-  const preparing = vscode.l10n.t('Preparing to restore {0}', keysText(all.deleted.length + all.changed.length));
+  const preparing = l10n.t('Preparing to restore {0}', keysText(all.deleted.length + all.changed.length));
   const planned = await withCancellableProgress(preparing, undefined, (_report, signal) =>
     planRestoration(source, store, [...all.deleted, ...all.changed].map(formerKeyOf), { signal }),
   );
@@ -74,11 +74,11 @@ export async function restoreKeys(
   const plan = planWithout(all, restoration);
   if (plan.deleted.length + plan.changed.length === 0) {
     const [, reason] = leftOutTexts(plan).find(([keys]) => keys.length > 0) ?? [];
-    const sentences = [vscode.l10n.t('There is nothing to restore.'), reason, unlistedText(unlisted)];
+    const sentences = [l10n.t('There is nothing to restore.'), reason, unlistedText(unlisted)];
     void showInformationMessage(sentences.filter(Boolean).join(' '));
     return;
   }
-  const checking = vscode.l10n.t('Checking volumes and addresses');
+  const checking = l10n.t('Checking volumes and addresses');
   const look = () =>
     withCancellableProgress(checking, undefined, (_report, signal) =>
       findObstacles(source, target, restoration, { signal }),
@@ -90,9 +90,7 @@ export async function restoreKeys(
     const { lines, conflicting } = restoreObstacleTexts(obstacles);
     const chosen = await askWhatToRestore(services, request, plan, {
       notes: [
-        isChanged
-          ? vscode.l10n.t('⚠ ASKED AGAIN, because volumes or addresses have changed in the meantime.')
-          : undefined,
+        isChanged ? l10n.t('⚠ ASKED AGAIN, because volumes or addresses have changed in the meantime.') : undefined,
         unlistedText(unlisted),
         ...lines,
       ],
@@ -109,7 +107,7 @@ export async function restoreKeys(
     }
     isChanged = true;
   }
-  const title = vscode.l10n.t('Restoring {0}', keysText(wanted.size));
+  const title = l10n.t('Restoring {0}', keysText(wanted.size));
   const parts = restoration.parts.map(part => part.filter(({ key }) => wanted.has(keyText(key))));
   const states = parts.flat().map(({ key, expectedModRevision: modRevision }) => ({ key, modRevision }));
   const result = await withCancellableProgress(title, undefined, (report, signal) =>
@@ -160,8 +158,8 @@ export async function restoreKeys(
 
 /** These objects exist, so a search for deleted keys no longer finds them: only this button gives them their owners. */
 async function offerToFinish(services: Services, keys: readonly Uint8Array[], finish: () => Promise<void>) {
-  const button = vscode.l10n.t('Finish Restoring');
-  const text = withoutOwnerText(keys, vscode.l10n.t('Choose Finish Restoring as soon as the cluster accepts writes.'));
+  const button = l10n.t('Finish Restoring');
+  const text = withoutOwnerText(keys, l10n.t('Choose Finish Restoring as soon as the cluster accepts writes.'));
   while ((await showWarningMessage(text, button)) === button) {
     try {
       return await finish();
@@ -222,20 +220,10 @@ async function reportText(
       await writtenText(applied, wanted),
     ),
     ...(conflicts.length > 0
-      ? [
-          vscode.l10n.t(
-            'Not restored, because another client has written them in the meantime: {0}.',
-            namesOf(conflicts),
-          ),
-        ]
+      ? [l10n.t('Not restored, because another client has written them in the meantime: {0}.', namesOf(conflicts))]
       : []),
     ...(compacted.length > 0
-      ? [
-          vscode.l10n.t(
-            'Not restored, because their last usable values are no longer available: {0}.',
-            namesOf(compacted),
-          ),
-        ]
+      ? [l10n.t('Not restored, because their last usable values are no longer available: {0}.', namesOf(compacted))]
       : []),
     ...(reason ? [errorSentence(reason, connections)] : []),
   ].join(' ');
@@ -244,7 +232,7 @@ async function reportText(
 /** Says how many differences a restoration or a copy cannot include, because the comparison does not list them. */
 export function unlistedText(unlisted: number): string | undefined {
   return unlisted > 0
-    ? vscode.l10n.t(
+    ? l10n.t(
         'NOT INCLUDED, because there are too many differences: {0}. Compare again afterwards, or choose one directory at a time.',
         keysText(unlisted),
       )

@@ -1,10 +1,10 @@
 /** Notes that the user sees before a value from an earlier revision or a different cluster is restored. */
+import * as l10n from '@vscode/l10n';
 import type { KeyValue } from '../../core/base/keyValue';
 import type { DecodedValue } from '../../core/kubernetes';
 import { isJsonObject } from '../../core/kubernetes/json';
 import { corruptions } from '../../core/kubernetes/problem';
 import { isKnownKind } from '../../core/kubernetes/references/objectKinds';
-import type { Localization } from '../../host/dialogs/messageText';
 
 export interface Restoration {
   /** The key and the value to restore. */
@@ -30,7 +30,7 @@ export interface Restoration {
 }
 
 /** Returns the warning for keys of a log that lacks its beginning. */
-export function likelyText(keys: string, l10n: Localization): string {
+export function likelyText(keys: string): string {
   return l10n.t(
     '⚠ ESTIMATES, because the log lacks its beginning: {keys}. A value can be one that etcd refused. Check them first.',
     { keys },
@@ -38,18 +38,18 @@ export function likelyText(keys: string, l10n: Localization): string {
 }
 
 /** Warns of values from free pages. */
-export function remnantText(keys: string, l10n: Localization): string {
+export function remnantText(keys: string): string {
   return l10n.t('⚠ CAN BE OUTDATED, because only unused parts of the file still have them: {keys}. Check them first.', {
     keys,
   });
 }
 
 /** Returns the notes. The most serious ones are last, where they are most visible. */
-export function restoreNotes(restoration: Restoration, l10n: Localization): readonly string[] {
+export function restoreNotes(restoration: Restoration): readonly string[] {
   return [
-    leaseNote(restoration, l10n),
-    encryptionNote(restoration, l10n),
-    ...(restoration.isKubernetes ? kubernetesNotes(restoration, l10n) : []),
+    leaseNote(restoration),
+    encryptionNote(restoration),
+    ...(restoration.isKubernetes ? kubernetesNotes(restoration) : []),
     restoration.isAfterEnd
       ? l10n.t('The key was deleted after the end of the log: later changes to it are lost.')
       : undefined,
@@ -67,7 +67,7 @@ function isBeingDeleted({ object }: DecodedValue): boolean {
   return isJsonObject(metadata) && metadata.deletionTimestamp !== undefined;
 }
 
-function leaseNote({ from, current, keepsLease }: Restoration, l10n: Localization): string | undefined {
+function leaseNote({ from, current, keepsLease }: Restoration): string | undefined {
   if (keepsLease || (current && current.lease !== 0n)) {
     return l10n.t('The key keeps its lease and is deleted when it expires.');
   }
@@ -76,7 +76,7 @@ function leaseNote({ from, current, keepsLease }: Restoration, l10n: Localizatio
     : l10n.t('The key had a lease. It is restored without one, so it does not expire.');
 }
 
-function encryptionNote({ encryption }: Restoration, l10n: Localization): string | undefined {
+function encryptionNote({ encryption }: Restoration): string | undefined {
   return (
     encryption &&
     l10n.t(
@@ -86,7 +86,7 @@ function encryptionNote({ encryption }: Restoration, l10n: Localization): string
   );
 }
 
-function kubernetesNotes({ decoded, current, fate }: Restoration, l10n: Localization): readonly string[] {
+function kubernetesNotes({ decoded, current, fate }: Restoration): readonly string[] {
   return [
     l10n.t(
       'This writes directly to etcd, bypassing the API server: no admission, no validation. The object gets a new resourceVersion.',

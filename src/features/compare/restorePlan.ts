@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import type { KeyValue } from '../../core/base/keyValue';
 import type { RestorationPlan } from '../../core/changes';
 import { keyText } from '../../core/keyspace/keyText';
@@ -94,28 +94,25 @@ export function leftOutTexts({
   return [
     [
       [...unavailable],
-      vscode.l10n.t(
+      l10n.t(
         'NOT RESTORED, because no open file has their values: {0}. Open an older snapshot, then the log again.',
         namesOf(unavailable.map(({ key }) => key)),
       ),
     ],
-    [[...created], vscode.l10n.t('Left as they are, because they are new: {0}.', keysText(created.length))],
+    [[...created], l10n.t('Left as they are, because they are new: {0}.', keysText(created.length))],
     [
       [...expired],
-      vscode.l10n.t(
+      l10n.t(
         'Not restored, because they had a lease and would never expire without it: {0}.',
         keysText(expired.length),
       ),
     ],
-    [
-      [...internal],
-      vscode.l10n.t('Not restored, because Kubernetes updates them itself: {0}.', keysText(internal.length)),
-    ],
+    [[...internal], l10n.t('Not restored, because Kubernetes updates them itself: {0}.', keysText(internal.length))],
     [[...recreated], recreatedText(recreated.map(({ key }) => key))],
     [[...ownerless], ownerlessText(ownerless.map(({ key }) => key))],
     [
       [...compacted],
-      vscode.l10n.t(
+      l10n.t(
         'NOT RESTORED, because their last usable values are no longer available: {0}.',
         namesOf(compacted.map(({ key }) => key)),
       ),

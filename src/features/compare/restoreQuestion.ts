@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import { keyText } from '../../core/keyspace/keyText';
 import { describeRegistryKey } from '../../core/kubernetes/registryPath';
 import { areDifferentClusters } from '../../host/connections/sameCluster';
@@ -49,61 +49,56 @@ export async function askWhatToRestore(
     !wanted.some(({ key }) => describeRegistryKey(key)?.resource === 'persistentvolumeclaims') &&
     (await hasApiServer(target, wanted));
   const detail = [
-    isOther ? vscode.l10n.t('⚠ THESE KEYS ARE FROM A DIFFERENT CLUSTER.') : undefined,
+    isOther ? l10n.t('⚠ THESE KEYS ARE FROM A DIFFERENT CLUSTER.') : undefined,
     configuration && connectionLine(configuration),
     ...notes,
-    likely.length > 0 ? likelyText(namesOf(likely), vscode.l10n) : undefined,
-    remnants.length > 0 ? remnantText(namesOf(remnants), vscode.l10n) : undefined,
+    likely.length > 0 ? likelyText(namesOf(likely)) : undefined,
+    remnants.length > 0 ? remnantText(namesOf(remnants)) : undefined,
     findsDeletedKeys
       ? deletedLater + remnants.length < deleted.length
-        ? vscode.l10n.t('Each key as it was before its deletion.')
+        ? l10n.t('Each key as it was before its deletion.')
         : undefined
-      : vscode.l10n.t('From: {0}', sideText(connections, left.connectionId, wanted[0]?.leftRevision ?? 0n)),
+      : l10n.t('From: {0}', sideText(connections, left.connectionId, wanted[0]?.leftRevision ?? 0n)),
     deletedLater > 0
-      ? vscode.l10n.t('Deleted after the end of the log, so that later changes are lost: {0}.', keysText(deletedLater))
+      ? l10n.t('Deleted after the end of the log, so that later changes are lost: {0}.', keysText(deletedLater))
       : undefined,
-    deleted.length > 0 ? vscode.l10n.t('Created again: {0}.', keysText(deleted.length)) : undefined,
+    deleted.length > 0 ? l10n.t('Created again: {0}.', keysText(deleted.length)) : undefined,
     expiring > 0
-      ? vscode.l10n.t('Created again with their leases, and DELETED when these expire: {0}.', keysText(expiring))
+      ? l10n.t('Created again with their leases, and DELETED when these expire: {0}.', keysText(expiring))
       : undefined,
-    changed.length > 0
-      ? vscode.l10n.t('Overwritten with their former values: {0}.', keysText(changed.length))
-      : undefined,
+    changed.length > 0 ? l10n.t('Overwritten with their former values: {0}.', keysText(changed.length)) : undefined,
     leased > 0
-      ? vscode.l10n.t('Overwritten, but DELETED when their current leases expire: {0}.', keysText(leased))
+      ? l10n.t('Overwritten, but DELETED when their current leases expire: {0}.', keysText(leased))
       : undefined,
     ...leftOutTexts(plan).map(([keys, text]) => (keys.length > 0 ? text : undefined)),
     isKubernetes
-      ? vscode.l10n.t(
+      ? l10n.t(
           'This writes directly to etcd, bypassing the API server: objects return with new uids and their old status.',
         )
       : undefined,
     isApplySafer
-      ? vscode.l10n.t(
+      ? l10n.t(
           'The API server is running, so kubectl apply is safer: cancel, and choose Export as YAML for kubectl apply.',
         )
       : undefined,
     '',
     ...wanted
       .slice(0, maxNamed)
-      .map(({ key, kind }) => (kind === 'changed' ? vscode.l10n.t('{0} (overwritten)', quoted(key)) : quoted(key))),
-    wanted.length > maxNamed ? vscode.l10n.t('and {0} more', numberText(wanted.length - maxNamed)) : undefined,
+      .map(({ key, kind }) => (kind === 'changed' ? l10n.t('{0} (overwritten)', quoted(key)) : quoted(key))),
+    wanted.length > maxNamed ? l10n.t('and {0} more', numberText(wanted.length - maxNamed)) : undefined,
   ];
-  const message = vscode.l10n.t('Restore {0}?', keysText(wanted.length));
+  const message = l10n.t('Restore {0}?', keysText(wanted.length));
   const conflicts = new Set(conflicting.map(keyText));
   const free = wanted.filter(({ key }) => !conflicts.has(keyText(key)));
   const choices: readonly Choice[] = [
     ...(free.length > 0 && free.length < wanted.length
-      ? [{ label: vscode.l10n.t('Restore Without Conflicts ({0})', numberText(free.length)), keys: free }]
+      ? [{ label: l10n.t('Restore Without Conflicts ({0})', numberText(free.length)), keys: free }]
       : []),
     ...(deleted.length > 0 && changed.length > 0 && !isOther
-      ? [{ label: vscode.l10n.t('Restore Only Deleted Keys ({0})', numberText(deleted.length)), keys: deleted }]
+      ? [{ label: l10n.t('Restore Only Deleted Keys ({0})', numberText(deleted.length)), keys: deleted }]
       : []),
     {
-      label:
-        wanted.length === 1
-          ? vscode.l10n.t('Restore 1 Key')
-          : vscode.l10n.t('Restore {0} Keys', numberText(wanted.length)),
+      label: wanted.length === 1 ? l10n.t('Restore 1 Key') : l10n.t('Restore {0} Keys', numberText(wanted.length)),
       keys: wanted,
     },
   ];

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { usesTls } from '../../host/connections/endpointInput';
 import { showInformationMessage } from '../../host/dialogs/dialogs';
@@ -27,14 +28,14 @@ export async function askNewConnection({
   otherNames,
   test,
 }: NewConnectionOptions): Promise<ConnectionDraft | undefined> {
-  const title = vscode.l10n.t('Add Connection');
+  const title = l10n.t('Add Connection');
   const found = given.length > 0 ? [] : await findClusters(process.env);
 
   const chooseSource: Step<ConnectionDraft> = async (draft, place) => {
     const answer = await askChoice<FoundCluster | 'new'>({
       ...place,
       title,
-      placeholder: vscode.l10n.t('Choose a cluster that was found on this machine, or enter endpoints'),
+      placeholder: l10n.t('Choose a cluster that was found on this machine, or enter endpoints'),
       choices: [
         ...found.map(cluster => ({
           label: sourceName(cluster),
@@ -43,7 +44,7 @@ export async function askNewConnection({
           ...(cluster.draft.tls && { detail: describeTls(cluster.draft.tls) }),
           value: cluster,
         })),
-        { label: vscode.l10n.t('Enter Endpoints…'), iconPath: new vscode.ThemeIcon('edit'), value: 'new' as const },
+        { label: l10n.t('Enter Endpoints…'), iconPath: new vscode.ThemeIcon('edit'), value: 'new' as const },
       ],
     });
     const command = answer !== 'back' && answer?.value !== 'new' ? answer?.value.copyCommand : undefined;
@@ -63,7 +64,7 @@ export async function askNewConnection({
   const review: Step<ConnectionDraft> = (draft, place) =>
     askConnection(draft, {
       place: { ...place, title },
-      acceptLabel: vscode.l10n.t('Save and Connect'),
+      acceptLabel: l10n.t('Save and Connect'),
       otherNames,
       isNew: true,
       test,
@@ -81,12 +82,12 @@ export async function askNewConnection({
 
 /** Only root can read the keys of kubeadm, and VS Code rarely runs as root. */
 async function offerCopyCommand(command: string): Promise<void> {
-  const copy = vscode.l10n.t('Copy Command');
+  const copy = l10n.t('Copy Command');
   const answer = await showInformationMessage(
-    vscode.l10n.t('Only root can read the client key of this etcd.'),
+    l10n.t('Only root can read the client key of this etcd.'),
     {
       modal: true,
-      detail: vscode.l10n.t(
+      detail: l10n.t(
         'Run this command in a terminal, then continue here. It copies the files for you:\n\n{0}',
         command,
       ),
@@ -99,9 +100,7 @@ async function offerCopyCommand(command: string): Promise<void> {
 }
 
 function sourceName({ source }: FoundCluster): string {
-  return source === 'kubeadm'
-    ? vscode.l10n.t('etcd of this control plane node')
-    : vscode.l10n.t('The cluster that etcdctl uses');
+  return source === 'kubeadm' ? l10n.t('etcd of this control plane node') : l10n.t('The cluster that etcdctl uses');
 }
 
 function freeName(name: string, taken: readonly string[]): string {

@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import {
   type EndpointProblem,
   parseEndpoint,
@@ -33,7 +33,7 @@ export async function askEndpoints(
   const answer = await askText({
     ...place,
     value: current.join(', '),
-    prompt: vscode.l10n.t(
+    prompt: l10n.t(
       'Client addresses of the members, separated by commas. One is enough. If you enter all of them, the connection keeps working when a member fails.',
     ),
     placeholder: '127.0.0.1:2379',
@@ -49,11 +49,11 @@ export async function askEndpoints(
 function endpointsProblem(text: string): string | undefined {
   const parts = splitEndpoints(text);
   if (parts.length === 0) {
-    return vscode.l10n.t('Enter at least one endpoint, such as {0}.', '127.0.0.1:2379');
+    return l10n.t('Enter at least one endpoint, such as {0}.', '127.0.0.1:2379');
   }
   for (const part of parts) {
     if (managedApiServer.test(part)) {
-      return vscode.l10n.t(
+      return l10n.t(
         '{0} is an API server. The provider of this cluster keeps its etcd, and nobody else can connect to it.',
         shortened(part),
       );
@@ -64,29 +64,27 @@ function endpointsProblem(text: string): string | undefined {
     }
   }
   return new Set(writtenSchemes(parts)).size > 1
-    ? vscode.l10n.t('Use either https:// or http:// for all endpoints.')
+    ? l10n.t('Use either https:// or http:// for all endpoints.')
     : undefined;
 }
 
 function endpointProblemText(problem: EndpointProblem, endpoint: string): string {
   switch (problem) {
     case 'unknownScheme':
-      return vscode.l10n.t('{0} must begin with https:// or http://.', endpoint);
+      return l10n.t('{0} must begin with https:// or http://.', endpoint);
     case 'noHost':
-      return vscode.l10n.t('{0} is not a host and port, such as 10.0.0.1:2379 or [::1]:2379.', endpoint);
+      return l10n.t('{0} is not a host and port, such as 10.0.0.1:2379 or [::1]:2379.', endpoint);
     case 'badPort':
-      return vscode.l10n.t('{0} must have a port between 1 and 65535.', endpoint);
+      return l10n.t('{0} must have a port between 1 and 65535.', endpoint);
     case 'addressZone':
-      return vscode.l10n.t(
+      return l10n.t(
         '{0} is an IPv6 address with a zone, which is not supported. Use another address of the member.',
         endpoint,
       );
     case 'credentialsInside':
-      return vscode.l10n.t(
-        'Remove the part before the @. The user has a separate field, and you are asked for the password.',
-      );
+      return l10n.t('Remove the part before the @. The user has a separate field, and you are asked for the password.');
     case 'moreThanHostAndPort':
-      return vscode.l10n.t('{0} must end after the port.', endpoint);
+      return l10n.t('{0} must end after the port.', endpoint);
   }
 }
 
@@ -103,7 +101,7 @@ async function withScheme(text: string): Promise<{ readonly value: string } | { 
   if (scheme === undefined) {
     const [first = ''] = parts;
     return {
-      problem: vscode.l10n.t(
+      problem: l10n.t(
         '{0} does not answer, so TLS cannot be detected. Begin with https:// if the cluster uses TLS, otherwise with http://.',
         shortened(first),
       ),

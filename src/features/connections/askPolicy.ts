@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import type { EncryptionPolicy } from '../../core/encryption';
 import { askResources } from '../../host/atRest/askResources';
 import { pickSeveral } from '../../host/dialogs/pickSeveral';
@@ -14,7 +14,7 @@ export async function askPolicy(title: string, current: EncryptionPolicy): Promi
   const names = Object.keys(current);
   const resources = await askResources({
     title,
-    placeholder: vscode.l10n.t('Choose the resources that must be encrypted at rest'),
+    placeholder: l10n.t('Choose the resources that must be encrypted at rest'),
     picked: names.length > 0 ? names : ['secrets'],
   });
   if (resources === undefined || resources.length === 0) {
@@ -25,7 +25,7 @@ export async function askPolicy(title: string, current: EncryptionPolicy): Promi
     label,
     picked: permitted.size === 0 || permitted.has(label),
   }));
-  const placeholder = vscode.l10n.t('Choose the permitted providers, or none to permit all');
+  const placeholder = l10n.t('Choose the permitted providers, or none to permit all');
   const chosen = await pickSeveral(items, { title, placeholder, ignoreFocusOut: true });
   return chosen && Object.fromEntries(resources.map(resource => [resource, chosen.map(({ label }) => label)]));
 }

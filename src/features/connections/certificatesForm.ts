@@ -1,4 +1,5 @@
 import { dirname } from 'node:path';
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type TlsDraft, usualKeyFiles } from './connectionDraft';
 import { isReadable } from './foundClusters';
@@ -21,8 +22,8 @@ export async function askCertificates(place: StepPlace, current: TlsDraft): Prom
     const answer: Answer<Action> = await askChoice<Action>({
       ...place,
       placeholder: isHalfPair(tls)
-        ? vscode.l10n.t('A client certificate requires its key, and the reverse')
-        : vscode.l10n.t('Choose the files that the cluster requires, or continue'),
+        ? l10n.t('A client certificate requires its key, and the reverse')
+        : l10n.t('Choose the files that the cluster requires, or continue'),
       choices: choicesOf(tls),
       active,
     });
@@ -49,15 +50,15 @@ export async function askCertificates(place: StepPlace, current: TlsDraft): Prom
 /** Returns a short description of the chosen TLS settings. */
 export function describeTls(tls: TlsDraft): string {
   const parts = [
-    tls.caFile !== undefined ? vscode.l10n.t('CA file') : vscode.l10n.t('CAs that this machine trusts'),
-    tls.certificateFile !== undefined ? vscode.l10n.t('client certificate') : undefined,
-    tls.serverName !== undefined ? vscode.l10n.t('server name {0}', tls.serverName) : undefined,
+    tls.caFile !== undefined ? l10n.t('CA file') : l10n.t('CAs that this machine trusts'),
+    tls.certificateFile !== undefined ? l10n.t('client certificate') : undefined,
+    tls.serverName !== undefined ? l10n.t('server name {0}', tls.serverName) : undefined,
   ];
   return parts.filter(part => part !== undefined).join(', ');
 }
 
 function choicesOf(tls: TlsDraft): readonly (Choice<Action> | vscode.QuickPickItem)[] {
-  const clear: vscode.QuickInputButton = { iconPath: new vscode.ThemeIcon('close'), tooltip: vscode.l10n.t('Clear') };
+  const clear: vscode.QuickInputButton = { iconPath: new vscode.ThemeIcon('close'), tooltip: l10n.t('Clear') };
   const row = (field: Field, label: string, icon: string, whenEmpty: string): Choice<Action> => {
     const value = tls[field];
     return {
@@ -68,15 +69,15 @@ function choicesOf(tls: TlsDraft): readonly (Choice<Action> | vscode.QuickPickIt
       ...(value !== undefined && { buttons: [clear], buttonValue: `clear ${field}` }),
     };
   };
-  const none = vscode.l10n.t('none');
+  const none = l10n.t('none');
   return [
-    { label: vscode.l10n.t('Continue'), iconPath: new vscode.ThemeIcon('arrow-right'), value: 'done' },
-    separator(vscode.l10n.t('Server verification')),
-    row('caFile', vscode.l10n.t('CA Certificate…'), 'verified', vscode.l10n.t('CAs that this machine trusts')),
-    row('serverName', vscode.l10n.t('Server Name…'), 'server', vscode.l10n.t('the host of the endpoint')),
-    separator(vscode.l10n.t('Client authentication')),
-    row('certificateFile', vscode.l10n.t('Client Certificate…'), 'file', none),
-    row('keyFile', vscode.l10n.t('Client Key…'), 'key', none),
+    { label: l10n.t('Continue'), iconPath: new vscode.ThemeIcon('arrow-right'), value: 'done' },
+    separator(l10n.t('Server verification')),
+    row('caFile', l10n.t('CA Certificate…'), 'verified', l10n.t('CAs that this machine trusts')),
+    row('serverName', l10n.t('Server Name…'), 'server', l10n.t('the host of the endpoint')),
+    separator(l10n.t('Client authentication')),
+    row('certificateFile', l10n.t('Client Certificate…'), 'file', none),
+    row('keyFile', l10n.t('Client Key…'), 'key', none),
   ];
 }
 
@@ -96,9 +97,7 @@ async function change(tls: TlsDraft, action: Exclude<Action, 'done'>, title: str
         title,
         canGoBack: true,
         value: tls.serverName ?? '',
-        prompt: vscode.l10n.t(
-          'The host name in the server certificate. Leave empty if it is the host of the endpoint.',
-        ),
+        prompt: l10n.t('The host name in the server certificate. Leave empty if it is the host of the endpoint.'),
         placeholder: 'etcd.example.com',
       });
       const name = acceptedValue(answer);
@@ -123,19 +122,19 @@ async function change(tls: TlsDraft, action: Exclude<Action, 'done'>, title: str
 
 async function chooseFile(field: FileField, tls: TlsDraft): Promise<string | undefined> {
   const titles: Readonly<Record<FileField, string>> = {
-    caFile: vscode.l10n.t('Choose the CA Certificate of the Cluster'),
-    certificateFile: vscode.l10n.t('Choose the Client Certificate'),
-    keyFile: vscode.l10n.t('Choose the Key of the Client Certificate'),
+    caFile: l10n.t('Choose the CA Certificate of the Cluster'),
+    certificateFile: l10n.t('Choose the Client Certificate'),
+    keyFile: l10n.t('Choose the Key of the Client Certificate'),
   };
   const nearby = tls[field] ?? tls.certificateFile ?? tls.caFile;
   const [file] =
     (await vscode.window.showOpenDialog({
       title: titles[field],
-      openLabel: vscode.l10n.t('Choose'),
+      openLabel: l10n.t('Choose'),
       ...(nearby !== undefined && { defaultUri: vscode.Uri.file(dirname(nearby)) }),
       filters: {
-        [vscode.l10n.t('Certificates and keys')]: ['pem', 'crt', 'cer', 'cert', 'key'],
-        [vscode.l10n.t('All files')]: ['*'],
+        [l10n.t('Certificates and keys')]: ['pem', 'crt', 'cer', 'cert', 'key'],
+        [l10n.t('All files')]: ['*'],
       },
     })) ?? [];
   return file?.fsPath;

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { hasCode } from '../../core/base/errors';
 import { showErrorMessage, showWarningMessage } from '../../host/dialogs/dialogs';
@@ -32,7 +33,7 @@ async function warnOfOutage({ connections }: Pick<Services, 'connections'>, targ
   if (problem) {
     const { errorSentence } = await import('../../host/errors/errorSentences');
     const isFull = problem.code === 'cluster.noSpace';
-    const remedy = isFull ? vscode.l10n.t('Free Space…') : vscode.l10n.t('Show Members');
+    const remedy = isFull ? l10n.t('Free Space…') : l10n.t('Show Members');
     if ((await showWarningMessage(errorSentence(problem, connections), remedy)) === remedy) {
       await vscode.commands.executeCommand(isFull ? commands.freeSpace : commands.showDashboard, target);
     }
@@ -40,8 +41,8 @@ async function warnOfOutage({ connections }: Pick<Services, 'connections'>, targ
 }
 
 async function tell(sentence: string, target: ConnectionTarget, isSnapshot: boolean): Promise<void> {
-  const correct = isSnapshot ? vscode.l10n.t('Close File') : vscode.l10n.t('Edit Connection…');
-  const showLog = vscode.l10n.t('Show Log');
+  const correct = isSnapshot ? l10n.t('Close File') : l10n.t('Edit Connection…');
+  const showLog = l10n.t('Show Log');
   const answer = await showErrorMessage(sentence, correct, showLog);
   if (answer === correct) {
     await vscode.commands.executeCommand(isSnapshot ? commands.closeSnapshot : commands.editConnection, target);

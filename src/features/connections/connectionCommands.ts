@@ -3,6 +3,7 @@
  * row.
  */
 
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { isRecord } from '../../core/base/isRecord';
 import type { Connection, Connections } from '../../host/connections/connection';
@@ -40,7 +41,7 @@ export async function addConnection(services: ConnectionFeatureServices, given?:
 }
 
 export async function editConnection(services: ConnectionFeatureServices, target: unknown): Promise<void> {
-  const title = vscode.l10n.t('Edit Connection');
+  const title = l10n.t('Edit Connection');
   const connection = await chosenConnection(services.connections, target, { title, applies: isConfigured });
   if (connection !== undefined) {
     await (await import('./connectionDialogs')).editConnection(
@@ -52,7 +53,7 @@ export async function editConnection(services: ConnectionFeatureServices, target
 }
 
 export async function renameConnection(services: ConnectionFeatureServices, target: unknown): Promise<void> {
-  const title = vscode.l10n.t('Rename Connection');
+  const title = l10n.t('Rename Connection');
   const connection = await chosenConnection(services.connections, target, { title, applies: isConfigured });
   if (connection !== undefined) {
     const { id, name } = connection.configuration;
@@ -65,7 +66,7 @@ export async function renameConnection(services: ConnectionFeatureServices, targ
 }
 
 export async function removeConnection(services: ConnectionFeatureServices, target: unknown): Promise<void> {
-  const title = vscode.l10n.t('Remove Connection');
+  const title = l10n.t('Remove Connection');
   const connection = await chosenConnection(services.connections, target, { title, applies: isConfigured });
   if (connection !== undefined && (await confirmRemoval(connection))) {
     await services.connectionSettings.remove(connection.configuration.id);
@@ -84,9 +85,9 @@ function isConfigured({ configuration }: Connection): boolean {
  */
 export async function connect(services: Services, target: unknown): Promise<boolean> {
   const connection = await chosenConnection(services.connections, target, {
-    title: vscode.l10n.t('Connect'),
+    title: l10n.t('Connect'),
     applies: ({ state }) => state.kind === 'disconnected' || state.kind === 'failed',
-    none: vscode.l10n.t('Every connection is connected already.'),
+    none: l10n.t('Every connection is connected already.'),
   });
   return connection !== undefined && connectAndTell(services, connection.configuration.id);
 }
@@ -97,18 +98,18 @@ export async function connect(services: Services, target: unknown): Promise<bool
  */
 export async function retryConnection(services: Services, target: unknown): Promise<boolean> {
   const connection = await chosenConnection(services.connections, target, {
-    title: vscode.l10n.t('Retry'),
+    title: l10n.t('Retry'),
     applies: ({ state }) => state.kind === 'failed',
-    none: vscode.l10n.t('No connection has failed.'),
+    none: l10n.t('No connection has failed.'),
   });
   return connection !== undefined && connectAndTell(services, connection.configuration.id);
 }
 
 export async function disconnect({ connections }: Services, target: unknown): Promise<void> {
   const connection = await chosenConnection(connections, target, {
-    title: vscode.l10n.t('Disconnect'),
+    title: l10n.t('Disconnect'),
     applies: ({ state }) => state.kind === 'connected' || state.kind === 'connecting',
-    none: vscode.l10n.t('No connection is connected.'),
+    none: l10n.t('No connection is connected.'),
   });
   if (connection !== undefined) {
     await connections.disconnect(connection.configuration.id);
@@ -138,23 +139,23 @@ function confirmRemoval({ configuration: { id, name } }: Connection): Promise<bo
   );
   const names = unsaved.slice(0, maxNamed).map(({ uri }) => quoted(targetFromUri(uri).key));
   return confirmDanger({
-    message: vscode.l10n.t("Remove the connection '{0}'?", name),
+    message: l10n.t("Remove the connection '{0}'?", name),
     detail: [
       ...(names.length > 0
         ? [
-            vscode.l10n.t('These keys have unsaved changes, which can no longer be saved:'),
+            l10n.t('These keys have unsaved changes, which can no longer be saved:'),
             ...names,
             ...(unsaved.length > names.length
-              ? [vscode.l10n.t('and {0} more', numberText(unsaved.length - names.length))]
+              ? [l10n.t('and {0} more', numberText(unsaved.length - names.length))]
               : []),
             '',
           ]
         : []),
-      vscode.l10n.t(
+      l10n.t(
         'Its settings and its stored password, if any, are removed from VS Code. The cluster and its keys are not changed.',
       ),
     ].join('\n'),
-    confirmLabel: vscode.l10n.t('Remove'),
+    confirmLabel: l10n.t('Remove'),
   });
 }
 

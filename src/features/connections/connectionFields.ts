@@ -1,5 +1,7 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type ConnectionColor, connectionColors } from '../../host/connections/connection';
+import { numberText } from '../../host/numberText';
 import { askChoice, askText } from './quickInputs';
 import { type Answer, mapAnswer, type StepPlace } from './stepSequence';
 
@@ -17,14 +19,14 @@ export async function askName(
   const answer = await askText({
     ...place,
     value: current,
-    prompt: vscode.l10n.t('The name shown in the view'),
-    placeholder: vscode.l10n.t('staging'),
+    prompt: l10n.t('The name shown in the view'),
+    placeholder: l10n.t('staging'),
     validate: value => {
       const name = value.trim();
       if (name === '') {
-        return vscode.l10n.t('Enter a name.');
+        return l10n.t('Enter a name.');
       }
-      return otherNames.includes(name) ? vscode.l10n.t('Another connection has this name.') : undefined;
+      return otherNames.includes(name) ? l10n.t('Another connection has this name.') : undefined;
     },
   });
   return mapAnswer(answer, name => name.trim());
@@ -35,7 +37,7 @@ export async function askUsername(place: StepPlace, current: string): Promise<An
   const answer = await askText({
     ...place,
     value: current,
-    prompt: vscode.l10n.t(
+    prompt: l10n.t(
       'The user name. Leave empty if the cluster does not use authentication. You are asked for the password when connecting.',
     ),
     placeholder: 'root',
@@ -48,10 +50,10 @@ export async function askLabel(place: StepPlace, current: string): Promise<Answe
   const answer = await askText({
     ...place,
     value: current,
-    prompt: vscode.l10n.t('A short word to show next to the name. Leave empty for none.'),
-    placeholder: vscode.l10n.t('staging'),
+    prompt: l10n.t('A short word to show next to the name. Leave empty for none.'),
+    placeholder: l10n.t('staging'),
     validate: value =>
-      value.trim().length > maxLength ? vscode.l10n.t('Use {0} characters at most.', maxLength) : undefined,
+      value.trim().length > maxLength ? l10n.t('Use {0} characters at most.', numberText(maxLength)) : undefined,
   });
   return mapAnswer(answer, label => label.trim());
 }
@@ -62,21 +64,21 @@ export async function askColor(
   current: ConnectionColor | undefined,
 ): Promise<Answer<{ readonly color: ConnectionColor | undefined }>> {
   const names: Readonly<Record<ConnectionColor, string>> = {
-    red: vscode.l10n.t('Red'),
-    orange: vscode.l10n.t('Orange'),
-    yellow: vscode.l10n.t('Yellow'),
-    green: vscode.l10n.t('Green'),
-    blue: vscode.l10n.t('Blue'),
-    purple: vscode.l10n.t('Purple'),
+    red: l10n.t('Red'),
+    orange: l10n.t('Orange'),
+    yellow: l10n.t('Yellow'),
+    green: l10n.t('Green'),
+    blue: l10n.t('Blue'),
+    purple: l10n.t('Purple'),
   };
   const answer = await askChoice<ConnectionColor | 'none'>({
     ...place,
-    placeholder: vscode.l10n.t('Color of the icon in the view'),
+    placeholder: l10n.t('Color of the icon in the view'),
     active: current ?? 'none',
     choices: [
       {
-        label: vscode.l10n.t('Default'),
-        description: vscode.l10n.t('Red for production, none otherwise'),
+        label: l10n.t('Default'),
+        description: l10n.t('Red for production, none otherwise'),
         value: 'none',
       },
       ...connectionColors.map(color => ({
@@ -96,12 +98,12 @@ export async function askDelimiter(
 ): Promise<Answer<{ readonly delimiter: string | undefined }>> {
   const kind = await askChoice<'common' | 'own' | 'flat'>({
     ...place,
-    placeholder: vscode.l10n.t('Choose how keys are split into levels'),
+    placeholder: l10n.t('Choose how keys are split into levels'),
     active: current === undefined ? 'common' : current === '' ? 'flat' : 'own',
     choices: [
-      { label: vscode.l10n.t('As in the Settings'), description: 'etcdscope.delimiter', value: 'common' },
-      { label: vscode.l10n.t('Custom Delimiter…'), description: current || undefined, value: 'own' },
-      { label: vscode.l10n.t('No Levels'), description: vscode.l10n.t('A flat list of keys'), value: 'flat' },
+      { label: l10n.t('As in the Settings'), description: 'etcdscope.delimiter', value: 'common' },
+      { label: l10n.t('Custom Delimiter…'), description: current || undefined, value: 'own' },
+      { label: l10n.t('No Levels'), description: l10n.t('A flat list of keys'), value: 'flat' },
     ],
   });
   if (kind === undefined || kind === 'back') {
@@ -114,10 +116,10 @@ export async function askDelimiter(
   const answer = await askText({
     ...place,
     value: current ?? '',
-    prompt: vscode.l10n.t('One or more characters. Separate several delimiters with spaces.'),
+    prompt: l10n.t('One or more characters. Separate several delimiters with spaces.'),
     placeholder: '/',
     validate: value =>
-      value === '' || value.length > maxLength ? vscode.l10n.t('Use 1 to {0} characters.', maxLength) : undefined,
+      value === '' || value.length > maxLength ? l10n.t('Use 1 to {0} characters.', numberText(maxLength)) : undefined,
   });
   return mapAnswer(answer, delimiter => ({ delimiter }));
 }

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { askConfigurationFile } from '../../host/atRest/askConfigurationFile';
 import type { Connection } from '../../host/connections/connection';
@@ -43,7 +44,7 @@ export async function askConnection(
   for (;;) {
     const answer: Answer<Action> = await askChoice<Action>({
       ...options.place,
-      placeholder: vscode.l10n.t('Choose what to change'),
+      placeholder: l10n.t('Choose what to change'),
       choices: choicesOf(current, options.acceptLabel),
       active: selected,
     });
@@ -86,12 +87,12 @@ async function askAboutChanges(
   if (isDeepStrictEqual(fieldsOf(after), fieldsOf(before))) {
     return 'discard';
   }
-  const discard = vscode.l10n.t("Don't Save");
+  const discard = l10n.t("Don't Save");
   const answer = await showWarningMessage(
     isNew
-      ? vscode.l10n.t("Do you want to save the new connection '{0}'?", after.name)
-      : vscode.l10n.t("Do you want to save the changes you made to '{0}'?", after.name),
-    { modal: true, detail: vscode.l10n.t("Your changes will be lost if you don't save them.") },
+      ? l10n.t("Do you want to save the new connection '{0}'?", after.name)
+      : l10n.t("Do you want to save the changes you made to '{0}'?", after.name),
+    { modal: true, detail: l10n.t("Your changes will be lost if you don't save them.") },
     acceptLabel,
     discard,
   );
@@ -108,66 +109,61 @@ function choicesOf(draft: ConnectionDraft, acceptLabel: string): readonly (Choic
   const mark = (value: Action, label: string, isOn: boolean | undefined, meaning: string): Choice<Action> => ({
     label,
     iconPath: new vscode.ThemeIcon(isOn ? 'pass-filled' : 'circle-large-outline'),
-    description: isOn ? vscode.l10n.t('on') : vscode.l10n.t('off'),
+    description: isOn ? l10n.t('on') : l10n.t('off'),
     detail: meaning,
     value,
   });
-  const none = vscode.l10n.t('none');
+  const none = l10n.t('none');
   return [
     { label: acceptLabel, iconPath: new vscode.ThemeIcon('check'), value: 'done' },
-    { label: vscode.l10n.t('Test Connection'), iconPath: new vscode.ThemeIcon('pulse'), value: 'test' },
-    separator(vscode.l10n.t('Cluster')),
-    row('endpoints', vscode.l10n.t('Endpoints…'), 'globe', draft.endpoints.join(', ')),
-    row('name', vscode.l10n.t('Name…'), 'edit', draft.name),
+    { label: l10n.t('Test Connection'), iconPath: new vscode.ThemeIcon('pulse'), value: 'test' },
+    separator(l10n.t('Cluster')),
+    row('endpoints', l10n.t('Endpoints…'), 'globe', draft.endpoints.join(', ')),
+    row('name', l10n.t('Name…'), 'edit', draft.name),
     ...(usesTls(draft.endpoints)
-      ? [row('tls', vscode.l10n.t('Certificates…'), 'verified', describeTls(draft.tls ?? {}))]
+      ? [row('tls', l10n.t('Certificates…'), 'verified', describeTls(draft.tls ?? {}))]
       : []),
-    row('username', vscode.l10n.t('User…'), 'person', draft.username || none),
-    separator(vscode.l10n.t('Safety')),
-    mark(
-      'readOnly',
-      vscode.l10n.t('Read-only'),
-      draft.readOnly,
-      vscode.l10n.t('Refuses every write on this connection'),
-    ),
+    row('username', l10n.t('User…'), 'person', draft.username || none),
+    separator(l10n.t('Safety')),
+    mark('readOnly', l10n.t('Read-only'), draft.readOnly, l10n.t('Refuses every write on this connection')),
     mark(
       'production',
-      vscode.l10n.t('Production'),
+      l10n.t('Production'),
       draft.production,
-      vscode.l10n.t('Marked in the view; deletions, restores and maintenance require typed confirmation'),
+      l10n.t('Marked in the view; deletions, restores and maintenance require typed confirmation'),
     ),
-    separator(vscode.l10n.t('Encryption at rest')),
+    separator(l10n.t('Encryption at rest')),
     row(
       'encryptionConfigurationFile',
-      vscode.l10n.t('EncryptionConfiguration…'),
+      l10n.t('EncryptionConfiguration…'),
       'lock',
       draft.encryptionConfigurationFile ?? none,
     ),
-    row('kmsPlugins', vscode.l10n.t('KMS Plugins…'), 'plug', Object.keys(draft.kmsPlugins ?? {}).join(', ') || none),
+    row('kmsPlugins', l10n.t('KMS Plugins…'), 'plug', Object.keys(draft.kmsPlugins ?? {}).join(', ') || none),
     row(
       'encryptionPolicy',
-      vscode.l10n.t('Encryption Policy…'),
+      l10n.t('Encryption Policy…'),
       'shield',
       Object.keys(draft.encryptionPolicy ?? {}).join(', ') || none,
     ),
-    separator(vscode.l10n.t('View')),
-    row('color', vscode.l10n.t('Color…'), 'symbol-color', draft.color ?? vscode.l10n.t('default')),
-    row('label', vscode.l10n.t('Label…'), 'tag', draft.label || none),
-    row('delimiter', vscode.l10n.t('Delimiter…'), 'list-tree', describeDelimiter(draft.delimiter)),
+    separator(l10n.t('View')),
+    row('color', l10n.t('Color…'), 'symbol-color', draft.color ?? l10n.t('default')),
+    row('label', l10n.t('Label…'), 'tag', draft.label || none),
+    row('delimiter', l10n.t('Delimiter…'), 'list-tree', describeDelimiter(draft.delimiter)),
     mark(
       'connectOnStart',
-      vscode.l10n.t('Connect on start'),
+      l10n.t('Connect on start'),
       draft.connectOnStart,
-      vscode.l10n.t('Connects as soon as the view is first shown'),
+      l10n.t('Connects as soon as the view is first shown'),
     ),
   ];
 }
 
 function describeDelimiter(delimiter: string | undefined): string {
   if (delimiter === undefined) {
-    return vscode.l10n.t('as in the settings');
+    return l10n.t('as in the settings');
   }
-  return delimiter === '' ? vscode.l10n.t('no levels') : delimiter;
+  return delimiter === '' ? l10n.t('no levels') : delimiter;
 }
 
 async function askField(
@@ -188,11 +184,9 @@ async function askField(
     case 'encryptionConfigurationFile': {
       const answer = await askConfigurationFile({
         title,
-        placeHolder: vscode.l10n.t(
-          'Choose the EncryptionConfiguration of the API server to decrypt and encrypt values',
-        ),
+        placeHolder: l10n.t('Choose the EncryptionConfiguration of the API server to decrypt and encrypt values'),
         files: [draft.encryptionConfigurationFile],
-        without: { label: vscode.l10n.t('Without a Configuration'), iconPath: new vscode.ThemeIcon('circle-slash') },
+        without: { label: l10n.t('Without a Configuration'), iconPath: new vscode.ThemeIcon('circle-slash') },
       });
       return answer && { value: { encryptionConfigurationFile: answer.file } };
     }
@@ -242,8 +236,8 @@ export async function editConnection(
 ): Promise<void> {
   const draft = acceptedValue(
     await askConnection(before, {
-      place: { title: vscode.l10n.t('Edit Connection: {0}', before.name) },
-      acceptLabel: vscode.l10n.t('Save'),
+      place: { title: l10n.t('Edit Connection: {0}', before.name) },
+      acceptLabel: l10n.t('Save'),
       otherNames,
       test: tested => testConnection(services, { id, ...fieldsOf(tested) }),
     }),

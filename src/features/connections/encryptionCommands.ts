@@ -1,4 +1,5 @@
 /** The commands that give a connection the keys to its encrypted values. */
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { EncryptionConfiguration, KmsProvider } from '../../core/encryption';
 import { askConfigurationFile } from '../../host/atRest/askConfigurationFile';
@@ -17,7 +18,7 @@ import {
 
 /** Asks for the EncryptionConfiguration of a connection, and for the sockets of the KMS plugins in it. */
 export async function setEncryptionConfiguration(services: ConnectionFeatureServices, target: unknown): Promise<void> {
-  const title = vscode.l10n.t('Set EncryptionConfiguration');
+  const title = l10n.t('Set EncryptionConfiguration');
   const connection = await chosenConnection(services.connections, target, { title });
   if (!connection) {
     return;
@@ -25,13 +26,13 @@ export async function setEncryptionConfiguration(services: ConnectionFeatureServ
   const { encryptionConfigurationFile: current, kmsPlugins: before } = connection.configuration;
   const answer = await askConfigurationFile({
     title,
-    placeHolder: vscode.l10n.t('Choose the EncryptionConfiguration of the API server to decrypt and encrypt values'),
+    placeHolder: l10n.t('Choose the EncryptionConfiguration of the API server to decrypt and encrypt values'),
     files: [current],
     ...(current !== undefined && {
       without: {
-        label: vscode.l10n.t('Without a Configuration'),
+        label: l10n.t('Without a Configuration'),
         iconPath: new vscode.ThemeIcon('circle-slash'),
-        description: vscode.l10n.t('encrypted values are not decrypted'),
+        description: l10n.t('encrypted values are not decrypted'),
       },
     }),
   });
@@ -51,7 +52,7 @@ export async function setEncryptionConfiguration(services: ConnectionFeatureServ
 
 /** Asks for the socket of a KMS v2 plugin: the one that the target names, or one from the configuration. */
 export async function setKmsPlugin(services: ConnectionFeatureServices, target: unknown): Promise<void> {
-  const title = vscode.l10n.t('Set KMS Plugin');
+  const title = l10n.t('Set KMS Plugin');
   const connection = await chosenConnection(services.connections, target, { title });
   if (!connection) {
     return;

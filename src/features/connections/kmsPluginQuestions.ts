@@ -1,4 +1,5 @@
 import { isAbsolute } from 'node:path';
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { KmsProvider } from '../../core/encryption';
 import { shortened } from '../../host/dialogs/messageText';
@@ -21,22 +22,22 @@ export async function askWhetherToCall(title: string, { name, endpoint }: KmsPro
   const answer = acceptedValue(
     await askChoice<'here' | 'elsewhere' | 'not'>({
       title,
-      placeholder: vscode.l10n.t(
+      placeholder: l10n.t(
         "The configuration uses the KMS plugin '{0}'. Its values can only be decrypted by calling it.",
         name,
       ),
       choices: [
         {
-          label: vscode.l10n.t('Use {0}', shortened(path)),
+          label: l10n.t('Use {0}', shortened(path)),
           iconPath: new vscode.ThemeIcon('plug'),
           value: 'here',
         },
         {
-          label: vscode.l10n.t('Use a Different Socket…'),
+          label: l10n.t('Use a Different Socket…'),
           iconPath: new vscode.ThemeIcon('edit'),
           value: 'elsewhere',
         },
-        { label: vscode.l10n.t('Do Not Use It'), iconPath: new vscode.ThemeIcon('circle-slash'), value: 'not' },
+        { label: l10n.t('Do Not Use It'), iconPath: new vscode.ThemeIcon('circle-slash'), value: 'not' },
       ],
     }),
   );
@@ -51,7 +52,7 @@ export async function askSocket(title: string, name: string, path: string): Prom
   const answer = await askText({
     title,
     value: path,
-    prompt: vscode.l10n.t(
+    prompt: l10n.t(
       "The Unix socket of the KMS v2 plugin '{0}' on this machine. Leave empty to disable the plugin.",
       name,
     ),
@@ -60,7 +61,7 @@ export async function askSocket(title: string, name: string, path: string): Prom
       const trimmed = socketPath(text.trim());
       return trimmed === '' || isAbsolute(trimmed) || trimmed.startsWith('~/')
         ? undefined
-        : vscode.l10n.t('Enter the full path, such as /run/kms/plugin.sock.');
+        : l10n.t('Enter the full path, such as /run/kms/plugin.sock.');
     },
   });
   const accepted = acceptedValue(answer);
@@ -69,14 +70,14 @@ export async function askSocket(title: string, name: string, path: string): Prom
 
 /** Asks which plugin is meant: one with a known name, or any other by its name. */
 export async function askPluginName(title: string, names: readonly string[]): Promise<string | undefined> {
-  const other = { label: vscode.l10n.t('Another Plugin…'), iconPath: new vscode.ThemeIcon('edit'), value: '' };
+  const other = { label: l10n.t('Another Plugin…'), iconPath: new vscode.ThemeIcon('edit'), value: '' };
   const chosen =
     names.length === 0
       ? ''
       : acceptedValue(
           await askChoice<string>({
             title,
-            placeholder: vscode.l10n.t('Choose a KMS v2 plugin'),
+            placeholder: l10n.t('Choose a KMS v2 plugin'),
             choices: [
               ...names.map(name => ({ label: shortened(name), iconPath: new vscode.ThemeIcon('plug'), value: name })),
               other,
@@ -89,8 +90,8 @@ export async function askPluginName(title: string, names: readonly string[]): Pr
   const typed = acceptedValue(
     await askText({
       title,
-      prompt: vscode.l10n.t('The name of the plugin, as in the EncryptionConfiguration'),
-      validate: text => (text.trim() === '' ? vscode.l10n.t('Enter a name.') : undefined),
+      prompt: l10n.t('The name of the plugin, as in the EncryptionConfiguration'),
+      validate: text => (text.trim() === '' ? l10n.t('Enter a name.') : undefined),
     }),
   );
   return typed?.trim();

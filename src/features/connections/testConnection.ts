@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import { hasCode } from '../../core/base/errors';
 import { isUnencrypted } from '../../core/base/loopback';
 import type { ClusterFacts, MemberFacts } from '../../core/health';
@@ -13,6 +13,7 @@ import { errorSentence } from '../../host/errors/errorSentences';
 import { problemText } from '../../host/errors/problemText';
 import { loadHealth } from '../../host/lazy';
 import type { Log } from '../../host/log';
+import { numberText } from '../../host/numberText';
 
 /** The maximum number of members in a report. etcd recommends at most seven. */
 const maxNamedMembers = 10;
@@ -28,7 +29,7 @@ export async function testConnection(
   const connections: Pick<Connections, 'all'> = { all: [{ configuration, state: { kind: 'disconnected' } }] };
   const name = shortened(configuration.name);
   try {
-    const title = vscode.l10n.t("Testing the connection to '{0}'…", name);
+    const title = l10n.t("Testing the connection to '{0}'…", name);
     const { isHealthy, lines } = await withCancellableProgress(title, undefined, async (_, signal) => {
       const opened = await openConnection(configuration, { signal });
       try {
@@ -39,14 +40,14 @@ export async function testConnection(
     });
     const options = { modal: true, detail: lines.join('\n') };
     await (isHealthy
-      ? showInformationMessage(vscode.l10n.t("'{0}' accepts the connection.", name), options)
-      : showWarningMessage(vscode.l10n.t("'{0}' accepts the connection, but has problems.", name), options));
+      ? showInformationMessage(l10n.t("'{0}' accepts the connection.", name), options)
+      : showWarningMessage(l10n.t("'{0}' accepts the connection, but has problems.", name), options));
     return true;
   } catch (error) {
     if (!hasCode(error, 'cancelled')) {
       log.error(`Testing the connection ${configuration.id}`, error);
       const detail = errorSentence(withConnection(error, configuration.id), connections);
-      await showErrorMessage(vscode.l10n.t("Could not connect to '{0}'.", name), { modal: true, detail });
+      await showErrorMessage(l10n.t("Could not connect to '{0}'.", name), { modal: true, detail });
     }
     return false;
   }
@@ -69,12 +70,16 @@ async function examine(
   const lines = [
     hasQuorum
       ? undefined
-      : vscode.l10n.t('No linearizable read succeeded: the cluster has no quorum, or is overloaded. Writes may fail.'),
-    vscode.l10n.t('Reachable members: {0} of {1}', facts.members.length - unreachable.length, facts.members.length),
+      : l10n.t('No linearizable read succeeded: the cluster has no quorum, or is overloaded. Writes may fail.'),
+    l10n.t(
+      'Reachable members: {0} of {1}',
+      numberText(facts.members.length - unreachable.length),
+      numberText(facts.members.length),
+    ),
     ...failed,
-    vscode.l10n.t('Version: {0}', versionsOf(facts.members, version)),
-    vscode.l10n.t('TLS: {0}', describeTls(configuration)),
-    vscode.l10n.t('User: {0}', describeUser(configuration, store.isAuthenticationDisabled)),
+    l10n.t('Version: {0}', versionsOf(facts.members, version)),
+    l10n.t('TLS: {0}', describeTls(configuration)),
+    l10n.t('User: {0}', describeUser(configuration, store.isAuthenticationDisabled)),
   ];
   return {
     isHealthy: hasQuorum && failed.length === 0,
@@ -88,7 +93,7 @@ function failures(
   unreachable: readonly MemberFacts[],
   connections: Pick<Connections, 'all'>,
 ): readonly string[] {
-  const context = { l10n: vscode.l10n, connections };
+  const context = { connections };
   const failed = [
     ...unreachable.map(({ name, id, status: { problem } }) => ({ place: name || id.toString(16), problem })),
     // A member that refuses to report its id is reachable.
@@ -107,28 +112,26 @@ function failures(
 function versionsOf(members: readonly MemberFacts[], version: string): string {
   const versions = new Set(members.flatMap(({ status }) => (status.value ? [status.value.version] : [])));
   return (
-    [...versions].slice(0, maxNamedMembers).map(shortened).join(', ') ||
-    version ||
-    vscode.l10n.t('not permitted to read it')
+    [...versions].slice(0, maxNamedMembers).map(shortened).join(', ') || version || l10n.t('not permitted to read it')
   );
 }
 
 function describeTls({ endpoints, tls }: ConnectionConfiguration): string {
   if (usesTls(endpoints)) {
     return tls?.caFile === undefined
-      ? vscode.l10n.t('on, the server certificate is signed by a CA that this machine trusts')
-      : vscode.l10n.t('on, {0} signed the server certificate', tls.caFile);
+      ? l10n.t('on, the server certificate is signed by a CA that this machine trusts')
+      : l10n.t('on, {0} signed the server certificate', tls.caFile);
   }
   return endpoints.some(isUnencrypted)
-    ? vscode.l10n.t('off, anyone on the network path can read keys, values and passwords')
-    : vscode.l10n.t('off, the cluster is on this machine');
+    ? l10n.t('off, anyone on the network path can read keys, values and passwords')
+    : l10n.t('off, the cluster is on this machine');
 }
 
 function describeUser({ username }: ConnectionConfiguration, isAuthenticationDisabled: boolean): string {
   if (username === undefined) {
-    return vscode.l10n.t('none, the cluster does not require one');
+    return l10n.t('none, the cluster does not require one');
   }
   return isAuthenticationDisabled
-    ? vscode.l10n.t('{0}, ignored because authentication is off in this cluster', username)
+    ? l10n.t('{0}, ignored because authentication is off in this cluster', username)
     : username;
 }

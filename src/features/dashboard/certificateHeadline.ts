@@ -1,4 +1,6 @@
+import * as l10n from '@vscode/l10n';
 import type { ClusterFacts, MemberFacts } from '../../core/health';
+import { numberText, numberTexts } from '../../host/numberText';
 import type { QuorumView } from '../../protocol/dashboard';
 import { levelOf, type ViewContext } from './viewContext';
 
@@ -13,7 +15,7 @@ export function certificateHeadline(
   { members, clientCertificate }: ClusterFacts,
   context: ViewContext,
 ): Pick<QuorumView, 'level' | 'sentence' | 'detail'> | undefined {
-  const { l10n, now } = context;
+  const { now } = context;
   const server = serverSentence(members, context);
   const client =
     clientCertificate && isUrgent(clientCertificate.validTo, context)
@@ -43,7 +45,7 @@ export function certificateHeadline(
 }
 
 function serverSentence(members: readonly MemberFacts[], context: ViewContext): string | undefined {
-  const { l10n, now } = context;
+  const { now } = context;
   const dates = members.flatMap(({ certificate }) => certificate?.value?.validTo ?? []);
   const expired = dates.filter(validTo => validTo <= now).length;
   const first = Math.min(...dates);
@@ -57,10 +59,13 @@ function serverSentence(members: readonly MemberFacts[], context: ViewContext): 
   }
   return expired === members.length
     ? l10n.t('All server certificates have expired: new connections fail.')
-    : l10n.t('The server certificates of {expired} of {members} members have expired.', {
-        expired,
-        members: members.length,
-      });
+    : l10n.t(
+        'The server certificates of {expired} of {members} members have expired.',
+        numberTexts({
+          expired,
+          members: members.length,
+        }),
+      );
 }
 
 /** Returns true for what is critical in the health report. A warning there is weeks away, and no headline. */
@@ -68,12 +73,12 @@ function isUrgent(validTo: number, { now, thresholds }: ViewContext): boolean {
   return levelOf((validTo - now) / day, thresholds.certificateExpiry) === 'bad';
 }
 
-function timeLeft(validTo: number, { l10n, now }: ViewContext): string {
+function timeLeft(validTo: number, { now }: ViewContext): string {
   const left = validTo - now;
   const [days, hours] = [Math.floor(left / day), Math.floor(left / hour)];
   return days > 1
-    ? l10n.t('{days} days', { days })
+    ? l10n.t('{days} days', { days: numberText(days) })
     : hours > 1
-      ? l10n.t('{hours} hours', { hours })
+      ? l10n.t('{hours} hours', { hours: numberText(hours) })
       : l10n.t('less than 2 hours');
 }

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { EtcdscopeError, hasCode } from '../../core/base/errors';
@@ -70,7 +71,7 @@ export class DashboardPanel implements Disposable {
     this.panel = this.disposables.add(
       new Panel(services, {
         name: 'dashboard',
-        title: vscode.l10n.t('Members: {0}', this.connectionName),
+        title: l10n.t('Members: {0}', this.connectionName),
         icon: 'dashboard',
         contract: dashboard,
         startData: { language: textLanguage, translations: vscode.l10n.bundle } satisfies StartData,
@@ -206,8 +207,6 @@ export class DashboardPanel implements Disposable {
     if (state.phase === 'live') {
       const { connections } = this.services;
       const context = {
-        l10n: vscode.l10n,
-        language: textLanguage,
         connections,
         now: state.facts.takenAt,
         thresholds: thresholdsWith(parseThresholds(healthThresholds()).changes),
@@ -226,7 +225,7 @@ export class DashboardPanel implements Disposable {
 
   private failureSentence(error: unknown): string {
     return hasCode(error, 'cancelled', 'connection.closed')
-      ? vscode.l10n.t("'{0}' is not connected. Refresh connects it.", this.connectionName)
+      ? l10n.t("'{0}' is not connected. Refresh connects it.", this.connectionName)
       : errorSentence(error, this.services.connections);
   }
 
@@ -244,7 +243,7 @@ export class DashboardPanel implements Disposable {
   private async copyMember(key: string): Promise<void> {
     const member = this.lastView?.members.find(each => each.key === key);
     if (member) {
-      await vscode.env.clipboard.writeText(memberText(member, factLabels(vscode.l10n)));
+      await vscode.env.clipboard.writeText(memberText(member, factLabels(l10n)));
     }
   }
 

@@ -1,8 +1,10 @@
+import * as l10n from '@vscode/l10n';
 import type { ClusterFacts, EndpointFacts } from '../../core/health';
 import { failedMemberStatus } from '../../core/health/checks/checkTools';
 import { unusedEndpoints, wasNotAsked } from '../../core/health/members/quorum';
 import { nameText, shortened } from '../../host/dialogs/messageText';
 import { problemText } from '../../host/errors/problemText';
+import { numberText, textLanguage } from '../../host/numberText';
 import { type DashboardView, factNames, type HistoryView, type MemberView, maxMembers } from '../../protocol/dashboard';
 import type { Level } from '../../protocol/report';
 import { dateTimeText, timeText } from '../../protocol/timeText';
@@ -75,7 +77,7 @@ function unmatchedViews(
 function headFacts(
   { members, clusterId, configuredEndpoints }: ClusterFacts,
   { intervalSeconds }: ClusterViewOptions,
-  { l10n, language, now }: ViewContext,
+  { now }: ViewContext,
 ): readonly string[] {
   const statuses = members.flatMap(({ status }) => status.value ?? []);
   const versions = [...new Set(statuses.map(({ version }) => version).filter(Boolean))];
@@ -88,13 +90,13 @@ function headFacts(
       ? []
       : [l10n.t('etcd {versions}', { versions: shortened(versions.map(nameText).join(', ')) })]),
     ...(clusterId === undefined ? [] : [l10n.t('cluster {id}', { id: memberIdText(clusterId) })]),
-    ...(revision === 0n ? [] : [l10n.t('revision {revision}', { revision: revision.toLocaleString(language) })]),
+    ...(revision === 0n ? [] : [l10n.t('revision {revision}', { revision: revision.toLocaleString(textLanguage) })]),
     ...(configuredEndpoints.length === 1 && members.length > 1 && !members.some(wasNotAsked)
       ? [l10n.t('one endpoint; the other members are contacted at the addresses that they advertise')]
       : []),
     l10n.t('updated {time}, every {seconds} s', {
-      time: timeText(now, language),
-      seconds: intervalSeconds,
+      time: timeText(now, textLanguage),
+      seconds: numberText(intervalSeconds),
     }),
   ];
 }
@@ -106,14 +108,13 @@ function problemOf({ memberList, members }: ClusterFacts, context: ViewContext):
   const { sentence } = problemText(memberList.problem, context);
   return members.length === 0
     ? sentence
-    : `${context.l10n.t('The list of members is unknown, so only members that answer are shown.')} ${sentence}`;
+    : `${l10n.t('The list of members is unknown, so only members that answer are shown.')} ${sentence}`;
 }
 
 const nothing = { text: '' };
 
 /** Returns the row of an endpoint that leads to no known member. */
 function endpointView({ url, answeredBy }: EndpointFacts, failed: Level, context: ViewContext): MemberView {
-  const { l10n } = context;
   const problem = answeredBy?.problem && problemText(answeredBy.problem, context);
   const level = answeredBy?.value === undefined ? failed : 'warning';
   const text =
@@ -140,8 +141,8 @@ function endpointView({ url, answeredBy }: EndpointFacts, failed: Level, context
 function unusedView(endpoint: EndpointFacts, { members }: ClusterFacts, context: ViewContext): MemberView {
   const view = endpointView(endpoint, 'warning', context);
   const text = members.some(({ isStarted }) => !isStarted)
-    ? context.l10n.t('This can be the endpoint of the member that was added and has not joined yet. Run Health Check.')
-    : context.l10n.t(
+    ? l10n.t('This can be the endpoint of the member that was added and has not joined yet. Run Health Check.')
+    : l10n.t(
         'All members were found at other addresses. If the member at this one was replaced or removed, edit the connection.',
       );
   return { ...view, notes: [...view.notes, { level: 'warning', text }] };
@@ -157,8 +158,7 @@ function knownMemberView(
   endpoints: readonly EndpointFacts[],
   context: ViewContext,
 ): MemberView {
-  const { l10n } = context;
-  const role = roleText(roleOf(member), context);
+  const role = roleText(roleOf(member));
   const version = member.status.value?.version;
   const time = checkedAt === undefined ? undefined : momentText(checkedAt, context);
   const nothing = { text: '' };
@@ -187,6 +187,6 @@ function knownMemberView(
 }
 
 /** Returns the time of day, with the date if it is long ago: a window can be open for days. */
-function momentText(time: number, { language, now }: ViewContext): string {
-  return now - time < 12 * 60 * 60 * 1000 ? timeText(time, language) : dateTimeText(time, language);
+function momentText(time: number, { now }: ViewContext): string {
+  return now - time < 12 * 60 * 60 * 1000 ? timeText(time, textLanguage) : dateTimeText(time, textLanguage);
 }

@@ -1,4 +1,5 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
+import type * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { chooseConnection } from '../../host/dialogs/chooseConnection';
 import { isConnectionTarget } from '../../host/keys/keyTarget';
@@ -98,9 +99,9 @@ export class Dashboards implements Disposable {
       return target.connectionId;
     }
     const connection = await chooseConnection(this.services, undefined, {
-      title: vscode.l10n.t('Show Member Dashboard'),
+      title: l10n.t('Show Member Dashboard'),
       applies: ({ configuration }) => configuration.snapshot === undefined,
-      none: vscode.l10n.t('There is no connection to a cluster. Add one first.'),
+      none: l10n.t('There is no connection to a cluster. Add one first.'),
     });
     return connection?.configuration.id;
   }

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import type { AlarmType, ClusterFacts, EndpointFacts, MemberFacts, Problem } from '../../core/health';
 import { alarmOfError } from '../../core/health/members/statusAlarms';
 import { shortened } from '../../host/dialogs/messageText';
@@ -17,7 +18,7 @@ const ranks = { bad: 0, warning: 1, information: 2, good: 3 } as const;
 export function memberNotes(member: MemberFacts, failed: Level, context: ViewContext): readonly NoteView[] {
   const notes = [
     ...reachNotes(member, failed, context),
-    ...alarmNotes(member, context),
+    ...alarmNotes(member),
     ...errorNotes(member),
     ...member.endpoints.flatMap(endpoint => endpointNotes(endpoint, member, context)),
   ];
@@ -32,14 +33,14 @@ function reachNotes(member: MemberFacts, failed: Level, context: ViewContext): r
       // A member that was not contacted may be healthy.
       return [{ level: status.problem.code === 'notAsked' ? 'information' : failed, text: sentence }];
     }
-    return [{ level: 'warning', text: `${sentence} ${rootHint(status.problem.code, context)}`.trim() }];
+    return [{ level: 'warning', text: `${sentence} ${rootHint(status.problem.code)}`.trim() }];
   }
   const problem = readProblemOf(member);
   return problem ? [{ level: failed, text: problemText(problem, context).sentence }] : [];
 }
 
 /** With authentication enabled, 3.6.0 to 3.6.11 and some of 3.5 report the status only to root; 3.4 reports it to every user. */
-function rootHint(code: string, { l10n }: ViewContext): string {
+function rootHint(code: string): string {
   return code === 'auth.permissionDenied'
     ? l10n.t(
         'Some versions of etcd report the status of a member only to root; 3.5.33, 3.6.12 and 3.7.1 report it to every user.',
@@ -47,13 +48,13 @@ function rootHint(code: string, { l10n }: ViewContext): string {
     : '';
 }
 
-function alarmNotes({ id, alarms }: MemberFacts, context: ViewContext): readonly NoteView[] {
+function alarmNotes({ id, alarms }: MemberFacts): readonly NoteView[] {
   return alarms
     .filter(({ memberId }) => memberId === id)
-    .map(({ type }) => ({ level: 'bad', text: alarmSentence(type, context) }));
+    .map(({ type }) => ({ level: 'bad', text: alarmSentence(type) }));
 }
 
-function alarmSentence(type: AlarmType, { l10n }: ViewContext): string {
+function alarmSentence(type: AlarmType): string {
   switch (type) {
     case 'NOSPACE':
       return l10n.t(
@@ -89,7 +90,6 @@ function endpointNotes(
   if (endpoint === undefined || url === endpoint || !answeredBy) {
     return [];
   }
-  const { l10n } = context;
   const address = shortened(url);
   if (answeredBy.problem) {
     const { summary } = problemText(answeredBy.problem, context);
@@ -118,7 +118,6 @@ function endpointNotes(
  * one note.
  */
 export function metricsNotes({ members }: ClusterFacts, context: ViewContext): readonly NoteView[] {
-  const { l10n } = context;
   const answering = members.filter(({ endpoint }) => endpoint !== undefined);
   const byReason = new Map<string, { readonly problem: Problem; readonly members: MemberFacts[] }>();
   for (const member of answering) {

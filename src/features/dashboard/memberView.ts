@@ -1,7 +1,9 @@
+import * as l10n from '@vscode/l10n';
 import type { HealthThresholds, MemberFacts } from '../../core/health';
 import { spaceOf } from '../../core/health/members/memberSpace';
 import { shortened } from '../../host/dialogs/messageText';
 import { problemText } from '../../host/errors/problemText';
+import { textLanguage } from '../../host/numberText';
 import type { FactName, FactView, MemberView } from '../../protocol/dashboard';
 import { quantityText, shareText } from '../../protocol/quantityText';
 import type { Level } from '../../protocol/report';
@@ -34,7 +36,7 @@ export function memberView(member: MemberFacts, surroundings: MemberSurroundings
     id: memberIdText(member.id),
     endpoints: member.endpoints.slice(0, maxEndpoints).map(({ url }) => shortened(url)),
     role,
-    roleText: roleText(role, context),
+    roleText: roleText(role),
     ...reachOf(member, context),
     reachLevel: reachLevelOf(member, surroundings),
     facts: { ...figures(member, highestIndex, context), ...spaceFigures(member, context) },
@@ -58,7 +60,7 @@ export function roleOf(member: MemberFacts): MemberView['role'] {
   return member.role ?? (member.isLearner ? 'learner' : 'unknown');
 }
 
-export function roleText(role: MemberView['role'], { l10n }: ViewContext): string {
+export function roleText(role: MemberView['role']): string {
   switch (role) {
     case 'leader':
       return l10n.t('Leader');
@@ -75,12 +77,11 @@ export function roleText(role: MemberView['role'], { l10n }: ViewContext): strin
 
 /** Returns whether the member is reachable, or why not. */
 export function reachOf(member: MemberFacts, context: ViewContext): Pick<MemberView, 'reach' | 'reachText'> {
-  const { l10n } = context;
   if (member.endpoint === undefined) {
     const summary = member.status.problem && problemText(member.status.problem, context).summary;
     return {
       reach: 'unreachable',
-      reachText: summary === undefined ? l10n.t('Not reachable') : capitalized(summary, context.language),
+      reachText: summary === undefined ? l10n.t('Not reachable') : capitalized(summary),
     };
   }
   if (member.status.problem) {
@@ -130,24 +131,26 @@ function figures(
     };
   }
   const { version, raftTerm, raftIndex, raftAppliedIndex } = status.value;
-  const { l10n, language, thresholds } = context;
+  const { thresholds } = context;
   const lag = highestIndex > raftIndex ? highestIndex - raftIndex : 0n;
   // The server reads the two indexes one after the other, so the applied index can be the higher one.
   const waiting = raftIndex > raftAppliedIndex ? raftIndex - raftAppliedIndex : 0n;
   return {
     version: { text: shortened(version) },
-    storage: storageFact(status.value, context),
+    storage: storageFact(status.value),
     latency,
-    term: { text: raftTerm.toLocaleString(language) },
-    index: { text: raftIndex.toLocaleString(language) },
+    term: { text: raftTerm.toLocaleString(textLanguage) },
+    index: { text: raftIndex.toLocaleString(textLanguage) },
     lag: {
-      text: lag.toLocaleString(language),
+      text: lag.toLocaleString(textLanguage),
       detail: l10n.t('Entries behind the most advanced member'),
       ...concernOf(Number(lag), thresholds.raftIndexLag),
     },
     applied: {
-      text: raftAppliedIndex.toLocaleString(language),
-      detail: l10n.t('{entries} committed entries are not applied yet', { entries: waiting.toLocaleString(language) }),
+      text: raftAppliedIndex.toLocaleString(textLanguage),
+      detail: l10n.t('{entries} committed entries are not applied yet', {
+        entries: waiting.toLocaleString(textLanguage),
+      }),
       ...concernOf(Number(waiting), thresholds.appliedLag),
     },
     certificate,
@@ -160,13 +163,11 @@ function latencyFact(member: MemberFacts, context: ViewContext): FactView {
   return read.value === undefined
     ? {
         text: '',
-        detail: problem
-          ? problemText(problem, context).sentence
-          : context.l10n.t('Learners do not serve linearizable reads.'),
+        detail: problem ? problemText(problem, context).sentence : l10n.t('Learners do not serve linearizable reads.'),
       }
     : {
-        text: quantityText(read.value, 'milliseconds', context.language),
-        detail: context.l10n.t('A linearizable read, on which a quorum agrees'),
+        text: quantityText(read.value, 'milliseconds', textLanguage),
+        detail: l10n.t('A linearizable read, on which a quorum agrees'),
         ...concernOf(read.value, context.thresholds.readLatency),
       };
 }
@@ -174,10 +175,7 @@ function latencyFact(member: MemberFacts, context: ViewContext): FactView {
 /**
  * Returns the storage version, which is reported since 3.6. It differs from the server version during an upgrade or a downgrade.
  */
-function storageFact(
-  { storageVersion, downgrade }: NonNullable<MemberFacts['status']['value']>,
-  { l10n }: ViewContext,
-): FactView {
+function storageFact({ storageVersion, downgrade }: NonNullable<MemberFacts['status']['value']>): FactView {
   if (downgrade?.isEnabled) {
     const target = shortened(downgrade.targetVersion);
     return {
@@ -192,7 +190,7 @@ function storageFact(
 }
 
 function certificateFact({ certificate, endpoint }: MemberFacts, context: ViewContext): FactView {
-  const { l10n, language, now, thresholds } = context;
+  const { now, thresholds } = context;
   if (!certificate) {
     return endpoint === undefined
       ? unknown
@@ -203,39 +201,39 @@ function certificateFact({ certificate, endpoint }: MemberFacts, context: ViewCo
   }
   const { validTo, subject } = certificate.value;
   const days = Math.floor((validTo - now) / millisecondsPerDay);
-  const date = new Date(validTo).toLocaleDateString(language, { dateStyle: 'long' });
+  const date = new Date(validTo).toLocaleDateString(textLanguage, { dateStyle: 'long' });
   return {
-    text: daysText(days, context),
+    text: daysText(days),
     detail: l10n.t("'{subject}' is valid to {date}", { subject: shortened(subject), date }),
     ...concernOf(days, thresholds.certificateExpiry),
   };
 }
 
-function daysText(days: number, { l10n, language }: ViewContext): string {
+function daysText(days: number): string {
   if (days < 0) {
     return l10n.t('expired');
   }
-  return days === 1 ? l10n.t('1 day') : l10n.t('{days} days', { days: days.toLocaleString(language) });
+  return days === 1 ? l10n.t('1 day') : l10n.t('{days} days', { days: days.toLocaleString(textLanguage) });
 }
 
 function spaceFigures(
   member: MemberFacts,
-  { l10n, language, thresholds }: ViewContext,
+  { thresholds }: ViewContext,
 ): Figures<'size' | 'inUse' | 'reclaimable' | 'quota'> {
   const { size, inUse, reclaimable, quota, quotaSource } = spaceOf(member);
-  const bytes = (value: number | undefined) => (value === undefined ? '' : quantityText(value, 'bytes', language));
+  const bytes = (value: number | undefined) => (value === undefined ? '' : quantityText(value, 'bytes', textLanguage));
   const share = size && reclaimable !== undefined ? reclaimable / size : undefined;
   const used = size !== undefined && quota !== undefined ? size / quota : undefined;
   return {
     size: { text: bytes(size) },
     inUse: { text: bytes(inUse) },
     reclaimable: {
-      text: share === undefined ? '' : shareText(share, language),
+      text: share === undefined ? '' : shareText(share, textLanguage),
       detail: l10n.t('Defragmentation would free {size}', { size: bytes(reclaimable) }),
       ...(size !== undefined && isWorthDefragmenting(size, share, thresholds) && { level: 'warning' as const }),
     },
     quota: {
-      text: used === undefined ? '' : quotaText(used, member, { l10n, language }),
+      text: used === undefined ? '' : quotaText(used, member),
       ...(quotaSource === 'default' && { detail: l10n.t('No quota is set; this is the default of etcd.') }),
       ...(quotaSource === 'assumed' && {
         detail: l10n.t('The member does not report its quota; this is the default of etcd.'),
@@ -257,6 +255,6 @@ function isWorthDefragmenting(
   );
 }
 
-function capitalized(text: string, language: string): string {
-  return text.charAt(0).toLocaleUpperCase(language) + text.slice(1);
+function capitalized(text: string): string {
+  return text.charAt(0).toLocaleUpperCase(textLanguage) + text.slice(1);
 }

@@ -1,6 +1,8 @@
+import * as l10n from '@vscode/l10n';
 import type { ClusterFacts, MemberFacts, QuorumFacts } from '../../core/health';
 import { gravestStatus, memberCountStatus, quorumStatus } from '../../core/health/checks/checkTools';
 import { unreachedPeers } from '../../core/health/members/unreachedPeers';
+import { numberText, numberTexts, textLanguage } from '../../host/numberText';
 import { type HistoryView, maxMembers, type NoteView, type QuorumView } from '../../protocol/dashboard';
 import { certificateHeadline } from './certificateHeadline';
 import { highestIndexOf, memberKey, memberName, readProblemOf } from './memberFacts';
@@ -22,7 +24,7 @@ const maxLearnerNotes = 5;
 export function quorumView(facts: ClusterFacts, context: ViewContext, history?: HistoryView): QuorumView | undefined {
   const { members, quorum } = facts;
   if (!quorum) {
-    return isAnyoneReachable(facts) ? undefined : unreachableView(facts, context);
+    return isAnyoneReachable(facts) ? undefined : unreachableView(facts);
   }
   const seats = members.toSorted((a, b) => seatRank(a) - seatRank(b));
   const drawn = (isLearner: boolean) =>
@@ -49,7 +51,7 @@ function isAnyoneReachable({ members, unmatchedEndpoints }: ClusterFacts): boole
 }
 
 /** Returns the view of a cluster without any reachable member. Not even its members are known. */
-function unreachableView(facts: ClusterFacts, { l10n }: ViewContext): QuorumView {
+function unreachableView(facts: ClusterFacts): QuorumView {
   const hasOneEndpoint = facts.configuredEndpoints.length === 1;
   const problems = facts.unmatchedEndpoints.map(({ answeredBy }) => answeredBy?.problem?.code);
   const headline =
@@ -94,22 +96,22 @@ function headline(
 ): Headline {
   const own: Headline = {
     level: quorumLevel(quorum, context),
-    sentence: quorumSentence(quorum, context),
-    detail: quorumDetail(quorum, context),
-    ...notAskedHeadline(quorum, context),
+    sentence: quorumSentence(quorum),
+    detail: quorumDetail(quorum),
+    ...notAskedHeadline(quorum),
   };
   const graver =
     own.level === 'bad'
       ? undefined
-      : (alarmHeadline(facts.members, context) ??
-        dataHeadline(facts, context) ??
+      : (alarmHeadline(facts.members) ??
+        dataHeadline(facts) ??
         certificateHeadline(facts, context) ??
         slowLeaderHeadline(facts, history, context) ??
-        peerHeadline(facts, context));
+        peerHeadline(facts));
   return graver ? { ...graver, detail: `${graver.detail} ${own.sentence}` } : own;
 }
 
-function alarmHeadline(members: readonly MemberFacts[], { l10n }: ViewContext): Headline | undefined {
+function alarmHeadline(members: readonly MemberFacts[]): Headline | undefined {
   const types = new Set(members.flatMap(({ alarms }) => alarms.map(({ type }) => type)));
   if (types.has('CORRUPT')) {
     return {
@@ -133,7 +135,7 @@ function alarmHeadline(members: readonly MemberFacts[], { l10n }: ViewContext): 
   return undefined;
 }
 
-function dataHeadline({ revisionGap }: ClusterFacts, { l10n }: ViewContext): Headline | undefined {
+function dataHeadline({ revisionGap }: ClusterFacts): Headline | undefined {
   return (
     revisionGap && {
       level: 'bad',
@@ -145,7 +147,7 @@ function dataHeadline({ revisionGap }: ClusterFacts, { l10n }: ViewContext): Hea
   );
 }
 
-function peerHeadline({ members }: ClusterFacts, { l10n }: ViewContext): Headline | undefined {
+function peerHeadline({ members }: ClusterFacts): Headline | undefined {
   // The metrics can be some seconds old. A member that had no connections itself then was down or cut off, and has just returned.
   const [member] = unreachedPeers(members).filter(({ metrics }) => metrics.value?.activePeers?.length);
   return (
@@ -167,12 +169,9 @@ function quorumLevel(quorum: QuorumFacts, { thresholds }: ViewContext): QuorumVi
  * Returns the headline if members were not contacted, because their addresses are only in the member list and not safe to
  * contact. Undefined if they make no difference.
  */
-function notAskedHeadline(
-  facts: QuorumFacts,
-  { l10n }: ViewContext,
-): Pick<Headline, 'sentence' | 'detail'> | undefined {
+function notAskedHeadline(facts: QuorumFacts): Pick<Headline, 'sentence' | 'detail'> | undefined {
   const { voters, quorum, reachable, notAsked, isProven } = facts;
-  const counts = { reachable, voters, notAsked };
+  const counts = numberTexts({ reachable, voters, notAsked });
   if (notAsked === 0) {
     return undefined;
   }
@@ -201,17 +200,20 @@ function notAskedHeadline(
 }
 
 /** Returns how many members are reachable, and how many more can fail. */
-function quorumSentence({ voters, reachable, tolerance, isProven }: QuorumFacts, { l10n }: ViewContext): string {
+function quorumSentence({ voters, reachable, tolerance, isProven }: QuorumFacts): string {
   if (tolerance < 0 && !isProven) {
     return reachable === 0
       ? l10n.t('Quorum is lost: no member is reachable.')
-      : l10n.t('Quorum is lost: {reachable} of {voters} voting members reachable.', { reachable, voters });
+      : l10n.t('Quorum is lost: {reachable} of {voters} voting members reachable.', numberTexts({ reachable, voters }));
   }
   if (!isProven) {
-    return l10n.t('Linearizable reads fail, although {reachable} of {voters} voting members are reachable.', {
-      reachable,
-      voters,
-    });
+    return l10n.t(
+      'Linearizable reads fail, although {reachable} of {voters} voting members are reachable.',
+      numberTexts({
+        reachable,
+        voters,
+      }),
+    );
   }
   if (voters === 1) {
     return l10n.t('Single member: if it fails, the cluster is down.');
@@ -220,8 +222,8 @@ function quorumSentence({ voters, reachable, tolerance, isProven }: QuorumFacts,
     reachable === voters
       ? voters === 2
         ? l10n.t('Both voting members are reachable.')
-        : l10n.t('All {voters} voting members are reachable.', { voters })
-      : l10n.t('{reachable} of {voters} voting members reachable.', { reachable, voters });
+        : l10n.t('All {voters} voting members are reachable.', { voters: numberText(voters) })
+      : l10n.t('{reachable} of {voters} voting members reachable.', numberTexts({ reachable, voters }));
   if (tolerance < 0) {
     return `${reached} ${l10n.t('The others cannot be reached from here, but the cluster has a quorum.')}`;
   }
@@ -232,7 +234,7 @@ function quorumSentence({ voters, reachable, tolerance, isProven }: QuorumFacts,
       case 1:
         return `${reached} ${l10n.t('One can fail.')}`;
       default:
-        return `${reached} ${l10n.t('{tolerance} can fail.', { tolerance })}`;
+        return `${reached} ${l10n.t('{tolerance} can fail.', { tolerance: numberText(tolerance) })}`;
     }
   }
   switch (tolerance) {
@@ -241,11 +243,11 @@ function quorumSentence({ voters, reachable, tolerance, isProven }: QuorumFacts,
     case 1:
       return `${reached} ${l10n.t('One more can fail.')}`;
     default:
-      return `${reached} ${l10n.t('{tolerance} more can fail.', { tolerance })}`;
+      return `${reached} ${l10n.t('{tolerance} more can fail.', { tolerance: numberText(tolerance) })}`;
   }
 }
 
-function quorumDetail({ voters, quorum, reachable, tolerance, isProven }: QuorumFacts, { l10n }: ViewContext): string {
+function quorumDetail({ voters, quorum, reachable, tolerance, isProven }: QuorumFacts): string {
   if (tolerance < 0 && isProven) {
     return l10n.t(
       'Linearizable reads succeed, so there is a quorum. How many more members can fail is unknown from here.',
@@ -255,7 +257,9 @@ function quorumDetail({ voters, quorum, reachable, tolerance, isProven }: Quorum
     const missing = quorum - reachable;
     return missing === 1
       ? l10n.t('Writes and linearizable reads are blocked until one more member is back.')
-      : l10n.t('Writes and linearizable reads are blocked until {missing} more members are back.', { missing });
+      : l10n.t('Writes and linearizable reads are blocked until {missing} more members are back.', {
+          missing: numberText(missing),
+        });
   }
   if (!isProven) {
     return l10n.t(
@@ -264,7 +268,7 @@ function quorumDetail({ voters, quorum, reachable, tolerance, isProven }: Quorum
   }
   return voters === 1
     ? l10n.t('One member tolerates no failures; three tolerate one, five tolerate two.')
-    : l10n.t('Quorum is {quorum} of {voters} voting members.', { quorum, voters });
+    : l10n.t('Quorum is {quorum} of {voters} voting members.', numberTexts({ quorum, voters }));
 }
 
 function quorumNotes(
@@ -272,16 +276,18 @@ function quorumNotes(
   members: readonly MemberFacts[],
   context: ViewContext,
 ): readonly NoteView[] {
-  const { l10n } = context;
   const notes: NoteView[] = [];
   if (voters % 2 === 0) {
     const text =
       voters === 2
         ? l10n.t('Two voting members tolerate no failures, like one. Use three.')
-        : l10n.t('{voters} voting members tolerate no more failures than {fewer}. Use an odd number.', {
-            voters,
-            fewer: voters - 1,
-          });
+        : l10n.t(
+            '{voters} voting members tolerate no more failures than {fewer}. Use an odd number.',
+            numberTexts({
+              voters,
+              fewer: voters - 1,
+            }),
+          );
     notes.push({ level: 'warning', text });
   }
   const left = members.filter(({ isLearner }) => isLearner);
@@ -298,11 +304,7 @@ function quorumNotes(
  * Returns a note about a learner. If it stays a learner, its promotion was probably forgotten: it receives a full copy of the
  * data, but does not increase the number of failures that the cluster tolerates.
  */
-function learnerNote(
-  learner: MemberFacts,
-  members: readonly MemberFacts[],
-  { l10n, language, thresholds }: ViewContext,
-): NoteView {
+function learnerNote(learner: MemberFacts, members: readonly MemberFacts[], { thresholds }: ViewContext): NoteView {
   const name = memberName(learner);
   if (!learner.isStarted) {
     const text = l10n.t(
@@ -320,7 +322,7 @@ function learnerNote(
         ? l10n.t('The learner {name} has caught up, and has no vote until it is promoted.', { name })
         : l10n.t('The learner {name} is {entries} entries behind, and has no vote until it is promoted.', {
             name,
-            entries: behind.toLocaleString(language),
+            entries: behind.toLocaleString(textLanguage),
           });
   return { level: 'warning', text };
 }
@@ -344,6 +346,6 @@ function seatOf(member: MemberFacts, context: ViewContext): QuorumView['voters']
     role,
     isUp,
     isReachable: member.endpoint !== undefined,
-    stateText: isUp ? roleText(role, context) : reachOf(member, context).reachText,
+    stateText: isUp ? roleText(role) : reachOf(member, context).reachText,
   };
 }

@@ -1,16 +1,13 @@
+import * as l10n from '@vscode/l10n';
 import type { MemberFacts } from '../../core/health';
 import { spaceOf } from '../../core/health/members/memberSpace';
+import { textLanguage } from '../../host/numberText';
 import { quantityText, shareText } from '../../protocol/quantityText';
-import type { ViewContext } from './viewContext';
 
 /** Returns a text such as `37% of 8 GiB`. It says so if the quota is only assumed to be etcd's default. */
-export function quotaText(
-  used: number,
-  member: Pick<MemberFacts, 'status' | 'metrics'>,
-  { l10n, language }: Pick<ViewContext, 'l10n' | 'language'>,
-): string {
+export function quotaText(used: number, member: Pick<MemberFacts, 'status' | 'metrics'>): string {
   const { quota = 0, quotaSource } = spaceOf(member);
-  const words = { share: shareText(used, language), quota: quantityText(quota, 'bytes', language) };
+  const words = { share: shareText(used, textLanguage), quota: quantityText(quota, 'bytes', textLanguage) };
   return quotaSource === 'assumed'
     ? l10n.t('{share} of the default {quota}', words)
     : l10n.t('{share} of {quota}', words);

@@ -1,5 +1,7 @@
+import * as l10n from '@vscode/l10n';
 import type { ClusterFacts } from '../../core/health';
 import { isLeaderSlow } from '../../core/health/members/slowLeader';
+import { textLanguage } from '../../host/numberText';
 import type { HistoryView, QuorumView } from '../../protocol/dashboard';
 import { quantityText } from '../../protocol/quantityText';
 import { memberKey, memberName } from './memberFacts';
@@ -12,7 +14,7 @@ const period = 60_000;
 export function slowLeaderHeadline(
   { members, leader: leaderId, takenAt }: ClusterFacts,
   history: HistoryView | undefined,
-  { l10n, language, thresholds }: ViewContext,
+  { thresholds }: ViewContext,
 ): Pick<QuorumView, 'level' | 'sentence' | 'detail' | 'remedy'> | undefined {
   const leader = members.find(({ id }) => id === leaderId);
   if (!leader || !history) {
@@ -33,7 +35,7 @@ export function slowLeaderHeadline(
     level: 'warning',
     sentence: l10n.t('The leader {member} is probably slow: reads at all other members take up to {time}.', {
       member: memberName(leader),
-      time: quantityText(Math.max(...followers.flat()), 'milliseconds', language),
+      time: quantityText(Math.max(...followers.flat()), 'milliseconds', textLanguage),
     }),
     detail: l10n.t(
       'Followers ask the leader for each linearizable read. Move the leadership to a different member, then check the machine that led before.',

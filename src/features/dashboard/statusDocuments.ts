@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { documentName } from '../../host/dialogs/messageText';
@@ -28,7 +29,7 @@ export class StatusDocuments implements Disposable {
   }
 
   async show(connectionId: string, name: string, text: string): Promise<void> {
-    const path = `/${vscode.l10n.t('{0} status', documentName(name))}.json`;
+    const path = `/${l10n.t('{0} status', documentName(name))}.json`;
     const uri = vscode.Uri.from({ scheme: statusScheme, authority: connectionId, path });
     this.texts.set(connectionId, text);
     this.changes.fire(uri);

@@ -1,6 +1,8 @@
+import * as l10n from '@vscode/l10n';
 import type { AlarmType, ClusterFacts, MemberFacts } from '../../core/health';
 import { spaceOf } from '../../core/health/members/memberSpace';
-import { type Localization, shortened } from '../../host/dialogs/messageText';
+import { shortened } from '../../host/dialogs/messageText';
+import { numberText, textLanguage } from '../../host/numberText';
 import type { TileView } from '../../protocol/dashboard';
 import { quantityText } from '../../protocol/quantityText';
 import { isRefused, memberIdText, memberName } from './memberFacts';
@@ -10,25 +12,25 @@ import { concernOf, type ViewContext } from './viewContext';
 /** Returns the four most important figures. */
 export function tilesView(facts: ClusterFacts, leaderChanges: number, context: ViewContext): readonly TileView[] {
   return [
-    leaderTile(facts, leaderChanges, context),
+    leaderTile(facts, leaderChanges),
     slowestTile(facts.members, context),
     largestTile(facts.members, context),
-    alarmTile(facts.members, context),
+    alarmTile(facts.members),
   ];
 }
 
-function leaderTile({ members, leader }: ClusterFacts, changes: number, { l10n, language }: ViewContext): TileView {
+function leaderTile({ members, leader }: ClusterFacts, changes: number): TileView {
   const label = l10n.t('Leader');
   const seen =
     changes === 0
       ? l10n.t('no leader change seen')
       : changes === 1
         ? l10n.t('1 leader change seen')
-        : l10n.t('{changes} leader changes seen', { changes });
+        : l10n.t('{changes} leader changes seen', { changes: numberText(changes) });
   const answering = members.filter(({ status }) => status.value);
   if (leader === undefined) {
     return answering.length === 0
-      ? { label, value: '–', detail: unreportedText(members, l10n) }
+      ? { label, value: '–', detail: unreportedText(members) }
       : { label, value: l10n.t('None'), detail: l10n.t('the members have not elected one'), level: 'bad' };
   }
   const member = members.find(({ id }) => id === leader);
@@ -37,47 +39,47 @@ function leaderTile({ members, leader }: ClusterFacts, changes: number, { l10n, 
   return {
     label,
     value: member ? memberName(member) : memberIdText(leader),
-    detail: `${l10n.t('term {term}', { term: term.toLocaleString(language) })} · ${seen}`,
+    detail: `${l10n.t('term {term}', { term: term.toLocaleString(textLanguage) })} · ${seen}`,
   };
 }
 
-function slowestTile(members: readonly MemberFacts[], { l10n, language, thresholds }: ViewContext): TileView {
+function slowestTile(members: readonly MemberFacts[], { thresholds }: ViewContext): TileView {
   const label = l10n.t('Slowest Read');
   const slowest = largest(members, ({ linearizableRead }) => linearizableRead.value);
   return slowest === undefined
     ? { label, value: '–', detail: l10n.t('no member serves linearizable reads') }
     : {
         label,
-        value: quantityText(slowest.value, 'milliseconds', language),
+        value: quantityText(slowest.value, 'milliseconds', textLanguage),
         detail: l10n.t('linearizable, at {member}', { member: memberName(slowest.member) }),
         ...concernOf(slowest.value, thresholds.readLatency),
       };
 }
 
-function largestTile(members: readonly MemberFacts[], { l10n, language, thresholds }: ViewContext): TileView {
+function largestTile(members: readonly MemberFacts[], { thresholds }: ViewContext): TileView {
   const label = l10n.t('Largest Database');
   const found = largest(members, member => spaceOf(member).size);
   const { quota, quotaSource } = found ? spaceOf(found.member) : {};
   if (found === undefined || quota === undefined) {
-    return { label, value: '–', detail: unreportedText(members, l10n) };
+    return { label, value: '–', detail: unreportedText(members) };
   }
   const share = found.value / quota;
   return {
     label,
-    value: quantityText(found.value, 'bytes', language),
+    value: quantityText(found.value, 'bytes', textLanguage),
     detail: l10n.t('{share}, at {member}', {
-      share: quotaText(share, found.member, { l10n, language }),
+      share: quotaText(share, found.member),
       member: memberName(found.member),
     }),
     ...(quotaSource !== 'assumed' && concernOf(share, thresholds.quotaUse)),
   };
 }
 
-function alarmTile(members: readonly MemberFacts[], { l10n }: ViewContext): TileView {
+function alarmTile(members: readonly MemberFacts[]): TileView {
   const label = l10n.t('Alarms');
   const asked = members.filter(({ status }) => status.value).length;
   if (asked === 0) {
-    return { label, value: '–', detail: unreportedText(members, l10n) };
+    return { label, value: '–', detail: unreportedText(members) };
   }
   const raised = new Map<string, AlarmType>();
   for (const { memberId, type } of members.flatMap(({ alarms }) => alarms)) {
@@ -87,7 +89,7 @@ function alarmTile(members: readonly MemberFacts[], { l10n }: ViewContext): Tile
     return {
       label,
       value: l10n.t('None'),
-      detail: asked === 1 ? l10n.t('on 1 member') : l10n.t('on {members} members', { members: asked }),
+      detail: asked === 1 ? l10n.t('on 1 member') : l10n.t('on {members} members', { members: numberText(asked) }),
     };
   }
   const raisers = [...raised.keys()].map(key => {
@@ -104,7 +106,7 @@ function alarmTile(members: readonly MemberFacts[], { l10n }: ViewContext): Tile
 }
 
 /** Returns why no member reported a value. */
-function unreportedText(members: readonly MemberFacts[], l10n: Localization): string {
+function unreportedText(members: readonly MemberFacts[]): string {
   return members.some(isRefused) ? l10n.t('not permitted') : l10n.t('not reported');
 }
 

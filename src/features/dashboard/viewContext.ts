@@ -1,14 +1,10 @@
 import type { CheckStatus, HealthThresholds, Limit } from '../../core/health';
 import { grade } from '../../core/health/checks/checkTools';
 import type { Connections } from '../../host/connections/connection';
-import type { Localization } from '../../host/dialogs/messageText';
 import type { Level } from '../../protocol/report';
 
 /** What is needed to convert facts to text. */
 export interface ViewContext {
-  readonly l10n: Localization;
-  /** The display language as a BCP 47 tag, for numbers and dates. */
-  readonly language: string;
   readonly connections: Pick<Connections, 'all'>;
   /** Milliseconds since 1970. */
   readonly now: number;

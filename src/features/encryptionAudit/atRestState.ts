@@ -1,10 +1,12 @@
+import * as l10n from '@vscode/l10n';
 import {
   type AuditedObject,
   type EncryptionConfiguration,
   groupResourceFrom,
   providersOf,
 } from '../../core/encryption';
-import { type Localization, nameText, shortened } from '../../host/dialogs/messageText';
+import { nameText, shortened } from '../../host/dialogs/messageText';
+import { numberText } from '../../host/numberText';
 import type { AtRestState } from '../../protocol/encryptionAudit';
 
 /**
@@ -65,24 +67,26 @@ export function atRestText({
 }
 
 /** Returns a text such as `1 Secret`, `12 ConfigMaps` or `3 objects of widgets.example.com`; without a resource, `3 objects`. */
-export function countText(count: number, resource: string | undefined, l10n: Localization): string {
+export function countText(count: number, resource: string | undefined): string {
   const isOne = count === 1;
   switch (resource) {
     case undefined:
-      return isOne ? l10n.t('1 object') : l10n.t('{count} objects', { count });
+      return isOne ? l10n.t('1 object') : l10n.t('{count} objects', { count: numberText(count) });
     case 'secrets':
-      return isOne ? l10n.t('1 Secret') : l10n.t('{count} Secrets', { count });
+      return isOne ? l10n.t('1 Secret') : l10n.t('{count} Secrets', { count: numberText(count) });
     case 'configmaps':
-      return isOne ? l10n.t('1 ConfigMap') : l10n.t('{count} ConfigMaps', { count });
+      return isOne ? l10n.t('1 ConfigMap') : l10n.t('{count} ConfigMaps', { count: numberText(count) });
     default: {
       const name = shortened(resource);
-      return isOne ? l10n.t('1 object of {name}', { name }) : l10n.t('{count} objects of {name}', { count, name });
+      return isOne
+        ? l10n.t('1 object of {name}', { name })
+        : l10n.t('{count} objects of {name}', { count: numberText(count), name });
     }
   }
 }
 
 /** Returns `Secrets`, `ConfigMaps`, or the resource name as kubectl prints it. */
-export function resourceText(resource: string | undefined, l10n: Localization): string {
+export function resourceText(resource: string | undefined): string {
   switch (resource) {
     case undefined:
       return l10n.t('objects');

@@ -2,10 +2,11 @@
  * The audit as a document that can be read on its own. It answers what an auditor asks: what was audited, when and how, how sure the
  * result is, and who can read the objects.
  */
+import * as l10n from '@vscode/l10n';
 import type { AuditReport } from '../../core/encryption';
 import { maxPastKeys } from '../../core/keyspace/history/pastValues';
 import { keyText } from '../../core/keyspace/keyText';
-import type { Localization } from '../../host/dialogs/messageText';
+import { numberText, numberTexts } from '../../host/numberText';
 import type { AtRestState, AuditView, GroupView } from '../../protocol/encryptionAudit';
 import type { Prose, ReportSection, ReportView } from '../../protocol/report';
 import { atRestText, isEncrypted } from './atRestState';
@@ -55,30 +56,30 @@ const maxNamed = 5_000;
 
 const statesToFix: readonly AtRestState[] = ['unreadable', 'plaintext', 'stale'];
 
-export function auditDocument(audit: AuditedCluster, l10n: Localization): ReportView {
+export function auditDocument(audit: AuditedCluster): ReportView {
   const { view, record } = audit;
   return {
     title: l10n.t('Encryption at Rest: {name}', { name: record.connection }),
     facts: view.facts,
     verdict: view.verdict ?? { level: 'information', sentence: '', detail: '' },
     sections: [
-      subjectSection(audit, l10n),
-      methodSection(audit, l10n),
-      resultSection(audit, l10n),
-      ...policySections(audit, l10n),
-      ...changeSections(audit, l10n),
-      ...(view.findings.length === 0 ? [] : [findingSection(view, l10n)]),
-      proofSection(audit, l10n),
-      readerSection(audit, l10n),
-      ...objectSections(audit, l10n),
-      ...earlierSections(audit, l10n),
-      ...groupSections(view, l10n),
+      subjectSection(audit),
+      methodSection(audit),
+      resultSection(audit),
+      ...policySections(audit),
+      ...changeSections(audit),
+      ...(view.findings.length === 0 ? [] : [findingSection(view)]),
+      proofSection(audit),
+      readerSection(audit),
+      ...objectSections(audit),
+      ...earlierSections(audit),
+      ...groupSections(view),
     ],
     actions: [],
   };
 }
 
-function subjectSection({ record, report }: AuditedCluster, l10n: Localization): ReportSection {
+function subjectSection({ record, report }: AuditedCluster): ReportSection {
   const { connection, source, isSnapshot, clusterId, prefixes, startedAt, endedAt, tool, configuration } = record;
   const { revision, earlier } = report;
   const rows: readonly (readonly [string, string])[] = [
@@ -113,7 +114,7 @@ function subjectSection({ record, report }: AuditedCluster, l10n: Localization):
   return { title: l10n.t('What Was Audited'), table: { rows: rows.map(([name, value]) => [[name], [value]]) } };
 }
 
-function methodSection({ record, report }: AuditedCluster, l10n: Localization): ReportSection {
+function methodSection({ record, report }: AuditedCluster): ReportSection {
   const items = [
     record.isSnapshot
       ? l10n.t('Every value was read from the file, without etcd and without an API server.')
@@ -129,7 +130,7 @@ function methodSection({ record, report }: AuditedCluster, l10n: Localization): 
       ? [
           l10n.t(
             'To prove that a name is not just a label, values were decrypted with the keys of the EncryptionConfiguration: {decrypted} of {encrypted}.',
-            counted(report),
+            numberTexts(counted(report)),
           ),
         ]
       : []),
@@ -145,14 +146,9 @@ function counted({ resources }: AuditReport): { readonly decrypted: number; read
   };
 }
 
-function resultSection({ view }: AuditedCluster, l10n: Localization): ReportSection {
+function resultSection({ view }: AuditedCluster): ReportSection {
   const rows = view.resources.flatMap(({ name, segments }) =>
-    segments.map(({ label, state, count }): readonly Prose[] => [
-      [name],
-      [label],
-      [stateText(state, l10n)],
-      [String(count)],
-    ]),
+    segments.map(({ label, state, count }): readonly Prose[] => [[name], [label], [stateText(state)], [String(count)]]),
   );
   return {
     title: l10n.t('Result by Resource'),
@@ -168,7 +164,7 @@ function resultSection({ view }: AuditedCluster, l10n: Localization): ReportSect
   };
 }
 
-function policySections({ report: { policy } }: AuditedCluster, l10n: Localization): readonly ReportSection[] {
+function policySections({ report: { policy } }: AuditedCluster): readonly ReportSection[] {
   if (!policy) {
     return [];
   }
@@ -200,7 +196,7 @@ function policySections({ report: { policy } }: AuditedCluster, l10n: Localizati
   return [{ title: l10n.t('Policy'), text, table: { head, rows, numbers: [2, 3] } }];
 }
 
-function stateText(state: AtRestState, l10n: Localization): string {
+function stateText(state: AtRestState): string {
   return {
     encrypted: l10n.t('encrypted'),
     labelled: l10n.t('labeled as encrypted'),
@@ -212,7 +208,7 @@ function stateText(state: AtRestState, l10n: Localization): string {
 }
 
 /** Compares the figures with those of the last audit of this connection. */
-function changeSections({ record, report }: AuditedCluster, l10n: Localization): readonly ReportSection[] {
+function changeSections({ record, report }: AuditedCluster): readonly ReportSection[] {
   const { previous } = record;
   if (!previous) {
     return [];
@@ -258,7 +254,7 @@ export function figuresOf({ resources }: Pick<AuditReport, 'resources'>): readon
   );
 }
 
-function findingSection({ findings }: AuditView, l10n: Localization): ReportSection {
+function findingSection({ findings }: AuditView): ReportSection {
   return {
     title: l10n.t('Findings'),
     findings: findings.map(({ level, title, explanation, objects, commands }) => ({
@@ -272,7 +268,7 @@ function findingSection({ findings }: AuditView, l10n: Localization): ReportSect
 }
 
 /** Says what the result does not prove, and why: an auditor must not take a gap for a success. */
-function proofSection({ record, report }: AuditedCluster, l10n: Localization): ReportSection {
+function proofSection({ record, report }: AuditedCluster): ReportSection {
   const { earlier, isIncomplete, moves } = report;
   const { decrypted, encrypted } = counted(report);
   const items = [
@@ -280,7 +276,7 @@ function proofSection({ record, report }: AuditedCluster, l10n: Localization): R
       ? [
           record.configuration
             ? l10n.t('{count} encrypted objects were not decrypted: only their label was checked.', {
-                count: encrypted - decrypted,
+                count: numberText(encrypted - decrypted),
               })
             : l10n.t(
                 'No object was decrypted, because no EncryptionConfiguration was given: only labels were checked.',
@@ -320,7 +316,7 @@ function proofSection({ record, report }: AuditedCluster, l10n: Localization): R
   return { title: l10n.t('What This Does Not Prove'), items: items.map(text => [text]) };
 }
 
-function readerSection({ report }: AuditedCluster, l10n: Localization): ReportSection {
+function readerSection({ report }: AuditedCluster): ReportSection {
   const earlier = (report.earlier?.resources ?? []).reduce((sum, { revisions, freed }) => sum + revisions + freed, 0);
   const providers = new Set(report.resources.flatMap(({ byProvider }) => byProvider.map(({ provider }) => provider)));
   const isLocal = ['aescbc', 'aesgcm', 'secretbox'].some(provider => providers.has(provider));
@@ -331,7 +327,7 @@ function readerSection({ report }: AuditedCluster, l10n: Localization): ReportSe
       ? [
           l10n.t(
             'The {count} older revisions in plaintext: the same people, although the objects are encrypted or deleted now. Replace these passwords and keys.',
-            { count: earlier },
+            { count: numberText(earlier) },
           ),
         ]
       : []),
@@ -353,7 +349,7 @@ function readerSection({ report }: AuditedCluster, l10n: Localization): ReportSe
   return { title: l10n.t('Who Can Read the Objects'), items: items.map(text => [text]) };
 }
 
-function objectSections({ rows, omitted }: AuditedCluster, l10n: Localization): readonly ReportSection[] {
+function objectSections({ rows, omitted }: AuditedCluster): readonly ReportSection[] {
   return statesToFix.flatMap(state => {
     const found = rows.filter(row => row.state === state);
     if (found.length === 0) {
@@ -363,7 +359,7 @@ function objectSections({ rows, omitted }: AuditedCluster, l10n: Localization): 
     const more = l10n.t('More objects are in the CSV export.');
     return [
       {
-        title: l10n.t('Objects: {state}', { state: stateText(state, l10n) }),
+        title: l10n.t('Objects: {state}', { state: stateText(state) }),
         items: [
           ...found.slice(0, maxNamed).map((row): Prose => [{ code: keyText(row.key) }]),
           ...(missing > 0 || omitted > 0 ? [[more]] : []),
@@ -374,7 +370,7 @@ function objectSections({ rows, omitted }: AuditedCluster, l10n: Localization): 
 }
 
 /** Names the objects that are encrypted or deleted now, but have older revisions in plaintext. */
-function earlierSections({ rows, report }: AuditedCluster, l10n: Localization): readonly ReportSection[] {
+function earlierSections({ rows, report }: AuditedCluster): readonly ReportSection[] {
   const { keys = [], resources = [] } = report.earlier ?? {};
   if (resources.length === 0) {
     return [];
@@ -400,7 +396,7 @@ const groupColumns: readonly { readonly state: string; readonly countOf: (group:
   { state: 'Unreadable', countOf: ({ counts }) => counts.unreadable },
 ];
 
-function groupSections({ namespaces, types }: AuditView, l10n: Localization): readonly ReportSection[] {
+function groupSections({ namespaces, types }: AuditView): readonly ReportSection[] {
   const section = (title: string, name: string, groups: readonly GroupView[]): readonly ReportSection[] => {
     // A column of zeros would suggest that this was checked, even without a configuration.
     const columns = groupColumns.filter(({ countOf }) => groups.some(group => countOf(group) > 0));

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { Emitter } from '../../core/base/emitter';
@@ -7,7 +8,7 @@ import { authorOfReport } from '../../host/dialogs/reportAuthor';
 import { errorSentence } from '../../host/errors/errorSentences';
 import { commands, extensionId } from '../../host/ids';
 import type { KeyTarget } from '../../host/keys/keyTarget';
-import { localization, numberText, textLanguage } from '../../host/numberText';
+import { numberText, textLanguage } from '../../host/numberText';
 import { Panel } from '../../host/panels/panel';
 import type { Services } from '../../host/services';
 import type { StartData } from '../../protocol/contract';
@@ -54,7 +55,7 @@ export class AuditPanel implements Disposable {
     this.panel = this.disposables.add(
       new Panel(services, {
         name: 'encryptionAudit',
-        title: vscode.l10n.t('Encryption: {0}', this.connectionName),
+        title: l10n.t('Encryption: {0}', this.connectionName),
         icon: 'shield',
         contract: encryptionAudit,
         startData: { language: textLanguage, translations: vscode.l10n.bundle } satisfies StartData,
@@ -155,7 +156,7 @@ export class AuditPanel implements Disposable {
       name: this.connectionName,
       facts: this.facts(),
       ...(configurationFile !== undefined && {
-        configuration: vscode.l10n.t('compared with {0}', configurationFile),
+        configuration: l10n.t('compared with {0}', configurationFile),
       }),
       objects: { listed: this.run?.rows.listed ?? 0, omitted: this.run?.rows.omitted ?? 0 },
     };
@@ -166,7 +167,7 @@ export class AuditPanel implements Disposable {
         return { ...frame, ...empty, verdict: this.run ? stopped() : this.earlierVerdict() };
       case 'failed': {
         const sentence = errorSentence(state.error, this.services.connections);
-        const detail = vscode.l10n.t('The audit has no result.');
+        const detail = l10n.t('The audit has no result.');
         return { ...frame, ...empty, verdict: { level: 'warning', sentence, summary: '', detail } };
       }
       case 'done': {
@@ -179,14 +180,14 @@ export class AuditPanel implements Disposable {
             etcdctlCommand(args, connection, member === undefined ? undefined : [member]));
         return {
           ...frame,
-          ...viewOfReport(report, { isExpected, hasConfiguration, l10n: localization, etcdctl, members }),
+          ...viewOfReport(report, { isExpected, hasConfiguration, etcdctl, members }),
         };
       }
     }
   }
 
   private earlierVerdict(): Verdict {
-    return earlierVerdict(this.restored?.verdict, vscode.l10n, textLanguage);
+    return earlierVerdict(this.restored?.verdict);
   }
 
   private facts(): readonly string[] {
@@ -197,12 +198,12 @@ export class AuditPanel implements Disposable {
     const { revision, moves } = state.report;
     return [
       moves === 0
-        ? vscode.l10n.t('revision {0}', numberText(revision))
-        : vscode.l10n.t('up to revision {0}: earlier ones were compacted during the audit', numberText(revision)),
+        ? l10n.t('revision {0}', numberText(revision))
+        : l10n.t('up to revision {0}: earlier ones were compacted during the audit', numberText(revision)),
       ...(this.endedAt ? [dateTimeText(this.endedAt, textLanguage)] : []),
       state.seconds < 1
-        ? vscode.l10n.t('{0} ms', Math.round(state.seconds * 1000))
-        : vscode.l10n.t('{0} s', state.seconds.toFixed(1)),
+        ? l10n.t('{0} ms', numberText(Math.round(state.seconds * 1000)))
+        : l10n.t('{0} s', state.seconds.toFixed(1)),
     ];
   }
 
@@ -233,8 +234,8 @@ export class AuditPanel implements Disposable {
   private async withLog(): Promise<AuditRequest | undefined> {
     const [folder] =
       (await vscode.window.showOpenDialog({
-        title: vscode.l10n.t('Choose a copy of the folder member/wal'),
-        openLabel: vscode.l10n.t('Choose'),
+        title: l10n.t('Choose a copy of the folder member/wal'),
+        openLabel: l10n.t('Choose'),
         canSelectFolders: true,
         canSelectFiles: false,
       })) ?? [];
@@ -302,8 +303,8 @@ const noProgress = { done: 0, total: 0 };
 function stopped(): NonNullable<AuditView['verdict']> {
   return {
     level: 'information',
-    sentence: vscode.l10n.t('The audit was stopped.'),
+    sentence: l10n.t('The audit was stopped.'),
     summary: '',
-    detail: vscode.l10n.t('Partial results are listed below. They are not a verdict.'),
+    detail: l10n.t('Partial results are listed below. They are not a verdict.'),
   };
 }

@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import type { ClusterVerdict } from '../../host/connections/clusterStatus';
 import { commands } from '../../host/ids';
 import type { Level } from '../../protocol/report';
@@ -12,7 +12,7 @@ const icons: Readonly<Record<Level, string>> = {
 };
 
 /** The subject of audits in the status of a cluster. */
-export const auditSubject = () => vscode.l10n.t('Encryption at rest');
+export const auditSubject = () => l10n.t('Encryption at rest');
 
 /** Returns the result of an audit for the status bar. */
 export function auditStatus(connectionId: string, { level, sentence, summary, at }: KeptVerdict): ClusterVerdict {
@@ -25,7 +25,7 @@ export function auditStatus(connectionId: string, { level, sentence, summary, at
     checkedAt: at,
     command: {
       command: commands.showEncryptionAudit,
-      title: vscode.l10n.t('Show Encryption Audit'),
+      title: l10n.t('Show Encryption Audit'),
       arguments: [{ connectionId }],
     },
   };

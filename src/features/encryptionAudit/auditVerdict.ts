@@ -1,5 +1,6 @@
+import * as l10n from '@vscode/l10n';
 import { type AuditReport, type ProviderCount, type UnreadableReason, unreadableEvidence } from '../../core/encryption';
-import type { Localization } from '../../host/dialogs/messageText';
+import { numberText, numberTexts } from '../../host/numberText';
 import type { AuditView, FindingAction } from '../../protocol/encryptionAudit';
 import type { ReportView } from '../../protocol/report';
 import { goodIfSeen } from '../../protocol/verdict';
@@ -8,7 +9,6 @@ import { countText, type IsExpected, isEncrypted, plaintext, resourceText } from
 type Verdict = NonNullable<AuditView['verdict']>;
 
 export interface VerdictContext {
-  readonly l10n: Localization;
   readonly hasConfiguration: boolean;
   readonly isExpected: IsExpected;
 }
@@ -35,12 +35,10 @@ export function verdictText(report: AuditReport, context: VerdictContext): Verdi
   const wording = {
     ...headlineOf(report, proof, context),
     detail: [
-      ...(report.policy?.isMet ? [context.l10n.t('The policy of this connection is met.')] : []),
+      ...(report.policy?.isMet ? [l10n.t('The policy of this connection is met.')] : []),
       proofText(report, proof, context),
-      ...notCheckedTexts(report, context),
-      ...(report.logged?.isComplete === false
-        ? [context.l10n.t('A part of the write-ahead log could not be read.')]
-        : []),
+      ...notCheckedTexts(report),
+      ...(report.logged?.isComplete === false ? [l10n.t('A part of the write-ahead log could not be read.')] : []),
     ]
       .filter(Boolean)
       .join(' '),
@@ -65,11 +63,7 @@ function isProven({ verdict, earlier, logged }: AuditReport, proof: Proof, conte
   );
 }
 
-function headlineOf(
-  report: AuditReport,
-  proof: Proof,
-  { l10n, hasConfiguration, isExpected }: VerdictContext,
-): Headline {
+function headlineOf(report: AuditReport, proof: Proof, { hasConfiguration, isExpected }: VerdictContext): Headline {
   const { resources, total, unreadable = 0, stale = 0, findings } = report;
   const only = resources.length === 1 ? resources[0]?.resource : undefined;
   const plain = resources
@@ -83,14 +77,17 @@ function headlineOf(
     return {
       sentence:
         count === all
-          ? l10n.t('Not encrypted: {objects}.', { objects: countText(count, resource, l10n) })
-          : l10n.t('Not encrypted: {count} of {objects}.', { count, objects: countText(all, resource, l10n) }),
-      summary: l10n.t('{objects} in plaintext', { objects: countText(count, resource, l10n) }),
+          ? l10n.t('Not encrypted: {objects}.', { objects: countText(count, resource) })
+          : l10n.t('Not encrypted: {count} of {objects}.', {
+              count: numberText(count),
+              objects: countText(all, resource),
+            }),
+      summary: l10n.t('{objects} in plaintext', { objects: countText(count, resource) }),
     };
   }
   const violated = report.policy?.rules.find(({ violations }) => violations > 0);
   if (violated) {
-    const objects = countText(violated.violations, violated.resource, l10n);
+    const objects = countText(violated.violations, violated.resource);
     return {
       sentence: l10n.t('Not as the policy requires: {objects}.', { objects }),
       summary: l10n.t('policy violated'),
@@ -103,7 +100,7 @@ function headlineOf(
     };
   }
   if (unreadable > 0) {
-    const counts = { count: unreadable, objects: countText(total, only, l10n) };
+    const counts = { count: numberText(unreadable), objects: countText(total, only) };
     const hasInvalid = findings.some(
       ({ code, facts }) =>
         code === 'unreadableObjects' && unreadableEvidence[facts?.reason as UnreadableReason] === 'value',
@@ -112,12 +109,12 @@ function headlineOf(
       sentence: hasInvalid
         ? l10n.t('The API server can probably not read {count} of {objects}.', counts)
         : l10n.t('With this EncryptionConfiguration, the API server cannot read {count} of {objects}.', counts),
-      summary: l10n.t('{count} unreadable', { count: unreadable }),
+      summary: l10n.t('{count} unreadable', { count: numberText(unreadable) }),
     };
   }
   const identityFirst = findings.find(({ code, severity }) => code === 'identityFirst' && severity === 'critical');
   if (identityFirst) {
-    const resource = resourceText('secrets', l10n);
+    const resource = resourceText('secrets');
     return {
       sentence: l10n.t('New {resource} are stored as plaintext: the configuration has identity first.', { resource }),
       summary: l10n.t('new {resource} in plaintext', { resource }),
@@ -127,7 +124,7 @@ function headlineOf(
   const current =
     total === 0
       ? l10n.t('No objects were found.')
-      : currentText(report, proof, { only, earlier }, { l10n, hasConfiguration });
+      : currentText(report, proof, { only, earlier }, { hasConfiguration });
   if (findings.some(({ code }) => code === 'otherRegistries')) {
     const others = l10n.t('There can be objects of other API servers.');
     return { sentence: `${current} ${others}`.trim(), summary: l10n.t('incomplete') };
@@ -137,11 +134,11 @@ function headlineOf(
       sentence: [
         total === 0 ? l10n.t('No objects are left.') : current,
         report.earlier?.includesFreePages && !report.earlier.isFreshCopy
-          ? l10n.t('{earlier} older revisions in this file are plaintext.', { earlier })
+          ? l10n.t('{earlier} older revisions in this file are plaintext.', { earlier: numberText(earlier) })
           : earlier === 1
             ? l10n.t('1 older revision is still plaintext until the next compaction and defragmentation.')
             : l10n.t('{earlier} older revisions are still plaintext until the next compaction and defragmentation.', {
-                earlier,
+                earlier: numberText(earlier),
               }),
       ].join(' '),
       summary: l10n.t('older revisions in plaintext'),
@@ -151,7 +148,7 @@ function headlineOf(
     return { sentence: l10n.t('The audited resources have no objects.'), summary: l10n.t('nothing to audit') };
   }
   if (proof.encrypted === 0) {
-    const all = countText(total, only, l10n);
+    const all = countText(total, only);
     return { sentence: l10n.t('Not encrypted: {objects}.', { objects: all }), summary: l10n.t('not encrypted') };
   }
   if (!hasConfiguration || proof.unreachable === proof.encrypted) {
@@ -160,8 +157,8 @@ function headlineOf(
   return stale === 0
     ? { sentence: current, summary: l10n.t('encrypted') }
     : {
-        sentence: `${current} ${l10n.t('Not encrypted with the current key: {stale}.', { stale })}`,
-        summary: l10n.t('{stale} encrypted with an old key', { stale }),
+        sentence: `${current} ${l10n.t('Not encrypted with the current key: {stale}.', { stale: numberText(stale) })}`,
+        summary: l10n.t('{stale} encrypted with an old key', { stale: numberText(stale) }),
       };
 }
 
@@ -173,10 +170,10 @@ function currentText(
   { earlier: read }: AuditReport,
   { encrypted, unreachable }: Proof,
   { only, earlier }: { readonly only: string | undefined; readonly earlier: number },
-  { l10n, hasConfiguration }: Pick<VerdictContext, 'l10n' | 'hasConfiguration'>,
+  { hasConfiguration }: Pick<VerdictContext, 'hasConfiguration'>,
 ): string {
   const labelled = hasConfiguration ? unreachable : encrypted;
-  const objects = countText(encrypted - labelled, only, l10n);
+  const objects = countText(encrypted - labelled, only);
   return [
     ...(labelled === encrypted
       ? []
@@ -188,11 +185,11 @@ function currentText(
         ]),
     ...(labelled === 0 && encrypted > 0
       ? []
-      : [l10n.t('Labeled as encrypted, but not decrypted: {objects}.', { objects: countText(labelled, only, l10n) })]),
+      : [l10n.t('Labeled as encrypted, but not decrypted: {objects}.', { objects: countText(labelled, only) })]),
   ].join(' ');
 }
 
-function proofText({ total }: AuditReport, proof: Proof, { l10n, hasConfiguration }: VerdictContext): string {
+function proofText({ total }: AuditReport, proof: Proof, { hasConfiguration }: VerdictContext): string {
   const { encrypted, decrypted, unreachable, untried } = proof;
   if (total === 0 || encrypted === 0) {
     return '';
@@ -207,19 +204,23 @@ function proofText({ total }: AuditReport, proof: Proof, { l10n, hasConfiguratio
   }
   return [
     untried > 0
-      ? l10n.t('{decrypted} of {encrypted} encrypted objects were decrypted as a sample.', { decrypted, encrypted })
-      : l10n.t('{decrypted} of {encrypted} encrypted objects were decrypted.', { decrypted, encrypted }),
+      ? l10n.t(
+          '{decrypted} of {encrypted} encrypted objects were decrypted as a sample.',
+          numberTexts({ decrypted, encrypted }),
+        )
+      : l10n.t('{decrypted} of {encrypted} encrypted objects were decrypted.', numberTexts({ decrypted, encrypted })),
     ...(unreachable > 0
-      ? [l10n.t('{unreachable} need a KMS plugin that is not reachable from here.', { unreachable })]
+      ? [
+          l10n.t('{unreachable} need a KMS plugin that is not reachable from here.', {
+            unreachable: numberText(unreachable),
+          }),
+        ]
       : []),
   ].join(' ');
 }
 
 /** Returns which data was not checked and may contain plaintext. */
-function notCheckedTexts(
-  { total, plaintext: plain, earlier }: AuditReport,
-  { l10n }: VerdictContext,
-): readonly string[] {
+function notCheckedTexts({ total, plaintext: plain, earlier }: AuditReport): readonly string[] {
   if (!earlier || (total > 0 && plain === total)) {
     return [];
   }
@@ -233,7 +234,7 @@ function notCheckedTexts(
       : earlier.includesFreePages
         ? (earlier.fragments ?? 0) > 0
           ? l10n.t('Not checked: {fragments} free pages of this file, which may contain parts of older values.', {
-              fragments: earlier.fragments ?? 0,
+              fragments: numberText(earlier.fragments ?? 0),
             })
           : l10n.t('Older revisions and free pages of this file were checked.')
         : l10n.t('Not checked: free pages of the database files, write-ahead logs, backups.'),

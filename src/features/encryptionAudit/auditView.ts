@@ -1,6 +1,7 @@
+import * as l10n from '@vscode/l10n';
 import type { AuditReport, ProviderCount, ResourceAudit } from '../../core/encryption';
 import { others } from '../../core/encryption/audit/auditReport';
-import { type Localization, shortened } from '../../host/dialogs/messageText';
+import { shortened } from '../../host/dialogs/messageText';
 import {
   type AtRestState,
   type AuditView,
@@ -20,7 +21,6 @@ import { type Etcdctl, findingView } from './findingTexts';
 export interface AuditContext {
   readonly isExpected: IsExpected;
   readonly hasConfiguration: boolean;
-  readonly l10n: Localization;
   /** Returns a command for the audited cluster, or for one member. */
   readonly etcdctl?: Etcdctl | undefined;
   /** An address of each member, the leader last; empty if unknown. */
@@ -63,7 +63,7 @@ function severityOf({ state }: Segment): number {
 function segmentsOf(
   resource: string,
   count: ProviderCount,
-  { isExpected, hasConfiguration, l10n }: AuditContext,
+  { isExpected, hasConfiguration }: AuditContext,
 ): readonly Segment[] {
   const { provider, merelyStale = 0, unreadable = 0 } = count;
   const isPlaintext = provider === plaintext;

@@ -1,4 +1,5 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
+import type * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { isRecord } from '../../core/base/isRecord';
 import { secretsPrefixes } from '../../core/encryption/audit/storedResources';
@@ -27,7 +28,7 @@ export class Audits implements Disposable {
 
   /** Asks for the scope of an audit, and runs it in a separate tab. */
   async audit(target: unknown): Promise<void> {
-    const title = vscode.l10n.t('Audit Encryption at Rest');
+    const title = l10n.t('Audit Encryption at Rest');
     const connection = await chooseConnection(this.services, target, { title });
     if (!connection) {
       return;

@@ -1,8 +1,10 @@
+import * as l10n from '@vscode/l10n';
 import { bytesFromText, indexOfBytes } from '../../core/base/bytes';
 import type { AtRestEnvelope, EnvelopePartName, EnvelopeProblemCode } from '../../core/encryption';
 import { keyText } from '../../core/keyspace/keyText';
 import type { DecodedValue } from '../../core/kubernetes';
-import { type Localization, shortened } from '../../host/dialogs/messageText';
+import { shortened } from '../../host/dialogs/messageText';
+import { numberText } from '../../host/numberText';
 import { bytesText, type LabelledBytes, type Tone } from './rawBytesText';
 
 const tones: Readonly<Record<EnvelopePartName, Tone>> = {
@@ -28,8 +30,8 @@ const tones: Readonly<Record<EnvelopePartName, Tone>> = {
 };
 
 /** Returns the parts of an envelope with their names. A separator is included in the part before it. */
-export function labelledEnvelope({ parts }: AtRestEnvelope, l10n: Localization): readonly LabelledBytes[] {
-  const names = partNames(l10n);
+export function labelledEnvelope({ parts }: AtRestEnvelope): readonly LabelledBytes[] {
+  const names = partNames();
   const runs: LabelledBytes[] = [];
   for (const { name, start, end } of parts) {
     const before = runs.at(-1);
@@ -43,7 +45,7 @@ export function labelledEnvelope({ parts }: AtRestEnvelope, l10n: Localization):
 }
 
 /** Returns the facts of an envelope, one per line: names, lengths, and what an API server would reject. */
-export function envelopeFacts(envelope: AtRestEnvelope, l10n: Localization): readonly string[] {
+export function envelopeFacts(envelope: AtRestEnvelope): readonly string[] {
   const { provider, version, keyName, encryptedObject, problem } = envelope;
   const name = JSON.stringify(shortened(keyName));
   const facts = [
@@ -56,9 +58,9 @@ export function envelopeFacts(envelope: AtRestEnvelope, l10n: Localization): rea
     facts.push(
       l10n.t('Key ID: {keyId}', { keyId: shortened(printableText(keyId)) }),
       l10n.t('Encrypted data key source: type {type} ({meaning}), {bytes}', {
-        type: dekSourceType,
-        meaning: dekSourceMeaning(dekSourceType, l10n),
-        bytes: bytesText(encryptedDekSource.length, l10n),
+        type: numberText(dekSourceType),
+        meaning: dekSourceMeaning(dekSourceType),
+        bytes: bytesText(encryptedDekSource.length),
       }),
     );
     for (const [annotation, content] of [...annotations].slice(0, 20)) {
@@ -70,8 +72,8 @@ export function envelopeFacts(envelope: AtRestEnvelope, l10n: Localization): rea
     const { offset } = problem;
     facts.push(
       l10n.t('An API server cannot read it: {problem} (at byte {offset})', {
-        problem: problemTexts(l10n)[problem.code],
-        offset,
+        problem: problemTexts()[problem.code],
+        offset: String(offset),
       }),
     );
   }
@@ -82,11 +84,11 @@ function printableText(text: string): string {
   return keyText(new TextEncoder().encode(text));
 }
 
-function dekSourceMeaning(type: number, l10n: Localization): string {
+function dekSourceMeaning(type: number): string {
   return type === 0 ? l10n.t('AES-GCM key') : type === 1 ? l10n.t('seed for HKDF-SHA256') : l10n.t('unknown');
 }
 
-function partNames(l10n: Localization): Readonly<Record<EnvelopePartName, string>> {
+function partNames(): Readonly<Record<EnvelopePartName, string>> {
   return {
     prefix: l10n.t('Prefix of every encrypted value'),
     provider: l10n.t('Provider'),
@@ -110,7 +112,7 @@ function partNames(l10n: Localization): Readonly<Record<EnvelopePartName, string
   };
 }
 
-function problemTexts(l10n: Localization): Readonly<Record<EnvelopeProblemCode, string>> {
+function problemTexts(): Readonly<Record<EnvelopeProblemCode, string>> {
   return {
     badPrefix: l10n.t('provider or version is not terminated'),
     badKeyName: l10n.t('the key name is not terminated'),
@@ -131,11 +133,7 @@ const maxEntries = 100;
  * Returns the parts of an unencrypted value. For a Secret, they mark where its data is readable; any other value is a single
  * part. The data is found by searching for its stored bytes, so the marked bytes are exactly those that an attacker could read.
  */
-export function labelledPlaintext(
-  value: Uint8Array,
-  decoded: DecodedValue,
-  l10n: Localization,
-): readonly LabelledBytes[] {
+export function labelledPlaintext(value: Uint8Array, decoded: DecodedValue): readonly LabelledBytes[] {
   const found = secretEntries(decoded)
     .flatMap(({ name, stored }) => {
       const start = stored.length === 0 ? -1 : indexOfBytes(value, stored);

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type KeyspaceReader, readerAtRevision } from '../../core/keyspace/keyspaceReader';
 import { askConfigurationFile } from '../../host/atRest/askConfigurationFile';
@@ -19,13 +20,13 @@ export async function chooseConfiguration(
   const { configurationFile, ...rest } = request;
   const own = services.connections.find(request.connectionId)?.configuration.encryptionConfigurationFile;
   const answer = await askConfigurationFile({
-    title: vscode.l10n.t('Audit Encryption at Rest'),
-    placeHolder: vscode.l10n.t('Choose the EncryptionConfiguration of the API server to compare with'),
+    title: l10n.t('Audit Encryption at Rest'),
+    placeHolder: l10n.t('Choose the EncryptionConfiguration of the API server to compare with'),
     files: [configurationFile, own],
     without: {
-      label: vscode.l10n.t('Without a Configuration'),
+      label: l10n.t('Without a Configuration'),
       iconPath: new vscode.ThemeIcon('circle-slash'),
-      description: vscode.l10n.t('shows what is encrypted, but not whether the key is current'),
+      description: l10n.t('shows what is encrypted, but not whether the key is current'),
     },
   });
   return answer && { ...rest, ...(answer.file !== undefined && { configurationFile: answer.file }) };

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { equalBytes } from '../../core/base/bytes';
 import { policyRuleFor } from '../../core/encryption/audit/policy';
@@ -35,8 +36,8 @@ export async function chooseResources(
     return items.map(item => (isResource(item) ? { ...item, picked: isChosen(item) } : item));
   };
   const chosen = await pickSeveral(listItems(), {
-    title: vscode.l10n.t('Audit Encryption at Rest'),
-    placeholder: vscode.l10n.t('Choose the resources to audit'),
+    title: l10n.t('Audit Encryption at Rest'),
+    placeholder: l10n.t('Choose the resources to audit'),
     ignoreFocusOut: true,
   });
   const names = chosen?.map(({ label }) => label) ?? [];
@@ -76,9 +77,9 @@ function itemsOf(
       prefixes: secretsPrefixes(registries),
     },
     ...rest.filter(isFirst).map(item),
-    ...(custom.length > 0 ? [separator(vscode.l10n.t('Custom Resources'))] : []),
+    ...(custom.length > 0 ? [separator(l10n.t('Custom Resources'))] : []),
     ...custom.map(item),
-    ...(builtIn.length > 0 ? [separator(vscode.l10n.t('Other Resources'))] : []),
+    ...(builtIn.length > 0 ? [separator(l10n.t('Other Resources'))] : []),
     ...builtIn.map(item),
   ];
 }

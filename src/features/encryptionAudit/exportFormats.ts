@@ -1,6 +1,5 @@
 import { keyText } from '../../core/keyspace/keyText';
 import { csvFromRows, jsonText } from '../../host/dialogs/dataFormats';
-import type { Localization } from '../../host/dialogs/messageText';
 import { htmlOfReport } from '../../host/dialogs/reportHtml';
 import { markdownOfReport } from '../../host/dialogs/reportMarkdown';
 import { type AuditedCluster, auditDocument } from './auditDocument';
@@ -27,11 +26,11 @@ export function jsonOfExport({ record, view, report, rows, omitted }: AuditedClu
 }
 
 /** Returns the audit as Markdown, for tickets and repositories. */
-export function markdownOfExport(audit: AuditedCluster, l10n: Localization): string {
-  return markdownOfReport(auditDocument(audit, l10n));
+export function markdownOfExport(audit: AuditedCluster): string {
+  return markdownOfReport(auditDocument(audit));
 }
 
 /** Returns the audit as an HTML file, for auditors and printers. */
-export function htmlOfExport(audit: AuditedCluster, l10n: Localization): string {
-  return htmlOfReport(auditDocument(audit, l10n));
+export function htmlOfExport(audit: AuditedCluster): string {
+  return htmlOfReport(auditDocument(audit));
 }

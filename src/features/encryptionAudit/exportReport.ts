@@ -1,7 +1,6 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import { showQuickPick } from '../../host/dialogs/dialogs';
 import { saveText } from '../../host/dialogs/saveText';
-import { localization } from '../../host/numberText';
 import type { AuditedCluster } from './auditDocument';
 import { csvOfExport, htmlOfExport, jsonOfExport, markdownOfExport } from './exportFormats';
 
@@ -14,7 +13,6 @@ const formats = {
 
 /** Asks for a format and a file, writes the report and opens it. Returns true if it was written. */
 export async function exportReport(audit: AuditedCluster): Promise<boolean> {
-  const { l10n } = vscode;
   const choices = [
     { label: 'HTML', description: l10n.t('for auditors, to read and to print'), format: formats.html },
     { label: 'Markdown', description: l10n.t('the same, for tickets and repositories'), format: formats.markdown },
@@ -35,5 +33,5 @@ export async function exportReport(audit: AuditedCluster): Promise<boolean> {
     ending: extension,
     format: choice.label,
   };
-  return saveText(question, () => write(audit, localization));
+  return saveText(question, () => write(audit));
 }

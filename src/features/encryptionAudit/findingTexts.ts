@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import {
   type AuditFinding,
   type AuditFindingCode,
@@ -10,7 +11,8 @@ import { keyText } from '../../core/keyspace/keyText';
 import { objectCommands } from '../../core/kubernetes/kubectlCommands';
 import { rewriteCommands } from '../../host/atRest/rewriteCommands';
 import { patient } from '../../host/connections/etcdctlCommand';
-import { type Localization, shortened } from '../../host/dialogs/messageText';
+import { shortened } from '../../host/dialogs/messageText';
+import { numberText } from '../../host/numberText';
 import type { AtRestState, FindingAction, FindingView } from '../../protocol/encryptionAudit';
 import type { Level } from '../../protocol/report';
 import { countText, type IsExpected, isEncrypted, resourceText } from './atRestState';
@@ -63,7 +65,6 @@ const maxNamed = 3;
 export type Etcdctl = (args: readonly string[], member?: string) => string;
 
 interface FindingContext {
-  readonly l10n: Localization;
   readonly isExpected: IsExpected;
   /** The complete report, because the text of a finding can depend on other findings. */
   readonly report: AuditReport;
@@ -74,10 +75,10 @@ interface FindingContext {
 
 export function findingView(
   finding: AuditFinding,
-  { l10n, isExpected, report, members = [], etcdctl = args => `etcdctl ${args.join(' ')}` }: FindingContext,
+  { isExpected, report, members = [], etcdctl = args => `etcdctl ${args.join(' ')}` }: FindingContext,
 ): FindingView {
-  const subject = { ...subjectOf(finding, report, l10n), etcdctl, members };
-  const text = texts(l10n)[finding.code](subject);
+  const subject = { ...subjectOf(finding, report), etcdctl, members };
+  const text = texts()[finding.code](subject);
   const { title, actions = [] } = text;
   // The rewrite starts by listing the resource, which fails if one object is unreadable.
   const isBlocked = text.commands === subject.rewrite && hasFinding(report, 'unreadableObjects', finding.resource);
@@ -92,7 +93,7 @@ export function findingView(
     explanation,
     commands,
     actions,
-    ...(finding.examples.length > 0 && { objects: namesOf(finding, l10n) }),
+    ...(finding.examples.length > 0 && { objects: namesOf(finding) }),
     ...(state && { state }),
   };
 }
@@ -116,25 +117,21 @@ function stateOfFinding({ code, resource = '' }: AuditFinding, isExpected: IsExp
 }
 
 /** Returns a text such as `shop/db, shop/web, default/token and 4 more`. */
-function namesOf({ examples, count = examples.length }: AuditFinding, l10n: Localization): string {
+function namesOf({ examples, count = examples.length }: AuditFinding): string {
   const names = examples
     .slice(0, maxNamed)
     .map(({ key, namespace, name }) => shortened([namespace, name].filter(Boolean).join('/') || keyText(key)));
   const others = count - names.length;
   const list = names.join(', ');
-  return others > 0 ? l10n.t('{list} and {others} more', { list, others }) : list;
+  return others > 0 ? l10n.t('{list} and {others} more', { list, others: numberText(others) }) : list;
 }
 
-function subjectOf(
-  finding: AuditFinding,
-  report: AuditReport,
-  l10n: Localization,
-): Omit<Subject, 'etcdctl' | 'members'> {
+function subjectOf(finding: AuditFinding, report: AuditReport): Omit<Subject, 'etcdctl' | 'members'> {
   const { resource, provider, version, keyName, count = 0, facts, examples } = finding;
   const get = objectCommands({ keys: examples.slice(0, 1).map(({ key }) => key), count: 1 }, 'get');
   return {
-    objects: countText(count, resource, l10n),
-    resource: resourceText(resource, l10n),
+    objects: countText(count, resource),
+    resource: resourceText(resource),
     isSecrets: resource === 'secrets',
     count,
     provider: shortened([provider, version].filter(part => part !== undefined && part !== '').join(' ')),
@@ -150,7 +147,7 @@ function subjectOf(
 type Texts = Readonly<Record<AuditFindingCode, (subject: Subject) => FindingText>>;
 
 /** Returns the texts of each finding. A finding without texts does not compile. */
-function texts(l10n: Localization): Texts {
+function texts(): Texts {
   const reasons: Readonly<Record<UnreadableReason, string>> = {
     notEncrypted: l10n.t('They are labeled as encrypted, but the data behind the label is readable.'),
     corrupted: l10n.t(
@@ -261,7 +258,10 @@ function texts(l10n: Localization): Texts {
         title:
           count === 1
             ? l10n.t('1 older revision of {resource} is still plaintext', { resource })
-            : l10n.t('{count} older revisions of {resource} are still plaintext', { count, resource }),
+            : l10n.t('{count} older revisions of {resource} are still plaintext', {
+                count: numberText(count),
+                resource,
+              }),
         explanation: [
           l10n.t(
             'etcd keeps replaced and deleted values until they are compacted, and the database file keeps them until it is defragmented.',
@@ -269,7 +269,7 @@ function texts(l10n: Localization): Texts {
           ...(freed > 0
             ? [
                 l10n.t('{freed} of them are only in free pages of the file, where tools for etcd do not show them.', {
-                  freed,
+                  freed: numberText(freed),
                 }),
               ]
             : []),
@@ -283,7 +283,7 @@ function texts(l10n: Localization): Texts {
                 )
               : l10n.t(
                   'Compact at revision {revision} or later, defragment every member, and replace older backups. Then audit again. Defragmenting blocks the requests of one member after the other. If the values may have been read, change them.',
-                  { revision: Number(fact('revision')) },
+                  { revision: numberText(Number(fact('revision'))) },
                 ),
         ].join(' '),
         // Without --physical, etcd deletes the old values after the command has returned, and the defragmentation would keep
@@ -322,7 +322,10 @@ function texts(l10n: Localization): Texts {
       actions: ['includeLog'],
     }),
     loggedPlaintext: ({ resource, count }) => ({
-      title: l10n.t('{count} values of {resource} are plaintext in the write-ahead log', { count, resource }),
+      title: l10n.t('{count} values of {resource} are plaintext in the write-ahead log', {
+        count: numberText(count),
+        resource,
+      }),
       explanation: l10n.t(
         'Everyone with access to the data directory can read them, until newer writes replace the files of the log. etcd keeps the five newest by default, 64 MB each. If the values may have been read, change them.',
       ),

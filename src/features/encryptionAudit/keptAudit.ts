@@ -1,6 +1,7 @@
+import * as l10n from '@vscode/l10n';
 import { hasCode } from '../../core/base/errors';
 import { keyFromPath, pathFromKey } from '../../core/keyspace/keyPath';
-import type { Localization } from '../../host/dialogs/messageText';
+import { textLanguage } from '../../host/numberText';
 import { flag, list, optional, record, type ShapeType, text } from '../../protocol/shape';
 import { dateTimeText } from '../../protocol/timeText';
 import type { AuditRequest } from './auditRun';
@@ -44,7 +45,7 @@ export function auditOf(kept: unknown): AuditRequest | undefined {
  * Returns the verdict that a restored tab shows until the audit runs again. It is never shown as good, because it may be
  * outdated.
  */
-export function earlierVerdict(verdict: KeptVerdict | undefined, l10n: Localization, language: string): Verdict {
+export function earlierVerdict(verdict: KeptVerdict | undefined): Verdict {
   const detail = l10n.t(
     'The details were not kept when the window reloaded. Run the audit again to see them and the current state.',
   );
@@ -52,7 +53,7 @@ export function earlierVerdict(verdict: KeptVerdict | undefined, l10n: Localizat
     return { level: 'information', sentence: l10n.t('This audit has no result.'), summary: '', detail };
   }
   const { level, sentence, summary, at } = verdict;
-  const time = dateTimeText(at, language);
+  const time = dateTimeText(at, textLanguage);
   return {
     level: level === 'good' ? 'information' : level,
     sentence: l10n.t('Result of {time}: {sentence}', { time, sentence }),

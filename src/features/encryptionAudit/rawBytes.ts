@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { EtcdscopeError } from '../../core/base/errors';
@@ -58,7 +59,7 @@ export class RawBytes implements Disposable {
   async show(target: unknown): Promise<void> {
     const key = isKeyTarget(target) ? target : targetOfEditor();
     if (key === undefined) {
-      void showInformationMessage(vscode.l10n.t('Open a key first to show its raw bytes.'));
+      void showInformationMessage(l10n.t('Open a key first to show its raw bytes.'));
       return;
     }
     const uri = rawBytesUri(key);
@@ -74,7 +75,7 @@ export function rawBytesUri({ connectionId, key, revision }: KeyTarget): vscode.
     .split('/')
     .at(-1);
   const title = revision === undefined ? name || '/' : atRevision(name || '/', revision);
-  const path = `/${vscode.l10n.t('{0} (raw bytes)', title)}`;
+  const path = `/${l10n.t('{0} (raw bytes)', title)}`;
   return vscode.Uri.from({
     scheme: rawBytesScheme,
     authority: connectionId,

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { RecentMap } from '../../core/base/collections';
 import type { DisposableStore } from '../../core/base/disposable';
@@ -10,7 +11,7 @@ import { signalOf } from '../../host/dialogs/progress';
 import { errorSentence } from '../../host/errors/errorSentences';
 import type { KeyTarget } from '../../host/keys/keyTarget';
 import { loadKubernetes } from '../../host/lazy';
-import { localization, numberText } from '../../host/numberText';
+import { numberText } from '../../host/numberText';
 import type { Services } from '../../host/services';
 import { envelopeFacts, labelledEnvelope, labelledPlaintext } from './byteLabels';
 import {
@@ -43,14 +44,13 @@ export async function provideRawBytes(
     if (keyValue === undefined) {
       throw new EtcdscopeError('key.notFound', { connectionId: target.connectionId, key: keyText(target.key) });
     }
-    const l10n = localization;
     const name = connections.find(target.connectionId)?.configuration.name ?? target.connectionId;
     const head = [
       shortened(keyText(target.key)),
       l10n.t('{connection} · revision {revision} · {size}', {
         connection: shortened(name),
         revision: numberText(keyValue.modRevision),
-        size: bytesText(keyValue.value.length, l10n),
+        size: bytesText(keyValue.value.length),
       }),
     ];
     const { text, ranges } = await describe(target.key, keyValue.value, head);
@@ -63,7 +63,6 @@ export async function provideRawBytes(
 }
 
 async function describe(key: Uint8Array, value: Uint8Array, head: readonly string[]): Promise<RawBytesText> {
-  const l10n = localization;
   const envelope = parseAtRest(value);
   if (envelope && isReadableAtRest(value)) {
     const { bodyStart } = envelope;
@@ -74,20 +73,20 @@ async function describe(key: Uint8Array, value: Uint8Array, head: readonly strin
     const fact = l10n.t(
       'Labeled as encrypted, but not encrypted: anyone who can read etcd, its data directory or a backup can read this',
     );
-    return rawBytesText(value, runs, [...head, fact], l10n);
+    return rawBytesText(value, runs, [...head, fact]);
   }
   if (envelope) {
-    return rawBytesText(value, labelledEnvelope(envelope, l10n), [...head, ...envelopeFacts(envelope, l10n)], l10n);
+    return rawBytesText(value, labelledEnvelope(envelope), [...head, ...envelopeFacts(envelope)]);
   }
   const { decodeValue } = await loadKubernetes();
   const decoded = decodeValue(key, value);
-  const runs = labelledPlaintext(value, decoded, l10n);
+  const runs = labelledPlaintext(value, decoded);
   const isReadable = runs.some(({ tone }) => tone === 'readable');
   const facts = [
     l10n.t('Not encrypted: anyone who can read etcd, its data directory or a backup can read this'),
     ...(isReadable ? [l10n.t('The data of the Secret is highlighted below')] : []),
   ];
-  return rawBytesText(value, runs, [...head, ...facts], l10n);
+  return rawBytesText(value, runs, [...head, ...facts]);
 }
 
 const maxRemembered = 50;

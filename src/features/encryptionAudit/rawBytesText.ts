@@ -1,4 +1,5 @@
-import type { Localization } from '../../host/dialogs/messageText';
+import * as l10n from '@vscode/l10n';
+import { numberText } from '../../host/numberText';
 
 /** Consecutive bytes of a value, and their meaning. */
 export interface LabelledBytes {
@@ -43,12 +44,7 @@ const textStart = digitsStart + width * 3 + 1;
  * and the end are shown.
  * @param head Lines above the bytes.
  */
-export function rawBytesText(
-  value: Uint8Array,
-  runs: readonly LabelledBytes[],
-  head: readonly string[],
-  l10n: Localization,
-): RawBytesText {
+export function rawBytesText(value: Uint8Array, runs: readonly LabelledBytes[], head: readonly string[]): RawBytesText {
   const lines = [...head, ''];
   const ranges: ToneRange[] = [];
   const addLine = (start: number, end: number, tone: Tone) => {
@@ -67,24 +63,24 @@ export function rawBytesText(
     }
   };
   for (const { start, end, label, tone } of runs.slice(0, maxRuns)) {
-    lines.push(l10n.t('{label}: {bytes}', { label, bytes: bytesText(end - start, l10n) }));
+    lines.push(l10n.t('{label}: {bytes}', { label, bytes: bytesText(end - start) }));
     if (end - start <= maxOfRun) {
       addBytes(start, end, tone);
       continue;
     }
     const half = maxOfRun / 2;
     addBytes(start, start + half, tone);
-    lines.push(`${indent}… ${l10n.t('{bytes} more', { bytes: bytesText(end - start - maxOfRun, l10n) })}`);
+    lines.push(`${indent}… ${l10n.t('{bytes} more', { bytes: bytesText(end - start - maxOfRun) })}`);
     addBytes(end - half, end, tone);
   }
   if (runs.length > maxRuns) {
-    lines.push(`… ${l10n.t('{count} more parts', { count: runs.length - maxRuns })}`);
+    lines.push(`… ${l10n.t('{count} more parts', { count: numberText(runs.length - maxRuns) })}`);
   }
   return { text: `${lines.join('\n')}\n`, ranges };
 }
 
-export function bytesText(count: number, l10n: Localization): string {
-  return count === 1 ? l10n.t('1 byte') : l10n.t('{count} bytes', { count });
+export function bytesText(count: number): string {
+  return count === 1 ? l10n.t('1 byte') : l10n.t('{count} bytes', { count: numberText(count) });
 }
 
 function printable(byte: number): string {

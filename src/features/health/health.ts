@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { hasCode, isOutage } from '../../core/base/errors';
@@ -13,7 +14,6 @@ import { saveReport } from '../../host/dialogs/saveReport';
 import { commands } from '../../host/ids';
 import { selectedTarget } from '../../host/keys/commandTarget';
 import { isConnectionTarget } from '../../host/keys/keyTarget';
-import { localization, textLanguage } from '../../host/numberText';
 import { type ReportTab, ReportTabs } from '../../host/panels/reportTabs';
 import type { Services } from '../../host/services';
 import { healthThresholds } from '../../host/settings';
@@ -60,7 +60,7 @@ export class Health implements Disposable {
     private readonly status: ClusterStatus,
   ) {
     const { connections } = services;
-    this.wording = { l10n: localization, connections };
+    this.wording = { connections };
     this.checks = this.disposables.add(
       new HealthChecks((connectionId, signal) =>
         examine(connections, connectionId, {
@@ -74,7 +74,7 @@ export class Health implements Disposable {
       new ReportTabs<HealthOutcome>(services, {
         panel: 'health',
         icon: 'pulse',
-        title: name => vscode.l10n.t('Health: {0}', name),
+        title: name => l10n.t('Health: {0}', name),
         view: tab => this.view(tab),
         act: (action, tab) => this.act(action, tab),
       }),
@@ -106,7 +106,7 @@ export class Health implements Disposable {
 
   /** Checks a connection and shows the report. */
   async run(target: unknown): Promise<void> {
-    const connectionId = await this.connectionOf(target, vscode.l10n.t('Run Health Check'));
+    const connectionId = await this.connectionOf(target, l10n.t('Run Health Check'));
     if (connectionId !== undefined) {
       this.present(await this.examine(connectionId));
     }
@@ -114,14 +114,14 @@ export class Health implements Disposable {
 
   /** Shows the last report. Without one, runs a check first. */
   async show(target: unknown): Promise<void> {
-    const connectionId = await this.connectionOf(target, vscode.l10n.t('Show Health Report'));
+    const connectionId = await this.connectionOf(target, l10n.t('Show Health Report'));
     if (connectionId !== undefined) {
       this.present(await this.lastOrNew(connectionId));
     }
   }
 
   async copySummary(target: unknown): Promise<void> {
-    const connectionId = await this.connectionOf(target, vscode.l10n.t('Copy Health Summary'));
+    const connectionId = await this.connectionOf(target, l10n.t('Copy Health Summary'));
     if (connectionId !== undefined) {
       await this.copySummaryOf(await this.lastOrNew(connectionId));
     }
@@ -129,20 +129,19 @@ export class Health implements Disposable {
 
   private async copySummaryOf(outcome: HealthOutcome): Promise<void> {
     await vscode.env.clipboard.writeText(healthSummary(outcome, this.wording));
-    setStatusBarMessage(vscode.l10n.t('The health summary was copied.'), 5000);
+    setStatusBarMessage(l10n.t('The health summary was copied.'), 5000);
   }
 
   async export(target: unknown): Promise<void> {
-    const connectionId = await this.connectionOf(target, vscode.l10n.t('Export Health Report'));
+    const connectionId = await this.connectionOf(target, l10n.t('Export Health Report'));
     if (connectionId !== undefined) {
       await this.exportOutcome(await this.lastOrNew(connectionId));
     }
   }
 
   private async exportOutcome(outcome: HealthOutcome): Promise<void> {
-    const { l10n } = vscode;
     const title = l10n.t('Export the Health Report');
-    const options = { wording: this.wording, language: textLanguage };
+    const options = { wording: this.wording };
     await saveReport(
       { title, name: `etcd-health-${outcome.configuration.name}` },
       () => healthReport(outcome, options),
@@ -164,10 +163,8 @@ export class Health implements Disposable {
 
   view(tab: ReportTab<HealthOutcome>): ReportView {
     const outcome = this.shownIn(tab);
-    const options = { wording: this.wording, language: textLanguage };
-    return outcome
-      ? healthReport(outcome, { ...options, outdated: this.outdatedReason(outcome) })
-      : missingReport(tab, options);
+    const options = { wording: this.wording };
+    return outcome ? healthReport(outcome, { ...options, outdated: this.outdatedReason(outcome) }) : missingReport(tab);
   }
 
   /**
@@ -210,7 +207,7 @@ export class Health implements Disposable {
   }
 
   private examine(connectionId: string): Promise<HealthOutcome> {
-    const title = vscode.l10n.t('Checking the health of {0}', shortened(this.nameOf(connectionId)));
+    const title = l10n.t('Checking the health of {0}', shortened(this.nameOf(connectionId)));
     return withCancellableProgress(title, undefined, (_report, signal) => {
       signal.addEventListener('abort', () => this.checks.stop(connectionId));
       return this.checks.run(connectionId);
@@ -297,7 +294,7 @@ export class Health implements Disposable {
       const now = connections.find(configuration.id)?.configuration.endpoints;
       if (now === undefined || now.join(' ') !== configuration.endpoints.join(' ')) {
         this.checks.forget(configuration.id);
-        this.status.delete(configuration.id, healthSubject(vscode.l10n));
+        this.status.delete(configuration.id, healthSubject());
         this.rechecks.forget(configuration.id);
         this.problems.forget(configuration.id);
         this.outdated.delete(configuration.id);

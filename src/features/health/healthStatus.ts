@@ -1,10 +1,11 @@
+import * as l10n from '@vscode/l10n';
 import type { EtcdscopeError } from '../../core/base/errors';
 import type { CheckId, CheckStatus } from '../../core/health/healthReport';
 import type { ClusterVerdict } from '../../host/connections/clusterStatus';
 import type { Connection } from '../../host/connections/connection';
-import type { Localization } from '../../host/dialogs/messageText';
 import { problemText } from '../../host/errors/problemText';
 import { commands } from '../../host/ids';
+import { numberText } from '../../host/numberText';
 import { type HealthOutcome, takenAtOf, verdictOf } from './healthOutcome';
 import { verdictWord } from './healthVerdict';
 import type { CheckView, Wording } from './healthView';
@@ -17,29 +18,28 @@ const icons: Readonly<Record<CheckStatus, string>> = {
 };
 
 /** The subject of health checks in the status of a cluster. */
-export const healthSubject = (l10n: Localization) => l10n.t('Health');
+export const healthSubject = () => l10n.t('Health');
 
 /**
  * Returns the result of a check for the status bar.
  * @param views The most severe first.
  */
 export function healthStatus(outcome: HealthOutcome, views: readonly CheckView[], wording: Wording): ClusterVerdict {
-  const { l10n } = wording;
   const grave = views.filter(({ status }) => status === 'critical' || status === 'warning');
   const isUnreached = outcome.kind === 'unreached';
   // A single endpoint says nothing about the other members.
   const isDown = isUnreached && outcome.configuration.endpoints.length > 1;
-  const outage = isDown ? l10n.t('not reachable') : outageOf(grave, l10n);
+  const outage = isDown ? l10n.t('not reachable') : outageOf(grave);
   const verdict = verdictOf(outcome);
   return {
-    subject: healthSubject(l10n),
-    summary: outage ?? (isUnreached ? l10n.t('not reachable') : summaryOf(verdict, grave.length, l10n)),
-    threat: threatOf(grave, l10n),
+    subject: healthSubject(),
+    summary: outage ?? (isUnreached ? l10n.t('not reachable') : summaryOf(verdict, grave.length)),
+    threat: threatOf(grave),
     problems: isUnreached ? [problemText(outcome.error, wording).sentence] : grave.map(({ found }) => found),
     isOutage: outage !== undefined,
     icon: outage ? 'error' : icons[verdict],
     checkedAt: takenAtOf(outcome),
-    command: reportCommand(outcome.configuration.id, l10n),
+    command: reportCommand(outcome.configuration.id),
   };
 }
 
@@ -51,29 +51,29 @@ export function unopenedStatus(
 ): ClusterVerdict {
   const { summary, sentence } = problemText(error, wording);
   return {
-    subject: healthSubject(wording.l10n),
+    subject: healthSubject(),
     summary,
     problems: [sentence],
     isOutage: false,
     icon: icons.unknown,
     checkedAt: Date.now(),
-    command: reportCommand(id, wording.l10n),
+    command: reportCommand(id),
   };
 }
 
-function reportCommand(connectionId: string, l10n: Localization): ClusterVerdict['command'] {
+function reportCommand(connectionId: string): ClusterVerdict['command'] {
   return { command: commands.showHealthReport, title: l10n.t('Show Health Report'), arguments: [{ connectionId }] };
 }
 
-function summaryOf(verdict: CheckStatus, problems: number, l10n: Localization): string {
+function summaryOf(verdict: CheckStatus, problems: number): string {
   if (problems === 0) {
-    return verdictWord(verdict, l10n);
+    return verdictWord(verdict);
   }
-  return problems === 1 ? l10n.t('1 problem') : l10n.t('{count} problems', { count: problems });
+  return problems === 1 ? l10n.t('1 problem') : l10n.t('{count} problems', { count: numberText(problems) });
 }
 
 /** Returns what can become an outage of a cluster that still works; undefined if all findings can wait. */
-function threatOf(grave: readonly CheckView[], l10n: Localization): string | undefined {
+function threatOf(grave: readonly CheckView[]): string | undefined {
   const texts: Readonly<Partial<Record<CheckId, string>>> = {
     quorum: l10n.t('member not reachable'),
     endpointHealth: l10n.t('member unhealthy'),
@@ -86,7 +86,7 @@ function threatOf(grave: readonly CheckView[], l10n: Localization): string | und
 }
 
 /** Returns the problem because of which etcd does not accept writes, or must not be trusted; undefined if there is none. */
-function outageOf(grave: readonly CheckView[], l10n: Localization): string | undefined {
+function outageOf(grave: readonly CheckView[]): string | undefined {
   const texts: Readonly<Partial<Record<CheckId, string>>> = {
     quorum: l10n.t('quorum lost'),
     alarmNoSpace: l10n.t('NOSPACE alarm'),

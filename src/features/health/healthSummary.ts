@@ -1,5 +1,7 @@
+import * as l10n from '@vscode/l10n';
 import { visible } from '../../host/dialogs/markdownText';
 import { problemText } from '../../host/errors/problemText';
+import { numberText } from '../../host/numberText';
 import type { HealthOutcome, HealthResult, Unreached } from './healthOutcome';
 import { clusterText, countsText, statusSymbols, verdictReason, verdictWord } from './healthVerdict';
 import { checkViews, type Wording } from './healthView';
@@ -14,7 +16,7 @@ export function healthSummary(outcome: HealthOutcome, wording: Wording): string 
 }
 
 function unreachedLines({ configuration, error, takenAt }: Unreached, wording: Wording): readonly string[] {
-  const head = `${verdictWord('critical', wording.l10n)}: ${configuration.name} (${timeText(takenAt)})`;
+  const head = `${verdictWord('critical')}: ${configuration.name} (${timeText(takenAt)})`;
   return [`${statusSymbols.critical} ${head}`, problemText(error, wording).sentence];
 }
 
@@ -25,18 +27,19 @@ function timeText(milliseconds: number): string {
 
 function examinedLines(result: HealthResult, wording: Wording): readonly string[] {
   const { configuration, facts, report } = result;
-  const { l10n } = wording;
   const views = checkViews(result, wording);
   const grave = views.filter(({ status }) => status === 'critical' || status === 'warning');
-  const head = `${verdictWord(report.verdict, l10n)}: ${configuration.name}`;
+  const head = `${verdictWord(report.verdict)}: ${configuration.name}`;
   return [
-    `${statusSymbols[report.verdict]} ${head} (${[...clusterText(facts, l10n), timeText(report.takenAt)].join(', ')})`,
+    `${statusSymbols[report.verdict]} ${head} (${[...clusterText(facts), timeText(report.takenAt)].join(', ')})`,
     ...grave.slice(0, maxFindings).map(({ status, found, members: named }) => {
       const concerned = named.filter(member => member.status === status).map(({ name, endpoint }) => name || endpoint);
       return `${statusSymbols[status]} ${found}${concerned.length > 0 ? ` (${concerned.slice(0, 5).join(', ')})` : ''}`;
     }),
-    ...(grave.length > maxFindings ? [l10n.t('and {count} more', { count: grave.length - maxFindings })] : []),
-    ...(grave.length === 0 ? [verdictReason(views, l10n)] : []),
-    countsText(report, l10n),
+    ...(grave.length > maxFindings
+      ? [l10n.t('and {count} more', { count: numberText(grave.length - maxFindings) })]
+      : []),
+    ...(grave.length === 0 ? [verdictReason(views)] : []),
+    countsText(report),
   ];
 }

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import type { ErrorCode } from '../../core/base/errors';
 import { type HealthFacts, notAsked } from '../../core/health/healthFacts';
 import type {
@@ -11,7 +12,6 @@ import type {
 } from '../../core/health/healthReport';
 import type { Connections } from '../../host/connections/connection';
 import { etcdctlCommand } from '../../host/connections/etcdctlCommand';
-import type { Localization } from '../../host/dialogs/messageText';
 import { problemText } from '../../host/errors/problemText';
 import { type HealthResult, storesKubernetes } from './healthOutcome';
 import type { Advice, CheckItem, CheckText, CheckTexts, Cluster } from './texts/checkText';
@@ -20,7 +20,6 @@ import { limitText, quantityText } from './texts/measureText';
 
 /** What is needed to describe a result. */
 export interface Wording {
-  readonly l10n: Localization;
   readonly connections: Pick<Connections, 'all'>;
 }
 
@@ -49,7 +48,7 @@ export interface CheckView {
 
 /** Returns the texts of all checks in a report, the most severe first. */
 export function checkViews(result: HealthResult, wording: Wording): readonly CheckView[] {
-  const texts = checkTexts(wording.l10n);
+  const texts = checkTexts();
   const cluster = clusterOf(result);
   const { facts } = result;
   return inOrder(result.report.checks).map(check => viewOf(check, textOf(check, texts), { cluster, facts, wording }));
@@ -77,23 +76,18 @@ function viewOf<Id extends CheckId>(
     id,
     status,
     name: text.name,
-    found: (status === 'unknown' ? (reason ?? found) : (found ?? reason)) ?? wording.l10n.t('This is unknown.'),
+    found: (status === 'unknown' ? (reason ?? found) : (found ?? reason)) ?? l10n.t('This is unknown.'),
     items: measured === undefined ? [] : (text.items?.(measured) ?? []),
     members: members.map(member => memberView(member, text, check, { facts, wording })).sort(byName),
-    ...(threshold && hasNumber(threshold) && { limit: limitOf(threshold, check.allowance, text, wording) }),
+    ...(threshold && hasNumber(threshold) && { limit: limitOf(threshold, check.allowance, text) }),
     why: text.why,
     advice: text.advice(check, cluster),
   };
 }
 
-function limitOf<Id extends CheckId>(
-  threshold: Limit,
-  allowance: Allowance | undefined,
-  text: CheckText<Id>,
-  { l10n }: Wording,
-): string {
-  const amount = allowance && quantityText(allowance.value, allowance.unit, l10n);
-  return limitText(threshold, amount && (text.allowance?.(amount) ?? amount), l10n);
+function limitOf<Id extends CheckId>(threshold: Limit, allowance: Allowance | undefined, text: CheckText<Id>): string {
+  const amount = allowance && quantityText(allowance.value, allowance.unit);
+  return limitText(threshold, amount && (text.allowance?.(amount) ?? amount));
 }
 
 function hasNumber({ warning, critical }: Limit): boolean {
@@ -112,13 +106,9 @@ function memberView<Id extends CheckId>(
   { facts, wording }: MemberContext,
 ): MemberView {
   const { memberId, name, endpoint, status, value, basis, details = [], problem } = finding;
-  const { l10n } = wording;
   const words = said
     ? [said(finding)]
-    : [
-        ...(value === undefined || threshold === undefined ? [] : [quantityText(value, threshold.unit, l10n)]),
-        ...details,
-      ];
+    : [...(value === undefined || threshold === undefined ? [] : [quantityText(value, threshold.unit)]), ...details];
   const rest = [
     ...(basis === 'sinceStart' ? [l10n.t('since it started')] : []),
     ...(problem === undefined ? [] : [problemText(problem, wording).summary]),

@@ -1,6 +1,7 @@
+import * as l10n from '@vscode/l10n';
 import type { Fact, HealthFacts, MemberFacts } from '../../core/health/healthFacts';
-import type { Localization } from '../../host/dialogs/messageText';
 import { problemText } from '../../host/errors/problemText';
+import { textLanguage } from '../../host/numberText';
 import type { Prose, ReportSection } from '../../protocol/report';
 import { dateTimeText } from '../../protocol/timeText';
 import type { HealthResult } from './healthOutcome';
@@ -28,14 +29,13 @@ export function absentMembers({ members }: HealthFacts): readonly string[] {
 }
 
 /** Returns the facts of the members as a table, one column per member. etcdctl shows only some of them, in three tables. */
-export function memberSection({ facts }: HealthResult, wording: Wording, language: string): ReportSection {
-  const { l10n } = wording;
+export function memberSection({ facts }: HealthResult, wording: Wording): ReportSection {
   const title = l10n.t('Members');
   const members = facts.members.toSorted(byName);
   if (members.length === 0) {
-    return { title, ...lastMembers(facts, l10n) };
+    return { title, ...lastMembers(facts) };
   }
-  const rows = figures(wording, language)
+  const rows = figures(wording)
     .map(([name, figure]) => [name, ...members.map(member => figure(member, facts) ?? nothing)])
     .filter(([, ...cells]) => cells.some(cell => cell !== nothing))
     .map(cells => cells.map((cell): Prose => [cell]));
@@ -44,7 +44,7 @@ export function memberSection({ facts }: HealthResult, wording: Wording, languag
 }
 
 /** Returns the members that the cluster had when one of them was last reachable. */
-function lastMembers({ lastMemberList = [] }: HealthFacts, l10n: Localization): Omit<ReportSection, 'title'> {
+function lastMembers({ lastMemberList = [] }: HealthFacts): Omit<ReportSection, 'title'> {
   return lastMemberList.length === 0
     ? { text: [l10n.t('No member is reachable, so the list of members is unknown.')] }
     : {
@@ -60,7 +60,7 @@ function unmatched({ unmatchedEndpoints }: HealthFacts, wording: Wording): Omit<
   return unmatchedEndpoints.length === 0
     ? {}
     : {
-        text: [wording.l10n.t('No member answers at these endpoints of this connection:')],
+        text: [l10n.t('No member answers at these endpoints of this connection:')],
         items: unmatchedEndpoints.map(({ url, answeredBy }) => {
           const why = answeredBy?.problem && summaryOf(answeredBy, wording);
           return [{ code: url }, ...(why === undefined ? [] : [` · ${why}`])];
@@ -69,8 +69,7 @@ function unmatched({ unmatchedEndpoints }: HealthFacts, wording: Wording): Omit<
 }
 
 /** Returns the rows of the table. */
-function figures(wording: Wording, language: string): readonly (readonly [string, Figure])[] {
-  const { l10n } = wording;
+function figures(wording: Wording): readonly (readonly [string, Figure])[] {
   const status =
     (figure: (status: NonNullable<MemberFacts['status']['value']>) => Prose[number] | undefined): Figure =>
     ({ status: { value } }) =>
@@ -81,10 +80,10 @@ function figures(wording: Wording, language: string): readonly (readonly [string
       const { value } = member.metrics;
       return value === undefined ? undefined : figure(value);
     };
-  const time = (fact: Fact<number>) => (fact.value === undefined ? undefined : millisecondsText(fact.value, l10n));
+  const time = (fact: Fact<number>) => (fact.value === undefined ? undefined : millisecondsText(fact.value));
   return [
     [l10n.t('Reachable'), member => (member.status.problem ? summaryOf(member.status, wording) : l10n.t('yes'))],
-    [l10n.t('Role'), ({ role }) => role && roleText(role, l10n)],
+    [l10n.t('Role'), ({ role }) => role && roleText(role)],
     [l10n.t('Version'), status(({ version }) => version)],
     [l10n.t('Address'), ({ endpoint, clientUrls }) => code(endpoint ?? clientUrls[0])],
     [l10n.t('Member ID'), ({ id }) => ({ code: id.toString(16) })],
@@ -105,16 +104,10 @@ function figures(wording: Wording, language: string): readonly (readonly [string
     [l10n.t('Quota'), quotaOf],
     [l10n.t('Keys'), metrics(({ keys }) => keys?.toLocaleString('en-US'))],
     [l10n.t('Watchers'), metrics(({ watchers }) => watchers?.toLocaleString('en-US'))],
-    [
-      l10n.t('Running since'),
-      metrics(({ startedAt }) => (startedAt === undefined ? undefined : dateText(startedAt, language))),
-    ],
+    [l10n.t('Running since'), metrics(({ startedAt }) => (startedAt === undefined ? undefined : dateText(startedAt)))],
     [l10n.t('Alarms'), ({ alarms }) => alarms.map(({ type }) => type).join(', ') || undefined],
     [l10n.t('Errors'), status(({ errors }) => errors.slice(0, 5).join(', ') || undefined)],
-    [
-      l10n.t('Certificate expires'),
-      ({ certificate }) => certificate?.value && dateText(certificate.value.validTo, language),
-    ],
+    [l10n.t('Certificate expires'), ({ certificate }) => certificate?.value && dateText(certificate.value.validTo)],
     [l10n.t('Hash'), ({ hash }) => hash?.value && { code: hash.value.hash.toString(16).padStart(8, '0') }],
     [l10n.t('Storage version'), status(({ storageVersion }) => code(storageVersion))],
     // If a member is not reachable, the first row contains the reason.
@@ -127,7 +120,7 @@ function quotaOf({ status, metrics }: MemberFacts): string | undefined {
   return quota ? bytesText(quota) : undefined;
 }
 
-function roleText(role: NonNullable<MemberFacts['role']>, l10n: Localization): Prose[number] {
+function roleText(role: NonNullable<MemberFacts['role']>): Prose[number] {
   const texts = {
     leader: { strong: l10n.t('leader') },
     follower: l10n.t('follower'),
@@ -140,9 +133,9 @@ function code(text: string | undefined): Prose[number] | undefined {
   return text === undefined ? undefined : { code: text };
 }
 
-function dateText(milliseconds: number, language: string): string {
+function dateText(milliseconds: number): string {
   const date = new Date(milliseconds);
-  return Number.isNaN(date.getTime()) ? nothing : dateTimeText(date, language);
+  return Number.isNaN(date.getTime()) ? nothing : dateTimeText(date, textLanguage);
 }
 
 function summaryOf({ problem }: Fact<unknown>, wording: Wording): string | undefined {

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { CheckId } from '../../core/health/healthReport';
 import { defaultThresholds } from '../../core/health/thresholds';
@@ -5,6 +6,7 @@ import { showErrorMessage, showWarningMessage } from '../../host/dialogs/dialogs
 import { shortened } from '../../host/dialogs/messageText';
 import { problemText } from '../../host/errors/problemText';
 import { commands, settings } from '../../host/ids';
+import { numberText } from '../../host/numberText';
 import { isThresholdName, type ThresholdProblem } from '../../host/thresholdSetting';
 import type { HealthOutcome } from './healthOutcome';
 import { verdictReason, verdictWord } from './healthVerdict';
@@ -29,11 +31,11 @@ export class ThresholdNotice {
     if (first === undefined) {
       return;
     }
-    const openSettings = vscode.l10n.t('Open Settings');
+    const openSettings = l10n.t('Open Settings');
     const sentence = [
-      thresholdProblemSentence(first, vscode.l10n),
-      vscode.l10n.t('The default is used instead.'),
-      ...(others.length > 0 ? [vscode.l10n.t('Further problems: {0}.', others.length)] : []),
+      thresholdProblemSentence(first),
+      l10n.t('The default is used instead.'),
+      ...(others.length > 0 ? [l10n.t('Further problems: {0}.', numberText(others.length))] : []),
     ].join(' ');
     if ((await showWarningMessage(sentence, openSettings)) === openSettings) {
       await vscode.commands.executeCommand('workbench.action.openSettings', place);
@@ -42,7 +44,7 @@ export class ThresholdNotice {
 }
 
 /** Returns a sentence with the problem, the setting, and the expected value. */
-function thresholdProblemSentence({ path, kind }: ThresholdProblem, l10n: typeof vscode.l10n): string {
+function thresholdProblemSentence({ path, kind }: ThresholdProblem): string {
   const where = shortened(path === '' ? place : `${place}.${path}`);
   const texts: Readonly<Record<ThresholdProblem['kind'], string>> = {
     notAnObject: l10n.t('{0} must be an object.', where),
@@ -72,12 +74,11 @@ async function notify(outcome: HealthOutcome, problems: ReadonlySet<CheckId>, wo
   const views = outcome.kind === 'examined' ? checkViews(outcome, wording).filter(({ id }) => problems.has(id)) : [];
   const grave = views.filter(({ id }) => !securityChecks.has(id));
   const isCritical = outcome.kind === 'unreached' || grave.some(({ status }) => status === 'critical');
-  const reason =
-    outcome.kind === 'examined' ? verdictReason(views, wording.l10n) : problemText(outcome.error, wording).sentence;
+  const reason = outcome.kind === 'examined' ? verdictReason(views) : problemText(outcome.error, wording).sentence;
   const verdict = isCritical ? 'critical' : 'warning';
-  const word = isCritical || grave.length > 0 ? `${verdictWord(verdict, wording.l10n)}. ` : '';
+  const word = isCritical || grave.length > 0 ? `${verdictWord(verdict)}. ` : '';
   const message = `${shortened(name)}: ${word}${shortened(reason)}`;
-  const showReport = vscode.l10n.t('Show the Report');
+  const showReport = l10n.t('Show the Report');
   const show = isCritical ? showErrorMessage : showWarningMessage;
   if ((await show(message, showReport)) === showReport) {
     await vscode.commands.executeCommand(commands.showHealthReport, { connectionId });

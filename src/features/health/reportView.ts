@@ -1,8 +1,9 @@
+import * as l10n from '@vscode/l10n';
 import type { CheckId } from '../../core/health';
 import { etcdctlCommand } from '../../host/connections/etcdctlCommand';
-import type { Localization } from '../../host/dialogs/messageText';
 import { problemText } from '../../host/errors/problemText';
 import { commands } from '../../host/ids';
+import { numberText, textLanguage } from '../../host/numberText';
 import type { ReportTab } from '../../host/panels/reportTabs';
 import {
   type Level,
@@ -60,18 +61,15 @@ const levels: Readonly<Record<CheckView['status'], Level>> = {
 
 export interface ReportOptions {
   readonly wording: Wording;
-  /** A BCP 47 tag, for dates. */
-  readonly language: string;
   /** Why the report may be outdated. */
   readonly outdated?: OutdatedReason | undefined;
 }
 
 /** Returns the report of a health check: the findings that require attention, then everything else, folded. */
 export function healthReport(outcome: HealthOutcome, options: ReportOptions): ReportView {
-  const { l10n } = options.wording;
   return {
     title: l10n.t('Health'),
-    ...(options.outdated && { notice: prose(outdatedText(options.outdated, l10n)) }),
+    ...(options.outdated && { notice: prose(outdatedText(options.outdated)) }),
     ...(outcome.kind === 'examined' ? examined(outcome, options) : unreached(outcome, options)),
     actions: [
       { id: commands.copyHealthSummary, label: l10n.t('Copy Summary') },
@@ -82,10 +80,7 @@ export function healthReport(outcome: HealthOutcome, options: ReportOptions): Re
 }
 
 /** Returns the report for a tab of an earlier window. */
-export function missingReport(
-  { name, takenAt }: Pick<ReportTab<HealthOutcome>, 'name' | 'takenAt'>,
-  { wording: { l10n }, language }: Omit<ReportOptions, 'outdated'>,
-): ReportView {
+export function missingReport({ name, takenAt }: Pick<ReportTab<HealthOutcome>, 'name' | 'takenAt'>): ReportView {
   return {
     title: l10n.t('Health'),
     facts: [name],
@@ -93,7 +88,7 @@ export function missingReport(
       level: 'information',
       sentence: l10n.t('The current health is unknown.'),
       detail: l10n.t('The report of {time} was not kept when the window reloaded.', {
-        time: dateTimeText(takenAt, language),
+        time: dateTimeText(takenAt, textLanguage),
       }),
     },
     sections: [],
@@ -107,29 +102,28 @@ function checkAction(label: string): ReportAction {
 
 type Content = Pick<ReportView, 'facts' | 'verdict' | 'sections'>;
 
-function examined(result: HealthResult, { wording, language }: ReportOptions): Content {
+function examined(result: HealthResult, { wording }: ReportOptions): Content {
   const { configuration, facts, report } = result;
-  const { l10n } = wording;
   const views = checkViews(result, wording);
-  const [reason = '', ...others] = verdictReasons(views, l10n);
+  const [reason = '', ...others] = verdictReasons(views);
   const isGrave = report.verdict === 'critical' || report.verdict === 'warning';
   const detail = [
-    ...(report.notChecked.length > 0 ? [notCheckedText(report, views, l10n)] : []),
+    ...(report.notChecked.length > 0 ? [notCheckedText(report, views)] : []),
     ...(isGrave ? others.map(sentence => `${sentence}.`) : [`${reason}.`]),
-    countsText(report, l10n),
+    countsText(report),
   ].join(' ');
   return {
     facts: [
       configuration.name,
-      ...clusterText(facts, l10n),
-      dateTimeText(report.takenAt, language),
-      l10n.t('took {time}', { time: millisecondsText(report.durationMilliseconds, l10n) }),
+      ...clusterText(facts),
+      dateTimeText(report.takenAt, textLanguage),
+      l10n.t('took {time}', { time: millisecondsText(report.durationMilliseconds) }),
     ],
     verdict: isGrave
       ? { level: report.verdict === 'critical' ? 'bad' : 'warning', sentence: reason, detail }
       : goodIfSeen(
           report.notChecked.length === 0,
-          { sentence: verdictWord(report.verdict, l10n), detail },
+          { sentence: verdictWord(report.verdict), detail },
           {
             level: 'information',
             sentence: l10n.t('No problem was found, but not everything could be checked'),
@@ -137,30 +131,22 @@ function examined(result: HealthResult, { wording, language }: ReportOptions): C
           },
         ),
     sections: [
-      ...findingSection(result, views, wording),
-      memberSection(result, wording, language),
-      ...noteSection(views, wording),
-      ...unknownSection(views, wording),
-      ...passedSection(result, views, wording),
+      ...findingSection(result, views),
+      memberSection(result, wording),
+      ...noteSection(views),
+      ...unknownSection(views),
+      ...passedSection(result, views),
     ],
   };
 }
 
 /** Returns what is missing before the cluster can be called healthy. */
-function notCheckedText(
-  { notChecked }: HealthResult['report'],
-  views: readonly CheckView[],
-  l10n: Localization,
-): string {
+function notCheckedText({ notChecked }: HealthResult['report'], views: readonly CheckView[]): string {
   const names = views.filter(({ id }) => notChecked.includes(id)).map(({ name }) => name);
   return l10n.t('Not checked: {names}.', { names: names.join(', ') });
 }
 
-function findingSection(
-  { facts }: HealthResult,
-  views: readonly CheckView[],
-  { l10n }: Wording,
-): readonly ReportSection[] {
+function findingSection({ facts }: HealthResult, views: readonly CheckView[]): readonly ReportSection[] {
   const isPossible = (remedy: Remedy) => possibleWithoutQuorum.has(remedy) || facts.quorum?.isProven !== false;
   const urgent = views.filter(({ status }) => status === 'critical' || status === 'warning');
   const shown = new Set<string>();
@@ -174,7 +160,7 @@ function findingSection(
     return {
       level: levels[status],
       title: found,
-      items: shortList(named, { l10n }),
+      items: shortList(named),
       paragraphs: [
         { text: prose(why) },
         { label: l10n.t('What to do'), text: prose(advice.text) },
@@ -182,7 +168,7 @@ function findingSection(
       ],
       // As one block: the commands build on each other.
       commands: commandsToShow.length === 0 ? [] : [commandsToShow.join('\n')],
-      ...actionsOf((advice.remedies ?? usualRemedy(view)).filter(isPossible), l10n),
+      ...actionsOf((advice.remedies ?? usualRemedy(view)).filter(isPossible)),
     };
   });
   return findings.length === 0 ? [] : [{ title: l10n.t('What needs attention'), findings }];
@@ -195,7 +181,7 @@ function usualRemedy(view: Pick<CheckView, 'id' | 'members'>): readonly Remedy[]
   return remedy ? [remedy] : [];
 }
 
-function actionsOf(remedies: readonly Remedy[], l10n: Wording['l10n']): Pick<ReportFinding, 'action' | 'nextAction'> {
+function actionsOf(remedies: readonly Remedy[]): Pick<ReportFinding, 'action' | 'nextAction'> {
   const labels: Readonly<Record<Remedy, string>> = {
     editConnection: l10n.t('Edit Connection…'),
     editPeerUrls: l10n.t('Edit Peer URLs…'),
@@ -211,9 +197,9 @@ function actionsOf(remedies: readonly Remedy[], l10n: Wording['l10n']): Pick<Rep
   return { ...(action && { action }), ...(nextAction && { nextAction }) };
 }
 
-function shortList(lines: readonly Prose[], { l10n }: Pick<Wording, 'l10n'>): readonly Prose[] {
+function shortList(lines: readonly Prose[]): readonly Prose[] {
   const more = lines.length - maxNamed;
-  return more > 0 ? [...lines.slice(0, maxNamed), [l10n.t('and {count} more', { count: more })]] : lines;
+  return more > 0 ? [...lines.slice(0, maxNamed), [l10n.t('and {count} more', { count: numberText(more) })]] : lines;
 }
 
 /** Returns the members with a problem, or all members if the problem is a difference between them. */
@@ -239,7 +225,7 @@ function joined(parts: Prose): Prose {
 }
 
 /** Returns details of passed checks that are useful, but require no attention. */
-function noteSection(views: readonly CheckView[], { l10n }: Wording): readonly ReportSection[] {
+function noteSection(views: readonly CheckView[]): readonly ReportSection[] {
   const notes = views.filter(({ status, items }) => status === 'ok' && items.length > 0);
   const findings = notes.map(
     ({ found, items, advice }): ReportFinding => ({
@@ -250,27 +236,24 @@ function noteSection(views: readonly CheckView[], { l10n }: Wording): readonly R
       commands: [],
     }),
   );
-  const title = notes.length === 1 ? l10n.t('1 note') : l10n.t('{count} notes', { count: notes.length });
+  const title = notes.length === 1 ? l10n.t('1 note') : l10n.t('{count} notes', { count: numberText(notes.length) });
   return findings.length === 0 ? [] : [{ title, isFolded: true, findings }];
 }
 
 /** Returns the checks without a result, grouped by reason. */
-function unknownSection(views: readonly CheckView[], { l10n }: Wording): readonly ReportSection[] {
+function unknownSection(views: readonly CheckView[]): readonly ReportSection[] {
   const unknown = views.filter(({ status }) => status === 'unknown');
   const reasons = new Map<string, string[]>();
   for (const { name, found } of unknown) {
     reasons.set(found, [...(reasons.get(found) ?? []), name]);
   }
   const items = [...reasons].map(([reason, names]): Prose => [{ strong: `${names.join(', ')}.` }, ' ', reason]);
-  const title = unknown.length === 1 ? l10n.t('1 unknown') : l10n.t('{count} unknown', { count: unknown.length });
+  const title =
+    unknown.length === 1 ? l10n.t('1 unknown') : l10n.t('{count} unknown', { count: numberText(unknown.length) });
   return items.length === 0 ? [] : [{ title, isFolded: true, items }];
 }
 
-function passedSection(
-  { facts }: HealthResult,
-  views: readonly CheckView[],
-  { l10n }: Wording,
-): readonly ReportSection[] {
+function passedSection({ facts }: HealthResult, views: readonly CheckView[]): readonly ReportSection[] {
   const passed = views.filter(({ status }) => status === 'ok');
   if (passed.length === 0) {
     return [];
@@ -284,7 +267,7 @@ function passedSection(
   });
   return [
     {
-      title: passed.length === 1 ? l10n.t('1 passed') : l10n.t('{count} passed', { count: passed.length }),
+      title: passed.length === 1 ? l10n.t('1 passed') : l10n.t('{count} passed', { count: numberText(passed.length) }),
       isFolded: true,
       ...(absent.size > 0 && {
         text: [l10n.t('Members that are not reachable are not included:'), ' ', ...codes([...absent]), '.'],
@@ -295,12 +278,11 @@ function passedSection(
 }
 
 /** Returns the report for a cluster without a reachable member. */
-function unreached(outcome: Unreached, { wording, language }: ReportOptions): Content {
+function unreached(outcome: Unreached, { wording }: ReportOptions): Content {
   const { configuration, error, takenAt } = outcome;
-  const { l10n } = wording;
   const [sentence = '', ...others] = problemText(error, wording).sentence.split(/(?<=\.) /);
   return {
-    facts: [configuration.name, dateTimeText(takenAt, language)],
+    facts: [configuration.name, dateTimeText(takenAt, textLanguage)],
     verdict: { level: 'bad', sentence: sentence.replace(/\.$/, ''), detail: others.join(' ') },
     sections: [
       {
@@ -311,7 +293,7 @@ function unreached(outcome: Unreached, { wording, language }: ReportOptions): Co
                 'Check that a majority of the members is running, and that they can connect to each other on their peer port, usually 2380. With TLS, each needs a valid peer certificate with its own address. These endpoints were tried:',
               )
             : configuration.endpoints.length === 1
-              ? `${l10n.t('The only endpoint of this connection is not reachable.')} ${onlyEndpointAdvice(l10n)}`
+              ? `${l10n.t('The only endpoint of this connection is not reachable.')} ${onlyEndpointAdvice()}`
               : l10n.t('None of these endpoints is reachable from this machine:'),
         ],
         items: configuration.endpoints.map(endpoint => [{ code: endpoint }]),
@@ -326,7 +308,7 @@ function unreached(outcome: Unreached, { wording, language }: ReportOptions): Co
         commands: [
           [
             etcdctlCommand(['endpoint', 'health', '-w', 'table'], configuration),
-            ...inspectProcesses(storesKubernetes(outcome), l10n),
+            ...inspectProcesses(storesKubernetes(outcome)),
           ].join('\n'),
         ],
       },

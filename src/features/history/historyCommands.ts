@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { readPast } from '../../core/keyspace/readKey';
 import { chooseConnection, pickConnection } from '../../host/dialogs/chooseConnection';
@@ -18,7 +19,7 @@ import { isRevisionRow, type RevisionRow, type SourcedRevision } from './revisio
 /** Shows the keyspace at an earlier revision in the tree: that of a row in the history, or one that the user enters. */
 export async function browseAtRevision(services: Services, target: unknown): Promise<void> {
   const { connections } = services;
-  const title = vscode.l10n.t('Browse at Revision');
+  const title = l10n.t('Browse at Revision');
   const connection = await chooseConnection(services, target, { title });
   if (!connection) {
     return;
@@ -36,9 +37,9 @@ export async function browseAtRevision(services: Services, target: unknown): Pro
 /** Shows the current revision in the tree again. */
 export async function browseNow({ connections }: Services): Promise<void> {
   const connection = await pickConnection(connections, {
-    title: vscode.l10n.t('Back to Current Revision'),
+    title: l10n.t('Back to Current Revision'),
     applies: ({ browsedRevision }) => browsedRevision !== undefined,
-    none: vscode.l10n.t('Every connection already shows its current revision.'),
+    none: l10n.t('Every connection already shows its current revision.'),
   });
   if (connection) {
     connections.browseAt(connection.configuration.id, undefined);
@@ -54,14 +55,14 @@ export async function showHistory(services: Services, view: HistoryView, given: 
 }
 
 async function askForKey(services: Services): Promise<KeyTarget | undefined> {
-  const title = vscode.l10n.t('Show History');
+  const title = l10n.t('Show History');
   const connection = await chooseConnection(services, undefined, { title });
   const typed =
     connection &&
     (await showInputBox({
       title: `${title}: ${shortened(connection.configuration.name)}`,
-      prompt: vscode.l10n.t('The full key. Deleted keys have a history too.'),
-      validateInput: text => prefixProblem(text, vscode.l10n),
+      prompt: l10n.t('The full key. Deleted keys have a history too.'),
+      validateInput: text => prefixProblem(text),
     }));
   return connection && typed ? { connectionId: connection.configuration.id, key: keyFromInput(typed) } : undefined;
 }
@@ -78,7 +79,7 @@ async function readableRow(services: Services, view: HistoryView, row: RevisionR
       const found = (await view.refresh()).find(({ written: { modRevision } }) => modRevision === written.modRevision);
       if (!found) {
         void showInformationMessage(
-          vscode.l10n.t(
+          l10n.t(
             'Revision {0} was compacted and can no longer be read. It was removed from the history.',
             numberText(written.modRevision),
           ),
@@ -106,7 +107,7 @@ export async function openRevision(services: Services, view: HistoryView, given:
     );
   } else {
     void showInformationMessage(
-      vscode.l10n.t('The key was deleted at this revision, and its previous value can no longer be read.'),
+      l10n.t('The key was deleted at this revision, and its previous value can no longer be read.'),
     );
   }
 }
@@ -131,7 +132,7 @@ export async function compareWithCurrent(services: Services, view: HistoryView, 
   const row = isRevisionRow(given) ? await readableRow(services, view, given) : undefined;
   if (row) {
     const shown = row.written.type === 'put' ? row.written : (row.previous ?? row.written);
-    const now = vscode.l10n.t('{0} ↔ current', numberText(shown.modRevision));
+    const now = l10n.t('{0} ↔ current', numberText(shown.modRevision));
     await compare(uriAt(row, shown), uriFromKey({ connectionId: row.subjectId, key: row.key }), titleOf(row, now));
   }
 }

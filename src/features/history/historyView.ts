@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { hasCode } from '../../core/base/errors';
@@ -145,7 +146,7 @@ export class HistoryView implements Disposable, vscode.TreeDataProvider<Revision
     this.loading.abort();
     this.loading = new AbortController();
     const { signal } = this.loading;
-    const title = vscode.l10n.t("Reading the history of '{0}'", shortened(keyText(key)));
+    const title = l10n.t("Reading the history of '{0}'", shortened(keyText(key)));
     try {
       const history = await withCancellableProgress(title, signal, (_report, either) =>
         joinedHistory(this.services, target, { signal: either }),
@@ -217,16 +218,16 @@ function removeRepeatedOrigins(rows: readonly RevisionRow[]): void {
 function messageOf({ revisions, end }: KeyHistory): string | undefined {
   if (revisions.length === 0) {
     return end === 'limit'
-      ? vscode.l10n.t('The key does not exist, and the latest revisions have no events for it.')
-      : vscode.l10n.t('No revision of this key can be read: it never existed, or its revisions were compacted.');
+      ? l10n.t('The key does not exist, and the latest revisions have no events for it.')
+      : l10n.t('No revision of this key can be read: it never existed, or its revisions were compacted.');
   }
   switch (end) {
     case 'beginning':
       return undefined;
     case 'compacted':
       // If the oldest revision created the key, there are no earlier ones to show.
-      return revisions[0]?.version === 1n ? undefined : vscode.l10n.t('Older revisions were compacted.');
+      return revisions[0]?.version === 1n ? undefined : l10n.t('Older revisions were compacted.');
     case 'limit':
-      return vscode.l10n.t('Older revisions were not searched.');
+      return l10n.t('Older revisions were not searched.');
   }
 }

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { registerCommand, registerCommands } from '../../host/commandRegistry';
@@ -45,5 +46,5 @@ function decorationOfPast({ scheme, query }: vscode.Uri): vscode.FileDecoration 
   const [, revision] = scheme === keyScheme ? (/^revision=(\d+)/.exec(query) ?? []) : [];
   return revision === undefined
     ? undefined
-    : new vscode.FileDecoration('↺', vscode.l10n.t('as it was at revision {0}', numberText(BigInt(revision))));
+    : new vscode.FileDecoration('↺', l10n.t('as it was at revision {0}', numberText(BigInt(revision))));
 }

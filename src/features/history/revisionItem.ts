@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { leaseText } from '../../core/base/keyValue';
 import type { KeyRevision } from '../../core/keyspace/history/liveHistory';
@@ -18,7 +19,7 @@ import type { RevisionRow } from './revisionRow';
 export function revisionItem(row: RevisionRow, source?: string): vscode.TreeItem {
   const { written, previous, details } = row;
   const { modRevision, type } = written;
-  const revision = vscode.l10n.t('Revision {0}', numberText(modRevision));
+  const revision = l10n.t('Revision {0}', numberText(modRevision));
   const time = details?.origin?.kind === 'writer' ? details.origin.time : undefined;
   const item = new vscode.TreeItem(time === undefined ? revision : timeText(time));
   const notes = [...notesOf(row), ...sourceNotes(row.written, source)];
@@ -26,13 +27,13 @@ export function revisionItem(row: RevisionRow, source?: string): vscode.TreeItem
   item.id = `${modRevision}`;
   item.description = [...(seen ? [shortTimeSpan(seen)] : []), ...notes].join(' · ');
   item.iconPath = new vscode.ThemeIcon(iconOf(row));
-  item.tooltip = [...tooltipOf(row), ...(seen ? [vscode.l10n.t('Time: {0}', timeSpanText(seen))] : [])].join('\n');
+  item.tooltip = [...tooltipOf(row), ...(seen ? [l10n.t('Time: {0}', timeSpanText(seen))] : [])].join('\n');
   const isComparable = type === 'put' && previous !== undefined;
   // package.json matches these tokens with `viewItem`.
   item.contextValue = ['revision', type, ...(isComparable ? ['comparable'] : [])].join(' ');
   item.command = isComparable
-    ? { command: commands.compareWithPrevious, title: vscode.l10n.t('Compare with Previous'), arguments: [row] }
-    : { command: commands.openRevision, title: vscode.l10n.t('Open This Revision'), arguments: [row] };
+    ? { command: commands.compareWithPrevious, title: l10n.t('Compare with Previous'), arguments: [row] }
+    : { command: commands.openRevision, title: l10n.t('Open This Revision'), arguments: [row] };
   item.accessibilityInformation = {
     label: [
       revision,
@@ -47,9 +48,9 @@ export function revisionItem(row: RevisionRow, source?: string): vscode.TreeItem
 /** Says where a revision is from, and what is uncertain about it. */
 function sourceNotes({ isLikely, isValueMissing }: KeyRevision, source: string | undefined): string[] {
   return [
-    ...(source === undefined ? [] : [vscode.l10n.t('from {0}', nameText(source))]),
-    ...(isLikely ? [vscode.l10n.t('revision is an estimate')] : []),
-    ...(isValueMissing ? [vscode.l10n.t('value not available')] : []),
+    ...(source === undefined ? [] : [l10n.t('from {0}', nameText(source))]),
+    ...(isLikely ? [l10n.t('revision is an estimate')] : []),
+    ...(isValueMissing ? [l10n.t('value not available')] : []),
   ];
 }
 
@@ -64,9 +65,9 @@ function iconOf({ written }: RevisionRow): string {
 function notesOf({ written, previous, details }: RevisionRow): string[] {
   const { change, kind, origin } = details ?? {};
   const notes = [
-    change ? changeWords({ change, ...(kind !== undefined && { kind }) }, vscode.l10n, true) : '',
-    origin?.kind === 'writer' ? vscode.l10n.t('by {0}', nameText(origin.manager.name)) : '',
-    origin?.kind === 'thisWindow' ? vscode.l10n.t('by etcdscope') : '',
+    change ? changeWords({ change, ...(kind !== undefined && { kind }) }, true) : '',
+    origin?.kind === 'writer' ? l10n.t('by {0}', nameText(origin.manager.name)) : '',
+    origin?.kind === 'thisWindow' ? l10n.t('by etcdscope') : '',
   ].filter(note => note !== '');
   return notes.length > 0 ? notes : [whatHappened(written, previous)];
 }
@@ -74,9 +75,9 @@ function notesOf({ written, previous, details }: RevisionRow): string[] {
 /** etcd does not record whether a key with a lease was deleted or has expired. */
 function whatHappened({ type, version }: KeyRevision, previous: KeyRevision | undefined): string {
   if (type === 'delete') {
-    return (previous?.lease ?? 0n) === 0n ? vscode.l10n.t('deleted') : vscode.l10n.t('expired or deleted');
+    return (previous?.lease ?? 0n) === 0n ? l10n.t('deleted') : l10n.t('expired or deleted');
   }
-  return version === 1n ? vscode.l10n.t('created') : vscode.l10n.t('changed');
+  return version === 1n ? l10n.t('created') : l10n.t('changed');
 }
 
 /** Returns plain text, because names of managers come from the cluster. */
@@ -84,24 +85,20 @@ function tooltipOf({ written, previous, details }: RevisionRow): string[] {
   const { modRevision, createRevision, version, lease, type } = written;
   if (type === 'delete') {
     return [
-      vscode.l10n.t('Deleted at revision {0}', numberText(modRevision)),
+      l10n.t('Deleted at revision {0}', numberText(modRevision)),
       ...((previous?.lease ?? 0n) === 0n
         ? []
-        : [vscode.l10n.t('It had a lease. If its client did not renew that in time, the key has expired.')]),
+        : [l10n.t('It had a lease. If its client did not renew that in time, the key has expired.')]),
     ];
   }
   return [
-    vscode.l10n.t('Written at revision {0}', numberText(modRevision)),
+    l10n.t('Written at revision {0}', numberText(modRevision)),
     ...(details?.origin ? writerLines(details.origin) : []),
     // The write-ahead log can begin after the key was created.
     version === 0n
-      ? vscode.l10n.t('It is unknown when the key was created')
-      : vscode.l10n.t(
-          'Version {0} since it was created at revision {1}',
-          numberText(version),
-          numberText(createRevision),
-        ),
-    ...(lease === 0n ? [] : [vscode.l10n.t('Lease {0}', leaseText(lease))]),
+      ? l10n.t('It is unknown when the key was created')
+      : l10n.t('Version {0} since it was created at revision {1}', numberText(version), numberText(createRevision)),
+    ...(lease === 0n ? [] : [l10n.t('Lease {0}', leaseText(lease))]),
     ...(details ? [quantityText(details.size, 'bytes', textLanguage)] : []),
   ];
 }
@@ -110,25 +107,25 @@ function writerLines(origin: WriteOrigin): string[] {
   if (origin.kind === 'writer') {
     const { manager, time } = origin;
     return [
-      vscode.l10n.t('Written by {0}', managerText(manager)),
-      ...(time === undefined ? [] : [vscode.l10n.t('Written at {0}', isoText(time))]),
+      l10n.t('Written by {0}', managerText(manager)),
+      ...(time === undefined ? [] : [l10n.t('Written at {0}', isoText(time))]),
     ];
   }
   if (origin.kind === 'thisWindow') {
-    return [vscode.l10n.t('Written by etcdscope in this window, bypassing the API server')];
+    return [l10n.t('Written by etcdscope in this window, bypassing the API server')];
   }
   const { notBefore } = origin;
   return [
-    vscode.l10n.t('The object does not record who wrote it'),
+    l10n.t('The object does not record who wrote it'),
     ...(origin.kind === 'unknown' ? [] : [lastManagerText(origin)]),
-    ...(notBefore === undefined ? [] : [vscode.l10n.t('Not before {0}', isoText(notBefore))]),
+    ...(notBefore === undefined ? [] : [l10n.t('Not before {0}', isoText(notBefore))]),
   ];
 }
 
 function lastManagerText({ manager, field }: Extract<WriteOrigin, { kind: 'lastManager' }>): string {
   return field === undefined
-    ? vscode.l10n.t('Last manager of the object at that time: {0}', managerText(manager))
-    : vscode.l10n.t('Last manager of {0}: {1}', shortened(field), managerText(manager));
+    ? l10n.t('Last manager of the object at that time: {0}', managerText(manager))
+    : l10n.t('Last manager of {0}: {1}', shortened(field), managerText(manager));
 }
 
 function managerText({ name, subresource }: FieldManager): string {

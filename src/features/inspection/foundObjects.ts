@@ -1,4 +1,5 @@
-import type { Localization } from '../../host/dialogs/messageText';
+import * as l10n from '@vscode/l10n';
+import { numberText } from '../../host/numberText';
 import type { Prose } from '../../protocol/report';
 import { shownKey } from './shownKey';
 
@@ -14,10 +15,10 @@ export interface FoundObjects {
 export const maxNamed = 10;
 
 /** Returns the list of a finding: the first keys, and how many more there are. */
-export function keyItems({ keys, count }: FoundObjects, l10n: Localization): readonly Prose[] {
+export function keyItems({ keys, count }: FoundObjects): readonly Prose[] {
   const named = keys.slice(0, maxNamed).map((key): Prose => [{ code: shownKey(key) }]);
   const rest = count - named.length;
-  return rest > 0 ? [...named, [l10n.t('and {count} more', { count: rest })]] : named;
+  return rest > 0 ? [...named, [l10n.t('and {count} more', { count: numberText(rest) })]] : named;
 }
 
 /** Returns the text for a number of things. */
@@ -26,7 +27,7 @@ export function counted(count: number, one: string, more: (count: number) => str
 }
 
 /** Returns the note of a report about all objects, if the search for API servers ended early. */
-export function otherRegistriesText(l10n: Localization): string {
+export function otherRegistriesText(): string {
   return l10n.t(
     'There can be objects of other API servers: this etcd has too many keys outside their known prefixes to search all of them.',
   );

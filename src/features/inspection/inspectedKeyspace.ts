@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import type { ReadOptions } from '../../core/inspection';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { decrypting } from '../../host/atRest/decrypting';
@@ -26,7 +26,7 @@ export async function chooseKeyspace(
     title,
     ...(isLiveOnly && {
       applies: ({ configuration }) => configuration.snapshot === undefined,
-      none: vscode.l10n.t('There is no connection to a cluster. Add one first.'),
+      none: l10n.t('There is no connection to a cluster. Add one first.'),
     }),
   });
   return connection && inspectedKeyspace(services, connection);

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { Area } from '../../core/inspection';
 import { isLive } from '../../host/connections/connection';
@@ -19,7 +20,6 @@ export async function offerActions(
   connectionId: string,
   { key, isPrefix }: Pick<Area, 'key' | 'isPrefix'>,
 ): Promise<void> {
-  const { l10n } = vscode;
   const connection = connections.find(connectionId);
   const choices: readonly Choice[] = isPrefix
     ? [

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { showQuickPick } from '../../host/dialogs/dialogs';
 import { shortened } from '../../host/dialogs/messageText';
@@ -18,15 +19,15 @@ export async function pickObject(
   const { resource, count, keys } = found;
   const placeHolder =
     count > keys.length
-      ? vscode.l10n.t('Choose one of the first {0} of {1} objects', keys.length, numberText(count))
-      : vscode.l10n.t('Choose an object');
+      ? l10n.t('Choose one of the first {0} of {1} objects', numberText(keys.length), numberText(count))
+      : l10n.t('Choose an object');
   const [only] = keys;
   if (count === 1 && only) {
     await vscode.commands.executeCommand(command, { connectionId, key: only });
     return;
   }
   const items = keys.map(key => ({ label: shownKey(key), key }));
-  const chosen = await showQuickPick(items, { title: shortened(resource) || vscode.l10n.t('Objects'), placeHolder });
+  const chosen = await showQuickPick(items, { title: shortened(resource) || l10n.t('Objects'), placeHolder });
   if (chosen) {
     await vscode.commands.executeCommand(command, { connectionId, key: chosen.key });
   }

@@ -1,4 +1,5 @@
 import { homedir } from 'node:os';
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { EtcdscopeError } from '../../core/base/errors';
 import {
@@ -32,7 +33,7 @@ import {
 import { shortened } from '../../host/dialogs/messageText';
 import { withCancellableProgress } from '../../host/dialogs/progress';
 import { markdownOfReport } from '../../host/dialogs/reportMarkdown';
-import { localization, numberText } from '../../host/numberText';
+import { numberText } from '../../host/numberText';
 import type { Services } from '../../host/services';
 import { findExistingEncryption } from './existingEncryption';
 import { showRollout } from './rolloutDocument';
@@ -42,7 +43,7 @@ import { rolloutView } from './rolloutView';
 import { runningServers } from './runningServers';
 import { saveKeyFile } from './saveKeyFile';
 
-const title = () => vscode.l10n.t('Create EncryptionConfiguration');
+const title = () => l10n.t('Create EncryptionConfiguration');
 
 /** The content of the file to create. */
 interface Draft {
@@ -70,23 +71,20 @@ export async function createConfiguration(
   const rollout = { path, keyName: draft.keyName };
   if (!connection) {
     const { file } = await readRolloutFile(rollout);
-    await showRollout(
-      draft.keyName,
-      markdownOfReport(rolloutView({ file, servers: [], checked: [] }, { l10n: localization, numberText })),
-    );
+    await showRollout(draft.keyName, markdownOfReport(rolloutView({ file, servers: [], checked: [] }, {})));
   }
   // Not awaited: the command is complete, even if the user ignores the message.
-  offerFile(path, draft.text).catch(() => showErrorMessage(vscode.l10n.t('{0} cannot be opened.', path)));
+  offerFile(path, draft.text).catch(() => showErrorMessage(l10n.t('{0} cannot be opened.', path)));
   return rollout;
 }
 
 /** Offers to open the file. It contains keys that decrypt every Secret, so it is only shown if the user asks for it. */
 async function offerFile(file: string, text: string): Promise<void> {
-  const open = vscode.l10n.t('Open File');
+  const open = l10n.t('Open File');
   const hasKeys = text.includes('secret:');
   const created = hasKeys
-    ? vscode.l10n.t('Created {0}. It contains the keys in plaintext, and only you can read it.', file)
-    : vscode.l10n.t('Created {0}. It contains no keys.', file);
+    ? l10n.t('Created {0}. It contains the keys in plaintext, and only you can read it.', file)
+    : l10n.t('Created {0}. It contains no keys.', file);
   if ((await showInformationMessage(created, open)) === open) {
     const document = await vscode.workspace.openTextDocument(vscode.Uri.file(file));
     // With the language YAML, VS Code would suggest the words of this file, including the keys, in other YAML files.
@@ -99,7 +97,6 @@ async function askForDraft(
   { connections }: Pick<Services, 'connections'>,
   connection: Connection | undefined,
 ): Promise<Draft | undefined> {
-  const { l10n } = vscode;
   if (connection) {
     return firstDraft([connection], connection);
   }
@@ -136,7 +133,6 @@ async function askForDraft(
  * @param own The cluster for which the file is, if that is known. If it has encrypted objects, its key is rotated.
  */
 async function firstDraft(connections: readonly Connection[], own?: Connection): Promise<Draft | undefined> {
-  const { l10n } = vscode;
   const { encrypted, unknown } = await withCancellableProgress(
     l10n.t('Searching for encrypted objects'),
     undefined,
@@ -171,7 +167,7 @@ async function firstDraft(connections: readonly Connection[], own?: Connection):
 async function newDraft(own?: Connection): Promise<Draft | undefined> {
   const resources = await askResources({
     title: title(),
-    placeholder: vscode.l10n.t('Choose the resources to encrypt, which makes their reads and writes slower'),
+    placeholder: l10n.t('Choose the resources to encrypt, which makes their reads and writes slower'),
     picked: ['secrets'],
   });
   const provider = resources?.length ? await askProvider() : undefined;
@@ -189,7 +185,7 @@ async function newDraft(own?: Connection): Promise<Draft | undefined> {
 async function rotationDraft(own?: Connection): Promise<Draft | undefined> {
   const answer = await askConfigurationFile({
     title: title(),
-    placeHolder: vscode.l10n.t('Choose the EncryptionConfiguration that the API servers have loaded'),
+    placeHolder: l10n.t('Choose the EncryptionConfiguration that the API servers have loaded'),
     files: [own?.configuration.encryptionConfigurationFile],
   });
   if (answer?.file === undefined) {
@@ -214,7 +210,7 @@ async function rotationDraft(own?: Connection): Promise<Draft | undefined> {
 async function secondDraft(): Promise<Draft | undefined> {
   const answer = await askConfigurationFile({
     title: title(),
-    placeHolder: vscode.l10n.t('Choose the EncryptionConfiguration that all API servers have loaded'),
+    placeHolder: l10n.t('Choose the EncryptionConfiguration that all API servers have loaded'),
   });
   if (answer?.file === undefined) {
     return undefined;
@@ -223,10 +219,10 @@ async function secondDraft(): Promise<Draft | undefined> {
   const names = previous.entries.flatMap(({ providers }) => providers.flatMap(keyNamesOf));
   const choices = [...new Set(names)].filter(name => rolloutStage(previous, name) === 'read').map(label => ({ label }));
   if (choices.length === 0) {
-    void showInformationMessage(vscode.l10n.t('The file has no key that could encrypt in place of the current one.'));
+    void showInformationMessage(l10n.t('The file has no key that could encrypt in place of the current one.'));
     return undefined;
   }
-  const placeHolder = vscode.l10n.t('Choose the key that encrypts from then on');
+  const placeHolder = l10n.t('Choose the key that encrypts from then on');
   const chosen = await showQuickPick(choices, { title: title(), placeHolder, ignoreFocusOut: true });
   return chosen && { keyName: chosen.label, text: nextRolloutFile(previous, chosen.label) };
 }
@@ -244,7 +240,7 @@ async function isInUse(
   }
   const { reader } = state;
   const uses = await withCancellableProgress(
-    vscode.l10n.t('Checking that the API servers use this file'),
+    l10n.t('Checking that the API servers use this file'),
     undefined,
     async (_report, signal) => {
       const { prefixes, registries } = await configuredPrefixes(reader, configuration, await findRegistries(reader));
@@ -255,10 +251,10 @@ async function isInUse(
     return true;
   }
   void showWarningMessage(
-    vscode.l10n.t(
+    l10n.t(
       'The API servers do not use this file: their objects have different keys. Choose the file that they have loaded. If they have just loaded it, create any Secret first.',
     ),
-    { modal: true, detail: vscode.l10n.t('Nothing was written.') },
+    { modal: true, detail: l10n.t('Nothing was written.') },
   );
   return false;
 }
@@ -285,11 +281,10 @@ async function askProvider({
   readonly current?: string | undefined;
   readonly taken?: readonly string[];
 } = {}): Promise<LocalProviderKind | KmsPlugin | undefined> {
-  const { l10n } = vscode;
   const choices = localProviderKinds.map((provider, index) => {
     const { cipher, keyLengths, isAuthenticated, maxWrites } = localProviders[provider];
     const facts = [
-      l10n.t('{0} with a random {1}-bit key', cipher, 8 * (keyLengths.at(-1) ?? 0)),
+      l10n.t('{0} with a random {1}-bit key', cipher, numberText(8 * (keyLengths.at(-1) ?? 0))),
       isAuthenticated ? l10n.t('detects modified values') : l10n.t('does not detect modified values'),
       ...(maxWrites === undefined ? [] : [l10n.t('requires a new key every {0} writes', numberText(maxWrites))]),
     ];
@@ -312,27 +307,27 @@ async function askProvider({
 async function askPlugin(taken: readonly string[]): Promise<KmsPlugin | undefined> {
   const name = await showInputBox({
     title: title(),
-    prompt: vscode.l10n.t(
+    prompt: l10n.t(
       'A name for the plugin. It is part of every value that is encrypted with it, and cannot be changed later.',
     ),
     placeHolder: 'my-kms',
     validateInput: text =>
       taken.includes(text)
-        ? vscode.l10n.t('The file already has a plugin with this name.')
+        ? l10n.t('The file already has a plugin with this name.')
         : /^[A-Za-z0-9][A-Za-z0-9._-]{0,59}$/.test(text)
           ? undefined
-          : vscode.l10n.t('Use letters, digits, dots and hyphens.'),
+          : l10n.t('Use letters, digits, dots and hyphens.'),
   });
   const endpoint =
     name &&
     (await showInputBox({
       title: title(),
-      prompt: vscode.l10n.t('The socket of the plugin, as the API server sees it'),
+      prompt: l10n.t('The socket of the plugin, as the API server sees it'),
       value: 'unix:///var/run/kmsplugin/socket.sock',
       validateInput: text =>
         /^unix:\/\/\/?[@\w][\w./-]*$/.test(text)
           ? undefined
-          : vscode.l10n.t('Enter an address such as unix:///FOLDER/SOCKET.'),
+          : l10n.t('Enter an address such as unix:///FOLDER/SOCKET.'),
     }));
   return name && endpoint ? { name, endpoint } : undefined;
 }
@@ -345,7 +340,6 @@ async function hasSeveralServers({ state }: Connection): Promise<boolean> {
 }
 
 async function askWhetherSeveral(): Promise<boolean | undefined> {
-  const { l10n } = vscode;
   const choices = [
     { label: l10n.t('One API Server'), detail: l10n.t('One file: the new key is used immediately'), isSeveral: false },
     {

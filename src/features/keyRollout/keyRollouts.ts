@@ -1,4 +1,5 @@
 import { basename, dirname } from 'node:path';
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { askConfigurationFile } from '../../host/atRest/askConfigurationFile';
@@ -14,7 +15,7 @@ import { saveReport } from '../../host/dialogs/saveReport';
 import { errorSentence } from '../../host/errors/errorSentences';
 import { commands } from '../../host/ids';
 import { loadEncryption } from '../../host/lazy';
-import { localization, numberText } from '../../host/numberText';
+import { numberText } from '../../host/numberText';
 import { type ReportTab, ReportTabs } from '../../host/panels/reportTabs';
 import type { Services } from '../../host/services';
 import type { ReportView } from '../../protocol/report';
@@ -25,7 +26,7 @@ import { isWrittenByAll, type RolloutFacts, rolloutActions } from './rolloutStep
 import { canCreateNextFile, isComplete, rolloutView } from './rolloutView';
 import { saveKeyFile } from './saveKeyFile';
 
-const title = () => vscode.l10n.t('Rotate Encryption Key');
+const title = () => l10n.t('Rotate Encryption Key');
 
 /** The rollouts that this window follows, one tab per connection. */
 export class KeyRollouts implements Disposable {
@@ -42,7 +43,7 @@ export class KeyRollouts implements Disposable {
       new ReportTabs<'followed'>(services, {
         panel: 'keyRollout',
         icon: 'key',
-        title: name => vscode.l10n.t('Key Rollout: {0}', name),
+        title: name => l10n.t('Key Rollout: {0}', name),
         view: tab => this.viewOf(tab),
         act: (action, tab) => this.act(action, tab),
       }),
@@ -80,7 +81,6 @@ export class KeyRollouts implements Disposable {
     }
     // Whether the cluster has encrypted objects decides which file it needs.
     await liveStore(this.services.connections, connection.configuration.id);
-    const { l10n } = vscode;
     const choices = [
       {
         label: l10n.t('New Key…'),
@@ -172,8 +172,7 @@ export class KeyRollouts implements Disposable {
     const run = this.runs.get(connectionId) ?? this.start(connectionId);
     const words = {
       name,
-      l10n: localization,
-      numberText,
+
       ...(run?.error !== undefined && { problem: errorSentence(run.error, this.services.connections) }),
     };
     return run?.facts ? rolloutView(run.facts, words) : emptyView(name, words.problem, run !== undefined);
@@ -204,7 +203,6 @@ export class KeyRollouts implements Disposable {
   }
 
   private async export(tab: ReportTab<'followed'>): Promise<void> {
-    const { l10n } = vscode;
     const { connectionId, name } = tab;
     const { facts } = this.runs.get(connectionId) ?? {};
     const connection = this.services.connections.find(connectionId);
@@ -228,19 +226,19 @@ export class KeyRollouts implements Disposable {
   private async end(connectionId: string): Promise<void> {
     const connection = this.services.connections.find(connectionId);
     const facts = this.runs.get(connectionId)?.facts;
-    const confirmLabel = vscode.l10n.t('Stop Following');
+    const confirmLabel = l10n.t('Stop Following');
     const question =
       facts && isComplete(facts)
         ? {
-            message: vscode.l10n.t('Has every API server loaded {0}?', basename(facts.file.path)),
-            detail: vscode.l10n.t(
+            message: l10n.t('Has every API server loaded {0}?', basename(facts.file.path)),
+            detail: l10n.t(
               'Then the rollout is complete. Keep the earlier files as long as you keep backups of etcd that need them.',
             ),
             confirmLabel,
           }
         : {
-            message: vscode.l10n.t('Stop following this rollout?'),
-            detail: vscode.l10n.t(
+            message: l10n.t('Stop following this rollout?'),
+            detail: l10n.t(
               'It is not complete. No file and no object is changed. To follow it again, choose the file that the API servers have loaded.',
             ),
             confirmLabel,
@@ -264,7 +262,7 @@ export class KeyRollouts implements Disposable {
     const path = await saveKeyFile(question, () => this.nextFile(connectionId, run));
     if (path !== undefined) {
       await this.follow(connection, { ...run.rollout, path, keyName, previous }, run.facts?.use?.cleanSince);
-      void showInformationMessage(vscode.l10n.t('Created {0}. The next step is to load it on every API server.', path));
+      void showInformationMessage(l10n.t('Created {0}. The next step is to load it on every API server.', path));
     }
   }
 
@@ -273,7 +271,6 @@ export class KeyRollouts implements Disposable {
    * asked.
    */
   private async nextFile(connectionId: string, run: RolloutRun): Promise<string | undefined> {
-    const { l10n } = vscode;
     const { facts, rollout } = run;
     const { configuration, hash } = await readHashedConfiguration(rollout.path);
     if (!facts || hash !== facts.file.hash || !canCreateNextFile(facts)) {
@@ -304,7 +301,7 @@ export class KeyRollouts implements Disposable {
 }
 
 async function askForRollout(memory: RolloutMemory): Promise<Rollout | undefined> {
-  const placeHolder = vscode.l10n.t('Choose the EncryptionConfiguration that is being rolled out');
+  const placeHolder = l10n.t('Choose the EncryptionConfiguration that is being rolled out');
   const answer = await askConfigurationFile({ title: title(), placeHolder });
   if (answer?.file === undefined) {
     return undefined;
@@ -318,23 +315,21 @@ async function askForRollout(memory: RolloutMemory): Promise<Rollout | undefined
   const names = configuration.entries.flatMap(({ providers }) => providers.flatMap(keyNamesOf));
   const choices = [...new Set(names)].map(label => ({
     label,
-    description:
-      rolloutStage(configuration, label) === 'read' ? vscode.l10n.t('only decrypts') : vscode.l10n.t('encrypts'),
+    description: rolloutStage(configuration, label) === 'read' ? l10n.t('only decrypts') : l10n.t('encrypts'),
   }));
   if (choices.length === 0) {
-    void showWarningMessage(vscode.l10n.t('{0} has no keys.', answer.file));
+    void showWarningMessage(l10n.t('{0} has no keys.', answer.file));
     return undefined;
   }
   const chosen = await showQuickPick(choices, {
     title: title(),
-    placeHolder: vscode.l10n.t('Choose the new key'),
+    placeHolder: l10n.t('Choose the new key'),
     ignoreFocusOut: true,
   });
   return chosen && { path: answer.file, keyName: chosen.label };
 }
 
 function questionFor(facts: RolloutFacts): Parameters<typeof confirmDanger>[0] {
-  const { l10n } = vscode;
   const { file } = facts;
   if (file.stage === 'read') {
     return {
@@ -373,7 +368,6 @@ function nextName(path: string): string {
 
 /** Returns the page before the file was read, and after the rollout has ended. */
 function emptyView(name: string, problem: string | undefined, isStarting: boolean): ReportView {
-  const { l10n } = vscode;
   return {
     title: l10n.t('Key Rollout'),
     facts: [name],

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { documentName } from '../../host/dialogs/messageText';
 import { rolloutScheme } from '../../host/ids';
@@ -12,7 +13,7 @@ const previewEditor = 'vscode.markdown.preview.editor';
 export async function showRollout(keyName: string, markdown: string): Promise<void> {
   const uri = vscode.Uri.from({
     scheme: rolloutScheme,
-    path: `/${vscode.l10n.t('Rolling Out {0}', documentName(keyName))}.md`,
+    path: `/${l10n.t('Rolling Out {0}', documentName(keyName))}.md`,
     query: Buffer.from(markdown).toString('base64url'),
   });
   await vscode.commands.executeCommand('vscode.openWith', uri, previewEditor, {

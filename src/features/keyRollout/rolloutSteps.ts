@@ -1,9 +1,10 @@
 /** The steps of rolling out an EncryptionConfiguration, in the order of kubernetes.io, "Encrypting Confidential Data at Rest". */
+import * as l10n from '@vscode/l10n';
 import type { KeyUseReport } from '../../core/encryption/rollout/followKeyUse';
 import type { RolloutStage } from '../../core/encryption/rollout/rolloutStage';
 import { rewriteCommands } from '../../host/atRest/rewriteCommands';
 import { shellWord } from '../../host/connections/etcdctlCommand';
-import type { Localization } from '../../host/dialogs/messageText';
+import { numberTexts } from '../../host/numberText';
 import { prose, type ReportAction, type ReportFinding, type ReportStep } from '../../protocol/report';
 
 /** A file that is being rolled out. It contains no keys. */
@@ -90,7 +91,7 @@ export function isWrittenByAll(facts: RolloutFacts): boolean {
   return writes.some(revision => earlier.every(each => revision > each));
 }
 
-export function rolloutSteps(facts: RolloutFacts, l10n: Localization): readonly RolloutStep[] {
+export function rolloutSteps(facts: RolloutFacts): readonly RolloutStep[] {
   const { file, use, oldestRevision } = facts;
   const { fresh, total } = objectCounts(facts);
   const isRead = file.stage !== 'read';
@@ -100,17 +101,17 @@ export function rolloutSteps(facts: RolloutFacts, l10n: Localization): readonly 
     isRewritten && isWritten && use.cleanSince !== undefined && (oldestRevision ?? 0n) >= use.cleanSince;
   const stateOf = (isDone: boolean, hasBegun: boolean) => (isDone ? 'done' : hasBegun ? 'running' : 'planned');
   return [
-    { ...readStep(facts, l10n), state: stateOf(isRead, true) },
-    { ...writeStep(facts, l10n), state: stateOf(isWritten, isRead) },
+    { ...readStep(facts), state: stateOf(isRead, true) },
+    { ...writeStep(facts), state: stateOf(isWritten, isRead) },
     {
-      ...rewriteStep(facts, l10n),
-      detail: use ? l10n.t('{fresh} of {total} objects', { fresh, total }) : '',
+      ...rewriteStep(facts),
+      detail: use ? l10n.t('{fresh} of {total} objects', numberTexts({ fresh, total })) : '',
       // An API server that does not have the key could read nothing any more. A single one has it, or writes with the earlier one.
       state: stateOf(isRewritten && isWritten, isWritten || (isRead && !areServersChecked(facts))),
     },
-    { ...compactStep(file, l10n), state: stateOf(isCompacted, isRewritten && isWritten) },
+    { ...compactStep(file), state: stateOf(isCompacted, isRewritten && isWritten) },
     // Whether the last file was loaded, etcd does not show.
-    { ...removeStep(facts, l10n), state: stateOf(false, file.stage === 'only' || (isCompacted && isWritten)) },
+    { ...removeStep(facts), state: stateOf(false, file.stage === 'only' || (isCompacted && isWritten)) },
   ];
 }
 
@@ -121,7 +122,7 @@ function areServersChecked({ file, servers }: RolloutFacts): boolean {
 
 type StepText = Omit<RolloutStep, 'state'>;
 
-function readStep(facts: RolloutFacts, l10n: Localization): StepText {
+function readStep(facts: RolloutFacts): StepText {
   const { file } = facts;
   const title = l10n.t('Load the new key on every API server');
   return {
@@ -129,10 +130,10 @@ function readStep(facts: RolloutFacts, l10n: Localization): StepText {
     detail: '',
     finding: finding(title, {
       paragraphs: [
-        ...backupTexts(file, l10n),
-        ...placeTexts(file, l10n),
+        ...backupTexts(file),
+        ...placeTexts(file),
         l10n.t('Until then, no API server must encrypt with the new key: the others could not read what it writes.'),
-        loadedText(file, l10n),
+        loadedText(file),
       ],
       commands: loadedCommands(facts),
       action: { id: rolloutActions.nextFile, label: l10n.t('Create the Next File…'), isPrimary: true },
@@ -140,7 +141,7 @@ function readStep(facts: RolloutFacts, l10n: Localization): StepText {
   };
 }
 
-function writeStep(facts: RolloutFacts, l10n: Localization): StepText {
+function writeStep(facts: RolloutFacts): StepText {
   const { file, servers } = facts;
   const title = l10n.t('Encrypt with the new key on every API server');
   const isChecked = areServersChecked(facts);
@@ -149,20 +150,20 @@ function writeStep(facts: RolloutFacts, l10n: Localization): StepText {
     detail: '',
     finding: finding(title, {
       paragraphs: [
-        ...(objectCounts(facts).fresh === 0 ? backupTexts(file, l10n) : []),
-        ...placeTexts(file, l10n),
+        ...(objectCounts(facts).fresh === 0 ? backupTexts(file) : []),
+        ...placeTexts(file),
         isChecked
           ? l10n.t(
               'Then create a Secret through each API server, and delete it again. This page shows with which key each server has encrypted it. Every API server must be running: one that returns later with an earlier file cannot read what the others have written.',
             )
-          : loadedText(file, l10n),
+          : loadedText(file),
       ],
       commands: isChecked ? servers.map(checkCommand) : loadedCommands(facts),
     }),
   };
 }
 
-function rewriteStep({ file, use }: RolloutFacts, l10n: Localization): StepText {
+function rewriteStep({ file, use }: RolloutFacts): StepText {
   const title = l10n.t('Encrypt the existing objects again');
   const resources = use
     ? use.uses.filter(({ isRotated, isNew }) => isRotated && !isNew).map(({ resource }) => resource)
@@ -181,7 +182,7 @@ function rewriteStep({ file, use }: RolloutFacts, l10n: Localization): StepText 
   };
 }
 
-function compactStep({ hasIdentity }: RolloutFile, l10n: Localization): StepText {
+function compactStep({ hasIdentity }: RolloutFile): StepText {
   const title = l10n.t('Remove the older revisions');
   return {
     title,
@@ -200,7 +201,7 @@ function compactStep({ hasIdentity }: RolloutFile, l10n: Localization): StepText
   };
 }
 
-function removeStep(facts: RolloutFacts, l10n: Localization): StepText {
+function removeStep(facts: RolloutFacts): StepText {
   const { file, hasOtherRegistries } = facts;
   const title = l10n.t('Remove the earlier keys');
   if (file.stage === 'only') {
@@ -209,9 +210,9 @@ function removeStep(facts: RolloutFacts, l10n: Localization): StepText {
       detail: '',
       finding: finding(l10n.t('Load the last file on every API server'), {
         paragraphs: [
-          ...placeTexts(file, l10n),
+          ...placeTexts(file),
           l10n.t('Keep the earlier files as long as you keep backups of etcd that need them.'),
-          loadedText(file, l10n),
+          loadedText(file),
           l10n.t(
             'Defragment every member with {command}, so that its file no longer contains values with earlier keys. Then export the report, and choose **Stop Following**.',
             { command: code('etcd: Defragment…') },
@@ -258,7 +259,7 @@ function finding(
   };
 }
 
-function backupTexts({ isKms }: RolloutFile, l10n: Localization): readonly string[] {
+function backupTexts({ isKms }: RolloutFile): readonly string[] {
   return isKms
     ? [
         l10n.t(
@@ -271,7 +272,7 @@ function backupTexts({ isKms }: RolloutFile, l10n: Localization): readonly strin
     : [l10n.t('Back up etcd, and store a copy of the file separately: a backup cannot be read without the keys.')];
 }
 
-function placeTexts({ path }: RolloutFile, l10n: Localization): readonly string[] {
+function placeTexts({ path }: RolloutFile): readonly string[] {
   return [
     l10n.t(
       'Copy {file} to every control-plane machine, to the path of {flag}. Make root its owner, with mode 0600. If the API servers do not have this flag yet, add it, and mount the folder into their pods.',
@@ -285,7 +286,7 @@ function placeTexts({ path }: RolloutFile, l10n: Localization): readonly string[
  * Returns how to check which file an API server has loaded. The metric exists since Kubernetes 1.34 (k8s.io/apiserver,
  * pkg/server/options/encryptionconfig/metrics).
  */
-function loadedText({ hash }: RolloutFile, l10n: Localization): string {
+function loadedText({ hash }: RolloutFile): string {
   return l10n.t(
     'Since Kubernetes 1.34, each API server reports which file it has loaded. For this file, the hash is {hash}. Earlier versions report nothing: check that each API server has restarted after the file was replaced.',
     { hash: code(`sha256:${hash}`) },

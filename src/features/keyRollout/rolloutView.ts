@@ -1,7 +1,9 @@
+import * as l10n from '@vscode/l10n';
 import type { KeyUseReport } from '../../core/encryption/rollout/followKeyUse';
 import type { KeyUse } from '../../core/encryption/rollout/keyUseTally';
 import { keyText } from '../../core/keyspace/keyText';
-import { type Localization, nameText, shortened } from '../../host/dialogs/messageText';
+import { nameText, shortened } from '../../host/dialogs/messageText';
+import { numberText } from '../../host/numberText';
 import type { ReportAction, ReportSection, ReportView } from '../../protocol/report';
 import {
   checkName,
@@ -17,29 +19,27 @@ import {
 export interface RolloutWords {
   /** The connection; absent if no cluster is connected. */
   readonly name?: string;
-  readonly l10n: Localization;
-  readonly numberText: (number: number | bigint) => string;
   /** Why the objects cannot be counted, as a sentence. */
   readonly problem?: string;
 }
 
 /** Returns a rollout as a report: how many objects have the new key, what to do next, and all steps. */
 export function rolloutView(facts: RolloutFacts, words: RolloutWords): ReportView {
-  const { name, l10n, problem } = words;
+  const { name, problem } = words;
   const { file } = facts;
-  const steps = rolloutSteps(facts, l10n);
+  const steps = rolloutSteps(facts);
   return {
     title: l10n.t('Rolling Out the Key {key}', { key: nameText(file.keyName) }),
     facts: [
       ...(name === undefined ? [] : [name]),
       shortened(file.path),
-      ...(facts.use ? [l10n.t('revision {revision}', { revision: words.numberText(facts.use.revision) })] : []),
+      ...(facts.use ? [l10n.t('revision {revision}', { revision: numberText(facts.use.revision) })] : []),
     ],
     verdict: verdictOf(facts, steps, words),
     sections: [
-      ...nextSections(facts, steps, l10n),
-      ...objectSections(facts, words),
-      ...serverSections(facts, l10n),
+      ...nextSections(facts, steps),
+      ...objectSections(facts),
+      ...serverSections(facts),
       {
         title: l10n.t('Steps'),
         steps: steps.map(({ state, title, detail }) => ({
@@ -51,7 +51,7 @@ export function rolloutView(facts: RolloutFacts, words: RolloutWords): ReportVie
     ],
     actions: [
       ...(problem === undefined ? [] : [{ id: rolloutActions.again, label: l10n.t('Try Again') }]),
-      ...actionsOf(facts, l10n),
+      ...actionsOf(facts),
     ],
   };
 }
@@ -61,26 +61,25 @@ export function canCreateNextFile(facts: RolloutFacts): boolean {
   const { file, use } = facts;
   const isLive = use?.state === 'live' && use.uses.every(({ isReadable }) => isReadable);
   // The last step begins when nothing needs the earlier keys.
-  return isLive && (file.stage === 'read' || (file.stage === 'write' && stepsOf(facts).at(-1)?.state === 'running'));
+  return (
+    isLive && (file.stage === 'read' || (file.stage === 'write' && rolloutSteps(facts).at(-1)?.state === 'running'))
+  );
 }
 
 /** Returns true if there is nothing left to do but to load the last file, which etcd does not show. */
 export function isComplete(facts: RolloutFacts): boolean {
   return (
     facts.file.stage === 'only' &&
-    stepsOf(facts)
+    rolloutSteps(facts)
       .slice(0, -1)
       .every(({ state }) => state === 'done')
   );
 }
 
-/** For callers that do not show the texts. */
-const stepsOf = (facts: RolloutFacts) => rolloutSteps(facts, { t: (message: string) => message });
-
 function verdictOf(
   facts: RolloutFacts,
   steps: readonly RolloutStep[],
-  { l10n, numberText, problem, name = '' }: RolloutWords,
+  { problem, name = '' }: RolloutWords,
 ): ReportView['verdict'] {
   const { file, use } = facts;
   const { fresh, total } = objectCounts(facts);
@@ -95,7 +94,7 @@ function verdictOf(
       detail: l10n.t('With a connection to etcd, this page shows how many objects have the new key.'),
     };
   }
-  const danger = dangerOf(facts, use, { l10n, numberText });
+  const danger = dangerOf(facts, use);
   if (danger) {
     return { level: 'bad', ...danger };
   }
@@ -133,8 +132,8 @@ function verdictOf(
           }),
     detail: next
       ? l10n.t('Step {number} of {count}: {step}.', {
-          number: steps.indexOf(next) + 1,
-          count: steps.length,
+          number: numberText(steps.indexOf(next) + 1),
+          count: numberText(steps.length),
           step: next.finding.title,
         })
       : '',
@@ -145,12 +144,11 @@ function verdictOf(
 function dangerOf(
   { file, previous }: RolloutFacts,
   { uses, state }: KeyUseReport,
-  { l10n, numberText }: Pick<RolloutWords, 'l10n' | 'numberText'>,
 ): { readonly sentence: string; readonly detail: string } | undefined {
   const unreadable = sumOf(uses.filter(({ isReadable }) => !isReadable));
   const missing = uses
     .filter(({ isReadable }) => !isReadable)
-    .map(use => (use.provider === 'plaintext' ? 'identity' : keyOf(use, l10n)));
+    .map(use => (use.provider === 'plaintext' ? 'identity' : keyOf(use)));
   const keys = [...new Set(missing)].slice(0, 5).join(', ');
   if (unreadable > 0) {
     return {
@@ -188,13 +186,9 @@ function dangerOf(
 }
 
 /** Returns how to carry out the steps that can be carried out now. Without a cluster, all of them. */
-function nextSections(
-  facts: RolloutFacts,
-  steps: readonly RolloutStep[],
-  l10n: Localization,
-): readonly ReportSection[] {
+function nextSections(facts: RolloutFacts, steps: readonly RolloutStep[]): readonly ReportSection[] {
   const { file, use } = facts;
-  if (use && (use.state === 'interrupted' || dangerOf(facts, use, { l10n, numberText: String }))) {
+  if (use && (use.state === 'interrupted' || dangerOf(facts, use))) {
     return [];
   }
   const isOpen = ({ state }: RolloutStep) => !use || state === 'running';
@@ -203,7 +197,7 @@ function nextSections(
   return open.length === 0 ? [] : [{ title: l10n.t('What to Do'), findings: open.map(({ finding }) => finding) }];
 }
 
-function objectSections({ file, use }: RolloutFacts, { l10n, numberText }: RolloutWords): readonly ReportSection[] {
+function objectSections({ file, use }: RolloutFacts): readonly ReportSection[] {
   if (!use || use.uses.length === 0) {
     return [];
   }
@@ -220,7 +214,7 @@ function objectSections({ file, use }: RolloutFacts, { l10n, numberText }: Rollo
   });
   const rows = use.uses
     .toSorted((a, b) => a.resource.localeCompare(b.resource) || b.count - a.count)
-    .map(each => [[shortened(each.resource)], [keyOf(each, l10n)], [numberText(each.count)], [noteOf(each, l10n)]]);
+    .map(each => [[shortened(each.resource)], [keyOf(each)], [numberText(each.count)], [noteOf(each)]]);
   return [
     {
       title: l10n.t('Objects by Key'),
@@ -231,22 +225,22 @@ function objectSections({ file, use }: RolloutFacts, { l10n, numberText }: Rollo
         numbers: [2],
       },
     },
-    ...leftSections(file, use, l10n),
+    ...leftSections(file, use),
   ];
 }
 
-function leftSections(file: RolloutFile, use: KeyUseReport, l10n: Localization): readonly ReportSection[] {
+function leftSections(file: RolloutFile, use: KeyUseReport): readonly ReportSection[] {
   const { fresh, total } = objectCounts({ use });
   const others = total - fresh - use.left.length;
   if (file.stage === 'read' || use.left.length === 0) {
     return [];
   }
   const items = use.left.map(key => [{ code: keyText(key) }]);
-  const more = others > 0 ? [[l10n.t('and {others} more', { others })]] : [];
+  const more = others > 0 ? [[l10n.t('and {others} more', { others: numberText(others) })]] : [];
   return [{ title: l10n.t('Objects Without the New Key'), isFolded: true, items: [...items, ...more] }];
 }
 
-function serverSections(facts: RolloutFacts, l10n: Localization): readonly ReportSection[] {
+function serverSections(facts: RolloutFacts): readonly ReportSection[] {
   const { file, use, servers, checked } = facts;
   const { earlierWrite, servers: checks = [] } = use ?? {};
   if (file.stage === 'read' || servers.length < 2) {
@@ -276,7 +270,7 @@ function serverSections(facts: RolloutFacts, l10n: Localization): readonly Repor
   return [{ title: l10n.t('API Servers'), ...text, table: { rows } }];
 }
 
-function actionsOf({ file, use }: RolloutFacts, l10n: Localization): readonly ReportAction[] {
+function actionsOf({ file, use }: RolloutFacts): readonly ReportAction[] {
   return use
     ? [
         { id: rolloutActions.end, label: l10n.t('Stop Following…') },
@@ -287,7 +281,7 @@ function actionsOf({ file, use }: RolloutFacts, l10n: Localization): readonly Re
     : [];
 }
 
-function keyOf({ provider, version, keyName, keyId }: KeyUse, l10n: Localization): string {
+function keyOf({ provider, version, keyName, keyId }: KeyUse): string {
   if (provider === 'plaintext') {
     return l10n.t('plaintext');
   }
@@ -295,7 +289,7 @@ function keyOf({ provider, version, keyName, keyId }: KeyUse, l10n: Localization
   return [namesOf(provider, version).join(' '), ...namesOf(keyName, keyId)].join(' · ');
 }
 
-function noteOf(use: KeyUse, l10n: Localization): string {
+function noteOf(use: KeyUse): string {
   if (!use.isReadable) {
     return l10n.t('cannot be read with this file');
   }

@@ -1,5 +1,6 @@
 import { lstat } from 'node:fs/promises';
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
+import type * as vscode from 'vscode';
 import { showErrorMessage, showWarningMessage } from '../../host/dialogs/dialogs';
 import { notWrittenSentence } from '../../host/dialogs/notWrittenSentence';
 import { askForFile } from '../../host/dialogs/saveText';
@@ -22,7 +23,7 @@ export async function saveKeyFile(
   makeText: () => Promise<string | undefined>,
 ): Promise<string | undefined> {
   for (;;) {
-    const saveLabel = vscode.l10n.t('Create');
+    const saveLabel = l10n.t('Create');
     const uri = await askForFile({ ...question, saveLabel, ending: 'yaml', format: 'YAML' });
     if (uri === undefined) {
       return undefined;
@@ -32,7 +33,7 @@ export async function saveKeyFile(
       const text = await makeText();
       return text !== undefined && (await write(file, text)) ? file : undefined;
     }
-    const again = vscode.l10n.t('Choose Another Name…');
+    const again = l10n.t('Choose Another Name…');
     if ((await showWarningMessage(existsSentence(file), { modal: true }, again)) !== again) {
       return undefined;
     }
@@ -46,7 +47,7 @@ async function write(file: string, text: string): Promise<boolean> {
     }
     void showErrorMessage(existsSentence(file));
   } catch (error) {
-    void showErrorMessage(notWrittenSentence(file, error, vscode.l10n));
+    void showErrorMessage(notWrittenSentence(file, error));
   }
   return false;
 }
@@ -62,7 +63,7 @@ async function isThere(file: string): Promise<boolean> {
 }
 
 function existsSentence(file: string): string {
-  return vscode.l10n.t(
+  return l10n.t(
     '{0} already exists and was not changed: it may contain the only copy of keys that are needed to read data.',
     file,
   );

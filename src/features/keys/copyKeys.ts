@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import { equalBytes } from '../../core/base/bytes';
 import { type BatchLimits, batchesOf } from '../../core/base/collections';
 import { type KeyValue, prefixRange } from '../../core/base/keyValue';
@@ -25,12 +25,11 @@ import { maxWrittenBytes, type WritingTexts, writeKeys } from './writeKeys';
 
 /** Copies keys to a connection, after one question that shows what changes there. */
 export function copyKeys(services: Services, target: CopyTarget): Promise<void> {
-  const nothing = (cluster: string) => vscode.l10n.t('Nothing was copied: {0} did not answer.', cluster);
+  const nothing = (cluster: string) => l10n.t('Nothing was copied: {0} did not answer.', cluster);
   return offeringRetry(services, nothing, () => readAndCopy(services, target));
 }
 
 async function readAndCopy(services: Services, target: CopyTarget): Promise<void> {
-  const { l10n } = vscode;
   const { connections } = services;
   const { rows, to, mapping, notes = [] } = target;
   const [first] = rows;
@@ -107,7 +106,7 @@ async function readerOf({ connections }: Services, { rows, revision }: CopyTarge
 
 /** Returns undefined if the values are too large to copy together. */
 async function read(reader: KeyspaceReader, { rows }: CopyTarget): Promise<readonly KeyValue[] | undefined> {
-  return withCancellableProgress(vscode.l10n.t('Reading keys'), undefined, async (report, signal) => {
+  return withCancellableProgress(l10n.t('Reading keys'), undefined, async (report, signal) => {
     const found: KeyValue[] = [];
     let bytes = 0;
     const pages = rows.every(isKeyTarget) ? readSingle(reader, rows, signal) : readDirectories(reader, rows, signal);

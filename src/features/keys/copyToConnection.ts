@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import { emptyBytes, equalBytes } from '../../core/base/bytes';
 import { commonDirectory, type Delimiters, delimitersFrom, endingLike } from '../../core/keyspace/delimiters';
 import { keyText } from '../../core/keyspace/keyText';
@@ -34,7 +34,7 @@ async function askCopy({ connections }: Services, given: readonly unknown[]): Pr
   const rows: readonly KeysRow[] = isWhole ? [{ connectionId: first.connectionId, prefix: emptyBytes }] : keyRows;
   const sourceId = connectionIdOf(rows);
   const source = sourceId === undefined ? undefined : connections.find(sourceId);
-  const title = vscode.l10n.t('Copy to Connection');
+  const title = l10n.t('Copy to Connection');
   // A whole keyspace cannot be copied into itself.
   const to = source && (await pickWritableConnection(connections, title, isWhole ? source : undefined));
   if (!to) {
@@ -57,7 +57,6 @@ async function askPlace(
   { configuration }: Connection,
   { rows, from }: { readonly rows: readonly KeysRow[]; readonly from: Uint8Array },
 ): Promise<Uint8Array | undefined> {
-  const { l10n } = vscode;
   const delimiters = delimitersFrom(delimiterOf(source.configuration));
   const isKey = rows.length === 1 && rows.some(row => 'key' in row);
   const complete = (name: Uint8Array) => (isKey ? name : endingLike(name, from, delimiters));
@@ -77,7 +76,7 @@ async function askPlace(
     value,
     valueSelection: [value.length, value.length],
     validateInput: text => {
-      const problem = isKey && text === '' ? l10n.t('Enter a key.') : prefixProblem(text, l10n);
+      const problem = isKey && text === '' ? l10n.t('Enter a key.') : prefixProblem(text);
       return (
         problem ??
         (isSame && equalBytes(complete(prefixFromInput(text)), from)

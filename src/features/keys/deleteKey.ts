@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import { readKey } from '../../core/keyspace/readKey';
 import { writerOf } from '../../host/connections/writePermissions';
 import { showInformationMessage } from '../../host/dialogs/dialogs';
@@ -15,15 +15,12 @@ import type { Services } from '../../host/services';
 export async function deleteKey(services: Services, row: unknown): Promise<void> {
   const target = givenTarget(row);
   if (!target) {
-    void showInformationMessage(vscode.l10n.t('Open a key or select one in the etcd view first.'));
+    void showInformationMessage(l10n.t('Open a key or select one in the etcd view first.'));
     return;
   }
   if (target.revision !== undefined) {
     void showInformationMessage(
-      vscode.l10n.t(
-        'This is the key at revision {0}. Earlier revisions cannot be changed.',
-        numberText(target.revision),
-      ),
+      l10n.t('This is the key at revision {0}. Earlier revisions cannot be changed.', numberText(target.revision)),
     );
     return;
   }
@@ -45,7 +42,7 @@ async function readAndDelete(services: Services, target: KeyTarget, calledOn: un
       await askAndDelete(services, writer, { connectionId, current, isAskedAgain, calledOn });
     } else {
       keyChanges.fire({ connectionId, key, calledOn, isByOtherClient: true });
-      void showInformationMessage(vscode.l10n.t('{0} was already deleted.', quoted(key)));
+      void showInformationMessage(l10n.t('{0} was already deleted.', quoted(key)));
     }
   });
 }

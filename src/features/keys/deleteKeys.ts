@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { EtcdscopeError } from '../../core/base/errors';
 import { requireWritable, writerOf } from '../../host/connections/writePermissions';
@@ -27,7 +28,7 @@ export async function deleteKeys(services: Services, row: unknown, selected: unk
   const [only] = rows;
   // A row of an earlier revision can have the name of a current key.
   if (rows.some(each => isAtEarlierRevision(services, each))) {
-    void showInformationMessage(vscode.l10n.t('These are keys at an earlier revision, which cannot be changed.'));
+    void showInformationMessage(l10n.t('These are keys at an earlier revision, which cannot be changed.'));
     return;
   }
   if (only && rows.length === 1) {
@@ -46,12 +47,12 @@ export async function deleteKeys(services: Services, row: unknown, selected: unk
     const { reader, prefixes } = readerOfRows(await connections.reader(connectionId), rows);
     const { planDeletion } = await loadChanges();
     const limits = { maxKeys, maxValueBytes: maxUndoBytes };
-    const plan = await withCancellableProgress(vscode.l10n.t('Reading keys'), undefined, (_report, signal) =>
+    const plan = await withCancellableProgress(l10n.t('Reading keys'), undefined, (_report, signal) =>
       planDeletion(reader, prefixes, limits, { signal }),
     );
     if (!plan || !configuration) {
       void showInformationMessage(
-        vscode.l10n.t(
+        l10n.t(
           'Nothing was deleted: together, at most {0} keys can be deleted. Delete large directories one at a time.',
           numberText(maxKeys),
         ),
@@ -61,19 +62,19 @@ export async function deleteKeys(services: Services, row: unknown, selected: unk
     const { changes } = plan;
     const [first] = changes;
     if (!first) {
-      void showInformationMessage(vscode.l10n.t('These keys were already deleted.'));
+      void showInformationMessage(l10n.t('These keys were already deleted.'));
       return;
     }
     await requireWritable(connections, connectionId, changes);
-    const message = vscode.l10n.t('Delete {0}?', keysText(changes.length));
+    const message = l10n.t('Delete {0}?', keysText(changes.length));
     const unnamed = changes.length - maxNamed;
     const detail = [
       connectionLine(configuration),
       changes.map(({ key }) => kubernetesLine(key)).find(Boolean),
       undoText(changes),
-      vscode.l10n.t('Keys to delete:'),
+      l10n.t('Keys to delete:'),
       ...changes.slice(0, maxNamed).map(({ key }) => quoted(key)),
-      unnamed > 0 ? vscode.l10n.t('and {0} more', numberText(unnamed)) : undefined,
+      unnamed > 0 ? l10n.t('and {0} more', numberText(unnamed)) : undefined,
     ];
     const isSure =
       (await confirmDanger({
@@ -88,8 +89,8 @@ export async function deleteKeys(services: Services, row: unknown, selected: unk
       throw new EtcdscopeError('cluster.replaced', { connectionId });
     }
     await applyAndTell(services, connectionId, plan, {
-      progress: vscode.l10n.t('Deleting keys'),
-      done: (keys, all) => vscode.l10n.t('Deleted {0} of {1}, such as {2}.', keys, all, quoted(first.key)),
+      progress: l10n.t('Deleting keys'),
+      done: (keys, all) => l10n.t('Deleted {0} of {1}, such as {2}.', keys, all, quoted(first.key)),
     });
   } catch (error) {
     throw errorAbout(error, only);

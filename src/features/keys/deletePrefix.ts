@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { EtcdscopeError, hasCode } from '../../core/base/errors';
 import { prefixRange } from '../../core/base/keyValue';
@@ -37,17 +38,17 @@ export async function deletePrefix(services: Services, row: unknown): Promise<vo
 }
 
 async function askTarget({ connections }: Services): Promise<PrefixTarget | undefined> {
-  const title = vscode.l10n.t('Delete Prefix');
+  const title = l10n.t('Delete Prefix');
   const connection = await pickWritableConnection(connections, title);
   if (!connection) {
     return undefined;
   }
   const text = await showInputBox({
-    title: vscode.l10n.t('Delete Prefix: {0}', shortened(connection.configuration.name)),
-    prompt: vscode.l10n.t(
+    title: l10n.t('Delete Prefix: {0}', shortened(connection.configuration.name)),
+    prompt: l10n.t(
       'The prefix of the keys to delete. They are counted and shown first. Leaving this empty selects EVERY key.',
     ),
-    validateInput: value => prefixProblem(value, vscode.l10n),
+    validateInput: value => prefixProblem(value),
   });
   return text === undefined ? undefined : { connectionId: connection.configuration.id, prefix: prefixFromInput(text) };
 }
@@ -71,8 +72,8 @@ async function askAndDelete(
       keyChanges.fire({ connectionId, ...range, calledOn, isByOtherClient: true });
       void showInformationMessage(
         prefix.length === 0
-          ? vscode.l10n.t("'{0}' has no keys.", shortened(configuration.name))
-          : vscode.l10n.t('There are no keys with the prefix {0}.', quoted(prefix)),
+          ? l10n.t("'{0}' has no keys.", shortened(configuration.name))
+          : l10n.t('There are no keys with the prefix {0}.', quoted(prefix)),
       );
       return;
     }
@@ -85,7 +86,7 @@ async function askAndDelete(
       if (await deleteObjects(services, { connectionId, prefix, sample, selectionText: selection })) {
         return;
       }
-      const title = vscode.l10n.t('Deleting {0}…', keysText(sample.count));
+      const title = l10n.t('Deleting {0}…', keysText(sample.count));
       const { deleted, revision } = await withProgress({ location: vscode.ProgressLocation.Notification, title }, () =>
         deleteSampled({ reader, writer }, prefix, sample),
       );
@@ -94,7 +95,7 @@ async function askAndDelete(
       void (await recentWrites()).announce({
         connectionId,
         generation: connections.find(connectionId)?.generation,
-        sentence: vscode.l10n.t('Deleted {0}.', selectionText(prefix, deleted, configuration)),
+        sentence: l10n.t('Deleted {0}.', selectionText(prefix, deleted, configuration)),
         range,
         revision,
         deletedPrefix: prefix,
@@ -124,15 +125,15 @@ async function confirmDeletion(
     connectionLine(configuration),
     kubernetes,
     kubernetes
-      ? vscode.l10n.t(
+      ? l10n.t(
           'You can undo this until you close the window or the cluster is compacted. Kubernetes compacts it every 5 minutes by default.',
         )
-      : vscode.l10n.t('You can undo this until you close the window or the cluster is compacted.'),
-    vscode.l10n.t('Keys to delete:'),
+      : l10n.t('You can undo this until you close the window or the cluster is compacted.'),
+    l10n.t('Keys to delete:'),
     ...named,
-    unnamed > 0 ? vscode.l10n.t('and {0} more', numberText(unnamed)) : undefined,
+    unnamed > 0 ? l10n.t('and {0} more', numberText(unnamed)) : undefined,
   ];
-  const question = vscode.l10n.t('Delete {0}?', selectionText(prefix, sample.count, configuration));
+  const question = l10n.t('Delete {0}?', selectionText(prefix, sample.count, configuration));
   const isSure = await confirmDanger({
     message: question,
     detail: detail.filter(line => line !== undefined).join('\n'),
@@ -142,20 +143,20 @@ async function confirmDeletion(
 }
 
 async function wantsToLookAgain(prefix: Uint8Array): Promise<boolean> {
-  const lookAgain = vscode.l10n.t('Review Again');
+  const lookAgain = l10n.t('Review Again');
   const message =
     prefix.length === 0
-      ? vscode.l10n.t('Nothing was deleted: keys were written in the meantime.')
-      : vscode.l10n.t('Nothing was deleted: keys with the prefix {0} were written in the meantime.', quoted(prefix));
+      ? l10n.t('Nothing was deleted: keys were written in the meantime.')
+      : l10n.t('Nothing was deleted: keys with the prefix {0} were written in the meantime.', quoted(prefix));
   return (await showWarningMessage(message, { modal: true }, lookAgain)) === lookAgain;
 }
 
 /** Returns the keys for a sentence: `4 keys with the prefix '/a/'`, or `all 705 keys of 'lab'`. */
 function selectionText(prefix: Uint8Array, count: number, { name }: ConnectionConfiguration): string {
   if (prefix.length > 0) {
-    return vscode.l10n.t('{0} with the prefix {1}', keysText(count), quoted(prefix));
+    return l10n.t('{0} with the prefix {1}', keysText(count), quoted(prefix));
   }
   return count === 1
-    ? vscode.l10n.t("the only key of '{0}'", shortened(name))
-    : vscode.l10n.t("all {0} of '{1}'", keysText(count), shortened(name));
+    ? l10n.t("the only key of '{0}'", shortened(name))
+    : l10n.t("all {0} of '{1}'", keysText(count), shortened(name));
 }

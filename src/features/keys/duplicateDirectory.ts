@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { concatBytes } from '../../core/base/bytes';
 import { EtcdscopeError } from '../../core/base/errors';
@@ -38,19 +39,19 @@ export async function duplicateDirectory(
   const reader = await readableReader(connections, connectionId);
   const generation = connections.find(connectionId)?.generation;
   const request = { connectionId, changes, source: { prefix: from }, messageTypeOf: await loadMessageTypes() };
-  const planned = await withCancellableProgress(vscode.l10n.t('Preparing the changes'), undefined, (_report, signal) =>
+  const planned = await withCancellableProgress(l10n.t('Preparing the changes'), undefined, (_report, signal) =>
     planReplacements(reader, request, { signal }),
   );
   const notes = keptSentences(planned.kept);
   if (planned.count === 0) {
-    void showInformationMessage([vscode.l10n.t('No value has the text to replace.'), ...notes].join(' '));
+    void showInformationMessage([l10n.t('No value has the text to replace.'), ...notes].join(' '));
     await copy();
     return;
   }
   const replacer = await replacerOf(request);
   await reviewReplacements(services, {
     connectionId,
-    title: vscode.l10n.t('Replace in Copies'),
+    title: l10n.t('Replace in Copies'),
     planned,
     replacer,
     newName: key => concatBytes(to, key.subarray(from.length)),
@@ -69,7 +70,6 @@ export async function duplicateDirectory(
 
 /** Returns the texts to replace, none to copy the values as they are; undefined if the user closes the input box. */
 async function askChanges(from: Uint8Array, to: Uint8Array): Promise<readonly TextChange[] | undefined> {
-  const { l10n } = vscode;
   const text = await showInputBox({
     title: l10n.t('Also Replace in Values'),
     prompt: l10n.t(

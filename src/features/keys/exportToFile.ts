@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { emptyBytes } from '../../core/base/bytes';
 import { replacePrivateFile } from '../../core/base/partialFiles';
@@ -28,7 +29,7 @@ interface FormatItem extends vscode.QuickPickItem {
 /** Writes the keys of a connection, or of the selected rows, to a file that only its owner can read. */
 export async function exportKeys(services: Services, row: unknown, selected: unknown): Promise<void> {
   const { connections, log } = services;
-  const title = vscode.l10n.t('Export Keys');
+  const title = l10n.t('Export Keys');
   const selectedRows = keyRowsOf(row, givenRows(services, row, selected));
   if (selectedRows.length > 0 && connectionIdOf(selectedRows) === undefined) {
     return;
@@ -40,7 +41,7 @@ export async function exportKeys(services: Services, row: unknown, selected: unk
   const { id: connectionId, name: connectionName } = connection.configuration;
   const chosen = await showQuickPick(formats(), {
     title: `${title}: ${[connectionName, ...namesOf(selectedRows)].map(shortened).join(' · ')}`,
-    placeHolder: vscode.l10n.t('Choose a format'),
+    placeHolder: l10n.t('Choose a format'),
   });
   if (!chosen) {
     return;
@@ -59,7 +60,7 @@ export async function exportKeys(services: Services, row: unknown, selected: unk
   }
   if (uri.scheme !== 'file') {
     void showErrorMessage(
-      vscode.l10n.t(
+      l10n.t(
         '{0} is not on the machine where the extension runs. Choose a folder of that machine.',
         shortened(uri.toString(true)),
       ),
@@ -72,7 +73,7 @@ export async function exportKeys(services: Services, row: unknown, selected: unk
     const { exportFolder, exportKeys: read } = await loadInspection();
     let omitted = 0;
     const { inspected, withoutValue } = await withCancellableProgress(
-      vscode.l10n.t('Exporting keys'),
+      l10n.t('Exporting keys'),
       undefined,
       async (report, signal) => {
         let result = { inspected: 0, withoutValue: 0 };
@@ -95,16 +96,14 @@ export async function exportKeys(services: Services, row: unknown, selected: unk
     const count = inspected - withoutValue - omitted;
     log.info(`Exported ${count} keys of ${connectionId} as ${format ?? 'folder'}`);
     const [open, command] =
-      format === undefined
-        ? [vscode.l10n.t('Open Folder'), 'revealFileInOS']
-        : [vscode.l10n.t('Open File'), 'vscode.open'];
+      format === undefined ? [l10n.t('Open Folder'), 'revealFileInOS'] : [l10n.t('Open File'), 'vscode.open'];
     const sentences = [
-      vscode.l10n.t('Exported {0}.', keysText(count)),
+      l10n.t('Exported {0}.', keysText(count)),
       ...(withoutValue > 0
-        ? [vscode.l10n.t('Not exported, because no file has their values: {0}.', keysText(withoutValue))]
+        ? [l10n.t('Not exported, because no file has their values: {0}.', keysText(withoutValue))]
         : []),
       ...(omitted > 0
-        ? [vscode.l10n.t('Not exported, because no shell can pass their zero bytes: {0}.', keysText(omitted))]
+        ? [l10n.t('Not exported, because no shell can pass their zero bytes: {0}.', keysText(omitted))]
         : []),
     ];
     if ((await showInformationMessage(sentences.join(' '), open)) === open) {
@@ -114,14 +113,14 @@ export async function exportKeys(services: Services, row: unknown, selected: unk
     // Errors of a cluster are typed, so a failed system call is one of writing the files.
     throw (error as NodeJS.ErrnoException).syscall === undefined
       ? errorAbout(error, { connectionId, prefix })
-      : new vscode.FileSystemError(notWrittenSentence(uri.fsPath, error, vscode.l10n));
+      : new vscode.FileSystemError(notWrittenSentence(uri.fsPath, error));
   }
 }
 
 /** Says which keys are exported, because a command of the Command Palette does not show what it is about. */
 function namesOf(rows: readonly KeysRow[]): readonly string[] {
   return rows.length > 1
-    ? [vscode.l10n.t('{0} selected rows', numberText(rows.length))]
+    ? [l10n.t('{0} selected rows', numberText(rows.length))]
     : rows.map(row => keyText('key' in row ? row.key : row.prefix));
 }
 
@@ -130,7 +129,7 @@ function askForFolder(title: string, name: string): Thenable<vscode.Uri | undefi
   const [workspace] = vscode.workspace.workspaceFolders ?? [];
   return vscode.window.showSaveDialog({
     title,
-    saveLabel: vscode.l10n.t('Create Folder'),
+    saveLabel: l10n.t('Create Folder'),
     ...(workspace && {
       defaultUri: vscode.Uri.joinPath(workspace.uri, name.replaceAll(/[^\w.-]+/g, '-').slice(0, 80)),
     }),
@@ -138,7 +137,6 @@ function askForFolder(title: string, name: string): Thenable<vscode.Uri | undefi
 }
 
 function formats(): readonly FormatItem[] {
-  const { l10n } = vscode;
   return [
     {
       label: 'JSON Lines',

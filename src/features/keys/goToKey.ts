@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { hasCode } from '../../core/base/errors';
 import { prefixRange } from '../../core/base/keyValue';
@@ -17,7 +18,7 @@ import { KeyPathPick } from './keyPathPick';
  * or the nearest one, and informs the user.
  */
 export async function goToKey(services: Services, target: unknown): Promise<void> {
-  const title = vscode.l10n.t('Go to Key');
+  const title = l10n.t('Go to Key');
   const connection = await chooseConnection(services, target, { title });
   if (!connection) {
     return;

@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import { textFromBytes } from '../../core/base/bytes';
 import { yieldIfDue } from '../../core/base/yieldIfDue';
 import type { PlannedChange } from '../../core/changes';
@@ -46,10 +46,10 @@ export async function hostNotes(changes: readonly PlannedChange[]): Promise<read
     }
   }
   return [
-    ...(replaced.size > 0 ? [vscode.l10n.t('⚠ HOST NAMES CHANGE: {0}.', listed(replaced))] : []),
-    ...(added.size > 0 ? [vscode.l10n.t('New host names: {0}.', listed(added))] : []),
+    ...(replaced.size > 0 ? [l10n.t('⚠ HOST NAMES CHANGE: {0}.', listed(replaced))] : []),
+    ...(added.size > 0 ? [l10n.t('New host names: {0}.', listed(added))] : []),
     ...(unread.length > 0
-      ? [vscode.l10n.t('Not checked for host names, because the values are binary or too large: {0}.', namesOf(unread))]
+      ? [l10n.t('Not checked for host names, because the values are binary or too large: {0}.', namesOf(unread))]
       : []),
   ];
 }
@@ -79,8 +79,5 @@ async function textOf(
 
 function listed(names: ReadonlySet<string>): string {
   const more = names.size - maxNamed;
-  return [
-    ...[...names].slice(0, maxNamed),
-    ...(more > 0 ? [vscode.l10n.t('and {0} more', numberText(more))] : []),
-  ].join(', ');
+  return [...[...names].slice(0, maxNamed), ...(more > 0 ? [l10n.t('and {0} more', numberText(more))] : [])].join(', ');
 }

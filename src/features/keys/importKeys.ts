@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { emptyBytes, hexFromBytes, textFromBytes } from '../../core/base/bytes';
 import { EtcdscopeError } from '../../core/base/errors';
@@ -14,7 +15,6 @@ import { maxWrittenBytes, writeKeys } from './writeKeys';
 
 /** Writes the keys of an exported file, after showing what that changes. Deletes nothing. */
 export async function importKeys(services: Services, row: unknown): Promise<void> {
-  const { l10n } = vscode;
   const { connections } = services;
   const title = l10n.t('Import Keys');
   const connection = connectionOfRow(connections, row) ?? (await pickWritableConnection(connections, title));

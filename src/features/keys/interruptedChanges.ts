@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import { hexFromBytes } from '../../core/base/bytes';
 import type { Note } from '../../core/base/workNotes';
 import type { InterruptedChange } from '../../core/changes';
@@ -48,7 +48,7 @@ async function progressOf(store: EtcdStore, change: InterruptedChange): Promise<
   const { keys, count, move } = change;
   if (move && !move.isCopy) {
     const left = await countKeys(store, move.from);
-    return left > 0 ? vscode.l10n.t('Not moved yet: {0}.', keysText(left)) : undefined;
+    return left > 0 ? l10n.t('Not moved yet: {0}.', keysText(left)) : undefined;
   }
   if (!keys) {
     return '';
@@ -59,8 +59,8 @@ async function progressOf(store: EtcdStore, change: InterruptedChange): Promise<
     return undefined;
   }
   return length === keys.length
-    ? vscode.l10n.t('Changed: at least {0} of {1}.', numberText(length), keysText(count))
-    : vscode.l10n.t('Changed: {0} of {1}.', numberText(length), keysText(count));
+    ? l10n.t('Changed: at least {0} of {1}.', numberText(length), keysText(count))
+    : l10n.t('Changed: {0} of {1}.', numberText(length), keysText(count));
 }
 
 interface Offer {
@@ -70,7 +70,6 @@ interface Offer {
 
 /** Says what was interrupted, until the user closes the message or finishes the change. */
 async function offer(services: Services, connectionId: string, { change, progress }: Offer): Promise<void> {
-  const { l10n } = vscode;
   const { move, startedAt, task } = change;
   const name = shortened(services.connections.find(connectionId)?.configuration.name ?? connectionId);
   const began = dateTimeText(startedAt, textLanguage);
@@ -98,7 +97,6 @@ async function offer(services: Services, connectionId: string, { change, progres
 }
 
 async function keyLines(store: EtcdStore, change: InterruptedChange): Promise<readonly string[]> {
-  const { l10n } = vscode;
   const { writtenKeys } = await loadChanges();
   const { written, isComplete } = await writtenKeys(store, change);
   const names = new Set(written.map(hexFromBytes));

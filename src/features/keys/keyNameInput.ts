@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { canWriteKey, readWritePermissions } from '../../host/connections/writePermissions';
 import { keyFromInput, prefixProblem } from '../../host/keys/keyInput';
@@ -21,7 +22,7 @@ export function keyNameValidation(
   let latest = '';
   return async text => {
     latest = text;
-    const message = text === '' ? vscode.l10n.t('A key has at least one byte.') : prefixProblem(text, vscode.l10n);
+    const message = text === '' ? l10n.t('A key has at least one byte.') : prefixProblem(text);
     if (message !== undefined) {
       return nameError(message);
     }
@@ -35,7 +36,7 @@ export function keyNameValidation(
       await readWritePermissions(connection);
       return canWriteKey(connection, key)
         ? await check(key)
-        : nameError(vscode.l10n.t('You have no write permission for this key.'));
+        : nameError(l10n.t('You have no write permission for this key.'));
     } catch (error) {
       log.error('Looking a new key up', error);
       return undefined;

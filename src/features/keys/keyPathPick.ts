@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { equalBytes } from '../../core/base/bytes';
 import { DisposableStore } from '../../core/base/disposable';
@@ -46,7 +47,7 @@ export class KeyPathPick {
   choose(title: string, start: string): Promise<Uint8Array | undefined> {
     const { pick, disposables } = this;
     pick.title = title;
-    pick.placeholder = vscode.l10n.t('A key or a prefix. Enter completes a directory.');
+    pick.placeholder = l10n.t('A key or a prefix. Enter completes a directory.');
     pick.value = start;
     // The user may look something up in a panel or a document.
     pick.ignoreFocusOut = true;
@@ -80,7 +81,7 @@ export class KeyPathPick {
     } else if (item?.child) {
       this.pick.value = keyText(item.child.key);
       this.listSoon(this.pick.value);
-    } else if (value !== '' && (!item || item.isTyped) && prefixProblem(value, vscode.l10n) === undefined) {
+    } else if (value !== '' && (!item || item.isTyped) && prefixProblem(value) === undefined) {
       end(keyFromInput(value));
     }
   }
@@ -95,7 +96,7 @@ export class KeyPathPick {
   }
 
   private async list(text: string, signal: AbortSignal): Promise<void> {
-    const problem = prefixProblem(text, vscode.l10n);
+    const problem = prefixProblem(text);
     const items = problem ? [informationItem(problem)] : await this.itemsFor(text, signal);
     if (!signal.aborted) {
       this.pick.items = items;
@@ -116,7 +117,7 @@ export class KeyPathPick {
       const isAtEnd = delimiterAtEnd(typed, delimiters) !== undefined;
       const parent = isAtEnd ? typed : parentOf(typed, delimiters);
       const items = children.map(child => itemOfChild(child, parent));
-      const rest = next ? [informationItem(vscode.l10n.t('Type more of the key to see others.'))] : [];
+      const rest = next ? [informationItem(l10n.t('Type more of the key to see others.'))] : [];
       // Enter accepts the first row: what is complete already, or else the first completion.
       const isComplete = isAtEnd && children.length > 0 && !children.some(({ key }) => equalBytes(key, typed));
       return text === ''
@@ -137,7 +138,7 @@ export class KeyPathPick {
   private itemOfTyped(text: string): PathItem {
     return {
       // Not in the label: VS Code moves labels that contain the typed text to the top.
-      label: vscode.l10n.t('Go to What Was Typed'),
+      label: l10n.t('Go to What Was Typed'),
       description: shortened(text),
       iconPath: new vscode.ThemeIcon('arrow-right'),
       alwaysShow: true,

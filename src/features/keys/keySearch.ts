@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { bytesFromText, emptyBytes } from '../../core/base/bytes';
 import { DisposableStore } from '../../core/base/disposable';
@@ -38,7 +39,7 @@ const updateInterval = 150;
  * loaded in the tree. Changing the text or closing the list cancels the search.
  */
 export async function searchKeys(services: Services, target: unknown): Promise<void> {
-  const title = vscode.l10n.t('Search Keys');
+  const title = l10n.t('Search Keys');
   const connection = await chooseConnection(services, target, { title });
   if (connection) {
     const { id, name } = connection.configuration;
@@ -53,9 +54,9 @@ class KeySearch {
   private readonly pick = this.disposables.add(createQuickPick<SearchItem>());
   private readonly revealButton = {
     iconPath: new vscode.ThemeIcon('list-tree'),
-    tooltip: vscode.l10n.t('Reveal in etcd View'),
+    tooltip: l10n.t('Reveal in etcd View'),
   };
-  private readonly watchButton = { iconPath: new vscode.ThemeIcon('eye'), tooltip: vscode.l10n.t('Watch…') };
+  private readonly watchButton = { iconPath: new vscode.ThemeIcon('eye'), tooltip: l10n.t('Watch…') };
   private search = new AbortController();
   private pause: NodeJS.Timeout | undefined;
 
@@ -69,7 +70,7 @@ class KeySearch {
   show(): void {
     const { pick } = this;
     pick.title = this.title;
-    pick.placeholder = vscode.l10n.t('Parts of a key, in any order; * matches any characters, ? matches one');
+    pick.placeholder = l10n.t('Parts of a key, in any order; * matches any characters, ? matches one');
     pick.keepScrollPosition = true;
     this.disposables.add(pick.onDidChangeValue(query => this.searchSoon(query)));
     this.disposables.add(pick.onDidAccept(() => this.accept(pick.activeItems[0], commands.openKey)));
@@ -117,7 +118,7 @@ class KeySearch {
     const onProgress = ({ searched, total }: SearchProgress) => {
       if (!signal.aborted && Date.now() - shownAt > updateInterval) {
         shownAt = Date.now();
-        this.pick.title = `${this.titleOfRange()} · ${vscode.l10n.t('{0} of {1} keys searched', numberText(searched), numberText(total))}`;
+        this.pick.title = `${this.titleOfRange()} · ${l10n.t('{0} of {1} keys searched', numberText(searched), numberText(total))}`;
         this.list(found());
       }
     };
@@ -164,8 +165,8 @@ class KeySearch {
     if (!parts || isReadable(prefixRange(this.prefix), parts)) {
       return this.title;
     }
-    const readable = readableKeysText(connection, vscode.l10n) ?? '';
-    return `${this.title} · ${vscode.l10n.t('only the keys that you can read: {0}', readable)}`;
+    const readable = readableKeysText(connection) ?? '';
+    return `${this.title} · ${l10n.t('only the keys that you can read: {0}', readable)}`;
   }
 
   /** Replaces the list and keeps the active row. */
@@ -206,10 +207,7 @@ class KeySearch {
 
 function moreItem(): SearchItem {
   return {
-    label: vscode.l10n.t(
-      'Only the first {0} matches are listed. Enter more of the key to find others.',
-      numberText(maxFound),
-    ),
+    label: l10n.t('Only the first {0} matches are listed. Enter more of the key to find others.', numberText(maxFound)),
     iconPath: new vscode.ThemeIcon('info'),
     alwaysShow: true,
   };
@@ -217,7 +215,7 @@ function moreItem(): SearchItem {
 
 function nothingItem(): SearchItem {
   return {
-    label: vscode.l10n.t('No key matches'),
+    label: l10n.t('No key matches'),
     iconPath: new vscode.ThemeIcon('info'),
     alwaysShow: true,
   };

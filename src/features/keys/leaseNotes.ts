@@ -1,5 +1,5 @@
 /** What a plan changes about when keys expire. etcd deletes a key together with its lease. */
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import type { PlannedChange } from '../../core/changes';
 import type { EtcdStore } from '../../core/etcd';
 import { durationText, keysText } from '../../host/keys/objectDetailTexts';
@@ -24,7 +24,6 @@ export async function readLeaseTimes(
 
 /** Returns how many keys will expire, will not be written because they would have expired, and will no longer expire. */
 export function leaseNotes(changes: readonly PlannedChange[], times: LeaseTimes): readonly string[] {
-  const { l10n } = vscode;
   const leased = changes.filter(({ lease }) => lease !== 0n);
   const expiring = leased.filter(change => !isLeaseGone(change, times)).length;
   const lasting = changes.filter(({ before, lease }) => lease === 0n && before !== undefined && before.lease !== 0n);
@@ -59,14 +58,14 @@ export function leaseWords(change: PlannedChange, times: LeaseTimes): string | u
     return undefined;
   }
   if (lease === 0n) {
-    return vscode.l10n.t('no longer expires');
+    return l10n.t('no longer expires');
   }
   if (isLeaseGone(change, times)) {
-    return vscode.l10n.t('not written, because its lease does not exist');
+    return l10n.t('not written, because its lease does not exist');
   }
   return time === undefined
-    ? vscode.l10n.t('will be deleted when its lease expires')
-    : vscode.l10n.t('will be deleted in {0}, when its lease expires', durationText(time * 1000));
+    ? l10n.t('will be deleted when its lease expires')
+    : l10n.t('will be deleted in {0}, when its lease expires', durationText(time * 1000));
 }
 
 /** Returns true if etcd will refuse a change, because its lease does not exist. */

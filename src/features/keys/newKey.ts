@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { emptyBytes } from '../../core/base/bytes';
 import { prefixRange } from '../../core/base/keyValue';
@@ -22,7 +23,7 @@ import { newKeyText } from './newKeyText';
  */
 export async function newKey(services: Services, target: unknown): Promise<void> {
   const { connections } = services;
-  const title = vscode.l10n.t('New Key');
+  const title = l10n.t('New Key');
   const connection = isConnectionTarget(target)
     ? connections.find(target.connectionId)
     : await pickWritableConnection(connections, title);
@@ -36,7 +37,7 @@ export async function newKey(services: Services, target: unknown): Promise<void>
   const prefix = keyText(parent);
   const text = await showInputBox({
     title: `${title}: ${shortened(connection.configuration.name)}`,
-    prompt: vscode.l10n.t(
+    prompt: l10n.t(
       'The full key. Nothing is written until you save. Write bytes that are not text as \\x00 to \\xff, and a backslash as \\\\.',
     ),
     value: prefix,
@@ -67,11 +68,11 @@ async function lookUp(reader: KeyspaceReader, key: Uint8Array, parent: Uint8Arra
     { ...prefixRange(parent), countOnly: true },
   ]);
   if (same && same.count > 0) {
-    return nameError(vscode.l10n.t('This key already exists.'));
+    return nameError(l10n.t('This key already exists.'));
   }
   if (parent.length > 0 && below?.count === 0) {
     return {
-      message: vscode.l10n.t("There are no keys with the prefix '{0}' yet.", shortened(keyText(parent))),
+      message: l10n.t("There are no keys with the prefix '{0}' yet.", shortened(keyText(parent))),
       severity: vscode.InputBoxValidationSeverity.Warning,
     };
   }

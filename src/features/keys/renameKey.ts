@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { concatBytes, emptyBytes, equalBytes, startsWithBytes } from '../../core/base/bytes';
 import { EtcdscopeError } from '../../core/base/errors';
@@ -44,13 +45,13 @@ async function move(
 ): Promise<void> {
   const target: KeyTarget | PrefixTarget | undefined = isPrefixTarget(row) ? row : givenTarget(row);
   if (!target) {
-    void showInformationMessage(vscode.l10n.t('Open a key or select one in the etcd view first.'));
+    void showInformationMessage(l10n.t('Open a key or select one in the etcd view first.'));
     return;
   }
   if ('key' in target && target.revision !== undefined) {
     const revision = numberText(target.revision);
     void showInformationMessage(
-      vscode.l10n.t('This is the key at revision {0}. Earlier revisions cannot be changed.', revision),
+      l10n.t('This is the key at revision {0}. Earlier revisions cannot be changed.', revision),
     );
     return;
   }
@@ -104,7 +105,7 @@ export async function askAndMove(
   const { from, to, isPrefix, isCopy } = request;
   const unsaved = isCopy ? undefined : unsavedKey(connectionId, isPrefix ? prefixRange(from) : { key: from });
   if (unsaved) {
-    void showInformationMessage(vscode.l10n.t('Save or undo your changes to {0} first.', quoted(unsaved)));
+    void showInformationMessage(l10n.t('Save or undo your changes to {0} first.', quoted(unsaved)));
     return false;
   }
   const { generation } = services.connections.find(connectionId) ?? {};
@@ -145,8 +146,8 @@ async function askName(
   const name = shortened(connection.configuration.name);
   const text = await showInputBox({
     title: isCopy
-      ? vscode.l10n.t('Duplicate {0} on {1}', quoted(from), name)
-      : vscode.l10n.t('Rename or Move {0} on {1}', quoted(from), name),
+      ? l10n.t('Duplicate {0} on {1}', quoted(from), name)
+      : l10n.t('Rename or Move {0} on {1}', quoted(from), name),
     prompt: promptOf(from, isPrefix, isCopy),
     value,
     valueSelection: [start, end],
@@ -159,16 +160,16 @@ async function askName(
 
 function promptOf(from: Uint8Array, isPrefix: boolean, isCopy: boolean): string {
   if (isPrefix) {
-    return vscode.l10n.t('The new prefix of these keys. You see a preview first.');
+    return l10n.t('The new prefix of these keys. You see a preview first.');
   }
   if (kubernetesLine(from)) {
-    return vscode.l10n.t(
+    return l10n.t(
       'A Kubernetes object keeps its name. To create it with another one, run Export as YAML for kubectl apply.',
     );
   }
   return isCopy
-    ? vscode.l10n.t('The key of the copy. It has the same value and the same lease.')
-    : vscode.l10n.t('The full key. Its value and its lease stay the same.');
+    ? l10n.t('The key of the copy. It has the same value and the same lease.')
+    : l10n.t('The full key. Its value and its lease stay the same.');
 }
 
 async function problemOf(services: Services, connectionId: string, request: MoveRequest): Promise<NameProblem> {
@@ -177,7 +178,7 @@ async function problemOf(services: Services, connectionId: string, request: Move
     return undefined;
   }
   if (isPrefix && startsWithBytes(to, from)) {
-    return nameError(vscode.l10n.t('A prefix cannot be moved into itself.'));
+    return nameError(l10n.t('A prefix cannot be moved into itself.'));
   }
   const reader = await services.connections.reader(connectionId);
   const [source, destination] = await reader.ranges([
@@ -187,17 +188,17 @@ async function problemOf(services: Services, connectionId: string, request: Move
   const [first] = source?.keyValues ?? [];
   const taken = destination?.count ?? 0;
   if (!isPrefix && taken > 0) {
-    return nameError(vscode.l10n.t('{0} already exists.', quoted(to)));
+    return nameError(l10n.t('{0} already exists.', quoted(to)));
   }
   const { obstacleTo } = await loadChanges();
   switch (first && obstacleTo(first, concatBytes(to, first.key.subarray(from.length)))) {
     case 'unnamed':
-      return nameError(vscode.l10n.t('A key has at least one byte.'));
+      return nameError(l10n.t('A key has at least one byte.'));
     case 'encrypted':
-      return nameError(vscode.l10n.t('This value can only be decrypted under its own name.'));
+      return nameError(l10n.t('This value can only be decrypted under its own name.'));
     case 'kubernetes':
       return nameError(
-        vscode.l10n.t(
+        l10n.t(
           'An API server could not use this key, because the object contains its old name. Run Export as YAML for kubectl apply instead.',
         ),
       );
@@ -205,7 +206,7 @@ async function problemOf(services: Services, connectionId: string, request: Move
       return taken === 0
         ? undefined
         : {
-            message: vscode.l10n.t('Keys with this prefix already exist. None of them is overwritten.'),
+            message: l10n.t('Keys with this prefix already exist. None of them is overwritten.'),
             severity: vscode.InputBoxValidationSeverity.Info,
           };
   }

@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import { isOutage } from '../../core/base/errors';
 import { showError } from '../../host/commandRegistry';
 import { showErrorMessage } from '../../host/dialogs/dialogs';
@@ -29,7 +29,7 @@ export async function offeringRetry(
       throw error;
     }
     log.error('Before writing keys', error);
-    const retry = vscode.l10n.t('Retry');
+    const retry = l10n.t('Retry');
     const message = nothing(`'${shortened(connection.configuration.name)}'`);
     // Not awaited, because the command has ended until the user decides.
     void showErrorMessage(message, retry).then(async choice => {

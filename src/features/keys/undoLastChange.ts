@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import { EtcdscopeError, hasCode } from '../../core/base/errors';
 import { prefixRange } from '../../core/base/keyValue';
 import type { JournaledChange, UndoOptions, UndoResult } from '../../core/changes';
@@ -36,7 +36,7 @@ export async function undoLastChange(services: Services, given: unknown): Promis
   const chosen = isLast ? await lastWrite(services, recentWrites, given === 'focused') : (given as RecentWrite);
   if (chosen?.isPending) {
     void showInformationMessage(
-      vscode.l10n.t(
+      l10n.t(
         'It is not known yet whether the last change went through: {0}. You can undo it as soon as the cluster responds.',
         chosen.sentence,
       ),
@@ -46,20 +46,20 @@ export async function undoLastChange(services: Services, given: unknown): Promis
   const write = recentWrites.take(chosen);
   if (!write) {
     if (!isLast) {
-      void showInformationMessage(vscode.l10n.t('This change is already undone.'));
+      void showInformationMessage(l10n.t('This change is already undone.'));
     }
     return;
   }
   const { connectionId, generation, range, revision } = write;
   if (!connections.find(connectionId)) {
-    void showInformationMessage(vscode.l10n.t('The last change cannot be undone: its connection was removed.'));
+    void showInformationMessage(l10n.t('The last change cannot be undone: its connection was removed.'));
     return;
   }
   const places = write.applied?.map(({ change: { key } }) => ({ key })) ?? [range];
   const unsaved = places.map(place => unsavedKey(connectionId, place)).find(key => key !== undefined);
   if (unsaved) {
     recentWrites.add(write);
-    void showInformationMessage(vscode.l10n.t('Save or undo your changes to {0} first.', quoted(unsaved)));
+    void showInformationMessage(l10n.t('Save or undo your changes to {0} first.', quoted(unsaved)));
     return;
   }
   if (!(await isConfirmed(services, write, isLast))) {
@@ -74,7 +74,7 @@ export async function undoLastChange(services: Services, given: unknown): Promis
     if (connections.find(connectionId)?.generation !== generation) {
       throw new EtcdscopeError('cluster.replaced', { connectionId });
     }
-    const title = vscode.l10n.t('Undoing the last change');
+    const title = l10n.t('Undoing the last change');
     const states = recentWrites.statesOf(connectionId);
     const { journaled } = await loadChanges();
     await untilSettled(connectionId, store);
@@ -142,11 +142,8 @@ async function lastWrite(
     const name = isFocused && row && connections.find(row.connectionId)?.configuration.name;
     void showInformationMessage(
       name
-        ? vscode.l10n.t(
-            "There is no change to undo on '{0}'. Only those of this window can be undone.",
-            shortened(name),
-          )
-        : vscode.l10n.t('There is no change to undo. Only those of this window can be undone.'),
+        ? l10n.t("There is no change to undo on '{0}'. Only those of this window can be undone.", shortened(name))
+        : l10n.t('There is no change to undo. Only those of this window can be undone.'),
     );
   }
   return found;
@@ -161,16 +158,16 @@ async function isConfirmed({ connections }: Services, write: RecentWrite, isOfPa
   const deleted = copied + applied.filter(({ change }) => change.before === undefined).length;
   const rewritten = write.rewrite?.report.changed ?? 0;
   const overwritten = rewritten + applied.filter(({ change }) => change.before && change.value).length;
-  const message = vscode.l10n.t('Undo this change?');
+  const message = l10n.t('Undo this change?');
   if (isOfPalette || deleted > 0) {
     const detail = [
       configuration && connectionLine(configuration),
       write.sentence,
-      deleted > 0 ? vscode.l10n.t('This deletes {0}.', keysText(deleted)) : undefined,
-      overwritten > 0 ? vscode.l10n.t('This overwrites {0} with the former value.', keysText(overwritten)) : undefined,
+      deleted > 0 ? l10n.t('This deletes {0}.', keysText(deleted)) : undefined,
+      overwritten > 0 ? l10n.t('This overwrites {0} with the former value.', keysText(overwritten)) : undefined,
     ];
     const text = detail.filter(line => line !== undefined).join('\n');
-    if (!(await confirmDanger({ message, detail: text, confirmLabel: vscode.l10n.t('Undo') }))) {
+    if (!(await confirmDanger({ message, detail: text, confirmLabel: l10n.t('Undo') }))) {
       return false;
     }
   }
@@ -236,22 +233,22 @@ async function takeBack(
 function undoneText(restored: number, { range, applied, deletedPrefix }: RecentWrite): string {
   const keys = restored === 1 && range.rangeEnd === undefined ? quoted(range.key) : keysText(restored);
   return deletedPrefix || applied?.every(({ change }) => change.value === undefined)
-    ? vscode.l10n.t('Restored {0}.', keys)
-    : vscode.l10n.t('Undid the change to {0}.', keys);
+    ? l10n.t('Restored {0}.', keys)
+    : l10n.t('Undid the change to {0}.', keys);
 }
 
 function sentencesOf(result: UndoResult, write: RecentWrite, isWhole: boolean): readonly string[] {
   const { restored, conflicts, gone = 0, unknown, firstConflict, leftToKubernetes = 0, emptied = [] } = result;
   const unreached = unreachedSentence(result);
-  const again = result.reason && vscode.l10n.t('To finish, run Undo Last Change again.');
+  const again = result.reason && l10n.t('To finish, run Undo Last Change again.');
   return [
     ...(restored > 0 ? [undoneText(restored, write)] : []),
     ...(restored + unknown > 0
       ? []
-      : [isWhole ? vscode.l10n.t('There was nothing left to undo.') : vscode.l10n.t('Nothing was undone.')]),
+      : [isWhole ? l10n.t('There was nothing left to undo.') : l10n.t('Nothing was undone.')]),
     ...(unknown > 0
       ? [
-          vscode.l10n.t(
+          l10n.t(
             'It is unknown whether the change to {0} was undone: the cluster did not confirm it.',
             keysText(unknown),
           ),
@@ -263,7 +260,7 @@ function sentencesOf(result: UndoResult, write: RecentWrite, isWhole: boolean): 
     ...(emptied.length > 0 ? [emptiedText(emptied)] : []),
     ...(leftToKubernetes > 0
       ? [
-          vscode.l10n.t(
+          l10n.t(
             'Not written, because Kubernetes creates them again itself or would delete them again: {0}.',
             keysText(leftToKubernetes),
           ),
@@ -274,7 +271,6 @@ function sentencesOf(result: UndoResult, write: RecentWrite, isWhole: boolean): 
 
 /** Says what happened to the other keys. After an early end, their number is unknown. */
 function unreachedSentence({ restored, unknown, failed, reason, isCancelled }: UndoResult): string | undefined {
-  const { l10n } = vscode;
   if (isCancelled) {
     return l10n.t('You cancelled it, so the other keys were not changed. To continue, run Undo Last Change again.');
   }
@@ -286,7 +282,6 @@ function unreachedSentence({ restored, unknown, failed, reason, isCancelled }: U
 
 /** @param gone The number of keys that no longer exist. */
 function conflictSentence(conflicts: number, gone: number, first: Uint8Array | undefined): string {
-  const { l10n } = vscode;
   if (first && conflicts === 1) {
     return gone > 0
       ? l10n.t('{0} no longer exists.', quoted(first))

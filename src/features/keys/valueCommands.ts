@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { equalBytes, textFromBytes } from '../../core/base/bytes';
 import { EtcdscopeError } from '../../core/base/errors';
@@ -38,10 +39,7 @@ export async function copyValue(_services: Services, row: unknown): Promise<void
     const bytes = await vscode.workspace.fs.readFile(uriFromKey(target, { revision }));
     const text = textFromBytes(bytes);
     await vscode.env.clipboard.writeText(text ?? Buffer.from(bytes).toString('base64'));
-    setStatusBarMessage(
-      text === undefined ? vscode.l10n.t('Value copied as base64') : vscode.l10n.t('Value copied'),
-      statusTime,
-    );
+    setStatusBarMessage(text === undefined ? l10n.t('Value copied as base64') : l10n.t('Value copied'), statusTime);
   }
 }
 
@@ -61,24 +59,24 @@ export async function copyAsCommand({ connections }: Services, row: unknown): Pr
     const command = etcdctlForKey({ verb, key, isPrefix, ...(written && { value: written }) }, configuration, shell);
     return command === undefined ? [] : [{ label: verb, description, command }];
   };
-  const put = value ? item('put', vscode.l10n.t('write the current value'), value) : [];
+  const put = value ? item('put', l10n.t('write the current value'), value) : [];
   const commands = [
-    ...item('get', vscode.l10n.t('read')),
-    ...item('watch', vscode.l10n.t('show changes as they happen')),
-    ...(isPrefix || put.length > 0 ? put : item('put', vscode.l10n.t('write the content of a file'))),
-    ...item('del', vscode.l10n.t('delete')),
+    ...item('get', l10n.t('read')),
+    ...item('watch', l10n.t('show changes as they happen')),
+    ...(isPrefix || put.length > 0 ? put : item('put', l10n.t('write the content of a file'))),
+    ...item('del', l10n.t('delete')),
   ];
   if (commands.length === 0) {
     void showInformationMessage(
-      vscode.l10n.t('No command can be copied, because your shell could change the name of the key.'),
+      l10n.t('No command can be copied, because your shell could change the name of the key.'),
     );
     return;
   }
-  const title = vscode.l10n.t('Copy as etcdctl Command');
-  const chosen = await showQuickPick(commands, { title, placeHolder: vscode.l10n.t('Choose what the command does') });
+  const title = l10n.t('Copy as etcdctl Command');
+  const chosen = await showQuickPick(commands, { title, placeHolder: l10n.t('Choose what the command does') });
   if (chosen) {
     await vscode.env.clipboard.writeText(chosen.command);
-    setStatusBarMessage(vscode.l10n.t('Command copied'), statusTime);
+    setStatusBarMessage(l10n.t('Command copied'), statusTime);
   }
 }
 
@@ -89,20 +87,20 @@ export async function saveValue({ connections }: Services, row: unknown): Promis
     return;
   }
   const { revision } = target;
-  const title = vscode.l10n.t('Save Value to File');
+  const title = l10n.t('Save Value to File');
   const stored = await existingKey(await connections.reader(target.connectionId), target);
   const shown = await vscode.workspace.fs.readFile(uriFromKey(target, { revision }));
   const formats = [
-    { label: vscode.l10n.t('As in the Editor'), description: vscode.l10n.t('decoded text'), bytes: shown },
+    { label: l10n.t('As in the Editor'), description: l10n.t('decoded text'), bytes: shown },
     {
-      label: vscode.l10n.t('As Stored'),
-      description: vscode.l10n.t('every byte, for etcdctl put'),
+      label: l10n.t('As Stored'),
+      description: l10n.t('every byte, for etcdctl put'),
       bytes: stored.value,
     },
   ];
   const format = equalBytes(stored.value, shown)
     ? formats[1]
-    : await showQuickPick(formats, { title, placeHolder: vscode.l10n.t('Choose a format') });
+    : await showQuickPick(formats, { title, placeHolder: l10n.t('Choose a format') });
   const folder = vscode.workspace.workspaceFolders?.find(({ uri }) => uri.scheme === 'file')?.uri;
   // The last segment alone is often the same for many keys, such as `config`.
   const name =
@@ -116,7 +114,7 @@ export async function saveValue({ connections }: Services, row: unknown): Promis
     (await vscode.window.showSaveDialog({ title, ...(folder && { defaultUri: vscode.Uri.joinPath(folder, name) }) }));
   if (file) {
     await writeChosenFile(file, format.bytes);
-    void showInformationMessage(vscode.l10n.t('Saved {0}.', shortened(file.fsPath)));
+    void showInformationMessage(l10n.t('Saved {0}.', shortened(file.fsPath)));
   }
 }
 
@@ -131,8 +129,8 @@ export async function loadValue(services: Services, row: unknown): Promise<void>
   try {
     // Fails before the user chooses a file.
     await writerOf(connections, connectionId, [{ key: target.key }]);
-    const title = vscode.l10n.t('Load Value from File');
-    const [file] = (await vscode.window.showOpenDialog({ title, openLabel: vscode.l10n.t('Load') })) ?? [];
+    const title = l10n.t('Load Value from File');
+    const [file] = (await vscode.window.showOpenDialog({ title, openLabel: l10n.t('Load') })) ?? [];
     const configuration = connections.find(connectionId)?.configuration;
     if (!file || !configuration) {
       return;
@@ -146,21 +144,20 @@ export async function loadValue(services: Services, row: unknown): Promise<void>
     const detail = [
       shortened(file.fsPath),
       connectionLine(configuration),
-      kubernetesLine(target.key) &&
-        vscode.l10n.t('This changes the state of a Kubernetes cluster without its API server.'),
+      kubernetesLine(target.key) && l10n.t('This changes the state of a Kubernetes cluster without its API server.'),
     ];
-    const message = vscode.l10n.t('Replace the value of {0} with the content of this file?', quoted(target.key));
+    const message = l10n.t('Replace the value of {0} with the content of this file?', quoted(target.key));
     const isConfirmed = await confirmDanger({
       message,
       detail: detail.filter(Boolean).join('\n'),
-      confirmLabel: vscode.l10n.t('Replace'),
+      confirmLabel: l10n.t('Replace'),
     });
     if (isConfirmed && (await confirmChange(message, configuration, { existingKeys: 1 }))) {
       const bytes = await vscode.workspace.fs.readFile(file);
       const now = await readKey(reader, target.key, { keysOnly: true });
       if (now?.modRevision !== before.modRevision) {
         void showInformationMessage(
-          vscode.l10n.t('Nothing was written: {0} was changed in the meantime.', quoted(target.key)),
+          l10n.t('Nothing was written: {0} was changed in the meantime.', quoted(target.key)),
         );
         return;
       }
@@ -170,7 +167,7 @@ export async function loadValue(services: Services, row: unknown): Promise<void>
           await writeValue(services, target, bytes);
           return [target.key];
         },
-        () => vscode.l10n.t('Replaced the value of {0}.', quoted(target.key)),
+        () => l10n.t('Replaced the value of {0}.', quoted(target.key)),
         await recoveryNote([before]),
       );
     }
@@ -211,7 +208,7 @@ async function writeValue(services: Services, target: KeyTarget, bytes: Uint8Arr
 function keyOf(row: unknown): KeyTarget | undefined {
   const target = givenTarget(row);
   if (!target) {
-    void showInformationMessage(vscode.l10n.t('Open a key or select one in the etcd view first.'));
+    void showInformationMessage(l10n.t('Open a key or select one in the etcd view first.'));
   }
   return target;
 }

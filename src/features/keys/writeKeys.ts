@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import { emptyBytes, equalBytes } from '../../core/base/bytes';
 import { EtcdscopeError } from '../../core/base/errors';
 import { yieldIfDue } from '../../core/base/yieldIfDue';
@@ -72,7 +72,7 @@ async function askAndWrite(
   const store = await liveStore(connections, connectionId);
   const { configuration, generation } = connections.find(connectionId) ?? {};
   const { hasApiServer, planChanges, returningChanges, withIdentities } = await loadChanges();
-  const title = vscode.l10n.t('Comparing keys');
+  const title = l10n.t('Comparing keys');
   const { plan, leases, notes } = await withCancellableProgress(title, undefined, async (_report, signal) => {
     const exact = await planChanges(store, desired, { signal });
     const codec = valueCodec(services, connectionId);
@@ -92,8 +92,7 @@ async function askAndWrite(
     return { plan: planned, leases: leaseTimes, notes: omittedNotes(returning) };
   });
   if (plan.changes.length === 0) {
-    const nothing =
-      notes.length === 0 ? texts.nothing(keysText(plan.unchanged)) : vscode.l10n.t('Nothing was written.');
+    const nothing = notes.length === 0 ? texts.nothing(keysText(plan.unchanged)) : l10n.t('Nothing was written.');
     void showInformationMessage([nothing, ...notes].join(' '));
     return;
   }
@@ -122,7 +121,6 @@ async function isConfirmed(
   configuration: ConnectionConfiguration,
   { source, question: ask, confirmLabel, notes = [], isFromOtherCluster = false }: WritingTexts,
 ): Promise<boolean> {
-  const { l10n } = vscode;
   const written = changes.filter(change => !isLeaseGone(change, leases));
   const overwritten = written.filter(({ before }) => before).map(({ key }) => key);
   const created = written.length - overwritten.length;
@@ -164,7 +162,7 @@ async function isConfirmed(
 
 function namesOf(keys: readonly Uint8Array[]): string {
   const named = keys.slice(0, maxNamed).map(quoted).join(', ');
-  return keys.length > maxNamed ? vscode.l10n.t('{0}, such as {1}', keysText(keys.length), named) : named;
+  return keys.length > maxNamed ? l10n.t('{0}, such as {1}', keysText(keys.length), named) : named;
 }
 
 /** Returns a line for each change, without the values of Secrets. */
@@ -177,12 +175,12 @@ async function changeLines(changes: readonly PlannedChange[], leases: LeaseTimes
     const described = describeChange({ key, ...(before && { before: before.value }), ...(value && { after: value }) });
     const isSameValue = before && !before.isValueMissing && value && equalBytes(before.value, value);
     const words = [
-      before?.isValueMissing ? unreadText(vscode.l10n) : isSameValue ? undefined : changeWords(described, vscode.l10n),
+      before?.isValueMissing ? unreadText() : isSameValue ? undefined : changeWords(described),
       leaseWords(change, leases),
     ];
     lines.push(`${before ? '~' : '+'} ${keyText(key)}  ${words.filter(Boolean).join(' · ')}`.trimEnd());
   }
   return changes.length > maxListed
-    ? [...lines, vscode.l10n.t('and {0} more', numberText(changes.length - maxListed))]
+    ? [...lines, l10n.t('and {0} more', numberText(changes.length - maxListed))]
     : lines;
 }

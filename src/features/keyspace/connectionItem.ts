@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { Connection, ConnectionConfiguration } from '../../host/connections/connection';
 import { nameText } from '../../host/dialogs/messageText';
@@ -28,7 +29,7 @@ export function connectionItem(node: ConnectionNode, connection: Connection, pro
     ...(configuration.production ? ['production'] : []),
   ].join(' ');
   item.accessibilityInformation = {
-    label: [configuration.name, vscode.l10n.t('connection'), ...marks].join(', '),
+    label: [configuration.name, l10n.t('connection'), ...marks].join(', '),
   };
   return item;
 }
@@ -42,12 +43,12 @@ export function pastMark(
   browsedRevision: bigint | undefined,
   textOf: (revision: bigint) => string = numberText,
 ): string[] {
-  return browsedRevision === undefined ? [] : [vscode.l10n.t('at revision {0}', textOf(browsedRevision))];
+  return browsedRevision === undefined ? [] : [l10n.t('at revision {0}', textOf(browsedRevision))];
 }
 
 function marksOf({ label, production, readOnly }: ConnectionConfiguration): string[] {
-  const environment = label || (production ? vscode.l10n.t('production') : '');
-  return [environment, readOnly ? vscode.l10n.t('read-only') : ''].filter(mark => mark !== '');
+  const environment = label || (production ? l10n.t('production') : '');
+  return [environment, readOnly ? l10n.t('read-only') : ''].filter(mark => mark !== '');
 }
 
 export function stateText(state: Connection['state']): string {
@@ -56,11 +57,11 @@ export function stateText(state: Connection['state']): string {
       // Some versions of etcd report their version only to root.
       return state.version === '' ? 'etcd' : `etcd ${nameText(state.version)}`;
     case 'connecting':
-      return vscode.l10n.t('connecting…');
+      return l10n.t('connecting…');
     case 'disconnected':
-      return vscode.l10n.t('disconnected');
+      return l10n.t('disconnected');
     case 'failed':
-      return vscode.l10n.t('failed');
+      return l10n.t('failed');
   }
 }
 

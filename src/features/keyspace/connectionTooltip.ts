@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { Connection, Connections } from '../../host/connections/connection';
 import { appendPlainText, shortened } from '../../host/dialogs/messageText';
@@ -24,15 +25,15 @@ export function connectionTooltip(
   tooltip.appendCodeblock(configuration.endpoints.join('\n'), 'text');
   const notes = [
     ...(condition && condition.unreachable.length > 0
-      ? [vscode.l10n.t('Members that are not reachable: {0}', shortened(condition.unreachable.join(', ')))]
+      ? [l10n.t('Members that are not reachable: {0}', shortened(condition.unreachable.join(', ')))]
       : []),
     ...pastNote(browsedRevision),
-    ...(configuration.label ? [vscode.l10n.t('Label: {0}', configuration.label)] : []),
-    ...(configuration.username ? [vscode.l10n.t('User: {0}', configuration.username)] : []),
+    ...(configuration.label ? [l10n.t('Label: {0}', configuration.label)] : []),
+    ...(configuration.username ? [l10n.t('User: {0}', configuration.username)] : []),
     ...(configuration.production
-      ? [vscode.l10n.t('Production: deletions, restores and maintenance require typed confirmation.')]
+      ? [l10n.t('Production: deletions, restores and maintenance require typed confirmation.')]
       : []),
-    ...(configuration.readOnly ? [vscode.l10n.t('Read-only: every write is refused.')] : []),
+    ...(configuration.readOnly ? [l10n.t('Read-only: every write is refused.')] : []),
   ];
   for (const note of notes) {
     appendPlainText(tooltip.appendMarkdown('\n\n'), note);
@@ -47,5 +48,5 @@ export function pastNote(
 ): string[] {
   return browsedRevision === undefined
     ? []
-    : [vscode.l10n.t('Showing revision {0}. To return, choose Back to Current Revision.', textOf(browsedRevision))];
+    : [l10n.t('Showing revision {0}. To return, choose Back to Current Revision.', textOf(browsedRevision))];
 }

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { concatBytes, emptyBytes, equalBytes } from '../../core/base/bytes';
 import { commonDirectory, type Delimiters, delimitersFrom, parentOf } from '../../core/keyspace/delimiters';
@@ -23,7 +24,7 @@ export async function drop(services: Services, { dropped, own, onto }: Drop): Pr
   if (row && onto && onto.connectionId !== row.connectionId) {
     offerCopy(services, own, onto);
   } else if (others.length > 0) {
-    void showInformationMessage(vscode.l10n.t('Move one key or directory at a time.'));
+    void showInformationMessage(l10n.t('Move one key or directory at a time.'));
   } else {
     await (row ? moveInto(services, row, onto) : openFiles(dropped));
   }
@@ -45,8 +46,8 @@ function offerCopy({ connections }: Services, rows: readonly TreeNode[], onto: T
     to: to.id,
     mapping: { from: commonDirectory(parents, delimiters), to: directoryOf(onto, delimitersFrom(delimiterOf(to))) },
   };
-  const copy = vscode.l10n.t('Copy to {0}…', shortened(to.name));
-  void showInformationMessage(vscode.l10n.t('Keys can only be moved within one connection.'), copy).then(choice =>
+  const copy = l10n.t('Copy to {0}…', shortened(to.name));
+  void showInformationMessage(l10n.t('Keys can only be moved within one connection.'), copy).then(choice =>
     choice === copy ? vscode.commands.executeCommand(commands.copyToConnection, target) : undefined,
   );
 }
@@ -81,7 +82,7 @@ async function openFiles(dropped: vscode.DataTransfer): Promise<void> {
     await vscode.commands.executeCommand(commands.openSnapshot, uris[0], uris);
   } else {
     void showInformationMessage(
-      vscode.l10n.t('Only files on this machine can be dropped here. Use Open Snapshot File… instead.'),
+      l10n.t('Only files on this machine can be dropped here. Use Open Snapshot File… instead.'),
     );
   }
 }

@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import { readKey } from '../../core/keyspace/readKey';
 import { liveStore } from '../../host/connections/liveStore';
 import { durationText } from '../../host/keys/objectDetailTexts';
@@ -21,7 +21,7 @@ export async function expiryNote(
     const store = await liveStore(connections, connectionId);
     const { lease = 0n } = (await readKey(store, key, { ...options, keysOnly: true })) ?? {};
     const found = lease === 0n ? undefined : await store.leases.read(lease, options);
-    return found && vscode.l10n.t('Expires in {0} unless its lease is renewed', durationText(found.remaining * 1000));
+    return found && l10n.t('Expires in {0} unless its lease is renewed', durationText(found.remaining * 1000));
   } catch (error) {
     log.error('Reading the lease of a key', error);
     return undefined;

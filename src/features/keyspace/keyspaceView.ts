@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { keyText } from '../../core/keyspace/keyText';
@@ -181,10 +182,10 @@ export class KeyspaceView implements Disposable {
     const row = rowTargetOf(target);
     const text = row && shortened(keyText(row.bytes));
     if (outcome === 'missing') {
-      void showInformationMessage(vscode.l10n.t("'{0}' does not exist. The nearest row is selected.", text ?? ''));
+      void showInformationMessage(l10n.t("'{0}' does not exist. The nearest row is selected.", text ?? ''));
     } else if (outcome === 'tooDeep') {
       void showInformationMessage(
-        vscode.l10n.t("'{0}' has too many directories above it. The nearest row is selected.", text ?? ''),
+        l10n.t("'{0}' has too many directories above it. The nearest row is selected.", text ?? ''),
       );
     }
   }

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { maxDocumentKey } from '../../core/keyspace/keyPath';
 import { keyText } from '../../core/keyspace/keyText';
@@ -39,7 +40,7 @@ export function prefixItem(node: PrefixNode, traits: RowTraits): vscode.TreeItem
   item.contextValue = tokens('prefix', traits);
   item.resourceUri = decorationUri(node, plaintext > 0);
   item.accessibilityInformation = {
-    label: [label, vscode.l10n.t('directory'), ...sentences].join(', '),
+    label: [label, l10n.t('directory'), ...sentences].join(', '),
   };
   return item;
 }
@@ -51,8 +52,8 @@ function isDirectoryOfSecrets({ prefix, name }: PrefixNode): boolean {
 
 function plaintextText(count: number): string {
   return count === 1
-    ? vscode.l10n.t('The last audit found 1 Secret in plaintext')
-    : vscode.l10n.t('The last audit found {0} Secrets in plaintext', numberText(count));
+    ? l10n.t('The last audit found 1 Secret in plaintext')
+    : l10n.t('The last audit found {0} Secrets in plaintext', numberText(count));
 }
 
 /** Returns the row of a key. Clicking it opens the key. */
@@ -78,7 +79,7 @@ export function keyItem(node: KeyNode, traits: RowTraits): vscode.TreeItem {
     const { revision } = node;
     item.command = {
       command: 'vscode.open',
-      title: vscode.l10n.t('Open Key'),
+      title: l10n.t('Open Key'),
       arguments: [
         uriFromKey(node, { revision }),
         undefined,
@@ -87,7 +88,7 @@ export function keyItem(node: KeyNode, traits: RowTraits): vscode.TreeItem {
     };
   }
   item.accessibilityInformation = {
-    label: [shortened(node.name), note ?? vscode.l10n.t('key'), ...sentences].join(', '),
+    label: [shortened(node.name), note ?? l10n.t('key'), ...sentences].join(', '),
   };
   return item;
 }
@@ -99,9 +100,9 @@ export function keyTooltip(node: KeyNode, ...notes: readonly string[]): string {
 
 function sentencesOf({ key, details }: KeyNode): readonly string[] {
   return [
-    ...(key.length > maxDocumentKey ? [vscode.l10n.t('Too long to open: you can copy or delete this key')] : []),
+    ...(key.length > maxDocumentKey ? [l10n.t('Too long to open: you can copy or delete this key')] : []),
     ...(showsPlaintextSecret(key, details)
-      ? [vscode.l10n.t('Not encrypted at rest: readable by anyone with access to etcd')]
+      ? [l10n.t('Not encrypted at rest: readable by anyone with access to etcd')]
       : []),
     ...(details ? detailSentences(details, Date.now()) : []),
   ];

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { Connection, Connections } from '../../host/connections/connection';
 import { nameText } from '../../host/dialogs/messageText';
@@ -22,13 +23,13 @@ export function problemItem(node: ProblemNode, connections: Pick<Connections, 'a
   const item = new vscode.TreeItem(errorSummary(error), vscode.TreeItemCollapsibleState.None);
   item.id = nodeId(node);
   // Below a connection that failed, the following rows offer the possible actions.
-  item.description = hasFailed ? undefined : vscode.l10n.t('click to retry');
+  item.description = hasFailed ? undefined : l10n.t('click to retry');
   item.tooltip = sentence;
   item.iconPath = new vscode.ThemeIcon('error', new vscode.ThemeColor('list.errorForeground'));
   item.contextValue = 'problem';
   const command = hasFailed ? commands.retryConnection : commands.refresh;
-  item.command = { command, title: vscode.l10n.t('Retry'), arguments: [parent] };
-  item.accessibilityInformation = { label: vscode.l10n.t('Error: {0}', sentence) };
+  item.command = { command, title: l10n.t('Retry'), arguments: [parent] };
+  item.accessibilityInformation = { label: l10n.t('Error: {0}', sentence) };
   return item;
 }
 
@@ -48,8 +49,8 @@ export function conditionItem(node: ConnectionNode, connection: Connection): vsc
   }
   const text =
     others.length === 0
-      ? vscode.l10n.t('{0} not reachable', nameText(name))
-      : vscode.l10n.t('{0} members not reachable', unreachable.length);
+      ? l10n.t('{0} not reachable', nameText(name))
+      : l10n.t('{0} members not reachable', numberText(unreachable.length));
   const item = connectionItem(node, connection, text);
   // Nothing is blocked.
   item.iconPath = new vscode.ThemeIcon('warning', new vscode.ThemeColor('list.warningForeground'));
@@ -76,11 +77,11 @@ export function extraItem(node: ActionNode | NoticeNode | LoadMoreNode): vscode.
 
 function describeAction(item: vscode.TreeItem, { action, parent }: ActionNode): vscode.TreeItem {
   const { label, icon, command } = {
-    retry: { label: vscode.l10n.t('Retry'), icon: 'refresh', command: commands.retryConnection },
-    showLog: { label: vscode.l10n.t('Show Log'), icon: 'output', command: commands.showLog },
-    edit: { label: vscode.l10n.t('Edit Connection…'), icon: 'edit', command: commands.editConnection },
-    openAnother: { label: vscode.l10n.t('Open Another File…'), icon: 'folder-opened', command: commands.openSnapshot },
-    close: { label: vscode.l10n.t('Close File'), icon: 'close', command: commands.closeSnapshot },
+    retry: { label: l10n.t('Retry'), icon: 'refresh', command: commands.retryConnection },
+    showLog: { label: l10n.t('Show Log'), icon: 'output', command: commands.showLog },
+    edit: { label: l10n.t('Edit Connection…'), icon: 'edit', command: commands.editConnection },
+    openAnother: { label: l10n.t('Open Another File…'), icon: 'folder-opened', command: commands.openSnapshot },
+    close: { label: l10n.t('Close File'), icon: 'close', command: commands.closeSnapshot },
   }[action];
   item.label = label;
   item.iconPath = new vscode.ThemeIcon(icon);
@@ -91,15 +92,13 @@ function describeAction(item: vscode.TreeItem, { action, parent }: ActionNode): 
 
 function describeNotice(item: vscode.TreeItem, { notice }: NoticeNode): vscode.TreeItem {
   if (notice === 'emptyKeyspace') {
-    item.label = vscode.l10n.t('No keys');
-    item.tooltip = vscode.l10n.t(
+    item.label = l10n.t('No keys');
+    item.tooltip = l10n.t(
       'This cluster has no keys that you can read. Keys of the old v2 API, as Patroni writes them with the setting etcd instead of etcd3, are stored separately: they are not shown here, and snapshots do not contain them.',
     );
   } else {
-    item.label = vscode.l10n.t('No keys can be read');
-    item.tooltip = vscode.l10n.t(
-      'The pages with the keys of this snapshot are corrupted or missing. Use a different copy.',
-    );
+    item.label = l10n.t('No keys can be read');
+    item.tooltip = l10n.t('The pages with the keys of this snapshot are corrupted or missing. Use a different copy.');
   }
   item.iconPath = new vscode.ThemeIcon(notice === 'unreadableKeyspace' ? 'warning' : 'info');
   item.contextValue = 'notice';
@@ -107,9 +106,9 @@ function describeNotice(item: vscode.TreeItem, { notice }: NoticeNode): vscode.T
 }
 
 function describeLoadMore(item: vscode.TreeItem, node: LoadMoreNode): vscode.TreeItem {
-  const title = node.page === 'next' ? vscode.l10n.t('Load next…') : vscode.l10n.t('Load previous…');
-  item.label = node.isLoading ? vscode.l10n.t('Loading…') : title;
-  item.description = vscode.l10n.t('{0} shown', numberText(node.shown));
+  const title = node.page === 'next' ? l10n.t('Load next…') : l10n.t('Load previous…');
+  item.label = node.isLoading ? l10n.t('Loading…') : title;
+  item.description = l10n.t('{0} shown', numberText(node.shown));
   item.iconPath = new vscode.ThemeIcon(node.isLoading ? 'loading~spin' : 'ellipsis');
   item.contextValue = 'loadMore';
   item.command = { command: commands.loadMore, title, arguments: [node] };

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { isRecord } from '../../core/base/isRecord';
@@ -87,7 +88,7 @@ export function register(services: Services): Disposable {
     const key = revealTargetOf(target);
     return key
       ? view.revealAndTell(key, { preserveFocus: isRecord(options) && options.preserveFocus === true })
-      : void showInformationMessage(vscode.l10n.t('Open a key to reveal it in the etcd view.'));
+      : void showInformationMessage(l10n.t('Open a key to reveal it in the etcd view.'));
   });
   add(commands.deleteSelected, async () => (await rowKeys()).deleteFocusedRow(view, services));
   add(commands.renameSelected, async () => (await rowKeys()).renameFocusedRow(view, services));

@@ -1,5 +1,6 @@
 /** Commands for the row that has the focus, and where the focus moves after that row was deleted. */
 
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { textFromBytes } from '../../core/base/bytes';
 import { keyText } from '../../core/keyspace/keyText';
@@ -8,6 +9,7 @@ import { commands } from '../../host/ids';
 import { focusedRows } from '../../host/keys/focusedRow';
 import type { KeyChange } from '../../host/keys/keyChanges';
 import { isKeyTarget, isPrefixTarget } from '../../host/keys/keyTarget';
+import { numberText } from '../../host/numberText';
 import type { Services } from '../../host/services';
 import type { ConnectionTree } from './connectionTree';
 import type { KeyspaceView } from './keyspaceView';
@@ -53,7 +55,7 @@ export async function renameFocusedRow(view: KeyspaceView, services: Services): 
   } else if (row?.kind === 'connection' && !isSnapshot(row, services)) {
     await vscode.commands.executeCommand(commands.renameConnection, row);
   } else if (row) {
-    void showInformationMessage(vscode.l10n.t('A snapshot is named after its file.'));
+    void showInformationMessage(l10n.t('A snapshot is named after its file.'));
   }
 }
 
@@ -101,12 +103,10 @@ export async function copyKeys(rows: readonly unknown[]): Promise<void> {
   const texts = keys.map(textFromBytes);
   await vscode.env.clipboard.writeText(keys.map((key, index) => texts[index] ?? keyText(key)).join('\n'));
   if (texts.includes(undefined)) {
-    void showInformationMessage(
-      vscode.l10n.t('This key is not valid UTF-8. It was copied with escapes such as \\xff.'),
-    );
+    void showInformationMessage(l10n.t('This key is not valid UTF-8. It was copied with escapes such as \\xff.'));
   } else {
     setStatusBarMessage(
-      keys.length === 1 ? vscode.l10n.t('Key copied') : vscode.l10n.t('{0} keys copied', keys.length),
+      keys.length === 1 ? l10n.t('Key copied') : l10n.t('{0} keys copied', numberText(keys.length)),
       2000,
     );
   }
@@ -120,9 +120,9 @@ export async function copyNames(rows: readonly unknown[]): Promise<void> {
     return;
   }
   await vscode.env.clipboard.writeText(names.join('\n'));
-  setStatusBarMessage(vscode.l10n.t('Name copied'), 2000);
+  setStatusBarMessage(l10n.t('Name copied'), 2000);
 }
 
 function askForRow(): void {
-  void showInformationMessage(vscode.l10n.t('Select a key or a directory in the etcd view first.'));
+  void showInformationMessage(l10n.t('Select a key or a directory in the etcd view first.'));
 }

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { LevelNode, RowMark } from './treeNode';
 
@@ -9,11 +10,11 @@ type Decorated = RowMark | 'terminating' | 'corrupted' | 'plaintext';
 /** Registers the colors and badges of rows that have just changed, or whose object needs attention. */
 export function registerRowDecorations(): vscode.Disposable {
   const decorations: Readonly<Record<Decorated, () => vscode.FileDecoration>> = {
-    new: () => decoration('+', vscode.l10n.t('New just now'), 'gitDecoration.addedResourceForeground'),
-    changed: () => decoration('●', vscode.l10n.t('Changed just now'), 'gitDecoration.modifiedResourceForeground'),
-    terminating: () => decoration('T', vscode.l10n.t('Terminating'), 'list.warningForeground'),
-    corrupted: () => decoration('!', vscode.l10n.t('Not decodable'), 'list.errorForeground'),
-    plaintext: () => decoration('!', vscode.l10n.t('Secrets in plaintext'), 'list.warningForeground'),
+    new: () => decoration('+', l10n.t('New just now'), 'gitDecoration.addedResourceForeground'),
+    changed: () => decoration('●', l10n.t('Changed just now'), 'gitDecoration.modifiedResourceForeground'),
+    terminating: () => decoration('T', l10n.t('Terminating'), 'list.warningForeground'),
+    corrupted: () => decoration('!', l10n.t('Not decodable'), 'list.errorForeground'),
+    plaintext: () => decoration('!', l10n.t('Secrets in plaintext'), 'list.warningForeground'),
   };
   return vscode.window.registerFileDecorationProvider({
     provideFileDecoration: uri => (uri.scheme === scheme ? decorations[uri.path.slice(1) as Decorated]?.() : undefined),

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { isIncompleteAt } from '../../core/keyspace/keyspaceReader';
 import type { SnapshotStore, WriteAheadLog } from '../../core/snapshot';
@@ -39,32 +40,28 @@ export function snapshotItem(
     ...(snapshot?.change && snapshot.change !== 'deleted' ? ['changed'] : []),
     ...(browsedRevision === undefined ? [] : ['past']),
   ].join(' ');
-  item.accessibilityInformation = { label: [configuration.name, ...marks, vscode.l10n.t('read-only')].join(', ') };
+  item.accessibilityInformation = { label: [configuration.name, ...marks, l10n.t('read-only')].join(', ') };
   return item;
 }
 
 function marksOf(connection: Connection): string[] {
   const { browsedRevision, configuration, state } = connection;
-  const what = configuration.snapshot?.log ? vscode.l10n.t('write-ahead log') : vscode.l10n.t('snapshot');
+  const what = configuration.snapshot?.log ? l10n.t('write-ahead log') : l10n.t('snapshot');
   switch (state.kind) {
     case 'disconnected':
-      return [what, vscode.l10n.t('not read yet')];
+      return [what, l10n.t('not read yet')];
     case 'connecting':
-      return [what, vscode.l10n.t('opening…')];
+      return [what, l10n.t('opening…')];
     case 'failed':
-      return [vscode.l10n.t('cannot be opened'), what];
+      return [l10n.t('cannot be opened'), what];
     case 'connected': {
       if (state.log) {
         const { firstRevision, lastRevision } = state.log.report;
         return [
-          ...(problemsOf(state.log).length > 0 ? [vscode.l10n.t('incomplete')] : []),
-          ...(isIncompleteAt(state.log, browsedRevision ?? lastRevision) ? [vscode.l10n.t('keys can be missing')] : []),
-          vscode.l10n.t(
-            'revisions {0} to {1}',
-            revisionIn(connection, firstRevision),
-            revisionIn(connection, lastRevision),
-          ),
-          state.log.report.isFromBackups ? vscode.l10n.t('incremental backups') : vscode.l10n.t('write-ahead log'),
+          ...(problemsOf(state.log).length > 0 ? [l10n.t('incomplete')] : []),
+          ...(isIncompleteAt(state.log, browsedRevision ?? lastRevision) ? [l10n.t('keys can be missing')] : []),
+          l10n.t('revisions {0} to {1}', revisionIn(connection, firstRevision), revisionIn(connection, lastRevision)),
+          state.log.report.isFromBackups ? l10n.t('incremental backups') : l10n.t('write-ahead log'),
         ];
       }
       const { store, change, corruption } = state.snapshot ?? {};
@@ -73,7 +70,7 @@ function marksOf(connection: Connection): string[] {
         ...(change ? [changeTexts()[change]] : []),
         ...(corruption ? [corruptionTexts()[corruption]] : []),
         ...(store && store.damage.unreadablePages > 0 ? [damageText(store)] : []),
-        ...(store ? [vscode.l10n.t('revision {0}', numberText(store.revision)), what] : [what]),
+        ...(store ? [l10n.t('revision {0}', numberText(store.revision)), what] : [what]),
       ];
     }
   }
@@ -81,27 +78,27 @@ function marksOf(connection: Connection): string[] {
 
 function damageText({ damage: { unreadablePages: pages }, recoveredLeaves }: SnapshotStore): string {
   if (recoveredLeaves > 0) {
-    return vscode.l10n.t('partially recovered');
+    return l10n.t('partially recovered');
   }
   return pages === 1
-    ? vscode.l10n.t('incomplete: 1 page unreadable')
-    : vscode.l10n.t('incomplete: {0} pages unreadable', pages);
+    ? l10n.t('incomplete: 1 page unreadable')
+    : l10n.t('incomplete: {0} pages unreadable', numberText(pages));
 }
 
 function corruptionTexts(): Readonly<Record<Corruption, string>> {
   return {
-    cutOff: vscode.l10n.t('file ends too soon'),
-    wrongDigest: vscode.l10n.t('corrupted: wrong digest'),
-    extended: vscode.l10n.t('bytes after its end'),
+    cutOff: l10n.t('file ends too soon'),
+    wrongDigest: l10n.t('corrupted: wrong digest'),
+    extended: l10n.t('bytes after its end'),
   };
 }
 
 function changeTexts(): Readonly<Record<FileChange, string>> {
   return {
-    written: vscode.l10n.t('file has changed'),
-    shorter: vscode.l10n.t('file was truncated'),
-    replaced: vscode.l10n.t('file was replaced'),
-    deleted: vscode.l10n.t('file was deleted'),
+    written: l10n.t('file has changed'),
+    shorter: l10n.t('file was truncated'),
+    replaced: l10n.t('file was replaced'),
+    deleted: l10n.t('file was deleted'),
   };
 }
 
@@ -145,8 +142,8 @@ function notesOf(state: Connection['state'], isLog: boolean, textOf: (revision: 
       ? logNotes(state.log, textOf)
       : [
           isLog
-            ? vscode.l10n.t('The write-ahead log of a member. It is read when you expand its row.')
-            : vscode.l10n.t('A snapshot file. It is read when you expand its row.'),
+            ? l10n.t('The write-ahead log of a member. It is read when you expand its row.')
+            : l10n.t('A snapshot file. It is read when you expand its row.'),
         ];
   }
   const { store, change, corruption } = opened;
@@ -154,21 +151,21 @@ function notesOf(state: Connection['state'], isLog: boolean, textOf: (revision: 
   const [first] = damage.firstPages;
   return [
     compactRevision > 0n
-      ? vscode.l10n.t('Revisions {0} to {1} can be read.', numberText(compactRevision), numberText(revision))
-      : vscode.l10n.t('Every revision up to {0} can be read.', numberText(revision)),
-    vscode.l10n.t('Read-only: nothing can be written to a snapshot.'),
+      ? l10n.t('Revisions {0} to {1} can be read.', numberText(compactRevision), numberText(revision))
+      : l10n.t('Every revision up to {0} can be read.', numberText(revision)),
+    l10n.t('Read-only: nothing can be written to a snapshot.'),
     ...(store.recoveredLeaves > 0
       ? [
-          vscode.l10n.t(
+          l10n.t(
             'The index of this file is missing, as after an interrupted copy. Its keys were recovered from the remaining pages: keys can be missing, outdated, or deleted long ago. Use a different copy.',
           ),
         ]
       : first
         ? [
-            vscode.l10n.t(
+            l10n.t(
               'Corrupted: {0}, starting with page {1}. Only the readable keys are shown. Use a different copy.',
               damageText(store),
-              first.page,
+              numberText(first.page),
             ),
           ]
         : []),
@@ -184,44 +181,40 @@ function logNotes(log: WriteAheadLog, textOf: (revision: bigint) => string): str
   return [
     ...problemsOf(log),
     certain === 0 && likely > 0
-      ? vscode.l10n.t(
-          'All revisions are estimates and can be far too low: nothing in the log says with which one it begins.',
-        )
-      : vscode.l10n.t('Every revision from {0} to {1} can be read.', textOf(firstRevision), textOf(lastRevision)),
+      ? l10n.t('All revisions are estimates and can be far too low: nothing in the log says with which one it begins.')
+      : l10n.t('Every revision from {0} to {1} can be read.', textOf(firstRevision), textOf(lastRevision)),
     ...(isIncomplete
       ? [
           report.isFromBackups
-            ? vscode.l10n.t(
+            ? l10n.t(
                 'Keys that were last written before these backups are missing, because there is no full backup beside them. Copy it into the same folder, without a missing file in between, then open this file again.',
               )
-            : vscode.l10n.t(
+            : l10n.t(
                 'Keys that were last written before the log begins are missing, unless the log changes them. To add them, open an older snapshot or the log of another member, then open this log again.',
               ),
         ]
       : completeSince > 0n
         ? [
-            vscode.l10n.t(
+            l10n.t(
               'Before revision {0}, keys can be missing that expired or were deleted together with others.',
               numberText(completeSince),
             ),
           ]
         : []),
-    ...(certain > 0 && likely > 0
-      ? [vscode.l10n.t('The revisions of {0} changes are estimates.', numberText(likely))]
-      : []),
-    vscode.l10n.t('Read-only: nothing can be written to a log.'),
+    ...(certain > 0 && likely > 0 ? [l10n.t('The revisions of {0} changes are estimates.', numberText(likely))] : []),
+    l10n.t('Read-only: nothing can be written to a log.'),
   ];
 }
 
 function corruptionNotes(): Readonly<Record<Corruption, string>> {
   return {
-    cutOff: vscode.l10n.t(
+    cutOff: l10n.t(
       'The file ends before its database does, as after an interrupted copy. Keys can be missing. Use a different copy.',
     ),
-    wrongDigest: vscode.l10n.t(
+    wrongDigest: l10n.t(
       'The content of the file does not match the SHA-256 digest at its end: it was changed after it was saved. Values can be wrong. Use a different copy.',
     ),
-    extended: vscode.l10n.t(
+    extended: l10n.t(
       'Something was appended to the file after it was saved. Its keys can be read, but etcd may refuse to restore it. Use a different copy.',
     ),
   };
@@ -229,17 +222,13 @@ function corruptionNotes(): Readonly<Record<Corruption, string>> {
 
 function changeNotes(): Readonly<Record<FileChange, string>> {
   return {
-    written: vscode.l10n.t(
+    written: l10n.t(
       'The file was written to after it was opened, possibly by a running etcd server. Some values may no longer be readable. Open it again to see its current content.',
     ),
-    shorter: vscode.l10n.t(
-      'The file was truncated after it was opened, so values can be missing. Use a different copy.',
-    ),
-    replaced: vscode.l10n.t(
+    shorter: l10n.t('The file was truncated after it was opened, so values can be missing. Use a different copy.'),
+    replaced: l10n.t(
       'The file was replaced after it was opened. The tree shows the original file; open it again to see the new one.',
     ),
-    deleted: vscode.l10n.t(
-      'The file was deleted or moved after it was opened. It remains readable here until you close it.',
-    ),
+    deleted: l10n.t('The file was deleted or moved after it was opened. It remains readable here until you close it.'),
   };
 }

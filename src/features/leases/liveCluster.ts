@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import type { EtcdStore } from '../../core/etcd';
 import type { ConnectionConfiguration } from '../../host/connections/connection';
 import { liveStore } from '../../host/connections/liveStore';
@@ -19,7 +19,7 @@ export async function chooseCluster(
   const connection = await chooseConnection(services, target, {
     title,
     applies: ({ configuration }) => configuration.snapshot === undefined,
-    none: vscode.l10n.t('There is no connection to a cluster. Add one first.'),
+    none: l10n.t('There is no connection to a cluster. Add one first.'),
   });
   return (
     connection && {

@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../../core/base/errors';
 import { readKey } from '../../core/keyspace/readKey';
 import { parseDuration } from '../../core/kubernetes/encode/readTime';
@@ -23,7 +23,7 @@ const maxSeconds = 9_000_000_000;
 export async function setTimeToLive(services: Services, row: unknown): Promise<void> {
   const target = givenTarget(row);
   if (!target || target.revision !== undefined) {
-    void showInformationMessage(vscode.l10n.t('Open a key or select one in the etcd view first.'));
+    void showInformationMessage(l10n.t('Open a key or select one in the etcd view first.'));
     return;
   }
   try {
@@ -45,17 +45,15 @@ async function askAndWrite(services: Services, { connectionId, key }: KeyTarget)
   }
   const lease = current.lease === 0n ? undefined : await store.leases.read(current.lease);
   const typed = await showInputBox({
-    title: vscode.l10n.t('Time to Live: {0}', quoted(key)),
+    title: l10n.t('Time to Live: {0}', quoted(key)),
     prompt: lease
-      ? vscode.l10n.t(
+      ? l10n.t(
           'The key expires in {0}. Enter another time, such as 30s, 10m or 2h, or nothing to keep it.',
           durationText(lease.remaining * 1000),
         )
-      : vscode.l10n.t('The key does not expire. Enter a time after which etcd deletes it, such as 30s, 10m or 2h.'),
+      : l10n.t('The key does not expire. Enter a time after which etcd deletes it, such as 30s, 10m or 2h.'),
     validateInput: text =>
-      text === '' || secondsFrom(text) !== undefined
-        ? undefined
-        : vscode.l10n.t('Enter a time such as 30s, 10m or 2h.'),
+      text === '' || secondsFrom(text) !== undefined ? undefined : l10n.t('Enter a time such as 30s, 10m or 2h.'),
   });
   if (typed === undefined || (typed === '' && !lease)) {
     return;
@@ -63,15 +61,15 @@ async function askAndWrite(services: Services, { connectionId, key }: KeyTarget)
   const seconds = secondsFrom(typed);
   const question =
     seconds === undefined
-      ? vscode.l10n.t('Keep {0} until it is deleted?', quoted(key))
-      : vscode.l10n.t('Delete {0} in {1}?', quoted(key), durationText(seconds * 1000));
+      ? l10n.t('Keep {0} until it is deleted?', quoted(key))
+      : l10n.t('Delete {0} in {1}?', quoted(key), durationText(seconds * 1000));
   const kubernetes = kubernetesLine(key);
   const isConfirmed =
     !kubernetes ||
     (await confirmDanger({
       message: question,
       detail: [connectionLine(configuration), kubernetes].join('\n'),
-      confirmLabel: vscode.l10n.t('Set Time to Live'),
+      confirmLabel: l10n.t('Set Time to Live'),
     }));
   if (!isConfirmed || !(await confirmChange(question, configuration, { existingKeys: 1 }))) {
     return;
@@ -92,8 +90,8 @@ async function askAndWrite(services: Services, { connectionId, key }: KeyTarget)
     generation,
     sentence:
       seconds === undefined
-        ? vscode.l10n.t('{0} no longer expires.', quoted(key))
-        : vscode.l10n.t('{0} expires in {1}.', quoted(key), durationText(seconds * 1000)),
+        ? l10n.t('{0} no longer expires.', quoted(key))
+        : l10n.t('{0} expires in {1}.', quoted(key), durationText(seconds * 1000)),
     ...singleWrite(key, { before: current, value, revision }),
   });
 }

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { hexFromBytes } from '../../core/base/bytes';
 import { leaseText } from '../../core/base/keyValue';
@@ -23,14 +24,14 @@ const maxNamed = 10;
 
 /** Lists the leases of a cluster, those that expire first at the top, with the keys that expire with them. */
 export async function showLeases(services: Services, target: unknown): Promise<void> {
-  const title = vscode.l10n.t('Leases');
+  const title = l10n.t('Leases');
   const cluster = await chooseCluster(services, target, title);
   if (!cluster) {
     return;
   }
   const name = shortened(cluster.configuration.name);
   const { count, leases, isPartial } = await withCancellableProgress(
-    vscode.l10n.t('Reading leases'),
+    l10n.t('Reading leases'),
     undefined,
     async (_report, signal) => {
       const ids = await cluster.store.leases.list({ signal });
@@ -38,22 +39,22 @@ export async function showLeases(services: Services, target: unknown): Promise<v
     },
   );
   if (leases.length === 0) {
-    void showInformationMessage(vscode.l10n.t("'{0}' has no leases.", name));
+    void showInformationMessage(l10n.t("'{0}' has no leases.", name));
     return;
   }
   const items = leases.toSorted((a, b) => a.remaining - b.remaining).map(lease => ({ ...leaseItem(lease), lease }));
   const unused = leases.filter(({ keys }) => keys.length === 0).length;
   const chosen = await showQuickPick(items, {
-    title: isPartial ? vscode.l10n.t('Leases (partial): {0}', name) : `${title}: ${name}`,
+    title: isPartial ? l10n.t('Leases (partial): {0}', name) : `${title}: ${name}`,
     placeHolder: isPartial
-      ? vscode.l10n.t('Only {0} of {1} leases were read: choose one', numberText(leases.length), numberText(count))
+      ? l10n.t('Only {0} of {1} leases were read: choose one', numberText(leases.length), numberText(count))
       : unused > 1
-        ? vscode.l10n.t(
+        ? l10n.t(
             '{0} of {1} leases have no keys. Choose a lease to see its keys',
             numberText(unused),
             numberText(leases.length),
           )
-        : vscode.l10n.t('Choose a lease to see its keys'),
+        : l10n.t('Choose a lease to see its keys'),
     matchOnDescription: true,
     matchOnDetail: true,
   });
@@ -63,7 +64,6 @@ export async function showLeases(services: Services, target: unknown): Promise<v
 }
 
 function leaseItem({ id, remaining, granted, keys: [first, ...others] }: Lease): vscode.QuickPickItem {
-  const { l10n } = vscode;
   const more =
     others.length > 0
       ? l10n.t('{0} and {1} more', shortened(keyText(first as Uint8Array)), numberText(others.length))
@@ -82,19 +82,19 @@ interface KeyChoice extends vscode.QuickPickItem {
 async function showKeys(services: Services, cluster: LiveCluster, lease: Lease): Promise<void> {
   const { configuration, store } = cluster;
   const revoke: KeyChoice = {
-    label: vscode.l10n.t('Revoke This Lease…'),
-    description: vscode.l10n.t('deletes {0}', keysText(lease.keys.length)),
+    label: l10n.t('Revoke This Lease…'),
+    description: l10n.t('deletes {0}', keysText(lease.keys.length)),
     iconPath: new vscode.ThemeIcon('trash'),
   };
   const { length: count } = lease.keys;
   const keys = lease.keys.slice(0, maxListed).map((key): KeyChoice => ({ label: shortened(keyText(key)), key }));
-  const title = vscode.l10n.t('Lease {0}', leaseText(lease.id));
+  const title = l10n.t('Lease {0}', leaseText(lease.id));
   const chosen = await showQuickPick([...keys, ...(store.isReadOnly ? [] : [revoke])], {
     title,
     placeHolder:
       count > maxListed
-        ? vscode.l10n.t('The first {0} of {1} keys: choose one to open it', numberText(maxListed), numberText(count))
-        : vscode.l10n.t('Choose a key to open it'),
+        ? l10n.t('The first {0} of {1} keys: choose one to open it', numberText(maxListed), numberText(count))
+        : l10n.t('Choose a key to open it'),
   });
   if (chosen?.key) {
     await vscode.commands.executeCommand(commands.openKey, { connectionId: configuration.id, key: chosen.key });
@@ -111,29 +111,29 @@ async function revokeLease(
 ): Promise<void> {
   const lease = await store.leases.read(id, { withKeys: true });
   if (!lease) {
-    void showInformationMessage(vscode.l10n.t('The lease has already expired.'));
+    void showInformationMessage(l10n.t('The lease has already expired.'));
     return;
   }
   const { keys } = lease;
-  const question = vscode.l10n.t('Revoke lease {0} and delete {1}?', leaseText(id), keysText(keys.length));
+  const question = l10n.t('Revoke lease {0} and delete {1}?', leaseText(id), keysText(keys.length));
   const detail = [
     connectionLine(configuration),
     keys.map(kubernetesLine).find(Boolean),
-    vscode.l10n.t('The client that has this lease is not asked. This cannot be undone.'),
+    l10n.t('The client that has this lease is not asked. This cannot be undone.'),
     ...keys.slice(0, maxNamed).map(quoted),
-    keys.length > maxNamed ? vscode.l10n.t('and {0} more', numberText(keys.length - maxNamed)) : undefined,
+    keys.length > maxNamed ? l10n.t('and {0} more', numberText(keys.length - maxNamed)) : undefined,
   ];
   const isConfirmed =
     (await confirmDanger({
       message: question,
       detail: detail.filter(line => line !== undefined).join('\n'),
-      confirmLabel: vscode.l10n.t('Revoke'),
+      confirmLabel: l10n.t('Revoke'),
     })) && (await confirmChange(question, configuration, { existingKeys: keys.length }));
   if (isConfirmed) {
     const confirmed = new Set(keys.map(hexFromBytes));
     const now = await store.leases.read(id, { withKeys: true });
     if (now?.keys.some(key => !confirmed.has(hexFromBytes(key)))) {
-      void showInformationMessage(vscode.l10n.t('Nothing was deleted: keys were written in the meantime.'));
+      void showInformationMessage(l10n.t('Nothing was deleted: keys were written in the meantime.'));
       return;
     }
     await store.leases.revoke(id);
@@ -141,6 +141,6 @@ async function revokeLease(
     for (const key of keys) {
       keyChanges.fire({ connectionId: configuration.id, key });
     }
-    void showInformationMessage(vscode.l10n.t('Revoked the lease and deleted {0}.', keysText(keys.length)));
+    void showInformationMessage(l10n.t('Revoked the lease and deleted {0}.', keysText(keys.length)));
   }
 }

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { leaseText } from '../../core/base/keyValue';
 import { keyText } from '../../core/keyspace/keyText';
@@ -30,21 +31,19 @@ const maxNamed = 3;
 
 /** Lists the locks and elections of a cluster or a directory that the user can read: who holds them, and how many wait. */
 export async function showLocks(services: Services, target: unknown): Promise<void> {
-  const title = vscode.l10n.t('Locks and Elections');
+  const title = l10n.t('Locks and Elections');
   const cluster = await chooseCluster(services, target, title);
   if (!cluster) {
     return;
   }
   const prefix = isPrefixTarget(target) ? target.prefix : new Uint8Array(0);
   const name = prefix.length > 0 ? shortened(keyText(prefix)) : shortened(cluster.configuration.name);
-  const { locks, isPartial } = await withCancellableProgress(
-    vscode.l10n.t('Looking for locks'),
-    undefined,
-    (report, signal) => readLocks(services, cluster, { prefix, signal, onProgress: share => report({ share }) }),
+  const { locks, isPartial } = await withCancellableProgress(l10n.t('Looking for locks'), undefined, (report, signal) =>
+    readLocks(services, cluster, { prefix, signal, onProgress: share => report({ share }) }),
   );
   if (locks.length === 0) {
     void showInformationMessage(
-      vscode.l10n.t(
+      l10n.t(
         "'{0}' has no locks of etcd's client libraries or of Vitess. Kubernetes uses Lease objects instead.",
         name,
       ),
@@ -52,11 +51,11 @@ export async function showLocks(services: Services, target: unknown): Promise<vo
     return;
   }
   const placeHolder = isPartial
-    ? vscode.l10n.t('There are too many locks to list them all: choose one')
-    : vscode.l10n.t('Choose a lock to see who holds it and who waits');
+    ? l10n.t('There are too many locks to list them all: choose one')
+    : l10n.t('Choose a lock to see who holds it and who waits');
   const items = locks.map(held => ({ ...lockItem(held), held }));
   const chosen = await showQuickPick(items, {
-    title: isPartial ? vscode.l10n.t('Locks and Elections (partial): {0}', name) : `${title}: ${name}`,
+    title: isPartial ? l10n.t('Locks and Elections (partial): {0}', name) : `${title}: ${name}`,
     placeHolder,
     matchOnDetail: true,
   });
@@ -87,7 +86,6 @@ async function readLocks(
 }
 
 function lockItem({ lock, holder, isElection }: HeldLock): vscode.QuickPickItem {
-  const { l10n } = vscode;
   const waiting = lock.keys.length - 1;
   const { lease, keyValue } = holder;
   return {
@@ -105,7 +103,7 @@ function lockItem({ lock, holder, isElection }: HeldLock): vscode.QuickPickItem 
 }
 
 function holderTexts(client: LockClient): readonly string[] {
-  const lease = vscode.l10n.t('lease {0}', leaseText(client.keyValue.lease));
+  const lease = l10n.t('lease {0}', leaseText(client.keyValue.lease));
   const text = clientText(client);
   return text === leaseText(client.keyValue.lease) ? [lease] : [text, lease];
 }
@@ -115,7 +113,6 @@ interface ClientItem extends vscode.QuickPickItem {
 }
 
 async function showClients(services: Services, cluster: LiveCluster, held: HeldLock): Promise<void> {
-  const { l10n } = vscode;
   const { id: connectionId } = cluster.configuration;
   const { lock, isElection } = held;
   const reader = await readableReader(services.connections, connectionId);
@@ -133,7 +130,7 @@ async function showClients(services: Services, cluster: LiveCluster, held: HeldL
     const detail = clientDetail(client);
     return {
       label: clientText(client),
-      description: index === 0 ? holds : l10n.t('waits, number {0}', index),
+      description: index === 0 ? holds : l10n.t('waits, number {0}', numberText(index)),
       ...(detail !== '' && { detail }),
       key: client.keyValue.key,
     };
@@ -156,7 +153,6 @@ async function showClients(services: Services, cluster: LiveCluster, held: HeldL
 
 /** Names the lease, and the other keys that show where the client runs. */
 function clientDetail(client: LockClient): string {
-  const { l10n } = vscode;
   const { otherKeys } = client;
   const more = otherKeys.length - maxNamed;
   return [
@@ -172,7 +168,6 @@ async function releaseLock(
   { lock, holder, isElection }: HeldLock,
   next: LockClient | undefined,
 ): Promise<void> {
-  const { l10n } = vscode;
   const name = quoted(lock.name);
   const question = isElection
     ? l10n.t('End the leadership of {0} in {1}?', clientText(holder), name)
@@ -195,7 +190,6 @@ async function releaseLock(
 }
 
 function consequences(isElection: boolean, next: LockClient | undefined): readonly string[] {
-  const { l10n } = vscode;
   if (isElection) {
     return [
       l10n.t('It is not stopped, and may still believe that it is the leader.'),

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { emptyBytes } from '../../core/base/bytes';
 import { throwIfAborted } from '../../core/base/limiter';
@@ -21,6 +22,7 @@ import {
 } from '../../host/keys/keyTarget';
 import { connectionIdOf, givenRows, keyRowsOf } from '../../host/keys/selectedRows';
 import { loadKubernetes } from '../../host/lazy';
+import { numberText } from '../../host/numberText';
 import type { Services } from '../../host/services';
 import { headerOf, omissionLines } from './manifestHeader';
 import { readTarget } from './manifestSource';
@@ -35,7 +37,7 @@ const maxNamed = 100;
  * feature lists. This is how to restore objects through the API server, which validates them and makes what belongs to them.
  */
 export async function exportManifests(services: Services, given: unknown, selected: unknown): Promise<void> {
-  const title = vscode.l10n.t('Export as YAML for kubectl apply');
+  const title = l10n.t('Export as YAML for kubectl apply');
   const all = givenRows(services, given, selected);
   const target = [given, all[0]].find(isConnectionTarget) ?? (await chosenTarget(services, title));
   const rows = keyRowsOf(given, all);
@@ -44,7 +46,7 @@ export async function exportManifests(services: Services, given: unknown, select
   }
   const targets = rows.length > 1 ? rows : [target];
   try {
-    const objects = await withCancellableProgress(vscode.l10n.t('Reading objects'), undefined, (report, signal) =>
+    const objects = await withCancellableProgress(l10n.t('Reading objects'), undefined, (report, signal) =>
       collect(services, targets, { report: share => report({ share }), signal }),
     );
     await save(services, target, { title, ...objects });
@@ -110,7 +112,7 @@ async function save(
 ): Promise<void> {
   const omitted = omissionLines(list.omitted);
   if (list.count === 0) {
-    const nothing = vscode.l10n.t('There are no Kubernetes objects to export here.');
+    const nothing = l10n.t('There are no Kubernetes objects to export here.');
     void showInformationMessage([nothing, ...omitted].join(' '));
     return;
   }
@@ -140,13 +142,13 @@ async function choiceOfSecrets({ count, secrets }: ManifestList): Promise<'inclu
   if (secrets === 0) {
     return 'included';
   }
-  const include = vscode.l10n.t('Include Secrets');
-  const leaveOut = vscode.l10n.t('Leave Out Secrets');
+  const include = l10n.t('Include Secrets');
+  const leaveOut = l10n.t('Leave Out Secrets');
   const message =
     secrets === 1
-      ? vscode.l10n.t('Include 1 Secret in the file?')
-      : vscode.l10n.t('Include {0} Secrets in the file?', secrets);
-  const detail = vscode.l10n.t(
+      ? l10n.t('Include 1 Secret in the file?')
+      : l10n.t('Include {0} Secrets in the file?', numberText(secrets));
+  const detail = l10n.t(
     'Everyone who can read the file can read them: base64 is not encryption. Delete the file when you no longer need it.',
   );
   const choices = secrets < count ? [include, leaveOut] : [include];

@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import { keyText } from '../../core/keyspace/keyText';
 import type { ManifestList, OmissionReason } from '../../core/kubernetes';
 import { atRevision, numberText } from '../../host/numberText';
@@ -23,23 +23,19 @@ export function headerOf(
   const source = revision === undefined ? connection : atRevision(connection, revision);
   const count = hasSecrets ? list.count : list.count - list.secrets;
   const lines = [
-    count === 1
-      ? vscode.l10n.t('1 object from {0}', source)
-      : vscode.l10n.t('{0} objects from {1}', numberText(count), source),
+    count === 1 ? l10n.t('1 object from {0}', source) : l10n.t('{0} objects from {1}', numberText(count), source),
     ...omissionLines(list.omitted),
     ...withoutValue.map(key => `  ${keyText(key)}`),
-    ...(hasSecrets || list.secrets === 0
-      ? []
-      : [vscode.l10n.t('Not included: Secrets ({0}).', numberText(list.secrets))]),
+    ...(hasSecrets || list.secrets === 0 ? [] : [l10n.t('Not included: Secrets ({0}).', numberText(list.secrets))]),
     ...(list.namespaces.length > 0
-      ? [vscode.l10n.t('These namespaces must exist first: {0}.', namesOf(list.namespaces))]
+      ? [l10n.t('These namespaces must exist first: {0}.', namesOf(list.namespaces))]
       : []),
-    vscode.l10n.t('Read this file, then run: {0}', `kubectl apply ${list.isLarge ? '--server-side ' : ''}-f FILE`),
+    l10n.t('Read this file, then run: {0}', `kubectl apply ${list.isLarge ? '--server-side ' : ''}-f FILE`),
     ...(list.definesKinds
-      ? [vscode.l10n.t('Run it twice: kubectl knows the new kinds only after their definitions were applied.')]
+      ? [l10n.t('Run it twice: kubectl knows the new kinds only after their definitions were applied.')]
       : []),
     ...(list.isLarge
-      ? [vscode.l10n.t('Without --server-side, an object would be too large for the annotation that kubectl adds.')]
+      ? [l10n.t('Without --server-side, an object would be too large for the annotation that kubectl adds.')]
       : []),
   ];
   // A name from the cluster must not end the comment.
@@ -59,26 +55,23 @@ export function omissionLines(omitted: ReadonlyMap<OmissionReason, number>): rea
 function omissionTexts(): Readonly<Record<OmissionReason, (count: string) => string>> {
   return {
     made: count =>
-      vscode.l10n.t(
+      l10n.t(
         'Not included: objects that Kubernetes makes itself, such as Events and the Pods of a Deployment ({0}).',
         count,
       ),
     finished: count =>
-      vscode.l10n.t('Not included: Jobs and Pods that are finished, because they would run again ({0}).', count),
+      l10n.t('Not included: Jobs and Pods that are finished, because they would run again ({0}).', count),
     encrypted: count =>
-      vscode.l10n.t(
+      l10n.t(
         'NOT INCLUDED: objects that are encrypted at rest with a key that this connection does not have ({0}).',
         count,
       ),
-    damaged: count => vscode.l10n.t('NOT INCLUDED: objects that cannot be decoded ({0}).', count),
+    damaged: count => l10n.t('NOT INCLUDED: objects that cannot be decoded ({0}).', count),
     deceptive: count =>
-      vscode.l10n.t(
-        'NOT INCLUDED: objects that do not match their key, or that kubectl would take for a list ({0}).',
-        count,
-      ),
-    compacted: count => vscode.l10n.t('NOT INCLUDED: objects whose last values are no longer available ({0}).', count),
+      l10n.t('NOT INCLUDED: objects that do not match their key, or that kubectl would take for a list ({0}).', count),
+    compacted: count => l10n.t('NOT INCLUDED: objects whose last values are no longer available ({0}).', count),
     unknownKind: count =>
-      vscode.l10n.t('NOT INCLUDED: objects whose kind this version of the extension does not know ({0}).', count),
-    noObject: count => vscode.l10n.t('Not included: keys that have no Kubernetes object ({0}).', count),
+      l10n.t('NOT INCLUDED: objects whose kind this version of the extension does not know ({0}).', count),
+    noObject: count => l10n.t('Not included: keys that have no Kubernetes object ({0}).', count),
   };
 }

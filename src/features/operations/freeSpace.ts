@@ -1,4 +1,5 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
+import type * as vscode from 'vscode';
 import type { Disposable } from '../../core/base/disposable';
 import type { FreeSpaceOptions, FreeSpacePlan } from '../../core/operations';
 import { liveStore } from '../../host/connections/liveStore';
@@ -24,28 +25,24 @@ export class FreeSpace implements Disposable {
     this.tabs = new OperationTabs(services, {
       panel: 'freeSpace',
       icon: 'archive',
-      title: name => vscode.l10n.t('Free Space: {0}', name),
+      title: name => l10n.t('Free Space: {0}', name),
       view: freeSpaceView,
       question: (plan, name) => ({
-        message: vscode.l10n.t("Free space in '{0}'?", name),
+        message: l10n.t("Free space in '{0}'?", name),
         warning: [
-          ...differentDataWarnings(plan, vscode.l10n),
+          ...differentDataWarnings(plan),
           ...(plan.steps.some(({ kind }) => kind === 'compact')
-            ? [
-                vscode.l10n.t(
-                  'Earlier revisions can no longer be read, and deleted keys can no longer be restored from them.',
-                ),
-              ]
+            ? [l10n.t('Earlier revisions can no longer be read, and deleted keys can no longer be restored from them.')]
             : []),
           plan.members.length === 1
-            ? vscode.l10n.t('The cluster does not answer requests while it is defragmented.')
+            ? l10n.t('The cluster does not answer requests while it is defragmented.')
             : plan.members.some(({ isAbsent }) => isAbsent)
-              ? vscode.l10n.t(
+              ? l10n.t(
                   'One member at a time does not answer requests. Because a different one is down, requests to the whole cluster can wait until then.',
                 )
-              : vscode.l10n.t('One member at a time does not answer requests.'),
+              : l10n.t('One member at a time does not answer requests.'),
         ].join(' '),
-        confirmLabel: vscode.l10n.t('Free Space'),
+        confirmLabel: l10n.t('Free Space'),
       }),
       act: async (action, { connectionId, name }) => {
         if (action === freeSpaceActions.keepHistory) {
@@ -65,9 +62,9 @@ export class FreeSpace implements Disposable {
   /** Shows what can be freed in a cluster. While that is being done, shows its progress instead. */
   async show(target: unknown): Promise<void> {
     const connection = await chooseConnection(this.services, target, {
-      title: vscode.l10n.t('Free Space'),
+      title: l10n.t('Free Space'),
       applies: ({ configuration }) => configuration.snapshot === undefined,
-      none: vscode.l10n.t('There is no connection to a cluster. Add one first.'),
+      none: l10n.t('There is no connection to a cluster. Add one first.'),
     });
     if (connection) {
       this.options.delete(connection.configuration.id);
@@ -87,7 +84,7 @@ export class FreeSpace implements Disposable {
   private plan(id: string, name: string, more: FreeSpaceOptions = {}): Promise<void> {
     const options = { ...this.options.get(id), ...more };
     this.options.set(id, options);
-    const progress = vscode.l10n.t("Checking what fills '{0}'", shortened(name));
+    const progress = l10n.t("Checking what fills '{0}'", shortened(name));
     return this.tabs.plan({ id, name }, progress, async (store, signal) => {
       const [{ collectFacts }, { planFreeSpace }] = await Promise.all([loadHealth(), loadOperations()]);
       const facts = await collectFacts(store, { signal });
@@ -97,7 +94,7 @@ export class FreeSpace implements Disposable {
 
   private async askHistory(connectionId: string, name: string): Promise<void> {
     const store = await liveStore(this.services.connections, connectionId);
-    const kept = await askHistoryToKeep(store, vscode.l10n.t('Keep History'));
+    const kept = await askHistoryToKeep(store, l10n.t('Keep History'));
     if (kept) {
       const { revision: compactRevision, age: keptHistory } = kept;
       const { quota } = this.options.get(connectionId) ?? {};
@@ -108,11 +105,11 @@ export class FreeSpace implements Disposable {
 
   private async askQuota(connectionId: string, name: string): Promise<void> {
     const typed = await showInputBox({
-      title: vscode.l10n.t('Quota of the Members'),
-      prompt: vscode.l10n.t(
+      title: l10n.t('Quota of the Members'),
+      prompt: l10n.t(
         'Enter the value of --quota-backend-bytes in GiB, the smallest one of all members. Without this option it is 2.',
       ),
-      validateInput: text => (Number(text) > 0 ? undefined : vscode.l10n.t('Enter a number greater than 0.')),
+      validateInput: text => (Number(text) > 0 ? undefined : l10n.t('Enter a number greater than 0.')),
     });
     if (typed !== undefined) {
       await this.plan(connectionId, name, { quota: Number(typed) * gibibyte });

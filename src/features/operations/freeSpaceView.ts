@@ -1,7 +1,8 @@
+import * as l10n from '@vscode/l10n';
 import { smallestQuota } from '../../core/health/members/memberSpace';
 import type { FreeSpacePlan, PlanObstacle, PlanReport, SpaceForecast, StepReport } from '../../core/operations';
 import { maxQuotaUse } from '../../core/operations/plan';
-import type { Localization } from '../../host/dialogs/messageText';
+import { textLanguage } from '../../host/numberText';
 import { quantityText, shareText } from '../../protocol/quantityText';
 import { prose, type ReportAction, type ReportBar, type ReportSection, type ReportView } from '../../protocol/report';
 import { goodIfSeen } from '../../protocol/verdict';
@@ -15,7 +16,6 @@ export const freeSpaceActions = { keepHistory: 'keepHistory', enterQuota: 'enter
 
 /** Returns the plan, its progress, and its result as a report. Undefined for a tab of an earlier window. */
 export function freeSpaceView(state: FreeSpaceState | undefined, words: ViewWords): ReportView {
-  const { l10n } = words;
   const title = l10n.t('Free Space');
   if (!state) {
     const detail = l10n.t(
@@ -24,28 +24,24 @@ export function freeSpaceView(state: FreeSpaceState | undefined, words: ViewWord
     return forgottenView(title, detail, words);
   }
   const { phase, report, plan, steps } = state;
-  const verdict = phase === 'ended' && report ? resultVerdict(plan, report, words) : planVerdict(plan, words);
+  const verdict = phase === 'ended' && report ? resultVerdict(plan, report) : planVerdict(plan);
   return operationView(
     state,
     {
       title,
-      verdict: plan.hasDifferentData ? differentDataVerdict(verdict, state, l10n) : verdict,
+      verdict: plan.hasDifferentData ? differentDataVerdict(verdict, state) : verdict,
       leftOver: isStillFull(plan, steps) ? l10n.t('etcd still refuses to create or update keys.') : undefined,
-      before: [membersSection(state, words)],
-      after: [...compactionSection(plan, l10n), ...largestSection(state, words)],
-      actions: actionsOf(plan, l10n),
+      before: [membersSection(state)],
+      after: [...compactionSection(plan), ...largestSection(state)],
+      actions: actionsOf(plan),
     },
     words,
   );
 }
 
 /** Data that differs is worse than anything about space, except that etcd refuses writes or that there is no plan. */
-function differentDataVerdict(
-  own: ReportView['verdict'],
-  { plan, phase }: FreeSpaceState,
-  l10n: Localization,
-): ReportView['verdict'] {
-  const [warning] = phase === 'planned' ? differentDataWarnings(plan, l10n) : [];
+function differentDataVerdict(own: ReportView['verdict'], { plan, phase }: FreeSpaceState): ReportView['verdict'] {
+  const [warning] = phase === 'planned' ? differentDataWarnings(plan) : [];
   const sentence = l10n.t('The members hold different data');
   const advice = l10n.t('Run Health Check for the repair steps.');
   if (own.level === 'bad') {
@@ -54,15 +50,15 @@ function differentDataVerdict(
   return { level: 'bad', sentence, detail: `${own.sentence.replace(/\.?$/, '.')} ${warning ?? advice}` };
 }
 
-function planVerdict(plan: FreeSpacePlan, { l10n, language }: ViewWords): ReportView['verdict'] {
+function planVerdict(plan: FreeSpacePlan): ReportView['verdict'] {
   const isFull = plan.steps.some(({ kind }) => kind === 'disarmAlarm');
   const [obstacle] = plan.obstacles;
   if (obstacle) {
-    return { level: 'bad', ...obstacleText(obstacle, plan, l10n) };
+    return { level: 'bad', ...obstacleText(obstacle, plan) };
   }
   const freed = plan.space.reduce((sum, { size, sizeAfter }) => sum + size - sizeAfter, 0);
-  const amount = quantityText(freed, 'bytes', language);
-  const cause = causeText(plan, l10n);
+  const amount = quantityText(freed, 'bytes', textLanguage);
+  const cause = causeText(plan);
   if (isFull) {
     return fullVerdict(
       plan,
@@ -71,11 +67,10 @@ function planVerdict(plan: FreeSpacePlan, { l10n, language }: ViewWords): Report
           ? l10n.t('The plan frees about {amount}.', { amount })
           : l10n.t('The plan frees about {amount} on all members together.', { amount })
       }`,
-      { l10n, language },
     );
   }
   const { use, isComplete } = quotaUse(plan);
-  const estimate = estimateVerdict(plan, freed, { l10n, language });
+  const estimate = estimateVerdict(plan, freed);
   if (use < roomy) {
     const details = [
       ...(freed < noticeable ? [] : [l10n.t('The plan would free about {amount}.', { amount })]),
@@ -87,7 +82,7 @@ function planVerdict(plan: FreeSpacePlan, { l10n, language }: ViewWords): Report
         sentence:
           use < 0.01
             ? l10n.t('Not needed: less than 1% of the quota is used')
-            : l10n.t('Not needed: {share} of the quota is used', { share: shareText(use, language) }),
+            : l10n.t('Not needed: {share} of the quota is used', { share: shareText(use, textLanguage) }),
         detail: plan.steps.length === 0 ? l10n.t('There is nothing to free either.') : details.join(' '),
       },
       estimate,
@@ -97,13 +92,9 @@ function planVerdict(plan: FreeSpacePlan, { l10n, language }: ViewWords): Report
 }
 
 /** @param freed in bytes, on all members together. */
-function estimateVerdict(
-  plan: FreeSpacePlan,
-  freed: number,
-  { l10n, language }: Pick<ViewWords, 'l10n' | 'language'>,
-): ReportView['verdict'] {
-  const amount = quantityText(freed, 'bytes', language);
-  const cause = causeText(plan, l10n);
+function estimateVerdict(plan: FreeSpacePlan, freed: number): ReportView['verdict'] {
+  const amount = quantityText(freed, 'bytes', textLanguage);
+  const cause = causeText(plan);
   if (!isMeasured(plan)) {
     return {
       level: 'information',
@@ -157,11 +148,7 @@ function isMeasured({ steps, liveBytes }: FreeSpacePlan): boolean {
  * Returns the verdict on a cluster that is out of space. An estimate that the plan frees too little can be wrong, and must not make
  * somebody delete keys: running the plan shows it.
  */
-function fullVerdict(
-  plan: FreeSpacePlan,
-  estimate: string,
-  { l10n, language }: Pick<ViewWords, 'l10n' | 'language'>,
-): ReportView['verdict'] {
+function fullVerdict(plan: FreeSpacePlan, estimate: string): ReportView['verdict'] {
   const isVoter = (id: bigint) => plan.members.some(member => member.id === id && !member.isLearner);
   const stillFull = plan.space.find(
     ({ member, sizeAfter, quota = 0 }) => quota > 0 && sizeAfter >= quota * maxQuotaUse && isVoter(member),
@@ -185,7 +172,10 @@ function fullVerdict(
   if (small) {
     const advice = l10n.t(
       'It has {quota}, while another member has {largest}. Give all members the largest --quota-backend-bytes, restart those that you changed, one at a time, then disarm the alarm. No keys have to be deleted.',
-      { quota: quantityText(small.quota, 'bytes', language), largest: quantityText(small.largest, 'bytes', language) },
+      {
+        quota: quantityText(small.quota, 'bytes', textLanguage),
+        largest: quantityText(small.largest, 'bytes', textLanguage),
+      },
     );
     return {
       level: 'bad',
@@ -215,14 +205,14 @@ function fullVerdict(
       'The database of {name} has {size} in use, of {quota}. Delete keys that are not needed, which still works, or raise the quota.',
       {
         name: memberName(stillFull.member, plan),
-        size: quantityText(stillFull.inUse, 'bytes', language),
-        quota: quantityText(stillFull.quota ?? 0, 'bytes', language),
+        size: quantityText(stillFull.inUse, 'bytes', textLanguage),
+        quota: quantityText(stillFull.quota ?? 0, 'bytes', textLanguage),
       },
     )}${pause}`,
   };
 }
 
-function causeText({ cause, hasHistory }: FreeSpacePlan, l10n: Localization): string {
+function causeText({ cause, hasHistory }: FreeSpacePlan): string {
   const texts = {
     freePages: l10n.t('Most of the largest database is free pages.'),
     oldRevisions: l10n.t('Most of the largest database is old revisions.'),
@@ -236,7 +226,7 @@ function causeText({ cause, hasHistory }: FreeSpacePlan, l10n: Localization): st
   return texts[cause];
 }
 
-function obstacleText({ reason, member }: PlanObstacle, plan: FreeSpacePlan, l10n: Localization) {
+function obstacleText({ reason, member }: PlanObstacle, plan: FreeSpacePlan) {
   const name = memberName(member, plan);
   const texts: Readonly<Record<PlanObstacle['reason'], { readonly sentence: string; readonly detail: string }>> = {
     noQuorum: {
@@ -289,7 +279,7 @@ function isNeeded(plan: FreeSpacePlan): boolean {
 /** The share of its quota from which on a database is soon full again. */
 const nearlyFull = 0.8;
 
-function resultVerdict(plan: FreeSpacePlan, report: PlanReport, { l10n, language }: ViewWords): ReportView['verdict'] {
+function resultVerdict(plan: FreeSpacePlan, report: PlanReport): ReportView['verdict'] {
   const freed = report.steps.reduce((sum, { sizeBefore = 0, sizeAfter = 0 }) => sum + sizeBefore - sizeAfter, 0);
   const uses = plan.space.map(({ member, size, quota = 0 }) => {
     const ended = report.steps.find(({ step, sizeAfter }) => 'member' in step && step.member === member && sizeAfter);
@@ -297,9 +287,9 @@ function resultVerdict(plan: FreeSpacePlan, report: PlanReport, { l10n, language
   });
   const isLearner = (id: bigint) => plan.members.some(member => member.id === id && member.isLearner);
   const use = Math.max(0, ...uses.filter(({ member }) => !isLearner(member)).map(each => each.use));
-  const time = l10n.t('It took {time}.', { time: durationText(report.endedAt - report.startedAt, language) });
+  const time = l10n.t('It took {time}.', { time: durationText(report.endedAt - report.startedAt) });
   const sentence = l10n.t('Freed {amount}. Writes work.', {
-    amount: quantityText(Math.max(0, freed), 'bytes', language),
+    amount: quantityText(Math.max(0, freed), 'bytes', textLanguage),
   });
   const learner = uses.find(each => isLearner(each.member) && each.use >= nearlyFull);
   const dead = report.members.find(({ isAbsent }) => isAbsent);
@@ -331,7 +321,7 @@ function resultVerdict(plan: FreeSpacePlan, report: PlanReport, { l10n, language
     sentence,
     detail: `${l10n.t(
       'The largest database still takes {share} of its quota. Keep less history, delete keys that are not needed, or raise the quota.',
-      { share: shareText(use, language) },
+      { share: shareText(use, textLanguage) },
     )} ${time}`,
   };
 }
@@ -340,8 +330,8 @@ function isStillFull(plan: FreeSpacePlan, steps: readonly StepReport[]): boolean
   return plan.steps.some((step, index) => step.kind === 'disarmAlarm' && steps[index]?.outcome !== 'done');
 }
 
-function membersSection({ plan, steps, phase }: FreeSpaceState, { l10n, language }: ViewWords): ReportSection {
-  const bytes = (value: number) => quantityText(value, 'bytes', language);
+function membersSection({ plan, steps, phase }: FreeSpaceState): ReportSection {
+  const bytes = (value: number) => quantityText(value, 'bytes', textLanguage);
   const bar = (forecast: SpaceForecast): ReportBar => {
     const ended = steps.find(({ step, sizeAfter }) => 'member' in step && step.member === forecast.member && sizeAfter);
     const size = ended?.sizeAfter ?? forecast.size;
@@ -380,19 +370,19 @@ function membersSection({ plan, steps, phase }: FreeSpaceState, { l10n, language
   };
 }
 
-function compactionSection({ lacksCompaction, steps }: FreeSpacePlan, l10n: Localization): readonly ReportSection[] {
+function compactionSection({ lacksCompaction, steps }: FreeSpacePlan): readonly ReportSection[] {
   const text = l10n.t(
     'This cluster had never been compacted when the plan was made. Without automatic compaction, it will fill up again. Set `--auto-compaction-mode=periodic` and `--auto-compaction-retention=1h` on every member.',
   );
   return lacksCompaction && steps.length > 0 ? [{ title: l10n.t('Automatic Compaction'), text: prose(text) }] : [];
 }
 
-function largestSection({ plan }: FreeSpaceState, { l10n, language }: ViewWords): readonly ReportSection[] {
+function largestSection({ plan }: FreeSpaceState): readonly ReportSection[] {
   const rows = plan.largest.map(({ resource, count, estimatedBytes, isAtLeast }) => {
-    const size = quantityText(estimatedBytes, 'bytes', language);
+    const size = quantityText(estimatedBytes, 'bytes', textLanguage);
     return [
       [{ code: resource }],
-      [count.toLocaleString(language)],
+      [count.toLocaleString(textLanguage)],
       [isAtLeast ? l10n.t('at least {size}', { size }) : size],
     ];
   });
@@ -415,7 +405,7 @@ function largestSection({ plan }: FreeSpaceState, { l10n, language }: ViewWords)
       ];
 }
 
-function actionsOf(plan: FreeSpacePlan, l10n: Localization): readonly ReportAction[] {
+function actionsOf(plan: FreeSpacePlan): readonly ReportAction[] {
   const { obstacles, steps, hasHistory } = plan;
   if (obstacles.some(({ reason }) => reason === 'quotaUnknown')) {
     return [{ id: freeSpaceActions.enterQuota, label: l10n.t('Enter Quota…'), isPrimary: true }];

@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import type { EtcdStore } from '../../core/etcd';
 import { oldestRevision } from '../../core/keyspace/history/oldestRevision';
 import { showInputBox, showQuickPick } from '../../host/dialogs/dialogs';
@@ -22,7 +22,7 @@ const offered = [5 * 60_000, 60 * 60_000] as const;
 /** Asks how much history a compaction keeps. Returns undefined if the user closes the question. */
 export async function askHistoryToKeep(store: EtcdStore, title: string): Promise<KeptHistory | undefined> {
   const [oldest, current, recent] = await withCancellableProgress(
-    vscode.l10n.t('Finding out how old the revisions are'),
+    l10n.t('Finding out how old the revisions are'),
     undefined,
     async (_report, signal) => {
       const { header } = await store.status({ signal });
@@ -31,12 +31,12 @@ export async function askHistoryToKeep(store: EtcdStore, title: string): Promise
       return [first, header.revision, await Promise.all(offered.map(find))] as const;
     },
   );
-  const labels = [vscode.l10n.t('The Last 5 Minutes'), vscode.l10n.t('The Last Hour')];
+  const labels = [l10n.t('The Last 5 Minutes'), l10n.t('The Last Hour')];
   const items = [
     {
-      label: vscode.l10n.t('No History'),
-      description: vscode.l10n.t('frees the most'),
-      detail: vscode.l10n.t('Clients that watch have to list their keys again if they are behind.'),
+      label: l10n.t('No History'),
+      description: l10n.t('frees the most'),
+      detail: l10n.t('Clients that watch have to list their keys again if they are behind.'),
       revision: current,
       age: 0,
     },
@@ -45,16 +45,16 @@ export async function askHistoryToKeep(store: EtcdStore, title: string): Promise
         ? [
             {
               label: labels[index] ?? '',
-              description: vscode.l10n.t('from revision {0}', numberText(found.revision)),
+              description: l10n.t('from revision {0}', numberText(found.revision)),
               revision: found.revision,
               age: offered[index],
             },
           ]
         : [],
     ),
-    { label: vscode.l10n.t('From a Revision…'), revision: undefined, age: undefined },
+    { label: l10n.t('From a Revision…'), revision: undefined, age: undefined },
   ];
-  const chosen = await showQuickPick(items, { title, placeHolder: vscode.l10n.t('Choose the history to keep') });
+  const chosen = await showQuickPick(items, { title, placeHolder: l10n.t('Choose the history to keep') });
   if (chosen?.revision === undefined) {
     return chosen && askRevision({ oldest, current }, title);
   }
@@ -68,7 +68,7 @@ async function askRevision(
 ): Promise<KeptHistory | undefined> {
   const typed = await showInputBox({
     title,
-    prompt: vscode.l10n.t(
+    prompt: l10n.t(
       'Enter the revision to keep. Earlier ones are removed. The current revision is {0}.',
       numberText(current),
     ),
@@ -76,7 +76,7 @@ async function askRevision(
     validateInput: text =>
       /^[1-9]\d{0,18}$/.test(text) && BigInt(text) > oldest && BigInt(text) <= current
         ? undefined
-        : vscode.l10n.t(
+        : l10n.t(
             'Enter a revision from {0} to {1}. Earlier ones are already removed.',
             numberText(oldest + 1n),
             numberText(current),

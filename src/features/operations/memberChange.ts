@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { Disposable } from '../../core/base/disposable';
 import type { EtcdStore } from '../../core/etcd';
@@ -10,7 +11,6 @@ import { withCancellableProgress } from '../../host/dialogs/progress';
 import { commands } from '../../host/ids';
 import { isMemberTarget } from '../../host/keys/keyTarget';
 import { loadHealth, loadOperations } from '../../host/lazy';
-import { localization } from '../../host/numberText';
 import type { Services } from '../../host/services';
 import { memberActions, memberChangeView } from './memberChangeView';
 import { askForChange, type ChangeFacts } from './memberQuestions';
@@ -26,12 +26,12 @@ export class MemberChanges implements Disposable {
     this.tabs = new OperationTabs(services, {
       panel: 'memberChange',
       icon: 'server',
-      title: name => vscode.l10n.t('Change Members: {0}', name),
+      title: name => l10n.t('Change Members: {0}', name),
       view: memberChangeView,
       question: (plan, name) => ({
-        message: changeQuestion(plan, name, localization),
-        warning: vscode.l10n.t('Each step begins only if the cluster keeps its quorum.'),
-        confirmLabel: changeLabel(plan.change, localization),
+        message: changeQuestion(plan, name),
+        warning: l10n.t('Each step begins only if the cluster keeps its quorum.'),
+        confirmLabel: changeLabel(plan.change),
       }),
       act: async (action, { connectionId, name }) => {
         const change = continuedChange(this.tabs.stateOf(connectionId));
@@ -50,9 +50,9 @@ export class MemberChanges implements Disposable {
   /** Asks what to change, and shows the plan. While one is being carried out, shows its progress instead. */
   async ask(kind: MemberChange['kind'], target: unknown): Promise<void> {
     const connection = await chooseConnection(this.services, target, {
-      title: changeLabel({ kind }, localization),
+      title: changeLabel({ kind }),
       applies: ({ configuration }) => configuration.snapshot === undefined,
-      none: vscode.l10n.t('There is no connection to a cluster. Add one first.'),
+      none: l10n.t('There is no connection to a cluster. Add one first.'),
     });
     if (!connection) {
       return;
@@ -60,7 +60,7 @@ export class MemberChanges implements Disposable {
     const { id, name } = connection.configuration;
     if (this.tabs.isRunning(id)) {
       this.tabs.show({ id, name });
-      void showInformationMessage(vscode.l10n.t('The members are already being changed. Wait, or stop that first.'));
+      void showInformationMessage(l10n.t('The members are already being changed. Wait, or stop that first.'));
       return;
     }
     const facts = await this.members(id, name);
@@ -82,14 +82,14 @@ export class MemberChanges implements Disposable {
   private async members(connectionId: string, name: string): Promise<ChangeFacts> {
     const store = await liveStore(this.services.connections, connectionId);
     return withCancellableProgress(
-      vscode.l10n.t("Checking the members of '{0}'", shortened(name)),
+      l10n.t("Checking the members of '{0}'", shortened(name)),
       undefined,
       (_report, signal) => collectChangeFacts(store, signal),
     );
   }
 
   private plan(id: string, name: string, change: MemberChange): Promise<void> {
-    const progress = vscode.l10n.t("Checking the members of '{0}'", shortened(name));
+    const progress = l10n.t("Checking the members of '{0}'", shortened(name));
     return this.tabs.plan({ id, name }, progress, async (store, signal) => {
       const { planMemberChange } = await loadOperations();
       const facts = await collectChangeFacts(store, signal);

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import type {
   MemberObstacle,
   MemberPlan,
@@ -8,7 +9,7 @@ import type {
   StepReport,
 } from '../../core/operations';
 import { votesOf } from '../../core/operations/plan';
-import { type Localization, nameText } from '../../host/dialogs/messageText';
+import { nameText } from '../../host/dialogs/messageText';
 import type { ReportSeats, ReportSection, ReportView } from '../../protocol/report';
 import { goodIfSeen } from '../../protocol/verdict';
 import { changeLabel, obstacleText, votesText } from './memberTexts';
@@ -21,7 +22,6 @@ export const memberActions = { showMembers: 'showMembers', editConnection: 'edit
 
 /** Returns the plan of a change of the members, its progress, and its result as a report. */
 export function memberChangeView(state: OperationState<MemberPlan> | undefined, words: ViewWords): ReportView {
-  const { l10n } = words;
   if (!state) {
     const detail = l10n.t(
       'If it was being carried out, it has stopped, and a new member can still be a learner. Show the member dashboard to check.',
@@ -34,15 +34,15 @@ export function memberChangeView(state: OperationState<MemberPlan> | undefined, 
   const isAdded = isDone('addMember') || plan.steps.every(({ kind }) => kind !== 'addMember');
   // A member that has a vote must not start with an empty data directory: not the old one before, nor the new one after that.
   const isStartable = plan.steps.length > 0 && isAdded && !isDone('awaitMember');
-  const start = plan.start && isStartable ? [startSection(plan.start, plan.runsOnNodes, l10n)] : [];
+  const start = plan.start && isStartable ? [startSection(plan.start, plan.runsOnNodes)] : [];
   const isAwaited = phase === 'running' && steps.at(-1)?.step.kind === 'awaitMember';
   return operationView(
     state,
     {
-      title: changeLabel(plan.change, l10n),
-      verdict: phase === 'ended' && report ? resultVerdict(plan, report, words) : planVerdict(plan, l10n),
-      leftOver: leftOver(plan, steps, l10n),
-      before: [...(isAwaited ? start : []), ...quorumSection(state, words)],
+      title: changeLabel(plan.change),
+      verdict: phase === 'ended' && report ? resultVerdict(plan, report, words) : planVerdict(plan),
+      leftOver: leftOver(plan, steps),
+      before: [...(isAwaited ? start : []), ...quorumSection(state)],
       after: isAwaited ? [] : start,
       next: [
         { id: memberActions.editConnection, label: l10n.t('Edit Connection…') },
@@ -51,14 +51,14 @@ export function memberChangeView(state: OperationState<MemberPlan> | undefined, 
       actions:
         plan.steps.length === 0
           ? []
-          : [{ id: operationActions.run, label: `${changeLabel(plan.change, l10n)}…`, isPrimary: true }],
+          : [{ id: operationActions.run, label: `${changeLabel(plan.change)}…`, isPrimary: true }],
     },
     words,
   );
 }
 
 /** Returns what a run that ended in the middle has left behind. */
-function leftOver(plan: MemberPlan, steps: readonly StepReport[], l10n: Localization): string | undefined {
+function leftOver(plan: MemberPlan, steps: readonly StepReport[]): string | undefined {
   const isDone = (kind: PlanStep['kind']) =>
     steps.some(({ step, outcome }) => step.kind === kind && outcome === 'done');
   const name = memberName(undefined, plan);
@@ -72,10 +72,10 @@ function leftOver(plan: MemberPlan, steps: readonly StepReport[], l10n: Localiza
     : undefined;
 }
 
-function planVerdict(plan: MemberPlan, l10n: Localization): ReportView['verdict'] {
+function planVerdict(plan: MemberPlan): ReportView['verdict'] {
   const [obstacle] = plan.obstacles;
   if (obstacle) {
-    return { level: 'bad', ...obstacleText(obstacle, plan, l10n) };
+    return { level: 'bad', ...obstacleText(obstacle, plan) };
   }
   const { change, forecasts } = plan;
   const old = 'member' in change ? memberName(change.member, plan) : '';
@@ -111,13 +111,12 @@ function planVerdict(plan: MemberPlan, l10n: Localization): ReportView['verdict'
         ? [l10n.t('It was added earlier, and is still a learner.')]
         : []),
       ...(change.kind === 'replace' ? [order] : []),
-      l10n.t('Afterwards: {votes}.', { votes: votesText(votesOf(forecasts.at(-1)?.members ?? []), l10n) }),
+      l10n.t('Afterwards: {votes}.', { votes: votesText(votesOf(forecasts.at(-1)?.members ?? [])) }),
     ].join(' '),
   };
 }
 
 function resultVerdict(plan: MemberPlan, report: PlanReport, words: ViewWords): ReportView['verdict'] {
-  const { l10n, language } = words;
   const { members } = report;
   const absent = members.filter(({ isAbsent }) => isAbsent).map(({ id }) => memberName(id, { ...plan, members }));
   const last = report.steps.at(-1)?.step;
@@ -125,11 +124,11 @@ function resultVerdict(plan: MemberPlan, report: PlanReport, words: ViewWords): 
   const detail = [
     last?.kind === 'updateMember'
       ? stepView(last, undefined, { plan, ...words }).detail.join('')
-      : l10n.t('It took {time}.', { time: durationText(report.endedAt - report.startedAt, language) }),
+      : l10n.t('It took {time}.', { time: durationText(report.endedAt - report.startedAt) }),
     ...(votes.voters === 2 ? [l10n.t('Two members tolerate no failures. Add a third one.')] : []),
     ...(plan.changesEndpoints ? [l10n.t('Edit the connection, so that its endpoints are those of the members.')] : []),
   ].join(' ');
-  const done = { sentence: l10n.t('Done. {votes}', { votes: votesText(votes, l10n) }), detail };
+  const done = { sentence: l10n.t('Done. {votes}', { votes: votesText(votes) }), detail };
   return votes.voters === 2 && absent.length === 0
     ? { ...done, level: 'warning' }
     : goodIfSeen(absent.length === 0, done, {
@@ -149,15 +148,15 @@ const unknownVotes: readonly (MemberObstacle['reason'] | undefined)[] = [
   'memberNotAsked',
 ];
 
-function quorumSection({ plan, phase }: OperationState<MemberPlan>, { l10n }: ViewWords): readonly ReportSection[] {
+function quorumSection({ plan, phase }: OperationState<MemberPlan>): readonly ReportSection[] {
   if (unknownVotes.includes(plan.obstacles[0]?.reason)) {
     return [];
   }
   const first = phase === 'planned' ? l10n.t('Now') : l10n.t('Before');
   const seats = plan.forecasts.map(
     ({ after, members }): ReportSeats => ({
-      name: after ? forecastName(after, plan, l10n) : first,
-      detail: votesText(votesOf(members), l10n),
+      name: after ? forecastName(after, plan) : first,
+      detail: votesText(votesOf(members)),
       seats: members
         .map(member => ({ name: memberName(member.id === 0n ? undefined : member.id, plan), look: lookOf(member) }))
         .toSorted((a, b) => nameOrder.compare(a.name, b.name)),
@@ -166,7 +165,7 @@ function quorumSection({ plan, phase }: OperationState<MemberPlan>, { l10n }: Vi
   return [{ title: l10n.t('Quorum'), seats }];
 }
 
-function forecastName(step: PlanStep, plan: MemberPlan, l10n: Localization): string {
+function forecastName(step: PlanStep, plan: MemberPlan): string {
   const member = memberName('member' in step ? step.member : undefined, plan);
   switch (step.kind) {
     case 'addMember':
@@ -185,7 +184,7 @@ function lookOf({ id, isAbsent, isLearner }: PlanMember): ReportSeats['seats'][n
   return isAbsent ? (id === 0n ? 'starting' : 'absent') : isLearner ? 'learner' : 'voter';
 }
 
-function startSection(start: MemberStart, runsOnNodes: boolean, l10n: Localization): ReportSection {
+function startSection(start: MemberStart, runsOnNodes: boolean): ReportSection {
   return {
     title: l10n.t('Start the New Member'),
     text: [

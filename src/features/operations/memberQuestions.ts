@@ -1,9 +1,8 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import type { ClusterFacts, HealthFacts, MemberFacts } from '../../core/health';
 import type { MemberChange } from '../../core/operations';
 import { showInformationMessage, showInputBox, showQuickPick } from '../../host/dialogs/dialogs';
 import { nameText } from '../../host/dialogs/messageText';
-import { localization } from '../../host/numberText';
 import { changeLabel } from './memberTexts';
 
 export type ChangeFacts = ClusterFacts & Pick<HealthFacts, 'membersWithoutNode'>;
@@ -18,7 +17,7 @@ export async function askForChange(
   about: { readonly cluster: string; readonly memberId: string | undefined },
 ): Promise<MemberChange | undefined> {
   const { cluster, memberId } = about;
-  const label = changeLabel({ kind }, localization);
+  const label = changeLabel({ kind });
   const title = `${label}: ${cluster}`;
   // etcd permits one learner at a time by default, so this is the one that an earlier plan has added.
   const pending = facts.members.find(({ isLearner }) => isLearner);
@@ -41,7 +40,7 @@ export async function askForChange(
   const prompt =
     kind === 'replace'
       ? newUrlPrompt()
-      : vscode.l10n.t(
+      : l10n.t(
           'Enter the new peer URL of {0}. Separate multiple URLs with commas.',
           nameText(member.name || member.id.toString(16)),
         );
@@ -51,7 +50,7 @@ export async function askForChange(
   }
   if (kind === 'updatePeerUrls') {
     if (peerUrls.toSorted().join() === member.peerUrls.toSorted().join()) {
-      void showInformationMessage(vscode.l10n.t('Nothing to do: these are the current peer URLs.'));
+      void showInformationMessage(l10n.t('Nothing to do: these are the current peer URLs.'));
       return undefined;
     }
     return { kind, member: member.id, peerUrls };
@@ -71,19 +70,19 @@ async function askToContinue(
   const added = nameOf(learner);
   const items = [
     {
-      label: vscode.l10n.t('Promote {0}', added),
-      description: vscode.l10n.t('no other member has to go'),
+      label: l10n.t('Promote {0}', added),
+      description: l10n.t('no other member has to go'),
       old: undefined,
     },
     ...members
       .filter(({ isLearner }) => !isLearner)
       .map(old => ({
-        label: vscode.l10n.t('Promote {0}, then Remove {1}', added, nameOf(old)),
-        description: old.endpoint === undefined ? vscode.l10n.t('does not answer') : '',
+        label: l10n.t('Promote {0}, then Remove {1}', added, nameOf(old)),
+        description: old.endpoint === undefined ? l10n.t('does not answer') : '',
         old,
       })),
   ];
-  const placeHolder = vscode.l10n.t('{0} was added earlier and is still a learner: choose how to continue', added);
+  const placeHolder = l10n.t('{0} was added earlier and is still a learner: choose how to continue', added);
   const chosen = await showQuickPick(items, { title, placeHolder });
   const name = chosen && (learner.name || (await askForName(title, hostOf(peerUrls))));
   if (!chosen || name === undefined) {
@@ -103,18 +102,18 @@ async function askForNewMember(title: string, facts: ChangeFacts): Promise<Membe
   }
   const roles = [
     {
-      label: vscode.l10n.t('Learner First'),
-      description: vscode.l10n.t('recommended'),
-      detail: vscode.l10n.t('Gets a vote when it has the data. Until then, it cannot affect the quorum.'),
+      label: l10n.t('Learner First'),
+      description: l10n.t('recommended'),
+      detail: l10n.t('Gets a vote when it has the data. Until then, it cannot affect the quorum.'),
       isLearner: true,
     },
     {
-      label: vscode.l10n.t('Voting Member at Once'),
-      detail: vscode.l10n.t('Counts as a failed member until it has started.'),
+      label: l10n.t('Voting Member at Once'),
+      detail: l10n.t('Counts as a failed member until it has started.'),
       isLearner: false,
     },
   ];
-  const role = await showQuickPick(roles, { title, placeHolder: vscode.l10n.t('Choose how it joins') });
+  const role = await showQuickPick(roles, { title, placeHolder: l10n.t('Choose how it joins') });
   return role && { kind: 'add', name, peerUrls, isLearner: role.isLearner };
 }
 
@@ -128,8 +127,8 @@ async function chooseMember(
   if (offered.length === 0) {
     void showInformationMessage(
       kind === 'promote'
-        ? vscode.l10n.t('The cluster has no learner to promote.')
-        : vscode.l10n.t('No member returned the list of members.'),
+        ? l10n.t('The cluster has no learner to promote.')
+        : l10n.t('No member returned the list of members.'),
     );
     return undefined;
   }
@@ -139,28 +138,27 @@ async function chooseMember(
       label: nameText(member.name || member.peerUrls[0] || member.id.toString(16)),
       description: [
         stateOf(member, leader),
-        ...(membersWithoutNode.includes(member.id) ? [vscode.l10n.t('no Kubernetes node of this name')] : []),
+        ...(membersWithoutNode.includes(member.id) ? [l10n.t('no Kubernetes node of this name')] : []),
       ].join(' · '),
       detail: `${member.id.toString(16)} · ${member.peerUrls.map(nameText).join(', ')}`,
       member,
     }));
-  return (await showQuickPick(items, { title, placeHolder: vscode.l10n.t('Choose the member') }))?.member;
+  return (await showQuickPick(items, { title, placeHolder: l10n.t('Choose the member') }))?.member;
 }
 
 function stateOf({ id, isStarted, isLearner, endpoint }: MemberFacts, leader: bigint | undefined): string {
-  const role =
-    id === leader ? vscode.l10n.t('leader') : isLearner ? vscode.l10n.t('learner') : vscode.l10n.t('follower');
+  const role = id === leader ? l10n.t('leader') : isLearner ? l10n.t('learner') : l10n.t('follower');
   if (!isStarted) {
-    return vscode.l10n.t('never started');
+    return l10n.t('never started');
   }
-  return endpoint === undefined ? vscode.l10n.t('does not answer') : role;
+  return endpoint === undefined ? l10n.t('does not answer') : role;
 }
 
 /** etcd accepts addresses with a scheme, a host and a port, and nothing after that (client/pkg/types/urls.go). */
 const peerUrlPattern = /^https?:\/\/(\[[\da-f:.]+\]|[\w.-]+):\d{1,5}$/;
 
 function newUrlPrompt(): string {
-  return vscode.l10n.t('Enter the peer URL of the new member. Separate multiple URLs with commas.');
+  return l10n.t('Enter the peer URL of the new member. Separate multiple URLs with commas.');
 }
 
 /** @param own The member that may already have the URL. */
@@ -172,13 +170,13 @@ async function askForPeerUrls(
   const urlsOf = (text: string) => text.split(',').map(url => url.trim());
   const problemOf = (url: string) => {
     if (!peerUrlPattern.test(url) || !URL.canParse(url) || new URL(url).hostname === '0.0.0.0') {
-      return vscode.l10n.t('Enter a URL with a port, such as https://10.0.0.4:2380.');
+      return l10n.t('Enter a URL with a port, such as https://10.0.0.4:2380.');
     }
     if (members.some(({ clientUrls }) => clientUrls.includes(url)) || url.endsWith(':2379')) {
-      return vscode.l10n.t('This is a port for clients. Enter the one for the other members, usually 2380.');
+      return l10n.t('This is a port for clients. Enter the one for the other members, usually 2380.');
     }
     const owner = members.find(member => member !== own && member.peerUrls.includes(url));
-    return owner && vscode.l10n.t('This URL belongs to {0}.', nameText(owner.name || owner.id.toString(16)));
+    return owner && l10n.t('This URL belongs to {0}.', nameText(owner.name || owner.id.toString(16)));
   };
   const typed = await showInputBox({
     title,
@@ -193,13 +191,11 @@ async function askForPeerUrls(
 function askForName(title: string, value: string): Thenable<string | undefined> {
   return showInputBox({
     title,
-    prompt: vscode.l10n.t('Enter the name of the new member (--name).'),
+    prompt: l10n.t('Enter the name of the new member (--name).'),
     value,
     // The members are listed as name=url, separated by commas.
     validateInput: text =>
-      /^[^\s,=]{1,200}$/.test(text)
-        ? undefined
-        : vscode.l10n.t('Enter a name without spaces, commas and equals signs.'),
+      /^[^\s,=]{1,200}$/.test(text) ? undefined : l10n.t('Enter a name without spaces, commas and equals signs.'),
   });
 }
 

@@ -1,10 +1,12 @@
+import * as l10n from '@vscode/l10n';
 import type { MemberChange, MemberObstacle, MemberPlan } from '../../core/operations';
 import type { votesOf } from '../../core/operations/plan';
-import { type Localization, nameText } from '../../host/dialogs/messageText';
+import { nameText } from '../../host/dialogs/messageText';
+import { numberTexts } from '../../host/numberText';
 import { memberName } from './stepTexts';
 
 /** Returns what the change is called in titles and on buttons. */
-export function changeLabel({ kind }: Pick<MemberChange, 'kind'>, l10n: Localization): string {
+export function changeLabel({ kind }: Pick<MemberChange, 'kind'>): string {
   const labels = {
     add: l10n.t('Add Member'),
     replace: l10n.t('Replace Member'),
@@ -16,7 +18,7 @@ export function changeLabel({ kind }: Pick<MemberChange, 'kind'>, l10n: Localiza
 }
 
 /** Returns the question before a change begins. */
-export function changeQuestion(plan: MemberPlan, cluster: string, l10n: Localization): string {
+export function changeQuestion(plan: MemberPlan, cluster: string): string {
   const { change } = plan;
   const names = {
     cluster,
@@ -33,7 +35,7 @@ export function changeQuestion(plan: MemberPlan, cluster: string, l10n: Localiza
 }
 
 /** Returns why a change is not possible, and what to do. */
-export function obstacleText({ reason, member }: MemberObstacle, plan: MemberPlan, l10n: Localization) {
+export function obstacleText({ reason, member }: MemberObstacle, plan: MemberPlan) {
   const name = memberName(member, plan);
   const texts: Readonly<Record<MemberObstacle['reason'], { readonly sentence: string; readonly detail: string }>> = {
     membersUnknown: {
@@ -111,9 +113,9 @@ export function obstacleText({ reason, member }: MemberObstacle, plan: MemberPla
 }
 
 /** Returns how many members have a vote, how many of them answer, and what follows. */
-export function votesText({ voters, present, quorum }: ReturnType<typeof votesOf>, l10n: Localization): string {
+export function votesText({ voters, present, quorum }: ReturnType<typeof votesOf>): string {
   const spare = present - quorum;
-  const counts = { present, voters, spare };
+  const counts = numberTexts({ present, voters, spare });
   if (spare < 0) {
     return l10n.t('{present} of {voters} voting members answer: no quorum', counts);
   }

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { EtcdscopeError } from '../../core/base/errors';
@@ -15,7 +16,6 @@ import { errorSentence } from '../../host/errors/errorSentences';
 import { commands, type PanelName } from '../../host/ids';
 import { confirmChange } from '../../host/keys/confirmChange';
 import { loadOperations } from '../../host/lazy';
-import { localization, textLanguage } from '../../host/numberText';
 import { type ReportTab, ReportTabs } from '../../host/panels/reportTabs';
 import type { Services } from '../../host/services';
 import type { ReportView } from '../../protocol/report';
@@ -145,7 +145,7 @@ export class OperationTabs<P extends Plan> implements Disposable {
         await vscode.commands.executeCommand(commands.saveSnapshot, { connectionId });
         return;
       case operationActions.export: {
-        const title = vscode.l10n.t('Export the Log');
+        const title = l10n.t('Export the Log');
         const question = { title, name: `${name}-${this.operation.panel}`, ending: 'md', format: 'Markdown' };
         await saveText(question, () => markdownOfReport(this.viewOf(tab)));
         return;
@@ -169,7 +169,7 @@ export class OperationTabs<P extends Plan> implements Disposable {
         content: 'planned',
       });
       void showInformationMessage(
-        vscode.l10n.t('The plan was older than 10 minutes, so it was made again. Check it before you carry it out.'),
+        l10n.t('The plan was older than 10 minutes, so it was made again. Check it before you carry it out.'),
       );
       return;
     }
@@ -238,8 +238,8 @@ export class OperationTabs<P extends Plan> implements Disposable {
     }
     const { title, verdict } = this.operation.view(this.states.get(connectionId), wordsFor(name));
     const tell = verdict.level === 'good' ? showInformationMessage : showWarningMessage;
-    const show = vscode.l10n.t('Show Result');
-    const text = vscode.l10n.t("{0} in '{1}': {2}", title, shortened(name), verdict.sentence);
+    const show = l10n.t('Show Result');
+    const text = l10n.t("{0} in '{1}': {2}", title, shortened(name), verdict.sentence);
     if ((await tell(text, show)) === show) {
       this.show({ id: connectionId, name });
     }
@@ -260,5 +260,5 @@ export class OperationTabs<P extends Plan> implements Disposable {
 }
 
 function wordsFor(name: string): ViewWords {
-  return { name, l10n: localization, language: textLanguage };
+  return { name };
 }

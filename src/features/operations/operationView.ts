@@ -1,5 +1,6 @@
+import * as l10n from '@vscode/l10n';
 import type { JournalEntry, Plan, PlanReport, StepReport } from '../../core/operations';
-import type { Localization } from '../../host/dialogs/messageText';
+import { numberText, numberTexts, textLanguage } from '../../host/numberText';
 import type { ReportAction, ReportSection, ReportView } from '../../protocol/report';
 import { dateTimeText } from '../../protocol/timeText';
 import { stepView } from './stepTexts';
@@ -34,8 +35,6 @@ export const operationActions = {
 
 export interface ViewWords {
   readonly name: string;
-  readonly l10n: Localization;
-  readonly language: string;
 }
 
 export interface OperationParts {
@@ -55,7 +54,7 @@ export interface OperationParts {
 
 /** Returns a plan, its progress, or its result as a report. */
 export function operationView(state: OperationState, parts: OperationParts, words: ViewWords): ReportView {
-  const { name, l10n, language } = words;
+  const { name } = words;
   const { phase, report, takenAt, plan, steps } = state;
   const isUnfinished = phase === 'ended' && report?.outcome !== 'done';
   const all = { plan, ...words };
@@ -65,32 +64,31 @@ export function operationView(state: OperationState, parts: OperationParts, word
   };
   return {
     title: parts.title,
-    facts: [name, dateTimeText(report?.endedAt ?? takenAt, language)],
-    ...noticeOf(state, words),
+    facts: [name, dateTimeText(report?.endedAt ?? takenAt, textLanguage)],
+    ...noticeOf(state),
     verdict:
       phase === 'running'
         ? progressVerdict(state, words)
         : isUnfinished
-          ? unfinishedVerdict(state, parts.leftOver, words)
+          ? unfinishedVerdict(state, parts.leftOver)
           : parts.verdict,
     sections: [...parts.before, ...(plan.steps.length === 0 ? [] : [stepsSection]), ...parts.after],
-    actions: actionsOf(state, parts, l10n),
+    actions: actionsOf(state, parts),
   };
 }
 
 /** Returns the view for a tab of an earlier window. */
-export function forgottenView(title: string, detail: string, { name, l10n }: ViewWords): ReportView {
+export function forgottenView(title: string, detail: string, { name }: ViewWords): ReportView {
   return {
     title,
     facts: [name],
     verdict: { level: 'information', sentence: l10n.t('The plan was not kept when the window reloaded.'), detail },
     sections: [],
-    actions: [againAction(l10n, true)],
+    actions: [againAction(true)],
   };
 }
 
-function noticeOf({ interrupted, isReadOnly }: OperationState, words: ViewWords): Pick<ReportView, 'notice'> {
-  const { l10n, language } = words;
+function noticeOf({ interrupted, isReadOnly }: OperationState): Pick<ReportView, 'notice'> {
   if (isReadOnly) {
     return { notice: [l10n.t('The connection is read-only, so the plan cannot be carried out.')] };
   }
@@ -100,19 +98,18 @@ function noticeOf({ interrupted, isReadOnly }: OperationState, words: ViewWords)
   const { startedAt, done, steps } = interrupted;
   const text = l10n.t(
     'An earlier run of {time} ended with its window after {done} of {steps} steps. This plan continues from the current state.',
-    { time: dateTimeText(startedAt, language), done, steps },
+    { time: dateTimeText(startedAt, textLanguage), done: numberText(done), steps: numberText(steps) },
   );
   return { notice: [text] };
 }
 
 function progressVerdict({ steps, plan, isCancelling }: OperationState, words: ViewWords): ReportView['verdict'] {
-  const { l10n } = words;
   const step = plan.steps[steps.length - 1];
   const shown = step && stepView(step, steps.at(-1), { plan, ...words });
   const { reason } = steps.at(-1)?.waitingFor ?? {};
   const place = l10n.t('Step {step} of {steps}: {title}', {
-    step: steps.length,
-    steps: plan.steps.length,
+    step: numberText(steps.length),
+    steps: numberText(plan.steps.length),
     title: shown?.title.join('') ?? '',
   });
   if (reason === 'noQuorum') {
@@ -132,10 +129,9 @@ function progressVerdict({ steps, plan, isCancelling }: OperationState, words: V
 function unfinishedVerdict(
   { report, steps, reason, plan }: OperationState,
   leftOver: string | undefined,
-  { l10n }: ViewWords,
 ): ReportView['verdict'] {
   const done = steps.filter(({ outcome }) => outcome === 'done' || outcome === 'fulfilled').length;
-  const facts = { done, steps: plan.steps.length };
+  const facts = numberTexts({ done, steps: plan.steps.length });
   const isCancelled = report?.outcome === 'cancelled';
   if (steps.at(-1)?.waitingFor?.reason === 'noQuorum') {
     return {
@@ -156,26 +152,25 @@ function unfinishedVerdict(
   };
 }
 
-function againAction(l10n: Localization, isPrimary = false): ReportAction {
+function againAction(isPrimary = false): ReportAction {
   return { id: operationActions.again, label: l10n.t('Check Again'), isPrimary };
 }
 
 function actionsOf(
   { phase, plan, steps, isCancelling, isReadOnly, report }: OperationState,
   { actions, next }: OperationParts,
-  l10n: Localization,
 ): readonly ReportAction[] {
   if (phase === 'running') {
     const label = steps.at(-1)?.step.kind === 'awaitMember' ? l10n.t('Stop Waiting') : l10n.t('Stop After This Step');
     return isCancelling ? [] : [{ id: operationActions.cancel, label }];
   }
   if (phase === 'ended') {
-    const following = report?.outcome === 'done' && next ? next : [againAction(l10n, true)];
+    const following = report?.outcome === 'done' && next ? next : [againAction(true)];
     return [{ id: operationActions.export, label: l10n.t('Export…') }, ...following];
   }
   if (actions.length === 0 || isReadOnly) {
-    return [againAction(l10n, true)];
+    return [againAction(true)];
   }
   const save = { id: operationActions.saveSnapshot, label: l10n.t('Save Snapshot…') };
-  return [againAction(l10n), ...(plan.steps.length > 0 ? [save] : []), ...actions];
+  return [againAction(), ...(plan.steps.length > 0 ? [save] : []), ...actions];
 }

@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import type { EtcdStore } from '../../core/etcd';
 import type { ClusterFacts, MemberFacts } from '../../core/health';
 import { spaceOf } from '../../core/health/members/memberSpace';
@@ -12,7 +12,7 @@ import { withCancellableProgress } from '../../host/dialogs/progress';
 import { confirmChange } from '../../host/keys/confirmChange';
 import { isMemberTarget } from '../../host/keys/keyTarget';
 import { loadHealth, loadOperations } from '../../host/lazy';
-import { localization, textLanguage } from '../../host/numberText';
+import { textLanguage } from '../../host/numberText';
 import type { Services } from '../../host/services';
 import { quantityText } from '../../protocol/quantityText';
 import { askHistoryToKeep } from './historyQuestion';
@@ -31,20 +31,18 @@ type Question = (facts: ClusterFacts, context: QuestionContext) => Promise<reado
 /** The steps of the guided operations as commands of their own, with the same checks before and after each of them. */
 export const singleSteps = {
   defragment: (services: Services, target: unknown) =>
-    runSteps(services, target, vscode.l10n.t('Defragment'), chooseMembersToDefragment),
-  compact: (services: Services, target: unknown) =>
-    runSteps(services, target, vscode.l10n.t('Compact'), chooseRevision),
-  moveLeader: (services: Services, target: unknown) =>
-    runSteps(services, target, vscode.l10n.t('Move Leader'), chooseLeader),
+    runSteps(services, target, l10n.t('Defragment'), chooseMembersToDefragment),
+  compact: (services: Services, target: unknown) => runSteps(services, target, l10n.t('Compact'), chooseRevision),
+  moveLeader: (services: Services, target: unknown) => runSteps(services, target, l10n.t('Move Leader'), chooseLeader),
   disarmAlarm: (services: Services, target: unknown) =>
-    runSteps(services, target, vscode.l10n.t('Disarm Alarm'), raisedAlarms),
+    runSteps(services, target, l10n.t('Disarm Alarm'), raisedAlarms),
 } as const;
 
 async function runSteps(services: Services, target: unknown, title: string, ask: Question): Promise<void> {
   const connection = await chooseConnection(services, target, {
     title,
     applies: ({ configuration }) => configuration.snapshot === undefined,
-    none: vscode.l10n.t('There is no connection to a cluster. Add one first.'),
+    none: l10n.t('There is no connection to a cluster. Add one first.'),
   });
   if (!connection) {
     return;
@@ -56,7 +54,7 @@ async function runSteps(services: Services, target: unknown, title: string, ask:
   const store = await liveStore(services.connections, configuration.id);
   // Not brief: the quotas of older members are in their metrics.
   const facts = await withCancellableProgress(
-    vscode.l10n.t("Checking the members of '{0}'", name),
+    l10n.t("Checking the members of '{0}'", name),
     undefined,
     async (_report, signal): Promise<ClusterFacts> =>
       (await loadHealth()).collectMembers(store, { isCompared: true, signal }),
@@ -73,7 +71,7 @@ async function runSteps(services: Services, target: unknown, title: string, ask:
   });
   const plan = { ...planOf(facts, steps), space };
   // A question that ends in a refusal costs time.
-  await withCancellableProgress(vscode.l10n.t("Checking the members of '{0}'", name), undefined, (_report, signal) =>
+  await withCancellableProgress(l10n.t("Checking the members of '{0}'", name), undefined, (_report, signal) =>
     checkPlan(store, plan, { signal }),
   );
   if (!(await isConfirmed(plan, title, name)) || !(await confirmChange(questionOf(plan, name), configuration))) {
@@ -101,11 +99,10 @@ function textOf(report: StepReport, plan: StepWords['plan']): string {
 }
 
 function words(plan: StepWords['plan']): StepWords {
-  return { plan, l10n: localization, language: textLanguage };
+  return { plan };
 }
 
 function questionOf(plan: Plan, cluster: string): string {
-  const { l10n } = vscode;
   // The leadership is moved before the leader is defragmented.
   const [member, ...others] = plan.steps.flatMap(step => (step.kind === 'defragment' ? [step.member] : []));
   if (member !== undefined) {
@@ -133,7 +130,7 @@ function isConfirmed(plan: StepWords['plan'], title: string, name: string): Prom
   });
   return confirmDanger({
     message: questionOf(plan, name),
-    detail: [...differentDataWarnings(plan, localization), ...lines].join('\n'),
+    detail: [...differentDataWarnings(plan), ...lines].join('\n'),
     confirmLabel: title,
   });
 }
@@ -147,14 +144,14 @@ async function chooseMembersToDefragment(
     return defragmentations(facts, [chosenBefore.id]);
   }
   const all = {
-    label: vscode.l10n.t('All Members'),
-    description: vscode.l10n.t('one after the other, the leader last'),
+    label: l10n.t('All Members'),
+    description: l10n.t('one after the other, the leader last'),
     members: facts.members.map(({ id }) => id),
   };
   const items = facts.members.map(member => ({ ...memberItem(member, facts), members: [member.id] }));
   const chosen = await showQuickPick(items.length > 1 ? [all, ...items] : items, {
     title,
-    placeHolder: vscode.l10n.t('Choose the member to defragment'),
+    placeHolder: l10n.t('Choose the member to defragment'),
   });
   return chosen && defragmentations(facts, chosen.members);
 }
@@ -165,10 +162,8 @@ function memberItem(member: MemberFacts, { leader }: ClusterFacts) {
   return {
     label: nameText(member.name || member.id.toString(16)),
     description: [
-      ...(member.id === leader ? [vscode.l10n.t('leader')] : []),
-      ...(size === undefined || inUse === undefined
-        ? []
-        : [vscode.l10n.t('{0}, {1} in use', bytes(size), bytes(inUse))]),
+      ...(member.id === leader ? [l10n.t('leader')] : []),
+      ...(size === undefined || inUse === undefined ? [] : [l10n.t('{0}, {1} in use', bytes(size), bytes(inUse))]),
     ].join(' · '),
   };
 }
@@ -191,11 +186,11 @@ async function chooseLeader(
   }
   const voters = members.filter(({ id, isLearner, status }) => id !== leader && !isLearner && status.value);
   if (leader === undefined || voters.length === 0) {
-    void showInformationMessage(vscode.l10n.t('There is no other member that could take over.'));
+    void showInformationMessage(l10n.t('There is no other member that could take over.'));
     return undefined;
   }
   const items = voters.map(member => ({ ...memberItem(member, facts), id: member.id }));
-  const chosen = await showQuickPick(items, { title, placeHolder: vscode.l10n.t('Choose the new leader') });
+  const chosen = await showQuickPick(items, { title, placeHolder: l10n.t('Choose the new leader') });
   return chosen && [{ kind: 'moveLeader', member: leader, to: chosen.id }];
 }
 
@@ -205,7 +200,7 @@ async function raisedAlarms({ members }: ClusterFacts): Promise<readonly PlanSte
     (member): PlanStep => ({ kind: 'disarmAlarm', member, alarm: 'NOSPACE' }),
   );
   if (steps.length === 0) {
-    void showInformationMessage(vscode.l10n.t('No NOSPACE alarm is active.'));
+    void showInformationMessage(l10n.t('No NOSPACE alarm is active.'));
     return undefined;
   }
   return [...steps, { kind: 'proveWrites' }];

@@ -1,13 +1,13 @@
+import * as l10n from '@vscode/l10n';
 import type { FreeSpacePlan, Plan, PlanStep, StepReport } from '../../core/operations';
-import { type Localization, nameText } from '../../host/dialogs/messageText';
+import { nameText } from '../../host/dialogs/messageText';
 import { surpriseText } from '../../host/errors/texts/operationTexts';
+import { numberText, textLanguage } from '../../host/numberText';
 import { quantityText } from '../../protocol/quantityText';
 import type { Prose, ReportStep } from '../../protocol/report';
 
 export interface StepWords {
   readonly plan: Plan & Partial<Pick<FreeSpacePlan, 'space' | 'keptHistory'>>;
-  readonly l10n: Localization;
-  readonly language: string;
 }
 
 /** Bytes per second. Measured with 3.84 GB: 17 to 21 s (gardener/etcd-backup-restore#1061). */
@@ -50,11 +50,11 @@ function plainName(id: bigint | undefined, { members, steps }: Pick<Plan, 'membe
   return isUnique ? known.name : `${known.name}/${hexadecimal}`;
 }
 
-function titleOf(step: PlanStep, { plan, l10n, language }: StepWords): Prose {
+function titleOf(step: PlanStep, { plan }: StepWords): Prose {
   const member = memberName('member' in step ? step.member : undefined, plan);
   switch (step.kind) {
     case 'compact':
-      return [l10n.t('Compact to revision {revision}', { revision: step.revision.toLocaleString(language) })];
+      return [l10n.t('Compact to revision {revision}', { revision: step.revision.toLocaleString(textLanguage) })];
     case 'defragment':
       return [l10n.t('Defragment {member}', { member })];
     case 'moveLeader':
@@ -85,14 +85,14 @@ function titleOf(step: PlanStep, { plan, l10n, language }: StepWords): Prose {
 }
 
 function detailOf(step: PlanStep, report: StepReport | undefined, words: StepWords): string {
-  const { plan, l10n, language } = words;
+  const { plan } = words;
   if (report?.endedAt === undefined) {
     const { reason, member } = report?.waitingFor ?? {};
-    const waiting = reason && surpriseText(reason, member === undefined ? undefined : plainName(member, plan), l10n);
+    const waiting = reason && surpriseText(reason, member === undefined ? undefined : plainName(member, plan));
     return waiting ? l10n.t('Waiting. {reason}', { reason: waiting }) : expectation(step, words);
   }
   const { outcome, sizeBefore, sizeAfter, startedAt, endedAt, added, unconfirmed = [] } = report;
-  const time = durationText(endedAt - startedAt, language);
+  const time = durationText(endedAt - startedAt);
   if (outcome === 'fulfilled') {
     return l10n.t('No longer necessary');
   }
@@ -112,22 +112,22 @@ function detailOf(step: PlanStep, report: StepReport | undefined, words: StepWor
   return sizeBefore === undefined || sizeAfter === undefined
     ? time
     : l10n.t('{before} → {after} in {time}', {
-        before: quantityText(sizeBefore, 'bytes', language),
-        after: quantityText(sizeAfter, 'bytes', language),
+        before: quantityText(sizeBefore, 'bytes', textLanguage),
+        after: quantityText(sizeAfter, 'bytes', textLanguage),
         time,
       });
 }
 
 /** Returns what a step has done, as a sentence. */
 export function doneText(report: StepReport, words: StepWords): string {
-  const { plan, l10n, language } = words;
+  const { plan } = words;
   const { step, startedAt, endedAt = startedAt, sizeBefore, sizeAfter } = report;
-  const time = durationText(endedAt - startedAt, language);
+  const time = durationText(endedAt - startedAt);
   const member = memberName('member' in step ? step.member : undefined, plan);
   switch (step.kind) {
     case 'compact':
       return l10n.t('Compacted to revision {revision} in {time}.', {
-        revision: step.revision.toLocaleString(language),
+        revision: step.revision.toLocaleString(textLanguage),
         time,
       });
     case 'defragment':
@@ -136,8 +136,8 @@ export function doneText(report: StepReport, words: StepWords): string {
         : l10n.t('Defragmented {member} in {time}: {before} → {after}.', {
             member,
             time,
-            before: quantityText(sizeBefore, 'bytes', language),
-            after: quantityText(sizeAfter, 'bytes', language),
+            before: quantityText(sizeBefore, 'bytes', textLanguage),
+            after: quantityText(sizeAfter, 'bytes', textLanguage),
           });
     case 'moveLeader':
       return l10n.t('{member} is the leader.', { member: memberName(step.to, plan) });
@@ -151,14 +151,14 @@ export function doneText(report: StepReport, words: StepWords): string {
 }
 
 /** Returns a duration in milliseconds as a text, from one second on in seconds. */
-export function durationText(milliseconds: number, language: string): string {
+export function durationText(milliseconds: number): string {
   return milliseconds < 1000
-    ? quantityText(milliseconds, 'milliseconds', language)
-    : `${quantityText(milliseconds / 1000, 'count', language)} s`;
+    ? quantityText(milliseconds, 'milliseconds', textLanguage)
+    : `${quantityText(milliseconds / 1000, 'count', textLanguage)} s`;
 }
 
 /** Says what the step will mean for the users of the cluster. */
-function expectation(step: PlanStep, { plan, l10n }: StepWords): string {
+function expectation(step: PlanStep, { plan }: StepWords): string {
   switch (step.kind) {
     case 'compact':
       return [
@@ -167,7 +167,7 @@ function expectation(step: PlanStep, { plan, l10n }: StepWords): string {
           : plan.keptHistory === 0
             ? l10n.t('No earlier revision can be read after that.')
             : l10n.t('History then reaches back about {minutes} minutes.', {
-                minutes: Math.round(plan.keptHistory / 60_000),
+                minutes: numberText(Math.round(plan.keptHistory / 60_000)),
               }),
         l10n.t('Clients that continue a watch from an earlier one have to list their keys again.'),
       ].join(' ');
@@ -178,8 +178,12 @@ function expectation(step: PlanStep, { plan, l10n }: StepWords): string {
       }
       const seconds = Math.max(1, Math.round(sizeAfter / defragmentationSpeed));
       return plan.members.length === 1
-        ? l10n.t('The cluster does not answer requests for {seconds} s, or longer on a slow disk.', { seconds })
-        : l10n.t('It does not answer requests for {seconds} s, or longer on a slow disk.', { seconds });
+        ? l10n.t('The cluster does not answer requests for {seconds} s, or longer on a slow disk.', {
+            seconds: numberText(seconds),
+          })
+        : l10n.t('It does not answer requests for {seconds} s, or longer on a slow disk.', {
+            seconds: numberText(seconds),
+          });
     }
     case 'moveLeader':
       return l10n.t('Writes can wait for a moment.');
@@ -203,7 +207,7 @@ function expectation(step: PlanStep, { plan, l10n }: StepWords): string {
 }
 
 /** Returns what to know before a plan compacts members whose data differs; nothing for any other plan. */
-export function differentDataWarnings({ hasDifferentData, steps }: Plan, l10n: Localization): readonly string[] {
+export function differentDataWarnings({ hasDifferentData, steps }: Plan): readonly string[] {
   return hasDifferentData && steps.some(({ kind }) => kind === 'compact')
     ? [
         l10n.t(

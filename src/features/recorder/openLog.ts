@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { showQuickPick } from '../../host/dialogs/dialogs';
 import { commands } from '../../host/ids';
@@ -18,7 +19,6 @@ export async function openLog({ connections }: Pick<Services, 'connections'>, gi
 }
 
 async function chooseLog(): Promise<vscode.Uri | undefined> {
-  const { l10n } = vscode;
   const title = l10n.t('Open Write-Ahead Log');
   const folder = {
     label: l10n.t('Choose a Folder…'),

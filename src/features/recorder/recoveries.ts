@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { emptyBytes } from '../../core/base/bytes';
 import type { Connection } from '../../host/connections/connection';
@@ -9,7 +10,6 @@ import { withCancellableProgress } from '../../host/dialogs/progress';
 import { commands } from '../../host/ids';
 import type { ConnectionTarget, DeletionTarget } from '../../host/keys/keyTarget';
 import { durationText } from '../../host/keys/objectDetailTexts';
-import { localization, textLanguage } from '../../host/numberText';
 import { type ResultTab, ResultTabs } from '../../host/panels/resultTabs';
 import type { Services } from '../../host/services';
 import type { ReportView } from '../../protocol/report';
@@ -26,14 +26,13 @@ export class Recoveries extends ResultTabs<RecoveryContent> {
     super(services, {
       panel: 'recovery',
       icon: 'history',
-      title: vscode.l10n.t('Recover Deleted Keys'),
-      tabTitle: name => vscode.l10n.t('Recover: {0}', name),
+      title: l10n.t('Recover Deleted Keys'),
+      tabTitle: name => l10n.t('Recover: {0}', name),
     });
   }
 
   /** Asks what was deleted, and searches for it. Returns what the tab shows; undefined if the user closes a question. */
   async recover(target: unknown): Promise<ReportView | undefined> {
-    const { l10n } = vscode;
     const title = l10n.t('Recover Deleted Keys');
     const cluster = await chooseConnection(this.services, target ?? this.activeTarget, {
       title,
@@ -57,7 +56,7 @@ export class Recoveries extends ResultTabs<RecoveryContent> {
     const { id, name } = cluster.configuration;
     const store = await liveStore(this.services.connections, id);
     return withCancellableProgress(
-      vscode.l10n.t('Searching for deleted keys'),
+      l10n.t('Searching for deleted keys'),
       undefined,
       async (_report, signal): Promise<RecoveryContent> => {
         const sources = await searchDeleted(this.services, cluster, { text, signal });
@@ -77,7 +76,7 @@ export class Recoveries extends ResultTabs<RecoveryContent> {
   }
 
   protected viewOf(content: RecoveryContent): ReportView {
-    return recoveryView(content, localization, textLanguage);
+    return recoveryView(content);
   }
 
   protected again(target: ConnectionTarget): Promise<unknown> {

@@ -1,5 +1,7 @@
+import * as l10n from '@vscode/l10n';
 import { keyText } from '../../core/keyspace/keyText';
-import { type Localization, nameText, shortened } from '../../host/dialogs/messageText';
+import { nameText, shortened } from '../../host/dialogs/messageText';
+import { textLanguage } from '../../host/numberText';
 import { againAction } from '../../host/panels/againAction';
 import { prose, type ReportFinding, type ReportView } from '../../protocol/report';
 import { dateTimeText } from '../../protocol/timeText';
@@ -27,7 +29,7 @@ export const recoveryActions = {
   openSnapshot: 'openSnapshot',
 } as const;
 
-export function recoveryView(content: RecoveryContent, l10n: Localization, language: string): ReportView {
+export function recoveryView(content: RecoveryContent): ReportView {
   const { name, text, sources, existing } = content;
   return {
     title: l10n.t('Recover Deleted Keys'),
@@ -35,11 +37,11 @@ export function recoveryView(content: RecoveryContent, l10n: Localization, langu
       name,
       text === '' ? l10n.t('all deleted keys') : l10n.t("keys that contain '{text}'", { text: shortened(text) }),
     ],
-    verdict: verdictOf(content, l10n, language),
+    verdict: verdictOf(content),
     sections: [
       {
         title: l10n.t('Where They Were Searched'),
-        findings: sources.map((source, index) => findingOf(source, index, l10n, language)),
+        findings: sources.map((source, index) => findingOf(source, index)),
       },
       {
         title: l10n.t('Copy the Write-Ahead Log'),
@@ -50,7 +52,7 @@ export function recoveryView(content: RecoveryContent, l10n: Localization, langu
                 time: content.reach,
               }),
         ],
-        items: stepsOf(content.copy, l10n).map(prose),
+        items: stepsOf(content.copy).map(prose),
         commands: [content.copy.command],
       },
     ],
@@ -66,13 +68,13 @@ export function recoveryView(content: RecoveryContent, l10n: Localization, langu
   };
 }
 
-function verdictOf(content: RecoveryContent, l10n: Localization, language: string): ReportView['verdict'] {
+function verdictOf(content: RecoveryContent): ReportView['verdict'] {
   const { sources } = content;
-  const number = (value: number) => value.toLocaleString(language);
+  const number = (value: number) => value.toLocaleString(textLanguage);
   const best = bestOf(sources.filter(({ relation }) => relation === 'same'));
   const doubtful = bestOf(sources.filter(({ relation }) => relation !== 'same'));
   const since =
-    sources[0]?.since === undefined ? l10n.t('the last compaction') : dateTimeText(sources[0].since, language);
+    sources[0]?.since === undefined ? l10n.t('the last compaction') : dateTimeText(sources[0].since, textLanguage);
   if (best) {
     const detail = {
       history: l10n.t(
@@ -113,7 +115,7 @@ function verdictOf(content: RecoveryContent, l10n: Localization, language: strin
         name: shortened(doubtful.name),
         count: number(doubtful.found),
       }),
-      detail: doubtText(doubtful, l10n) ?? '',
+      detail: doubtText(doubtful) ?? '',
     };
   }
   const [file] = sources.filter(({ remnants }) => remnants > 0).toSorted((a, b) => b.remnants - a.remnants);
@@ -126,22 +128,17 @@ function verdictOf(content: RecoveryContent, l10n: Localization, language: strin
       }),
       detail: [
         l10n.t('Show them, and check their values before you restore them: later ones can be missing.'),
-        doubtText(file, l10n),
+        doubtText(file),
       ]
         .filter(text => text !== undefined)
         .join(' '),
     };
   }
-  return nothingFound(content, since, l10n, language);
+  return nothingFound(content, since);
 }
 
 /** Returns the verdict if no source has a value. A slip of the finger must not lead to copying a log. */
-function nothingFound(
-  { text, sources, existing }: RecoveryContent,
-  since: string,
-  l10n: Localization,
-  language: string,
-): ReportView['verdict'] {
+function nothingFound({ text, sources, existing }: RecoveryContent, since: string): ReportView['verdict'] {
   const earlier = l10n.t(
     'What was deleted before that can be in the write-ahead log of a member. Copy it soon: etcd overwrites the oldest part all the time.',
   );
@@ -151,14 +148,14 @@ function nothingFound(
     return {
       level: 'warning',
       sentence: l10n.t('{count} deleted keys were found, but not their values', {
-        count: withoutValue.toLocaleString(language),
+        count: withoutValue.toLocaleString(textLanguage),
       }),
       detail: l10n.t('Open an older snapshot, or the write-ahead log of a member.'),
     };
   }
   if (existing) {
     const { count, isMore, first } = existing;
-    const number = count.toLocaleString(language);
+    const number = count.toLocaleString(textLanguage);
     return {
       level: 'information',
       sentence:
@@ -199,7 +196,7 @@ function bestOf(sources: readonly SearchedSource[]): SearchedSource | undefined 
 }
 
 /** Returns why a source may not be of this cluster; undefined if it is. Only the user can know which file is the right one. */
-function doubtText({ relation }: SearchedSource, l10n: Localization): string | undefined {
+function doubtText({ relation }: SearchedSource): string | undefined {
   return {
     same: undefined,
     different: l10n.t(
@@ -211,15 +208,15 @@ function doubtText({ relation }: SearchedSource, l10n: Localization): string | u
   }[relation];
 }
 
-function findingOf(source: SearchedSource, index: number, l10n: Localization, language: string): ReportFinding {
+function findingOf(source: SearchedSource, index: number): ReportFinding {
   const { name, kind, found, outdated, deletedLater, isParted, remnants, withoutValue, expired, since } = source;
-  const doubt = doubtText(source, l10n);
+  const doubt = doubtText(source);
   const titles = {
     history: l10n.t('History of the cluster'),
     log: l10n.t('Write-ahead log {name}', { name: nameText(name) }),
     snapshot: l10n.t('Snapshot {name}', { name: nameText(name) }),
   };
-  const number = (value: number) => value.toLocaleString(language);
+  const number = (value: number) => value.toLocaleString(textLanguage);
   const sentences = [
     found === 0
       ? remnants === 0
@@ -254,7 +251,7 @@ function findingOf(source: SearchedSource, index: number, l10n: Localization, la
     expired > 0
       ? l10n.t('Not counted: {count} Events and other keys that expire.', { count: number(expired) })
       : undefined,
-    since === undefined ? undefined : l10n.t('It reaches back to {time}.', { time: dateTimeText(since, language) }),
+    since === undefined ? undefined : l10n.t('It reaches back to {time}.', { time: dateTimeText(since, textLanguage) }),
   ];
   return {
     level:
@@ -278,7 +275,7 @@ function findingOf(source: SearchedSource, index: number, l10n: Localization, la
   };
 }
 
-function stepsOf({ home }: LogCopy, l10n: Localization): readonly string[] {
+function stepsOf({ home }: LogCopy): readonly string[] {
   return [
     l10n.t(
       'Save a snapshot now, and open it. For some minutes it still has values that were deleted, until etcd overwrites them. If you have an older backup, open that too.',

@@ -1,5 +1,7 @@
+import * as l10n from '@vscode/l10n';
 import { keyText } from '../../core/keyspace/keyText';
-import { type Localization, nameText } from '../../host/dialogs/messageText';
+import { nameText } from '../../host/dialogs/messageText';
+import { numberText, textLanguage } from '../../host/numberText';
 import { revisionText } from '../../host/revisionText';
 import { prose, type ReportView } from '../../protocol/report';
 import { dateTimeText, timeText } from '../../protocol/timeText';
@@ -86,7 +88,7 @@ export function browsedRevision({ timeline: { periods }, selected: [from] }: Tim
 }
 
 /** Returns the groups of some deleted keys, the largest first. */
-export function groupsOf(lost: readonly LostKey[], l10n: Localization): readonly LostGroup[] {
+export function groupsOf(lost: readonly LostKey[]): readonly LostGroup[] {
   const groups = new Map<string, { readonly name: string; readonly keys: LostKey[] }>();
   for (const each of lost) {
     const { namespace, what } = each;
@@ -104,17 +106,17 @@ export function groupsOf(lost: readonly LostKey[], l10n: Localization): readonly
   return [...groups.values()].sort((a, b) => b.keys.length - a.keys.length);
 }
 
-export function timelineView(content: TimelineContent, l10n: Localization, language: string): ReportView {
+export function timelineView(content: TimelineContent): ReportView {
   const { name, timeline, selected, limits } = content;
   const { periods, lost, expired } = timeline;
-  const texts = new Moments(timeline, l10n, language);
+  const texts = new Moments(timeline);
   const [from, to] = selected;
   const found = lostIn(lost, selectedSpan(content));
-  const all = groupsOf(found, l10n);
+  const all = groupsOf(found);
   const groups = all.slice(0, maxGroups);
-  const number = (value: number | bigint) => value.toLocaleString(language);
+  const number = (value: number | bigint) => value.toLocaleString(textLanguage);
   const [start, end] = [texts.start(from), texts.end(to)];
-  const notices = noticesOf(content, l10n);
+  const notices = noticesOf(content);
   return {
     title: l10n.t('Timeline'),
     facts: [
@@ -123,7 +125,7 @@ export function timelineView(content: TimelineContent, l10n: Localization, langu
       l10n.t('revisions {from} to {to}', texts.revisions),
     ],
     ...(notices.length > 0 && { notice: [notices.join(' ')] }),
-    verdict: verdict(content, texts, l10n, number),
+    verdict: verdict(content, texts, number),
     sections: [
       {
         title: timeline.length === undefined ? l10n.t('Writes by Revision') : l10n.t('Writes Over Time'),
@@ -149,17 +151,18 @@ export function timelineView(content: TimelineContent, l10n: Localization, langu
           ...texts.estimate(selectedSpan(content)),
           ...(groups.length === 0 ? [l10n.t('Nothing was deleted in this time that does not exist again.')] : []),
           ...(all.length > groups.length
-            ? [l10n.t('The largest {shown} of {count}:', { shown: groups.length, count: number(all.length) })]
+            ? [
+                l10n.t('The largest {shown} of {count}:', {
+                  shown: numberText(groups.length),
+                  count: number(all.length),
+                }),
+              ]
             : []),
         ],
         ...(groups.length > 0 && {
           table: {
             head: [[l10n.t('Namespace or directory')], [l10n.t('What')], [l10n.t('Keys')]],
-            rows: groups.map(({ name: group, keys }) => [
-              [{ code: group }],
-              [contentsOf(keys, l10n)],
-              [number(keys.length)],
-            ]),
+            rows: groups.map(({ name: group, keys }) => [[{ code: group }], [contentsOf(keys)], [number(keys.length)]]),
             numbers: [2],
             rowActions: groups.map(({ name: group }, index) => ({
               id: `${timelineActions.group}${index}`,
@@ -202,7 +205,7 @@ export function timelineView(content: TimelineContent, l10n: Localization, langu
 }
 
 /** Returns what matters for everything else in the report. */
-function noticesOf({ timeline, unconfirmed }: TimelineContent, l10n: Localization): readonly string[] {
+function noticesOf({ timeline, unconfirmed }: TimelineContent): readonly string[] {
   const { length, periods } = timeline;
   // With times, only the first and the last revision are displayed.
   const displayed = length === undefined ? periods : [...periods.slice(0, 1), ...periods.slice(-1)];
@@ -236,7 +239,7 @@ function longestOf({ periods, length = 0 }: Timeline): readonly number[] {
 function verdict(
   { timeline: { lost, periods }, isPartial, unconfirmed }: TimelineContent,
   texts: Moments,
-  l10n: Localization,
+
   number: (value: number) => string,
 ): ReportView['verdict'] {
   const whole = { from: texts.first, to: texts.last };
@@ -269,7 +272,7 @@ function verdict(
       .slice(0, maxNamedNamespaces)
       .map(key => l10n.t("'{name}' {when}", { name: nameText(key.namespace ?? ''), when: texts.of(key) }));
     const more = namespaces.length - named.length;
-    const names = [...named, ...(more > 0 ? [l10n.t('and {count} more', { count: more })] : [])].join(', ');
+    const names = [...named, ...(more > 0 ? [l10n.t('and {count} more', { count: numberText(more) })] : [])].join(', ');
     return {
       level: 'warning',
       sentence:
@@ -278,7 +281,7 @@ function verdict(
               name: nameText(namespace.namespace ?? ''),
               when: texts.of(namespace),
             })
-          : l10n.t('{count} namespaces were deleted: {names}', { count: namespaces.length, names }),
+          : l10n.t('{count} namespaces were deleted: {names}', { count: numberText(namespaces.length), names }),
       detail,
     };
   }
@@ -299,7 +302,7 @@ function verdict(
 const maxKinds = 6;
 
 /** Returns the resources with their numbers, such as "configmaps 5, secrets 3". */
-function contentsOf(keys: readonly LostKey[], l10n: Localization): string {
+function contentsOf(keys: readonly LostKey[]): string {
   const counts = new Map<string, number>();
   for (const { what } of keys) {
     if (typeof what === 'string') {
@@ -310,7 +313,7 @@ function contentsOf(keys: readonly LostKey[], l10n: Localization): string {
   const more = sorted.length - maxKinds;
   return [
     ...sorted.slice(0, maxKinds).map(([what, count]) => `${nameText(what)} ${count}`),
-    ...(more > 0 ? [l10n.t('and {count} more', { count: more })] : []),
+    ...(more > 0 ? [l10n.t('and {count} more', { count: numberText(more) })] : []),
   ].join(', ');
 }
 
@@ -324,11 +327,7 @@ class Moments {
   private readonly needsDate: boolean;
   private readonly hasTimes: boolean;
 
-  constructor(
-    private readonly timeline: Timeline,
-    private readonly l10n: Localization,
-    private readonly language: string,
-  ) {
+  constructor(private readonly timeline: Timeline) {
     const { known, length } = timeline;
     this.hasTimes = length !== undefined;
     this.needsDate = dayOf(known[0]?.time) !== dayOf(known.at(-1)?.time);
@@ -342,7 +341,7 @@ class Moments {
     return !this.hasTimes
       ? this.revision(from, isEstimate)
       : start === undefined
-        ? this.l10n.t('earlier')
+        ? l10n.t('earlier')
         : this.momentText(start);
   }
 
@@ -350,11 +349,7 @@ class Moments {
     const { periods, known } = this.timeline;
     const { time, to = 0n, isEstimate = false } = periods[index] ?? {};
     const end = time?.to ?? (index === 0 ? known[0]?.time : undefined);
-    return !this.hasTimes
-      ? this.revision(to, isEstimate)
-      : end === undefined
-        ? this.l10n.t('later')
-        : this.momentText(end);
+    return !this.hasTimes ? this.revision(to, isEstimate) : end === undefined ? l10n.t('later') : this.momentText(end);
   }
 
   /** Names the revision that a content lets browse: a period begins at the time of the revision before it. */
@@ -368,23 +363,23 @@ class Moments {
   of({ revision, isEstimate }: LostKey): string {
     return this.hasTimes
       ? this.between({ from: revision, to: revision }, time => this.momentText(time))
-      : this.l10n.t('at {time}', { time: this.revision(revision, isEstimate) });
+      : l10n.t('at {time}', { time: this.revision(revision, isEstimate) });
   }
 
   /** Returns a sentence about the time of some revisions, if the timeline does not show times and any is known. */
   estimate(span: RevisionSpan): readonly string[] {
-    const when = this.hasTimes ? '' : this.between(span, time => dateTimeText(time, this.language));
+    const when = this.hasTimes ? '' : this.between(span, time => dateTimeText(time, textLanguage));
     return when === ''
       ? []
-      : [this.l10n.t('etcd does not store times. According to this file, these changes were made {when}.', { when })];
+      : [l10n.t('etcd does not store times. According to this file, these changes were made {when}.', { when })];
   }
 
   /** The first and the last revision. */
   get revisions(): { readonly from: string; readonly to: string } {
     const [first, last] = [this.timeline.periods[0], this.timeline.periods.at(-1)];
     return {
-      from: revisionText(first?.from ?? 1n, first?.isEstimate ?? false, this.language),
-      to: revisionText(last?.to ?? 1n, last?.isEstimate ?? false, this.language),
+      from: revisionText(first?.from ?? 1n, first?.isEstimate ?? false),
+      to: revisionText(last?.to ?? 1n, last?.isEstimate ?? false),
     };
   }
 
@@ -411,14 +406,12 @@ class Moments {
     const [after, before] = [known.findLast(each => each.revision < from), known.find(each => each.revision >= to)];
     const [start, end] = [after && textOf(after.time), before && textOf(before.time)];
     if (start !== undefined && end !== undefined) {
-      return start === end
-        ? this.l10n.t('at {time}', { time: start })
-        : this.l10n.t('between {start} and {end}', { start, end });
+      return start === end ? l10n.t('at {time}', { time: start }) : l10n.t('between {start} and {end}', { start, end });
     }
     return start !== undefined
-      ? this.l10n.t('after {time}', { time: start })
+      ? l10n.t('after {time}', { time: start })
       : end !== undefined
-        ? this.l10n.t('before {time}', { time: end })
+        ? l10n.t('before {time}', { time: end })
         : '';
   }
 
@@ -427,14 +420,14 @@ class Moments {
   }
 
   private dated(time: number): string {
-    return `${new Date(time).toLocaleDateString(this.language, { dateStyle: 'medium' })}, ${this.time(time)}`;
+    return `${new Date(time).toLocaleDateString(textLanguage, { dateStyle: 'medium' })}, ${this.time(time)}`;
   }
 
   private time(time: number): string {
-    return timeText(time, this.language, (this.timeline.length ?? 0) < 60_000 ? 'seconds' : 'minutes');
+    return timeText(time, textLanguage, (this.timeline.length ?? 0) < 60_000 ? 'seconds' : 'minutes');
   }
 
   private revision(revision: bigint, isEstimate: boolean): string {
-    return this.l10n.t('revision {revision}', { revision: revisionText(revision, isEstimate, this.language) });
+    return l10n.t('revision {revision}', { revision: revisionText(revision, isEstimate) });
   }
 }

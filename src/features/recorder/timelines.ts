@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { emptyBytes } from '../../core/base/bytes';
 import { delimitersFrom } from '../../core/keyspace/delimiters';
@@ -9,7 +10,7 @@ import { shortened } from '../../host/dialogs/messageText';
 import { withCancellableProgress } from '../../host/dialogs/progress';
 import { commands } from '../../host/ids';
 import type { ConnectionTarget, DeletionTarget } from '../../host/keys/keyTarget';
-import { localization, numberText, textLanguage } from '../../host/numberText';
+import { numberText } from '../../host/numberText';
 import { type ResultTab, ResultTabs } from '../../host/panels/resultTabs';
 import { revisionText } from '../../host/revisionText';
 import type { Services } from '../../host/services';
@@ -35,8 +36,8 @@ export class Timelines extends ResultTabs<TimelineContent> {
     super(services, {
       panel: 'timeline',
       icon: 'history',
-      title: vscode.l10n.t('Timeline'),
-      tabTitle: name => vscode.l10n.t('Timeline: {0}', name),
+      title: l10n.t('Timeline'),
+      tabTitle: name => l10n.t('Timeline: {0}', name),
     });
     this.disposables.add(services.connections.onDidChangeList(() => this.closeRemoved()));
   }
@@ -44,9 +45,9 @@ export class Timelines extends ResultTabs<TimelineContent> {
   /** Shows the timeline of a snapshot or a write-ahead log. Returns what the tab shows; undefined if the user closes the question. */
   async show(target: unknown): Promise<ReportView | undefined> {
     const connection = await chooseConnection(this.services, target ?? this.activeTarget, {
-      title: vscode.l10n.t('Show Timeline'),
+      title: l10n.t('Show Timeline'),
       applies: ({ configuration }) => configuration.snapshot !== undefined,
-      none: vscode.l10n.t('Open a write-ahead log or a snapshot first.'),
+      none: l10n.t('Open a write-ahead log or a snapshot first.'),
     });
     const content = connection && (await this.read(connection.configuration));
     if (!content) {
@@ -67,7 +68,7 @@ export class Timelines extends ResultTabs<TimelineContent> {
   }
 
   protected viewOf(content: TimelineContent): ReportView {
-    return timelineView(content, localization, textLanguage);
+    return timelineView(content);
   }
 
   protected again(target: ConnectionTarget): Promise<unknown> {
@@ -79,7 +80,7 @@ export class Timelines extends ResultTabs<TimelineContent> {
     const { id, name } = configuration;
     await connections.connect(id);
     const file = openedFile(connections.find(id));
-    const title = vscode.l10n.t("Reading the timeline of '{0}'", shortened(name));
+    const title = l10n.t("Reading the timeline of '{0}'", shortened(name));
     const delimiters = delimitersFrom(delimiterOf(configuration));
     const timeline =
       file &&
@@ -109,7 +110,7 @@ export class Timelines extends ResultTabs<TimelineContent> {
     }
     const found = lostIn(content.timeline.lost, selectedSpan(content));
     const group = action.startsWith(timelineActions.group)
-      ? groupsOf(found, localization)[Number(action.slice(timelineActions.group.length))]
+      ? groupsOf(found)[Number(action.slice(timelineActions.group.length))]
       : undefined;
     const keys = (group?.keys ?? found).map(({ key }) => key);
     const target: DeletionTarget = { connectionId, prefix: emptyBytes, keys, omitsExpired: true };
@@ -126,8 +127,7 @@ export class Timelines extends ResultTabs<TimelineContent> {
 
 /** Returns what the file cannot show, because that matters when something seems to be missing. */
 function limitsOf(file: NonNullable<ReturnType<typeof openedFile>>): readonly string[] {
-  const { l10n } = vscode;
-  const first = revisionText(file.compactRevision, file.hasEstimates(file.compactRevision), textLanguage);
+  const first = revisionText(file.compactRevision, file.hasEstimates(file.compactRevision));
   return [
     ...('report' in file ? fileProblemsOf(file) : []),
     ...(file.compactRevision > 1n ? [l10n.t('Everything from before revision {0}.', first)] : []),

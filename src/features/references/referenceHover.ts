@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { keyText } from '../../core/keyspace/keyText';
 import type { Reference } from '../../core/kubernetes/references';
@@ -58,16 +59,16 @@ function iconOf({ kind }: ReferenceState['state']): string {
 function sentencesOf(state: ReferenceState['state'], now: number): readonly string[] {
   switch (state.kind) {
     case 'exists':
-      return [vscode.l10n.t('Exists'), ...(state.details ? detailSentences(state.details, now) : [])];
+      return [l10n.t('Exists'), ...(state.details ? detailSentences(state.details, now) : [])];
     case 'missing':
       return [
         state.revision === undefined
-          ? vscode.l10n.t('The key does not exist')
-          : vscode.l10n.t('The key did not exist at revision {0}', numberText(state.revision)),
+          ? l10n.t('The key does not exist')
+          : l10n.t('The key did not exist at revision {0}', numberText(state.revision)),
       ];
     case 'notConnected':
-      return [vscode.l10n.t('Not connected, so it is unknown whether it exists')];
+      return [l10n.t('Not connected, so it is unknown whether it exists')];
     case 'unknown':
-      return [vscode.l10n.t('Could not check whether it exists: {0}', state.summary)];
+      return [l10n.t('Could not check whether it exists: {0}', state.summary)];
   }
 }

@@ -1,5 +1,6 @@
 import { homedir } from 'node:os';
 import { basename, dirname, sep } from 'node:path';
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { DisposableStore } from '../../core/base/disposable';
 import { type SnapshotEntry, snapshotEntries } from '../../host/connections/snapshot/snapshotList';
@@ -21,9 +22,9 @@ export async function chooseFile(memory: vscode.Memento): Promise<vscode.Uri | u
 
 async function askForFile(): Promise<vscode.Uri | undefined> {
   const files = await vscode.window.showOpenDialog({
-    title: vscode.l10n.t('Open Snapshot File'),
-    openLabel: vscode.l10n.t('Open Snapshot'),
-    filters: { [vscode.l10n.t('Snapshots of etcd')]: ['db', 'gz', 'zip'], [vscode.l10n.t('All Files')]: ['*'] },
+    title: l10n.t('Open Snapshot File'),
+    openLabel: l10n.t('Open Snapshot'),
+    filters: { [l10n.t('Snapshots of etcd')]: ['db', 'gz', 'zip'], [l10n.t('All Files')]: ['*'] },
   });
   return files?.[0];
 }
@@ -33,7 +34,7 @@ function pickRecent(memory: vscode.Memento): Promise<FileItem | undefined> {
   const pick = disposables.add(createQuickPick<FileItem>());
   const forget: vscode.QuickInputButton = {
     iconPath: new vscode.ThemeIcon('close'),
-    tooltip: vscode.l10n.t('Remove from This List'),
+    tooltip: l10n.t('Remove from This List'),
   };
   const show = () => {
     const recent = recentSnapshots(memory).map(
@@ -46,13 +47,13 @@ function pickRecent(memory: vscode.Memento): Promise<FileItem | undefined> {
       }),
     );
     pick.items = [
-      { label: vscode.l10n.t('Choose a File…'), iconPath: new vscode.ThemeIcon('folder-opened'), alwaysShow: true },
-      { label: vscode.l10n.t('recently opened'), kind: vscode.QuickPickItemKind.Separator },
+      { label: l10n.t('Choose a File…'), iconPath: new vscode.ThemeIcon('folder-opened'), alwaysShow: true },
+      { label: l10n.t('recently opened'), kind: vscode.QuickPickItemKind.Separator },
       ...recent,
     ];
   };
-  pick.title = vscode.l10n.t('Open Snapshot File');
-  pick.placeholder = vscode.l10n.t(
+  pick.title = l10n.t('Open Snapshot File');
+  pick.placeholder = l10n.t(
     'A file from etcdctl snapshot save, a backup of k3s or RKE2, or the db file of a data directory',
   );
   pick.matchOnDescription = true;

@@ -1,4 +1,5 @@
 import { basename, dirname } from 'node:path';
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { showInformationMessage } from '../../host/dialogs/dialogs';
 import { shortened } from '../../host/dialogs/messageText';
@@ -13,8 +14,8 @@ export async function offerLaterChanges(path: string): Promise<void> {
   if (backup?.full !== path || last === undefined) {
     return;
   }
-  const open = vscode.l10n.t('Open With Later Changes');
-  const sentence = vscode.l10n.t('The incremental backups beside {0} have later changes.', shortened(path));
+  const open = l10n.t('Open With Later Changes');
+  const sentence = l10n.t('The incremental backups beside {0} have later changes.', shortened(path));
   if ((await showInformationMessage(sentence, open)) === open) {
     await vscode.commands.executeCommand(commands.openSnapshot, vscode.Uri.file(last));
   }

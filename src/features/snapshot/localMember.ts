@@ -5,6 +5,7 @@ import { connect, createServer } from 'node:net';
 import { basename, delimiter, isAbsolute, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { noteProcess } from '../../core/base/folderProcess';
 import type { SnapshotStore } from '../../core/snapshot';
@@ -31,7 +32,7 @@ const restorers = ['etcdutl', 'etcdctl'];
  * terminal: it ends, and its folder is deleted, when the user closes the terminal or the window, or when the extension host ends.
  */
 export async function startLocalMember(services: SnapshotServices, target: unknown): Promise<void> {
-  const title = vscode.l10n.t('Start Local Member');
+  const title = l10n.t('Start Local Member');
   const snapshot = await chooseSnapshot(services, target, title);
   if (!snapshot) {
     return;
@@ -40,7 +41,7 @@ export async function startLocalMember(services: SnapshotServices, target: unkno
   const restorer = await findProgram(restorers);
   if (!etcd || !restorer) {
     void showInformationMessage(
-      vscode.l10n.t(
+      l10n.t(
         'etcd and etcdutl were not found. Install them on the machine where the extension runs, in a folder on the PATH of VS Code.',
       ),
     );
@@ -48,11 +49,11 @@ export async function startLocalMember(services: SnapshotServices, target: unkno
   }
   const name = shortened(snapshot.configuration.name);
   const isConfirmed = await confirmDanger({
-    message: vscode.l10n.t("Start a local member with the data of '{0}'?", name),
-    detail: vscode.l10n.t(
+    message: l10n.t("Start a local member with the data of '{0}'?", name),
+    detail: l10n.t(
       'The snapshot is restored into a temporary folder. The member listens on 127.0.0.1 only, without TLS: while it runs, every user of this machine can read its Secrets. Close its terminal to stop it and delete the folder.',
     ),
-    confirmLabel: vscode.l10n.t('Start Member'),
+    confirmLabel: l10n.t('Start Member'),
   });
   if (!isConfirmed) {
     return;
@@ -80,7 +81,7 @@ async function restoreAndStart(snapshot: SnapshotStore, { etcd, restorer, guard,
   const { path: folder, remove } = await guardedFolder(guard);
   const data = join(folder, 'data');
   const [clientUrl = '', peerUrl = ''] = await freeUrls(2);
-  const title = vscode.l10n.t("Restoring '{0}'", name);
+  const title = l10n.t("Restoring '{0}'", name);
   const options = ['--name=local', `--initial-cluster=local=${peerUrl}`, `--initial-advertise-peer-urls=${peerUrl}`];
   try {
     await withCancellableProgress(title, undefined, async (_report, signal) => {
@@ -94,12 +95,12 @@ async function restoreAndStart(snapshot: SnapshotStore, { etcd, restorer, guard,
   } catch (error) {
     await remove();
     if ((error as Error).name !== 'AbortError') {
-      void showErrorMessage(vscode.l10n.t("'{0}' cannot be restored: {1} failed.", name, basename(restorer)));
+      void showErrorMessage(l10n.t("'{0}' cannot be restored: {1} failed.", name, basename(restorer)));
     }
     return;
   }
   const terminal = vscode.window.createTerminal({
-    name: vscode.l10n.t('etcd: {0}', name),
+    name: l10n.t('etcd: {0}', name),
     shellPath: etcd,
     shellArgs: [
       `--data-dir=${data}`,
@@ -125,12 +126,12 @@ async function restoreAndStart(snapshot: SnapshotStore, { etcd, restorer, guard,
     // The terminal shows why it ended, or what it is still doing.
     return;
   }
-  const add = vscode.l10n.t('Add Connection…');
-  const message = vscode.l10n.t("A local member with the data of '{0}' listens on {1}.", name, clientUrl);
+  const add = l10n.t('Add Connection…');
+  const message = l10n.t("A local member with the data of '{0}' listens on {1}.", name, clientUrl);
   if ((await showInformationMessage(message, add)) === add) {
     await vscode.commands.executeCommand(commands.addConnection, {
       endpoints: [clientUrl],
-      name: vscode.l10n.t('{0} (local member)', name),
+      name: l10n.t('{0} (local member)', name),
     });
   }
 }

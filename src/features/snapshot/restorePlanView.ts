@@ -1,5 +1,6 @@
+import * as l10n from '@vscode/l10n';
 import type { SnapshotDescription } from '../../core/snapshot';
-import { type Localization, nameText } from '../../host/dialogs/messageText';
+import { nameText } from '../../host/dialogs/messageText';
 import { againAction } from '../../host/panels/againAction';
 import type { RestoredMember } from '../../host/restoreCommands';
 import { prose, type ReportSection, type ReportView } from '../../protocol/report';
@@ -46,11 +47,11 @@ export function revisionBump({ description, cluster }: Pick<RestorePlan, 'descri
 }
 
 /** Returns the checklist for a restore. */
-export function restorePlanView(plan: RestorePlan, name: string, l10n: Localization): ReportView {
+export function restorePlanView(plan: RestorePlan, name: string): ReportView {
   const { description, cluster } = plan;
   const facts: RestoreFacts = {
     ...plan,
-    members: membersOf(plan, l10n),
+    members: membersOf(plan),
     bump: revisionBump(plan),
     minRevision: description.status.revision + revisionBump(plan),
     hasNoDigest: description.digest === 'absent',
@@ -62,10 +63,10 @@ export function restorePlanView(plan: RestorePlan, name: string, l10n: Localizat
       l10n.t('revision {revision}', { revision: description.status.revision.toLocaleString('en') }),
       ...(cluster ? [l10n.t("for '{name}'", { name: cluster.name })] : []),
     ],
-    verdict: verdict(plan, l10n),
+    verdict: verdict(plan),
     sections: [
-      lossSection(plan, l10n),
-      ...restoreSteps(facts, l10n).map(
+      lossSection(plan),
+      ...restoreSteps(facts).map(
         ({ title: step, text, commands }, index): ReportSection => ({
           title: `${index + 1}. ${step}`,
           text: [text],
@@ -81,7 +82,7 @@ export function restorePlanView(plan: RestorePlan, name: string, l10n: Localizat
 }
 
 /** The members that are to be restored, each with a name. Learners join later. */
-function membersOf({ cluster, description }: RestorePlan, l10n: Localization): readonly RestoredMember[] {
+function membersOf({ cluster, description }: RestorePlan): readonly RestoredMember[] {
   const members =
     cluster?.members ??
     description.members
@@ -95,7 +96,7 @@ function membersOf({ cluster, description }: RestorePlan, l10n: Localization): r
   return known.length > 0 ? known : [{ name: l10n.t('NAME'), peerUrls: ['https://ADDRESS:2380'] }];
 }
 
-function verdict({ description, cluster }: RestorePlan, l10n: Localization): ReportView['verdict'] {
+function verdict({ description, cluster }: RestorePlan): ReportView['verdict'] {
   if (isCutOff(description)) {
     return {
       level: 'bad',
@@ -133,7 +134,7 @@ function verdict({ description, cluster }: RestorePlan, l10n: Localization): Rep
   };
 }
 
-function lossSection({ cluster, description }: RestorePlan, l10n: Localization): ReportSection {
+function lossSection({ cluster, description }: RestorePlan): ReportSection {
   const { revision } = description.status;
   const lost = (cluster?.revision ?? revision) - revision;
   const name = nameText(cluster?.name ?? '');

@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { basename, dirname } from 'node:path';
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { readFormat } from '../../core/snapshot/archive/unpacking';
 import type { Connection } from '../../host/connections/connection';
@@ -15,7 +16,6 @@ import { saveText } from '../../host/dialogs/saveText';
 import { commands } from '../../host/ids';
 import type { ConnectionTarget } from '../../host/keys/keyTarget';
 import { loadHealth } from '../../host/lazy';
-import { localization } from '../../host/numberText';
 import { type ResultTab, ResultTabs } from '../../host/panels/resultTabs';
 import type { ReportView } from '../../protocol/report';
 import { type DamagedCluster, type RestorePlan, restoreActions, restorePlanView } from './restorePlanView';
@@ -30,13 +30,13 @@ export class RestorePlans extends ResultTabs<RestorePlan> {
     super(entries, {
       panel: 'restorePlan',
       icon: 'archive',
-      title: vscode.l10n.t('Restore Plan'),
-      tabTitle: name => vscode.l10n.t('Restore Plan: {0}', name),
+      title: l10n.t('Restore Plan'),
+      tabTitle: name => l10n.t('Restore Plan: {0}', name),
     });
   }
 
   async show(target: unknown): Promise<void> {
-    const title = vscode.l10n.t('Restore Plan');
+    const title = l10n.t('Restore Plan');
     const snapshot = await chooseSnapshot(this.entries, target, title);
     const system = snapshot && (await chooseSystem(title));
     if (!snapshot || !system) {
@@ -69,7 +69,7 @@ export class RestorePlans extends ResultTabs<RestorePlan> {
   }
 
   protected viewOf(plan: RestorePlan, name: string): ReportView {
-    return restorePlanView(plan, name, localization);
+    return restorePlanView(plan, name);
   }
 
   protected again(target: ConnectionTarget): Promise<unknown> {
@@ -81,7 +81,7 @@ export class RestorePlans extends ResultTabs<RestorePlan> {
       await vscode.commands.executeCommand(commands.compareWith, { connectionId });
     } else {
       const question = {
-        title: vscode.l10n.t('Export the Restore Plan'),
+        title: l10n.t('Export the Restore Plan'),
         name: `${name}-restore`,
         ending: 'md',
         format: 'Markdown',
@@ -96,16 +96,16 @@ export class RestorePlans extends ResultTabs<RestorePlan> {
     const items = [
       ...live.map(connection => ({
         label: shortened(connection.configuration.name),
-        description: vscode.l10n.t('reads its members and its revision'),
+        description: l10n.t('reads its members and its revision'),
         connection,
       })),
       {
-        label: vscode.l10n.t('No Member Is Reachable'),
-        description: vscode.l10n.t('uses the members that are listed in the snapshot'),
+        label: l10n.t('No Member Is Reachable'),
+        description: l10n.t('uses the members that are listed in the snapshot'),
         connection: undefined,
       },
     ];
-    const placeHolder = vscode.l10n.t('Choose the cluster that is to be restored');
+    const placeHolder = l10n.t('Choose the cluster that is to be restored');
     const chosen = await showQuickPick(items, { title, placeHolder });
     return chosen && (chosen.connection ? { connection: chosen.connection } : {});
   }
@@ -114,7 +114,7 @@ export class RestorePlans extends ResultTabs<RestorePlan> {
     const { connections } = this.services;
     const store = await liveStore(connections, configuration.id);
     const facts = await withCancellableProgress(
-      vscode.l10n.t("Checking the members of '{0}'", shortened(configuration.name)),
+      l10n.t("Checking the members of '{0}'", shortened(configuration.name)),
       undefined,
       async (_report, signal) => (await loadHealth()).collectMembers(store, { signal, isBrief: true }),
     );
@@ -135,21 +135,21 @@ export class RestorePlans extends ResultTabs<RestorePlan> {
 function askDataDirectory(title: string): Thenable<string | undefined> {
   return showInputBox({
     title,
-    prompt: vscode.l10n.t(
+    prompt: l10n.t(
       'The data directory of the members. Run this on one of them to see it: systemctl show etcd -p ExecStart -p Environment -p EnvironmentFiles',
     ),
     value: usualDataDirectory,
     validateInput: text =>
-      /^\/[\w./-]*\w$/.test(text) ? undefined : vscode.l10n.t('Enter an absolute path, such as /var/lib/etcd/default.'),
+      /^\/[\w./-]*\w$/.test(text) ? undefined : l10n.t('Enter an absolute path, such as /var/lib/etcd/default.'),
   });
 }
 
 async function chooseSystem(title: string): Promise<RestoreSystem | undefined> {
   const items: readonly (vscode.QuickPickItem & { readonly system: RestoreSystem })[] = [
-    { label: 'kubeadm', description: vscode.l10n.t('etcd in static pods'), system: 'kubeadm' },
+    { label: 'kubeadm', description: l10n.t('etcd in static pods'), system: 'kubeadm' },
     {
-      label: vscode.l10n.t('systemd Service'),
-      description: vscode.l10n.t('etcd installed on the machines themselves'),
+      label: l10n.t('systemd Service'),
+      description: l10n.t('etcd installed on the machines themselves'),
       system: 'systemd',
     },
     { label: 'k3s', system: 'k3s' },
@@ -157,5 +157,5 @@ async function chooseSystem(title: string): Promise<RestoreSystem | undefined> {
     { label: 'OpenShift', system: 'openshift' },
     { label: 'Talos', system: 'talos' },
   ];
-  return (await showQuickPick(items, { title, placeHolder: vscode.l10n.t('Choose what runs etcd') }))?.system;
+  return (await showQuickPick(items, { title, placeHolder: l10n.t('Choose what runs etcd') }))?.system;
 }

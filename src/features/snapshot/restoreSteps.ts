@@ -2,8 +2,9 @@
  * The steps that restore a cluster from a snapshot, with their commands. Sources: etcd.io, "Disaster recovery"; kubernetes.io,
  * "Operating etcd clusters for Kubernetes"; the documentation of k3s, RKE2, OpenShift and Talos.
  */
+import * as l10n from '@vscode/l10n';
 import { shellWord } from '../../host/connections/etcdctlCommand';
-import { type Localization, nameText } from '../../host/dialogs/messageText';
+import { nameText } from '../../host/dialogs/messageText';
 import { type RestoredMember, restoreMemberCommands, setMemberAside } from '../../host/restoreCommands';
 
 /** What runs etcd. */
@@ -46,14 +47,14 @@ export interface RestoreStep {
 export const usualDataDirectory = '/var/lib/etcd';
 
 /** Returns the steps in their order. Every command is to be run as root. */
-export function restoreSteps(facts: RestoreFacts, l10n: Localization): readonly RestoreStep[] {
+export function restoreSteps(facts: RestoreFacts): readonly RestoreStep[] {
   const { compression, isOfMember, system } = facts;
   const isRestoredPacked = compression === 'zip' && !isOfMember && (system === 'k3s' || system === 'rke2');
   if (compression === undefined || isRestoredPacked) {
-    return systemSteps(facts, l10n);
+    return systemSteps(facts);
   }
   const fileName = unpackedName(facts.fileName);
-  return [unpackStep(facts, fileName, l10n), ...systemSteps({ ...facts, fileName }, l10n)];
+  return [unpackStep(facts, fileName), ...systemSteps({ ...facts, fileName })];
 }
 
 /** Always ends with `.db`, so that it is never the name of a folder that was unpacked before. */
@@ -62,11 +63,7 @@ function unpackedName(name: string): string {
   return base.endsWith('.db') ? base : `${base}.db`;
 }
 
-function unpackStep(
-  { folder, compression, ...facts }: RestoreFacts,
-  unpacked: string,
-  l10n: Localization,
-): RestoreStep {
+function unpackStep({ folder, compression, ...facts }: RestoreFacts, unpacked: string): RestoreStep {
   const [from, to] = [facts.fileName, unpacked].map(name => shellWord(`${folder}/${name}`));
   const inside = facts.isOfMember ? "'*snap/db'" : "'*.db'";
   const unpack = {
@@ -81,23 +78,23 @@ function unpackStep(
   };
 }
 
-function systemSteps(facts: RestoreFacts, l10n: Localization): readonly RestoreStep[] {
+function systemSteps(facts: RestoreFacts): readonly RestoreStep[] {
   switch (facts.system) {
     case 'systemd':
-      return [...stopServices(facts, l10n), ...restoreMembers(facts, l10n), ...startServices(facts, l10n)];
+      return [...stopServices(facts), ...restoreMembers(facts), ...startServices(facts)];
     case 'kubeadm':
-      return [...stopPods(facts, l10n), ...restoreMembers(facts, l10n), ...startPods(facts, l10n)];
+      return [...stopPods(facts), ...restoreMembers(facts), ...startPods(facts)];
     case 'k3s':
     case 'rke2':
-      return resetCluster(facts, l10n);
+      return resetCluster(facts);
     case 'openshift':
-      return restoreOpenShift(l10n);
+      return restoreOpenShift();
     case 'talos':
-      return restoreTalos(facts, l10n);
+      return restoreTalos(facts);
   }
 }
 
-function stopServices({ dataDirectory, hasKubernetes }: RestoreFacts, l10n: Localization): readonly RestoreStep[] {
+function stopServices({ dataDirectory, hasKubernetes }: RestoreFacts): readonly RestoreStep[] {
   return [
     hasKubernetes
       ? {
@@ -128,14 +125,14 @@ function moveManifests(from: string, to: string, names: readonly string[]): stri
 const manifests = '/etc/kubernetes/manifests';
 const stoppedManifests = '/etc/kubernetes/stopped';
 
-function startServices(facts: RestoreFacts, l10n: Localization): readonly RestoreStep[] {
+function startServices(facts: RestoreFacts): readonly RestoreStep[] {
   return [
     {
       title: l10n.t('Start all members'),
       text: l10n.t('On each machine that runs etcd. The first ones wait for the others.'),
       commands: ['systemctl start etcd'],
     },
-    healthStep(facts, l10n),
+    healthStep(facts),
     ...(facts.hasKubernetes
       ? [
           {
@@ -152,7 +149,7 @@ function startServices(facts: RestoreFacts, l10n: Localization): readonly Restor
 }
 
 /** A member that finds no data starts an empty cluster, which is healthy. Only its revision shows that. */
-function healthStep({ minRevision }: RestoreFacts, l10n: Localization): RestoreStep {
+function healthStep({ minRevision }: RestoreFacts): RestoreStep {
   return {
     title: l10n.t('Check that they have the restored data'),
     text: l10n.t(
@@ -166,7 +163,7 @@ function healthStep({ minRevision }: RestoreFacts, l10n: Localization): RestoreS
   };
 }
 
-function stopPods({ dataDirectory }: RestoreFacts, l10n: Localization): readonly RestoreStep[] {
+function stopPods({ dataDirectory }: RestoreFacts): readonly RestoreStep[] {
   return [
     {
       title: l10n.t('Stop every API server and every member'),
@@ -189,14 +186,14 @@ function stopPods({ dataDirectory }: RestoreFacts, l10n: Localization): readonly
   ];
 }
 
-function startPods(facts: RestoreFacts, l10n: Localization): readonly RestoreStep[] {
+function startPods(facts: RestoreFacts): readonly RestoreStep[] {
   return [
     {
       title: l10n.t('Start all members'),
       text: l10n.t('On each node of the control plane. The first ones wait for the others.'),
       commands: [`mv ${stoppedManifests}/etcd.yaml ${manifests}/`],
     },
-    healthStep(facts, l10n),
+    healthStep(facts),
     {
       title: l10n.t('Start the API servers, then restart what depends on them'),
       text: l10n.t('On each node of the control plane; kubelet on every node.'),
@@ -209,7 +206,7 @@ function startPods(facts: RestoreFacts, l10n: Localization): readonly RestoreSte
   ];
 }
 
-function restoreMembers(facts: RestoreFacts, l10n: Localization): readonly RestoreStep[] {
+function restoreMembers(facts: RestoreFacts): readonly RestoreStep[] {
   const { system, fileName, folder, members } = facts;
   return [
     {
@@ -237,7 +234,7 @@ function hostOf([url = '']: readonly string[]): string {
 }
 
 /** The documentation of k3s and RKE2, "Snapshot Restore in new nodes": the token decrypts the certificates in the snapshot. */
-function resetCluster({ system, fileName }: RestoreFacts, l10n: Localization): readonly RestoreStep[] {
+function resetCluster({ system, fileName }: RestoreFacts): readonly RestoreStep[] {
   const service = system === 'k3s' ? 'k3s' : 'rke2-server';
   const folder = system === 'k3s' ? '/var/lib/rancher/k3s/server' : '/var/lib/rancher/rke2/server';
   const [snapshot, token] = [fileName, `${fileName}.token`].map(name => shellWord(`./${name}`));
@@ -290,7 +287,7 @@ function resetCluster({ system, fileName }: RestoreFacts, l10n: Localization): r
   ];
 }
 
-function restoreOpenShift(l10n: Localization): readonly RestoreStep[] {
+function restoreOpenShift(): readonly RestoreStep[] {
   return [
     {
       title: l10n.t('Open a shell on every node of the control plane'),
@@ -321,7 +318,7 @@ function restoreOpenShift(l10n: Localization): readonly RestoreStep[] {
   ];
 }
 
-function restoreTalos({ fileName, members }: RestoreFacts, l10n: Localization): readonly RestoreStep[] {
+function restoreTalos({ fileName, members }: RestoreFacts): readonly RestoreStep[] {
   const hosts = members.map(({ peerUrls }) => hostOf(peerUrls));
   return [
     {

@@ -1,4 +1,5 @@
 import { homedir } from 'node:os';
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { hasCode } from '../../core/base/errors';
 import type { AuditReport } from '../../core/encryption';
@@ -31,7 +32,7 @@ type Source = ReturnType<Awaited<ReturnType<typeof loadOperations>>['snapshotSou
 
 /** Saves a snapshot of a live cluster to a file that the user chooses, and reports what is in it. */
 export async function save(services: Services, target: unknown): Promise<void> {
-  const title = vscode.l10n.t('Save Snapshot');
+  const title = l10n.t('Save Snapshot');
   const connection = await chooseConnection(services, target, {
     title,
     applies: ({ configuration }) => configuration.snapshot === undefined,
@@ -51,7 +52,7 @@ export async function save(services: Services, target: unknown): Promise<void> {
   }
   let audit: AuditReport | undefined;
   const saving = withCancellableProgress(
-    vscode.l10n.t("Saving a snapshot of '{0}' from {1}", shortened(name), shortened(member.name || member.endpoint)),
+    l10n.t("Saving a snapshot of '{0}' from {1}", shortened(name), shortened(member.name || member.endpoint)),
     undefined,
     async (report, signal): Promise<SavedSnapshot> => {
       const { saveSnapshot } = await loadOperations();
@@ -74,7 +75,7 @@ export async function save(services: Services, target: unknown): Promise<void> {
     }
     services.log.error('Saving a snapshot', error);
     const reason = errorSentence(error, services.connections);
-    void showErrorMessage(vscode.l10n.t('The snapshot was not saved. {0}', reason));
+    void showErrorMessage(l10n.t('The snapshot was not saved. {0}', reason));
     return;
   }
   await showResult({
@@ -87,7 +88,7 @@ export async function save(services: Services, target: unknown): Promise<void> {
 
 function membersOf(store: EtcdStore, name: string): Promise<ClusterFacts> {
   return withCancellableProgress(
-    vscode.l10n.t("Checking the members of '{0}'", shortened(name)),
+    l10n.t("Checking the members of '{0}'", shortened(name)),
     undefined,
     async (_report, signal) => (await loadHealth()).collectMembers(store, { isBrief: true, isCompared: true, signal }),
   );
@@ -107,15 +108,13 @@ async function chooseMember(facts: ClusterFacts, isQuorumLost: boolean, title: s
     description: source.name ? source.endpoint : '',
     detail:
       facts.revisionGap && source.status.value
-        ? vscode.l10n.t('Revision {0}', numberText(source.status.value.header.revision))
-        : ageText(source, sources[0], vscode.l10n),
+        ? l10n.t('Revision {0}', numberText(source.status.value.header.revision))
+        : ageText(source, sources[0]),
     source,
   }));
   const placeHolder = facts.revisionGap
-    ? vscode.l10n.t(
-        'Choose a member: the members hold different data. If most of them agree, the first is one of those',
-      )
-    : vscode.l10n.t('Choose a member: quorum is lost, so the latest writes can be missing');
+    ? l10n.t('Choose a member: the members hold different data. If most of them agree, the first is one of those')
+    : l10n.t('Choose a member: quorum is lost, so the latest writes can be missing');
   return (await showQuickPick(items, { title, placeHolder }))?.source;
 }
 
@@ -125,15 +124,15 @@ async function choosePath(title: string, name: string): Promise<string | undefin
     // Local time, without characters that a file name cannot contain.
     name: `${name}-${new Date().toLocaleString('sv').replace(' ', '-').replaceAll(':', '')}`,
     ending: 'db',
-    format: vscode.l10n.t('Snapshots of etcd'),
-    otherFormats: { [vscode.l10n.t('Compressed Snapshots of etcd')]: ['gz'] },
-    saveLabel: vscode.l10n.t('Save Snapshot'),
+    format: l10n.t('Snapshots of etcd'),
+    otherFormats: { [l10n.t('Compressed Snapshots of etcd')]: ['gz'] },
+    saveLabel: l10n.t('Save Snapshot'),
     // Not the workspace: a snapshot contains every Secret, and must not end up in a repository.
     folder: vscode.Uri.file(homedir()),
   });
   if (uri && uri.scheme !== 'file') {
     void showErrorMessage(
-      vscode.l10n.t(
+      l10n.t(
         '{0} is not on the machine where the extension runs. Choose a folder of that machine.',
         shortened(uri.toString(true)),
       ),
@@ -154,9 +153,9 @@ function progressOf({ step, done, total }: SaveProgress, isPacked: boolean) {
   const shown = (Math.floor(part * 100) / 100) * total;
   const amount = [shown, total].map(bytes => quantityText(bytes, 'bytes', textLanguage)) as [string, string];
   const text = {
-    receive: vscode.l10n.t('{0} of {1}', ...amount),
-    check: vscode.l10n.t('Checking {0} of {1}', ...amount),
-    compress: vscode.l10n.t('Compressing {0} of {1}', ...amount),
+    receive: l10n.t('{0} of {1}', ...amount),
+    check: l10n.t('Checking {0} of {1}', ...amount),
+    compress: l10n.t('Compressing {0} of {1}', ...amount),
   }[step];
   return { share: start + part * (stepEnds[step][column] - start), step: text, hasAmount: true };
 }
@@ -194,9 +193,9 @@ async function auditSecrets(
 }
 
 async function showResult(result: SavedResult): Promise<void> {
-  const { text, isWarning } = savedText(result, vscode.l10n, textLanguage);
-  const status = vscode.l10n.t('Show Status');
-  const open = vscode.l10n.t('Open');
+  const { text, isWarning } = savedText(result);
+  const status = l10n.t('Show Status');
+  const open = l10n.t('Open');
   const answer = await (isWarning ? showWarningMessage : showInformationMessage)(text, status, open);
   if (answer !== undefined) {
     const command = answer === status ? commands.showSnapshotStatus : commands.openSnapshot;

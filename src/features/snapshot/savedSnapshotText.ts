@@ -1,8 +1,10 @@
 import { basename } from 'node:path';
+import * as l10n from '@vscode/l10n';
 import type { AuditReport } from '../../core/encryption';
 import type { MemberFacts } from '../../core/health';
 import type { SavedSnapshot } from '../../core/operations';
-import { type Localization, nameText } from '../../host/dialogs/messageText';
+import { nameText } from '../../host/dialogs/messageText';
+import { numberText, textLanguage } from '../../host/numberText';
 import { quantityText } from '../../protocol/quantityText';
 
 export interface SavedResult {
@@ -15,18 +17,17 @@ export interface SavedResult {
 }
 
 /** Says what a saved snapshot contains, and what the user must know about it. */
-export function savedText(
-  { saved, audit, isQuorumLost, differingSource }: SavedResult,
-  l10n: Localization,
-  language: string,
-): { readonly text: string; readonly isWarning: boolean } {
+export function savedText({ saved, audit, isQuorumLost, differingSource }: SavedResult): {
+  readonly text: string;
+  readonly isWarning: boolean;
+} {
   const { status, size, disagreement } = saved;
-  const number = (value: number | bigint) => value.toLocaleString(language);
+  const number = (value: number | bigint) => value.toLocaleString(textLanguage);
   const facts = l10n.t('Saved {file}: {keys} at revision {revision} ({size}). The digest is correct.', {
     file: nameText(basename(saved.path)),
     keys: status.keys === 1 ? l10n.t('1 key') : l10n.t('{count} keys', { count: number(status.keys) }),
     revision: number(status.revision),
-    size: quantityText(size, 'bytes', language),
+    size: quantityText(size, 'bytes', textLanguage),
   });
   const warnings = [
     differingSource === undefined
@@ -35,15 +36,15 @@ export function savedText(
           'The members hold different data, and the file has the data of {member}. Run Health Check before you restore it.',
           { member: nameText(differingSource) },
         ),
-    disagreement && disagreementText(disagreement, l10n, number),
+    disagreement && disagreementText(disagreement, number),
     isQuorumLost ? l10n.t('Quorum is lost, so the latest writes can be missing.') : undefined,
-    audit && unprovenText(audit, l10n, number),
-    audit && plaintextText(audit, l10n, number),
+    audit && unprovenText(audit, number),
+    audit && plaintextText(audit, number),
     audit?.findings.some(({ code }) => code === 'otherRegistries')
       ? l10n.t('There can be Secrets of other API servers, which were not checked.')
       : undefined,
   ].filter(text => text !== undefined);
-  const secrets = audit && encryptedText(audit, l10n, number);
+  const secrets = audit && encryptedText(audit, number);
   return { text: [facts, ...(secrets ? [secrets] : []), ...warnings].join(' '), isWarning: warnings.length > 0 };
 }
 
@@ -51,7 +52,7 @@ type NumberText = (value: number | bigint) => string;
 
 function disagreementText(
   disagreement: NonNullable<SavedSnapshot['disagreement']>,
-  l10n: Localization,
+
   number: NumberText,
 ): string {
   return 'keys' in disagreement
@@ -66,9 +67,9 @@ function disagreementText(
 }
 
 /** Returns undefined if the file contains no Secret in plaintext, not even one that was replaced or deleted. */
-function plaintextText({ plaintext, earlier }: AuditReport, l10n: Localization, number: NumberText) {
+function plaintextText({ plaintext, earlier }: AuditReport, number: NumberText) {
   if (plaintext > 0) {
-    const secrets = secretsText(plaintext, l10n, number);
+    const secrets = secretsText(plaintext, number);
     return l10n.t('Plaintext: {secrets}. Store the file encrypted.', { secrets });
   }
   return earlier?.resources.some(({ revisions, freed }) => revisions + freed > 0)
@@ -79,7 +80,7 @@ function plaintextText({ plaintext, earlier }: AuditReport, l10n: Localization, 
 /** Returns undefined if every Secret is either plaintext or an encrypted one that can be read, as far as that was checked. */
 function unprovenText(
   { total, plaintext, unreadable = 0, resources }: AuditReport,
-  l10n: Localization,
+
   number: NumberText,
 ) {
   const count = Math.max(
@@ -88,7 +89,7 @@ function unprovenText(
   );
   return count > 0
     ? l10n.t('Not readable: {secrets}. They may be invalid, or encrypted with keys that you do not have.', {
-        secrets: secretsText(count, l10n, number),
+        secrets: secretsText(count, number),
       })
     : undefined;
 }
@@ -99,7 +100,7 @@ function labelled(resources: AuditReport['resources']) {
 
 function encryptedText(
   { unreadable = 0, resources }: AuditReport,
-  l10n: Localization,
+
   number: NumberText,
 ): string | undefined {
   const providers = labelled(resources);
@@ -108,7 +109,7 @@ function encryptedText(
   if (count <= 0) {
     return undefined;
   }
-  const secrets = secretsText(count, l10n, number);
+  const secrets = secretsText(count, number);
   if (otherNames.length > 0) {
     return l10n.t('Labeled as encrypted: {secrets}.', { secrets });
   }
@@ -118,16 +119,12 @@ function encryptedText(
     : l10n.t('Labeled as encrypted with {key}: {secrets}.', { secrets, key });
 }
 
-function secretsText(count: number, l10n: Localization, number: NumberText): string {
+function secretsText(count: number, number: NumberText): string {
   return count === 1 ? l10n.t('1 Secret') : l10n.t('{count} Secrets', { count: number(count) });
 }
 
 /** Says how old the data of a member can be that has no quorum. */
-export function ageText(
-  { status }: Pick<MemberFacts, 'status'>,
-  newest: Pick<MemberFacts, 'status'>,
-  l10n: Localization,
-): string {
+export function ageText({ status }: Pick<MemberFacts, 'status'>, newest: Pick<MemberFacts, 'status'>): string {
   const { value } = status;
   if (!value) {
     return l10n.t('The member does not report its state.');
@@ -136,7 +133,10 @@ export function ageText(
   const behind = Number((newest.status.value?.raftAppliedIndex ?? 0n) - value.raftAppliedIndex);
   const position =
     behind > 0
-      ? l10n.t('Applied index {index}, {behind} behind the newest member that answers.', { index, behind })
+      ? l10n.t('Applied index {index}, {behind} behind the newest member that answers.', {
+          index,
+          behind: numberText(behind),
+        })
       : l10n.t('Applied index {index}, the newest of the members that answer.', { index });
   return value.leader === 0n ? `${position} ${l10n.t('It has no leader.')}` : position;
 }

@@ -1,5 +1,6 @@
 import { constants } from 'node:fs';
 import { access } from 'node:fs/promises';
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { EtcdscopeError, hasCode } from '../../core/base/errors';
 import type { Connection, LogSources } from '../../host/connections/connection';
@@ -36,7 +37,7 @@ export async function open(services: SnapshotServices, file: unknown, files: unk
 async function openOne(services: SnapshotServices, uri: vscode.Uri): Promise<boolean> {
   if (uri.scheme !== 'file') {
     void showErrorMessage(
-      vscode.l10n.t(
+      l10n.t(
         '{0} is not on the machine where the extension runs. Copy it there and open the copy.',
         shortened(uri.toString(true)),
       ),
@@ -102,12 +103,12 @@ async function reportDamage({ connections }: SnapshotServices, connectionId: str
   const file = shortened(path);
   const sentence =
     store.recoveredLeaves > 0
-      ? vscode.l10n.t(
+      ? l10n.t(
           'The index of {0} is missing, as after an interrupted copy. Its keys were recovered from the remaining pages: keys can be missing, outdated, or deleted long ago.',
           file,
         )
-      : vscode.l10n.t('{0} is corrupted. Only the readable keys are shown.', file);
-  const status = vscode.l10n.t('Snapshot Status');
+      : l10n.t('{0} is corrupted. Only the readable keys are shown.', file);
+  const status = l10n.t('Snapshot Status');
   if ((await showWarningMessage(sentence, status)) === status) {
     await vscode.commands.executeCommand(commands.showSnapshotStatus, { connectionId });
   }
@@ -115,8 +116,8 @@ async function reportDamage({ connections }: SnapshotServices, connectionId: str
 
 /** Shows why a file cannot be opened. Its row stays in the view and shows the problem. */
 async function reportFailure(services: SnapshotServices, connectionId: string, error: unknown): Promise<void> {
-  const another = vscode.l10n.t('Open Another…');
-  const close = vscode.l10n.t('Close');
+  const another = l10n.t('Open Another…');
+  const close = l10n.t('Close');
   const answer = await showErrorMessage(errorSentence(error, services.connections), another, close);
   if (answer === another) {
     await vscode.commands.executeCommand(commands.openSnapshot);
@@ -133,7 +134,7 @@ function urisOf(file: unknown, files: unknown): readonly vscode.Uri[] {
 
 /** Removes a snapshot from the view. The file itself is not deleted, only its unpacked copy. */
 export async function close(services: SnapshotServices, target: unknown): Promise<void> {
-  const snapshot = await chooseSnapshot(services, target, vscode.l10n.t('Close File'), { canBeBroken: true });
+  const snapshot = await chooseSnapshot(services, target, l10n.t('Close File'), { canBeBroken: true });
   if (snapshot) {
     await services.openSnapshots.remove(snapshot.configuration.id);
   }
@@ -141,7 +142,7 @@ export async function close(services: SnapshotServices, target: unknown): Promis
 
 /** Reads a changed file again. */
 export async function reopen(services: SnapshotServices, target: unknown): Promise<void> {
-  const snapshot = await chooseSnapshot(services, target, vscode.l10n.t('Open File Again'), { canBeBroken: true });
+  const snapshot = await chooseSnapshot(services, target, l10n.t('Open File Again'), { canBeBroken: true });
   if (snapshot) {
     const { id, snapshot: file } = snapshot.configuration;
     await requireFile(file?.path ?? '');
@@ -181,6 +182,6 @@ export async function chooseSnapshot(
     title,
     applies: ({ configuration, state }) =>
       configuration.snapshot !== undefined && (canBeBroken || (state.kind !== 'failed' && !configuration.snapshot.log)),
-    none: vscode.l10n.t('No snapshot is open.'),
+    none: l10n.t('No snapshot is open.'),
   });
 }

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { hasCode } from '../../core/base/errors';
 import type { SnapshotDescription } from '../../core/snapshot';
@@ -26,8 +27,8 @@ export class SnapshotStatus extends ResultTabs<Status> {
     super(entries, {
       panel: 'snapshotStatus',
       icon: 'archive',
-      title: vscode.l10n.t('Snapshot Status'),
-      tabTitle: name => vscode.l10n.t('Status: {0}', name),
+      title: l10n.t('Snapshot Status'),
+      tabTitle: name => l10n.t('Status: {0}', name),
     });
   }
 
@@ -42,7 +43,7 @@ export class SnapshotStatus extends ResultTabs<Status> {
   }
 
   protected viewOf({ subject, description }: Status): ReportView {
-    return statusReport(subject, description, vscode.l10n);
+    return statusReport(subject, description);
   }
 
   protected again(target: ConnectionTarget): Promise<unknown> {
@@ -53,7 +54,7 @@ export class SnapshotStatus extends ResultTabs<Status> {
     if (action === statusActions.audit) {
       await vscode.commands.executeCommand(commands.auditEncryption, { connectionId });
     } else {
-      const title = vscode.l10n.t('Export the Snapshot Status');
+      const title = l10n.t('Export the Snapshot Status');
       const question = { title, name: `${name}-status`, ending: 'md', format: 'Markdown' };
       await saveText(question, () => markdownOfReport(this.viewOf(content)));
     }
@@ -65,7 +66,7 @@ async function chosen(services: SnapshotServices, target: unknown): Promise<Conn
     await open(services, target, undefined);
     return services.connections.find(snapshotEntry(target.fsPath, []).id);
   }
-  return chooseSnapshot(services, target, vscode.l10n.t('Snapshot Status'));
+  return chooseSnapshot(services, target, l10n.t('Snapshot Status'));
 }
 
 async function read(services: SnapshotServices, snapshot: Connection): Promise<Status> {
@@ -80,10 +81,10 @@ async function read(services: SnapshotServices, snapshot: Connection): Promise<S
 /** Reads a complete snapshot file, with progress. */
 export async function readDescription(services: SnapshotServices, snapshot: Connection): Promise<SnapshotDescription> {
   const databasePath = await databaseOf(services, snapshot);
-  const title = vscode.l10n.t("Reading all of '{0}'", shortened(snapshot.configuration.name));
+  const title = l10n.t("Reading all of '{0}'", shortened(snapshot.configuration.name));
   return withCancellableProgress(title, undefined, async (report, signal): Promise<SnapshotDescription> => {
     const { describeSnapshot } = await loadSnapshot();
-    const onProgress = (share: number) => report({ share, step: vscode.l10n.t('Checking…') });
+    const onProgress = (share: number) => report({ share, step: l10n.t('Checking…') });
     return describeSnapshot(databasePath, { signal, onProgress });
   });
 }

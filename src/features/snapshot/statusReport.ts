@@ -1,5 +1,7 @@
+import * as l10n from '@vscode/l10n';
 import type { DamageReason, SnapshotDescription } from '../../core/snapshot';
-import { type Localization, shortened } from '../../host/dialogs/messageText';
+import { shortened } from '../../host/dialogs/messageText';
+import { numberText } from '../../host/numberText';
 import { againAction } from '../../host/panels/againAction';
 import { quantityText, shareText } from '../../protocol/quantityText';
 import { type Prose, prose, type ReportSection, type ReportView } from '../../protocol/report';
@@ -17,7 +19,7 @@ export interface StatusSubject {
 const maxNamed = 50;
 
 /** Returns the status of a snapshot file as a report. */
-export function statusReport(subject: StatusSubject, description: SnapshotDescription, l10n: Localization): ReportView {
+export function statusReport(subject: StatusSubject, description: SnapshotDescription): ReportView {
   return {
     title: l10n.t('Snapshot Status'),
     facts: [subject.name, subject.path],
@@ -26,18 +28,18 @@ export function statusReport(subject: StatusSubject, description: SnapshotDescri
         l10n.t('The file has changed since it was opened in the view. This report is about its current content.'),
       ],
     }),
-    verdict: verdict(description, l10n),
+    verdict: verdict(description),
     sections: [
-      ...(isCutOff(description) ? [] : [statusSection(description, l10n)]),
-      integritySection(description, l10n),
+      ...(isCutOff(description) ? [] : [statusSection(description)]),
+      integritySection(description),
       // What was in the missing part is unknown, and must not look like nothing.
       ...(isCutOff(description)
         ? []
         : [
-            clusterSection(description, l10n),
-            ...memberSection(description, l10n),
-            accessSection(description, l10n),
-            ...spaceSections(description, l10n),
+            clusterSection(description),
+            ...memberSection(description),
+            accessSection(description),
+            ...spaceSections(description),
           ]),
     ],
     actions: [
@@ -57,7 +59,7 @@ export function isCutOff({ fileSize, pages, pageSize }: SnapshotDescription): bo
 }
 
 /** Returns the worst thing that is true about the file, and what that means. */
-function verdict(description: SnapshotDescription, l10n: Localization): ReportView['verdict'] {
+function verdict(description: SnapshotDescription): ReportView['verdict'] {
   const { status, damage, digest, extraBytes } = description;
   const content = l10n.t('{keys} keys at revision {revision}.', {
     revision: number(Number(status.revision)),
@@ -77,7 +79,7 @@ function verdict(description: SnapshotDescription, l10n: Localization): ReportVi
     return { level: 'bad', sentence, detail: partial };
   }
   if (extraBytes > 0) {
-    const sentence = l10n.t('Readable, but the file has {size} after its end', { size: bytes(extraBytes, l10n) });
+    const sentence = l10n.t('Readable, but the file has {size} after its end', { size: bytes(extraBytes) });
     return { level: 'bad', sentence, detail: content };
   }
   if (digest === 'wrong') {
@@ -91,8 +93,8 @@ function verdict(description: SnapshotDescription, l10n: Localization): ReportVi
 }
 
 /** Returns what is known about a file with additional bytes after its end. */
-function extensionText({ digest, extraBytes }: SnapshotDescription, l10n: Localization): string {
-  const size = bytes(extraBytes, l10n);
+function extensionText({ digest, extraBytes }: SnapshotDescription): string {
+  const size = bytes(extraBytes);
   return digest === 'right'
     ? l10n.t(
         'The file has {size} after its end: something was appended after it was saved. The database before that matches its SHA-256 digest. `etcdutl snapshot restore` refuses the file. Use a different copy.',
@@ -104,7 +106,7 @@ function extensionText({ digest, extraBytes }: SnapshotDescription, l10n: Locali
       );
 }
 
-function statusSection({ status, damage }: SnapshotDescription, l10n: Localization): ReportSection {
+function statusSection({ status, damage }: SnapshotDescription): ReportSection {
   const { hash, revision, totalKey, totalSize, version } = status;
   const isWhole = damage.unreadablePages === 0;
   return {
@@ -119,21 +121,21 @@ function statusSection({ status, damage }: SnapshotDescription, l10n: Localizati
         [[l10n.t('Hash')], [{ code: hash.toString(16) }, ` (${hash})`]],
         [[l10n.t('Revision')], [isWhole || revision > 0n ? number(Number(revision)) : l10n.t('unknown')]],
         [[l10n.t('Total keys')], [number(totalKey)]],
-        [[l10n.t('Total size')], [bytes(totalSize, l10n)]],
+        [[l10n.t('Total size')], [bytes(totalSize)]],
         [[l10n.t('Version')], [version === '' ? l10n.t('none (etcd before 3.6)') : code(version)]],
       ],
     },
   };
 }
 
-function integritySection(description: SnapshotDescription, l10n: Localization): ReportSection {
+function integritySection(description: SnapshotDescription): ReportSection {
   const { digest, extraBytes, damage, validMetaPages, pages, pageSize, fileSize } = description;
   const digestTexts = {
     right: l10n.t('The SHA-256 digest matches the content of the file.'),
     absent: isCutOff(description)
       ? l10n.t(
           'The file ends before its database does: it has {size} of {whole}, as after an interrupted copy. Use a different copy.',
-          { size: bytes(fileSize, l10n), whole: bytes(pages * pageSize, l10n) },
+          { size: bytes(fileSize), whole: bytes(pages * pageSize) },
         )
       : l10n.t(
           'The file has no SHA-256 digest, like any copy from a data directory. `etcdutl snapshot restore` accepts it only with `--skip-hash-check`.',
@@ -142,14 +144,14 @@ function integritySection(description: SnapshotDescription, l10n: Localization):
       'The SHA-256 digest is wrong: the file was changed or truncated after it was saved. `etcdutl snapshot restore` rejects it. Use a different copy.',
     ),
   };
-  const reasons = damageReasons(l10n);
+  const reasons = damageReasons();
   const damaged = damage.firstPages
     .slice(0, maxNamed)
-    .map(({ page, reason }) => l10n.t('page {page} ({reason})', { page, reason: reasons[reason] }));
+    .map(({ page, reason }) => l10n.t('page {page} ({reason})', { page: numberText(page), reason: reasons[reason] }));
   return {
     title: l10n.t('Integrity'),
     items: [
-      extraBytes > 0 ? extensionText(description, l10n) : digestTexts[digest],
+      extraBytes > 0 ? extensionText(description) : digestTexts[digest],
       damage.unreadablePages === 0
         ? l10n.t('All pages in use are readable ({pages} pages in total).', { pages: number(pages) })
         : l10n.t('Unreadable pages: {count}, including {pages}.', {
@@ -163,7 +165,7 @@ function integritySection(description: SnapshotDescription, l10n: Localization):
   };
 }
 
-function damageReasons(l10n: Localization): Readonly<Record<DamageReason, string>> {
+function damageReasons(): Readonly<Record<DamageReason, string>> {
   return {
     outOfRange: l10n.t('it is beyond the end of the file'),
     wrongId: l10n.t('it contains a different page'),
@@ -180,7 +182,7 @@ function damageReasons(l10n: Localization): Readonly<Record<DamageReason, string
   };
 }
 
-function clusterSection(description: SnapshotDescription, l10n: Localization): ReportSection {
+function clusterSection(description: SnapshotDescription): ReportSection {
   const { clusterVersion, storageVersion, consistentIndex, term, removedMembers, alarms } = description;
   const { scheduledCompactRevision, finishedCompactRevision, downgradeTarget } = description;
   const unknown = l10n.t('not recorded');
@@ -195,46 +197,29 @@ function clusterSection(description: SnapshotDescription, l10n: Localization): R
     ...(scheduledCompactRevision === finishedCompactRevision
       ? []
       : [[l10n.t('Compaction in progress to'), [count(scheduledCompactRevision, unknown)]] as const]),
-    [
-      l10n.t('Alarms'),
-      named(
-        alarms.map(({ alarm, memberId }) => `${alarm} (${memberId.toString(16)})`),
-        l10n,
-      ),
-    ],
+    [l10n.t('Alarms'), named(alarms.map(({ alarm, memberId }) => `${alarm} (${memberId.toString(16)})`))],
     ...(removedMembers.length === 0
       ? []
-      : [
-          [
-            l10n.t('Removed members'),
-            named(
-              removedMembers.map(id => id.toString(16)),
-              l10n,
-            ),
-          ] as const,
-        ]),
+      : [[l10n.t('Removed members'), named(removedMembers.map(id => id.toString(16)))] as const]),
   ];
   return { title: l10n.t('Cluster'), table: { rows: rows.map(([name, value]) => [[name], value]) } };
 }
 
-function memberSection({ members }: SnapshotDescription, l10n: Localization): readonly ReportSection[] {
+function memberSection({ members }: SnapshotDescription): readonly ReportSection[] {
   const head = [l10n.t('Name'), l10n.t('ID'), l10n.t('Peer URLs'), l10n.t('Client URLs'), l10n.t('Role')];
   const rows = members
     .slice(0, maxNamed)
     .map(({ id, name, peerUrls, clientUrls, isLearner }): readonly Prose[] => [
       [name === undefined ? l10n.t('not started') : code(name)],
       [{ code: id.toString(16) }],
-      named(peerUrls, l10n),
-      named(clientUrls, l10n),
+      named(peerUrls),
+      named(clientUrls),
       [isLearner ? l10n.t('learner') : l10n.t('voting member')],
     ]);
   return rows.length === 0 ? [] : [{ title: l10n.t('Members'), table: { head: head.map(name => [name]), rows } }];
 }
 
-function accessSection(
-  { isAuthEnabled, authRevision, users, roles, leases }: SnapshotDescription,
-  l10n: Localization,
-): ReportSection {
+function accessSection({ isAuthEnabled, authRevision, users, roles, leases }: SnapshotDescription): ReportSection {
   const state = isAuthEnabled ? l10n.t('on') : l10n.t('off');
   const authentication =
     authRevision === undefined
@@ -243,7 +228,7 @@ function accessSection(
   const leaseNames = leases.map(({ id, timeToLive }) =>
     l10n.t('{id} (TTL {time})', {
       id: BigInt.asUintN(64, id).toString(16),
-      time: spanText(Number(timeToLive), l10n),
+      time: spanText(Number(timeToLive)),
     }),
   );
   return {
@@ -251,15 +236,15 @@ function accessSection(
     table: {
       rows: [
         [[l10n.t('Authentication')], [authentication]],
-        [[l10n.t('Users')], named(users, l10n)],
-        [[l10n.t('Roles')], named(roles, l10n)],
-        [[l10n.t('Leases')], named(leaseNames, l10n)],
+        [[l10n.t('Users')], named(users)],
+        [[l10n.t('Roles')], named(roles)],
+        [[l10n.t('Leases')], named(leaseNames)],
       ],
     },
   };
 }
 
-function spaceSections(description: SnapshotDescription, l10n: Localization): readonly ReportSection[] {
+function spaceSections(description: SnapshotDescription): readonly ReportSection[] {
   const { buckets, pages, freePages, pageSize, fileSize, status } = description;
   const rows = [...buckets]
     .sort((one, other) => other.bytes - one.bytes)
@@ -277,7 +262,7 @@ function spaceSections(description: SnapshotDescription, l10n: Localization): re
       title: l10n.t('Pages'),
       table: {
         rows: [
-          [[l10n.t('File')], [bytes(fileSize, l10n)]],
+          [[l10n.t('File')], [bytes(fileSize)]],
           [
             [l10n.t('Pages')],
             [l10n.t('{pages} of {size}', { pages: number(pages), size: quantityText(pageSize, 'bytes', 'en') })],
@@ -303,7 +288,7 @@ function code(text: string): Prose[number] {
 }
 
 /** Returns the number of names, and the first of them. */
-function named(names: readonly string[], l10n: Localization): Prose {
+function named(names: readonly string[]): Prose {
   if (names.length === 0) {
     return [l10n.t('none')];
   }
@@ -314,7 +299,7 @@ function named(names: readonly string[], l10n: Localization): Prose {
 const day = 24 * 60 * 60;
 
 /** Returns a time to live. Leases that are not meant to expire last for years. */
-function spanText(seconds: number, l10n: Localization): string {
+function spanText(seconds: number): string {
   return seconds >= 2 * day
     ? l10n.t('{days} days', { days: number(Math.round(seconds / day)) })
     : l10n.t('{seconds} s', { seconds: number(seconds) });
@@ -329,7 +314,7 @@ function numberOf(count: bigint): string {
 }
 
 /** Returns a size with the exact number, which `ls -l` and etcdutl show. */
-function bytes(size: number, l10n: Localization): string {
+function bytes(size: number): string {
   const exact = l10n.t('{size} bytes', { size: number(size) });
   return size < 1024 ? exact : `${quantityText(size, 'bytes', 'en')} (${exact})`;
 }

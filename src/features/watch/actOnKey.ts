@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { commands } from '../../host/ids';
 import { lastSegment } from '../../host/keys/keyInput';
@@ -14,7 +15,7 @@ import type { EventEntry } from './listEntry';
  */
 export async function compareEvent(services: Services, connectionId: string, entry: EventEntry): Promise<void> {
   const { before, after } = sidesOf(services, connectionId, entry);
-  const title = vscode.l10n.t('{0} · before and after {1}', lastSegment(entry.key), numberText(entry.modRevision));
+  const title = l10n.t('{0} · before and after {1}', lastSegment(entry.key), numberText(entry.modRevision));
   await showDiff(before, after, title);
 }
 
@@ -24,7 +25,7 @@ async function compareWithNow(services: Services, connectionId: string, entry: E
   const target = { connectionId, key: entry.key };
   const reader = await services.connections.reader(connectionId);
   const { count } = await reader.range({ key: entry.key, countOnly: true });
-  const title = vscode.l10n.t('{0} · {1} and current', lastSegment(entry.key), numberText(entry.modRevision));
+  const title = l10n.t('{0} · {1} and current', lastSegment(entry.key), numberText(entry.modRevision));
   await showDiff(after, count === 0 ? missingUri(target) : uriFromKey(target), title);
 }
 

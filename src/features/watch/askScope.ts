@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { emptyBytes } from '../../core/base/bytes';
 import { EtcdscopeError, hasCode } from '../../core/base/errors';
@@ -33,20 +34,20 @@ export async function askScope(services: Services, target: unknown): Promise<Wat
     return { connectionId, key };
   }
   const connection = await chooseConnection(services, undefined, {
-    title: vscode.l10n.t('Watch'),
+    title: l10n.t('Watch'),
     applies: ({ configuration }) => configuration.snapshot === undefined,
-    none: vscode.l10n.t('There is no connection to a cluster. Add one first.'),
+    none: l10n.t('There is no connection to a cluster. Add one first.'),
   });
   return connection && askPrefix(services, connection.configuration);
 }
 
 async function askPrefix(services: Services, { id, name }: ConnectionConfiguration): Promise<WatchScope | undefined> {
   const typed = await showInputBox({
-    title: vscode.l10n.t('Watch: {0}', shortened(name)),
-    prompt: vscode.l10n.t('The prefix of the keys to watch. Leave empty for all keys.'),
+    title: l10n.t('Watch: {0}', shortened(name)),
+    prompt: l10n.t('The prefix of the keys to watch. Leave empty for all keys.'),
     // The whole value is selected, so that typing replaces it.
     value: keyText(suggestedPrefix(services, id)),
-    validateInput: text => prefixProblem(text, vscode.l10n),
+    validateInput: text => prefixProblem(text),
   });
   return typed === undefined ? undefined : { connectionId: id, prefix: prefixFromInput(typed) };
 }
@@ -85,8 +86,8 @@ export async function askReadableScope(services: Services, scope: WatchScope): P
     .map(prefix => scopeOf(connectionId, prefix))
     .map(readable => ({ label: scopeText(readable), iconPath: new vscode.ThemeIcon('eye'), scope: readable }));
   const picked = await showQuickPick(items, {
-    title: vscode.l10n.t('Watch {0}', scopeText(scope)),
-    placeHolder: vscode.l10n.t('Choose the keys to watch: you do not have permission to read all of them'),
+    title: l10n.t('Watch {0}', scopeText(scope)),
+    placeHolder: l10n.t('Choose the keys to watch: you do not have permission to read all of them'),
   });
   return picked?.scope;
 }

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { readableReader } from '../../host/connections/shownKeyspace';
 import { showInformationMessage, showInputBox, showQuickPick } from '../../host/dialogs/dialogs';
@@ -23,32 +24,32 @@ type Choice = 'now' | 'recent' | 'oldest' | 'revision';
 export async function askStart(services: Services, scope: WatchScope): Promise<WatchStart | undefined> {
   const timed = await timesOf(services, scope.connectionId);
   const items: readonly (vscode.QuickPickItem & { readonly choice: Choice })[] = [
-    { choice: 'now', label: vscode.l10n.t('From Now On'), iconPath: new vscode.ThemeIcon('play') },
+    { choice: 'now', label: l10n.t('From Now On'), iconPath: new vscode.ThemeIcon('play') },
     ...(timeProblem(recent, timed) === undefined
       ? [
           {
             choice: 'recent',
-            label: vscode.l10n.t('The Last Five Minutes'),
-            detail: vscode.l10n.t('Changes before the last compaction are missing.'),
+            label: l10n.t('The Last Five Minutes'),
+            detail: l10n.t('Changes before the last compaction are missing.'),
             iconPath: new vscode.ThemeIcon('history'),
           } as const,
         ]
       : []),
     {
       choice: 'oldest',
-      label: vscode.l10n.t('From the Oldest Revision'),
-      detail: vscode.l10n.t('The full history since the last compaction'),
+      label: l10n.t('From the Oldest Revision'),
+      detail: l10n.t('The full history since the last compaction'),
       iconPath: new vscode.ThemeIcon('archive'),
     },
     {
       choice: 'revision',
-      label: timed === undefined ? vscode.l10n.t('From a Revision…') : vscode.l10n.t('From a Revision or Time…'),
+      label: timed === undefined ? l10n.t('From a Revision…') : l10n.t('From a Revision or Time…'),
       iconPath: new vscode.ThemeIcon('symbol-number'),
     },
   ];
   const picked = await showQuickPick(items, {
-    title: vscode.l10n.t('Watch {0}', scopeText(scope)),
-    placeHolder: vscode.l10n.t('Start watching from…'),
+    title: l10n.t('Watch {0}', scopeText(scope)),
+    placeHolder: l10n.t('Start watching from…'),
     // Otherwise, a panel that is still loading would close the list when it takes the focus.
     ignoreFocusOut: true,
   });
@@ -83,9 +84,7 @@ async function startAgo(
     return { from: 'revision', revision: found.next, isEstimate: true };
   }
   void showInformationMessage(
-    vscode.l10n.t(
-      'The revision of that time is unknown. The watch starts at the oldest revision that was not compacted.',
-    ),
+    l10n.t('The revision of that time is unknown. The watch starts at the oldest revision that was not compacted.'),
   );
   return { from: 'oldest' };
 }
@@ -95,7 +94,6 @@ async function askRevision(
   connectionId: string,
   timed: number | undefined,
 ): Promise<WatchStart | undefined> {
-  const { l10n } = vscode;
   const typed = await showInputBox({
     title: l10n.t('Watch from a Revision'),
     prompt:

@@ -1,7 +1,8 @@
+import * as l10n from '@vscode/l10n';
 import { hasCode } from '../../core/base/errors';
 import type { DescribedChange } from '../../core/kubernetes/changes';
-import type { Localization } from '../../host/dialogs/messageText';
 import { changeWords, unreadText, writerWords } from '../../host/keys/changeWords';
+import { numberText, numberTexts, textLanguage } from '../../host/numberText';
 import type { EventView, RowView } from '../../protocol/watch';
 import {
   type DescribeTools,
@@ -15,9 +16,6 @@ import {
 import { type EventEntry, isAboutLease, isBreak, type ListEntry, type Mark, nameOfKey } from './listEntry';
 
 export interface RowTools extends DescribeTools {
-  readonly l10n: Localization;
-  /** A BCP 47 tag, for revisions. */
-  readonly language: string;
   /** Returns what happened to the lease of a key. Never rejects. */
   readonly leaseWords?: (entry: EventEntry) => Promise<string | undefined>;
   /** Returns milliseconds of a monotonic clock. */
@@ -69,7 +67,7 @@ export class EntryRows {
    * get a better text later.
    */
   rows(entries: readonly ListEntry[]): { readonly rows: readonly RowView[]; readonly isComplete: boolean } {
-    const { clock, l10n } = this.tools;
+    const { clock } = this.tools;
     const start = clock();
     const unopened: EventEntry[] = [];
     let isComplete = true;
@@ -77,14 +75,14 @@ export class EntryRows {
     const rows = [...entries].reverse().map((entry): RowView => {
       const { id, time } = entry;
       if (entry.kind === 'mark') {
-        return { id, time, mark: { text: markText(entry.mark, l10n), isGap: isBreak(entry.mark) } };
+        return { id, time, mark: { text: markText(entry.mark), isGap: isBreak(entry.mark) } };
       }
       const words = this.known.get(entry) ?? (clock() - start < maxTime ? this.describe(entry) : undefined);
       isComplete &&= words !== undefined;
       if (this.unopened.has(entry)) {
         unopened.push(entry);
       }
-      return { id, time, event: eventView(entry, words ?? { words: '', by: '' }, this.tools.language) };
+      return { id, time, event: eventView(entry, words ?? { words: '', by: '' }) };
     });
     if (unopened.length > 0 && !this.isOpening) {
       void this.open(unopened.slice(0, maxOpened));
@@ -129,7 +127,7 @@ export class EntryRows {
               await describeOpened(whole, tools, maxFields, { budget }),
               isAboutLease(entry) ? await tools.leaseWords?.(entry) : undefined,
             )
-          : { words: unreadText(tools.l10n), by: '' };
+          : { words: unreadText(), by: '' };
         known.set(entry, words);
         unopened.delete(entry);
       }
@@ -139,7 +137,7 @@ export class EntryRows {
         this.logProblem(error);
         // Otherwise, the same error would follow with every batch.
         for (const entry of entries.filter(each => unopened.delete(each))) {
-          known.set(entry, { words: unreadText(tools.l10n), by: '' });
+          known.set(entry, { words: unreadText(), by: '' });
         }
       }
     } finally {
@@ -157,32 +155,38 @@ export class EntryRows {
   }
 
   private wordsOf(entry: EventEntry, described: DescribedChange | undefined, lease?: string): Words {
-    const { l10n } = this.tools;
     const isOnlyLease = lease !== undefined && described?.change.what === 'same';
-    const change = described ? changeWords(described, l10n, true) : l10n.t('the values are no longer known');
+    const change = described ? changeWords(described, true) : l10n.t('the values are no longer known');
     return {
       words: [isOnlyLease ? '' : change, lease].filter(Boolean).join(' · '),
-      by: writerWords(originOf(entry, described, this.tools), l10n),
+      by: writerWords(originOf(entry, described, this.tools)),
     };
   }
 }
 
-function eventView(entry: EventEntry, words: Words, language: string): EventView {
+function eventView(entry: EventEntry, words: Words): EventView {
   const { modRevision, change, size, isEarlier } = entry;
-  return { revision: modRevision.toLocaleString(language), change, ...nameOfKey(entry.key), size, isEarlier, ...words };
+  return {
+    revision: modRevision.toLocaleString(textLanguage),
+    change,
+    ...nameOfKey(entry.key),
+    size,
+    isEarlier,
+    ...words,
+  };
 }
 
 /** Returns the text of a mark between events. */
-export function markText(mark: Mark, l10n: Localization): string {
+export function markText(mark: Mark): string {
   switch (mark.what) {
     case 'began':
       return l10n.t('Watching from revision {revision} on {endpoint}', {
-        revision: Number(mark.revision),
+        revision: numberText(Number(mark.revision)),
         endpoint: mark.endpoint,
       });
     case 'reloaded':
       return l10n.t('The window was reloaded: events up to revision {revision} are no longer shown', {
-        revision: Number(mark.revision),
+        revision: numberText(Number(mark.revision)),
       });
     case 'reconnected':
       return l10n.t('Reconnected to {endpoint} after {seconds} s. No events were missed', {
@@ -191,11 +195,14 @@ export function markText(mark: Mark, l10n: Localization): string {
       });
     case 'gap':
       return mark.from >= mark.to
-        ? l10n.t('Gap: events up to revision {to} were compacted', { to: Number(mark.to) })
-        : l10n.t('Gap: events of revisions {from} to {to} were compacted', {
-            from: Number(mark.from),
-            to: Number(mark.to),
-          });
+        ? l10n.t('Gap: events up to revision {to} were compacted', { to: numberText(Number(mark.to)) })
+        : l10n.t(
+            'Gap: events of revisions {from} to {to} were compacted',
+            numberTexts({
+              from: Number(mark.from),
+              to: Number(mark.to),
+            }),
+          );
     case 'replaced':
       return l10n.t(
         'The cluster was restored from a backup or replaced: revisions start over, and changes made in the meantime are missing',

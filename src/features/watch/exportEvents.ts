@@ -74,7 +74,7 @@ function exported(
     ...(change !== 'deleted' && { createRevision: String(createRevision), version: String(version), size }),
     ...(lease !== 0n && { lease: lease.toString(16) }),
     ...exportedOrigin(originOf(entry, described, tools)),
-    ...(described && { changed: changeWords(described, tools.l10n) }),
+    ...(described && { changed: changeWords(described) }),
   };
 }
 

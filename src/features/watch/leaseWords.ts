@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import { RecentMap } from '../../core/base/collections';
 import type { EtcdStore } from '../../core/etcd';
 import { durationText } from '../../host/keys/objectDetailTexts';
@@ -15,7 +15,6 @@ export class LeaseWords {
 
   /** Returns undefined if a deleted key did not expire. Never rejects: the user may not have the permission to read leases. */
   async wordsOf({ change, lease, leaseBefore }: EventEntry): Promise<string | undefined> {
-    const { l10n } = vscode;
     if (change !== 'deleted' && lease === 0n) {
       return l10n.t('no longer expires');
     }

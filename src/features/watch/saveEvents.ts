@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import { throwIfAborted } from '../../core/base/limiter';
 import { yieldIfDue } from '../../core/base/yieldIfDue';
 import { withCancellableProgress } from '../../host/dialogs/progress';
@@ -20,20 +20,20 @@ export interface EventLines {
  */
 export async function saveEvents({ lines, count, name }: EventLines): Promise<void> {
   const question = {
-    title: vscode.l10n.t('Export Events'),
+    title: l10n.t('Export Events'),
     name: `watch-${name}`,
     ending: 'jsonl',
-    format: vscode.l10n.t('JSON lines'),
+    format: l10n.t('JSON lines'),
   };
   await saveText(question, () =>
-    withCancellableProgress(vscode.l10n.t('Exporting events'), undefined, async (report, signal) => {
+    withCancellableProgress(l10n.t('Exporting events'), undefined, async (report, signal) => {
       const made: string[] = [];
       for await (const line of lines) {
         throwIfAborted(signal);
         made.push(line);
         await yieldIfDue();
         if (made.length % linesAtOnce === 0) {
-          report({ share: made.length / count, step: vscode.l10n.t('Finding out what changed…') });
+          report({ share: made.length / count, step: l10n.t('Finding out what changed…') });
         }
       }
       return made.join('');

@@ -1,10 +1,10 @@
+import * as l10n from '@vscode/l10n';
 import { hasCode } from '../../core/base/errors';
-import type { Localization } from '../../host/dialogs/messageText';
+import { numberText, numberTexts } from '../../host/numberText';
 import type { StateView } from '../../protocol/watch';
 import type { RunState } from './watchRun';
 
 interface StateWords {
-  readonly l10n: Localization;
   /** Returns what happened and what to do, for an error. */
   readonly sentence: (error: unknown) => string;
   readonly summary: (error: unknown) => string;
@@ -13,7 +13,7 @@ interface StateWords {
 }
 
 /** Returns the text for the state of a watch. */
-export function stateView(state: RunState, { l10n, sentence, summary, now }: StateWords): StateView {
+export function stateView(state: RunState, { sentence, summary, now }: StateWords): StateView {
   switch (state.kind) {
     case 'starting':
       return { kind: 'starting', label: l10n.t('starting…'), detail: '' };
@@ -21,13 +21,13 @@ export function stateView(state: RunState, { l10n, sentence, summary, now }: Sta
       return {
         kind: 'live',
         label: l10n.t('live'),
-        detail: l10n.t('complete up to revision {revision}', { revision: Number(state.revision) }),
+        detail: l10n.t('complete up to revision {revision}', { revision: numberText(Number(state.revision)) }),
       };
     case 'reconnecting': {
       const seconds = Math.max(0, Math.floor((now - state.since) / 1000));
       return {
         kind: 'reconnecting',
-        label: l10n.t('reconnecting ({seconds} s)', { seconds }),
+        label: l10n.t('reconnecting ({seconds} s)', { seconds: numberText(seconds) }),
         detail: sentence(state.error),
       };
     }
@@ -41,7 +41,7 @@ export function stateView(state: RunState, { l10n, sentence, summary, now }: Sta
         detail:
           state.compactRevision === undefined
             ? sentence(state.error)
-            : compactedText(state.error, state.compactRevision + 1n, l10n),
+            : compactedText(state.error, state.compactRevision + 1n),
         next: nextOf(state),
       };
   }
@@ -54,13 +54,16 @@ function nextOf({ error, compactRevision }: Extract<RunState, { readonly kind: '
   return hasCode(error, 'auth.permissionDenied') ? 'tryAgain' : 'continue';
 }
 
-function compactedText(error: unknown, oldestLeft: bigint, l10n: Localization): string {
+function compactedText(error: unknown, oldestLeft: bigint): string {
   const revision = hasCode(error, 'revision.compacted') ? error.facts.revision : undefined;
   const oldest = Number(oldestLeft);
   return revision === undefined
-    ? l10n.t('The next revisions were compacted. The oldest revision is {oldest}.', { oldest })
-    : l10n.t('Revision {revision} was compacted. The oldest revision is {oldest}.', {
-        revision: Number(revision),
-        oldest,
-      });
+    ? l10n.t('The next revisions were compacted. The oldest revision is {oldest}.', { oldest: numberText(oldest) })
+    : l10n.t(
+        'Revision {revision} was compacted. The oldest revision is {oldest}.',
+        numberTexts({
+          revision: Number(revision),
+          oldest,
+        }),
+      );
 }

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { EtcdscopeError, hasCode } from '../../core/base/errors';
@@ -7,7 +8,7 @@ import { resumeConnection } from '../../host/connections/resumeConnection';
 import { commands } from '../../host/ids';
 import type { KeyTarget } from '../../host/keys/keyTarget';
 import { loadKubernetes } from '../../host/lazy';
-import { localization, textLanguage } from '../../host/numberText';
+import { textLanguage } from '../../host/numberText';
 import { Panel } from '../../host/panels/panel';
 import type { Services } from '../../host/services';
 import { watchEvents } from '../../host/settings';
@@ -78,7 +79,7 @@ export class WatchPanel implements Disposable {
     this.panel = this.disposables.add(
       new Panel(services, {
         name: 'watch',
-        title: vscode.l10n.t('Watch: {0}', scopeName(scope) || this.connectionName),
+        title: l10n.t('Watch: {0}', scopeName(scope) || this.connectionName),
         icon: 'eye',
         contract: watch,
         startData: {
@@ -150,8 +151,7 @@ export class WatchPanel implements Disposable {
       },
       openValue: (key, value, options) => atRest.open({ connectionId, key }, value, options),
       leaseWords: entry => leases.wordsOf(entry),
-      l10n: localization,
-      language: textLanguage,
+
       clock: () => performance.now(),
     };
     const rows = new EntryRows(

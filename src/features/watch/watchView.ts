@@ -1,7 +1,6 @@
 import { shortened } from '../../host/dialogs/messageText';
 import { errorSentence, errorSummary } from '../../host/errors/errorSentences';
 import { errorAbout } from '../../host/errors/errorSubject';
-import { localization } from '../../host/numberText';
 import type { Services } from '../../host/services';
 import type { PinView, WatchView } from '../../protocol/watch';
 import type { EntryRows } from './entryRows';
@@ -28,7 +27,6 @@ export function watchView({ model, state, scope, services, rows }: ViewParts): W
     name: shortened(configuration?.name ?? scope.connectionId),
     scope: scopeText(scope),
     state: stateView(state, {
-      l10n: localization,
       now: Date.now(),
       sentence: error => errorSentence(errorAbout(error, scope), connections),
       summary: errorSummary,

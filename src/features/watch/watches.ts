@@ -1,7 +1,9 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
+import type * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { showInformationMessage } from '../../host/dialogs/dialogs';
 import { keyRowsOf } from '../../host/keys/selectedRows';
+import { numberText } from '../../host/numberText';
 import type { Services } from '../../host/services';
 import { eventContext } from '../../protocol/watch';
 import type { EventAction } from './actOnKey';
@@ -31,7 +33,7 @@ export class Watches implements Disposable {
   async ask(target: unknown, selected: unknown): Promise<void> {
     const rows = keyRowsOf(target, selected);
     if (rows.length > maxTogether) {
-      void showInformationMessage(vscode.l10n.t('Select at most {0} rows to watch.', maxTogether));
+      void showInformationMessage(l10n.t('Select at most {0} rows to watch.', numberText(maxTogether)));
       return;
     }
     const asked = await askScope(this.services, rows[0] ?? target);
@@ -39,7 +41,7 @@ export class Watches implements Disposable {
       return;
     }
     if (this.services.connections.find(asked.connectionId)?.configuration.snapshot) {
-      void showInformationMessage(vscode.l10n.t('A snapshot file does not change, so there is nothing to watch.'));
+      void showInformationMessage(l10n.t('A snapshot file does not change, so there is nothing to watch.'));
       return;
     }
     const scope = await askReadableScope(this.services, asked);

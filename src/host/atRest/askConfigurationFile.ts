@@ -1,4 +1,5 @@
 import { homedir } from 'node:os';
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { isConfigurationError } from '../../core/encryption';
 import { showErrorMessage, showQuickPick } from '../dialogs/dialogs';
@@ -34,7 +35,7 @@ export async function askConfigurationFile(question: ConfigurationQuestion): Pro
     iconPath: new vscode.ThemeIcon('file'),
     description: withHome(file),
     ...(found.some(each => each.file === file && each.source === 'manifest') && {
-      detail: vscode.l10n.t("named by this machine's kube-apiserver"),
+      detail: l10n.t("named by this machine's kube-apiserver"),
     }),
     answer: { file },
   });
@@ -43,7 +44,7 @@ export async function askConfigurationFile(question: ConfigurationQuestion): Pro
     ...named.map(choiceOf),
     ...(without ? [{ ...without, answer: {} }] : []),
     ...files.map(choiceOf),
-    { label: vscode.l10n.t('Choose a File…'), iconPath: new vscode.ThemeIcon('folder-opened'), answer: 'dialog' },
+    { label: l10n.t('Choose a File…'), iconPath: new vscode.ThemeIcon('folder-opened'), answer: 'dialog' },
   ];
   const [only] = choices;
   const choice =
@@ -65,8 +66,8 @@ async function pickFile(title: string): Promise<ConfigurationAnswer | undefined>
   const [uri] =
     (await vscode.window.showOpenDialog({
       title,
-      openLabel: vscode.l10n.t('Choose'),
-      filters: { [vscode.l10n.t('YAML or JSON')]: ['yaml', 'yml', 'json'], [vscode.l10n.t('All Files')]: ['*'] },
+      openLabel: l10n.t('Choose'),
+      filters: { [l10n.t('YAML or JSON')]: ['yaml', 'yml', 'json'], [l10n.t('All Files')]: ['*'] },
     })) ?? [];
   return uri && { file: uri.fsPath };
 }
@@ -86,7 +87,7 @@ async function showConfigurationProblems(file: string, error: unknown): Promise<
     await showErrorMessage(sentence);
     return;
   }
-  const open = vscode.l10n.t('Open File');
+  const open = l10n.t('Open File');
   if ((await showErrorMessage(sentence, open)) === open) {
     const [problem] = error.problems;
     const selection = problem

@@ -1,4 +1,5 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
+import type * as vscode from 'vscode';
 import { showInputBox } from '../dialogs/dialogs';
 import { pickSeveral } from '../dialogs/pickSeveral';
 
@@ -18,7 +19,6 @@ export async function askResources({
   placeholder,
   picked,
 }: ResourceQuestion): Promise<readonly string[] | undefined> {
-  const { l10n } = vscode;
   const other = { label: l10n.t('Others…'), description: l10n.t('such as widgets.example.com or *.apps') };
   const usual: readonly vscode.QuickPickItem[] = [
     { label: 'secrets' },
@@ -38,12 +38,12 @@ async function askNames(title: string): Promise<readonly string[] | undefined> {
   const names = (text: string) => text.split(/[\s,]+/).filter(name => name !== '');
   const text = await showInputBox({
     title,
-    prompt: vscode.l10n.t('Resources with their group, separated by commas'),
+    prompt: l10n.t('Resources with their group, separated by commas'),
     placeHolder: 'widgets.example.com, *.apps',
     validateInput: value =>
       names(value).every(name => resourceName.test(name))
         ? undefined
-        : vscode.l10n.t('Enter resources as name.group, in lowercase.'),
+        : l10n.t('Enter resources as name.group, in lowercase.'),
   });
   return text === undefined ? undefined : names(text);
 }

@@ -1,8 +1,9 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { StatusBarEntry } from '../dialogs/dialogs';
 import { appendPlainText, shortened } from '../dialogs/messageText';
-import { textLanguage } from '../numberText';
+import { numberText, textLanguage } from '../numberText';
 import type { Connections } from './connection';
 
 /** The last result of one kind of check of a cluster. All texts can come from the cluster. */
@@ -89,7 +90,7 @@ export class ClusterStatus implements Disposable {
         icon: worst.icon,
         text,
         tooltip: tooltipOf(verdicts),
-        label: vscode.l10n.t('etcd cluster {0}', text),
+        label: l10n.t('etcd cluster {0}', text),
         command: worst.command,
         background: isCurrent ? background : undefined,
       });
@@ -102,7 +103,7 @@ export class ClusterStatus implements Disposable {
       return existing;
     }
     const id = `etcdscope.cluster.${connectionId}`;
-    const name = vscode.l10n.t('etcd Cluster');
+    const name = l10n.t('etcd Cluster');
     const entry = this.disposables.add(new StatusBarEntry(id, name, vscode.StatusBarAlignment.Left, priority));
     this.entries.set(connectionId, entry);
     return entry;
@@ -128,9 +129,9 @@ function summaryOf(verdicts: readonly ClusterVerdict[], worst: ClusterVerdict): 
   }
   const threat = verdicts.find(verdict => verdict.threat)?.threat;
   if (threat) {
-    return count === 1 ? threat : vscode.l10n.t('{0}, {1} more', threat, count - 1);
+    return count === 1 ? threat : l10n.t('{0}, {1} more', threat, numberText(count - 1));
   }
-  return count === 1 ? vscode.l10n.t('1 problem') : vscode.l10n.t('{0} problems', count);
+  return count === 1 ? l10n.t('1 problem') : l10n.t('{0} problems', numberText(count));
 }
 
 function tooltipOf(verdicts: readonly ClusterVerdict[]): vscode.MarkdownString {
@@ -142,10 +143,10 @@ function tooltipOf(verdicts: readonly ClusterVerdict[]): vscode.MarkdownString {
       appendPlainText(tooltip.appendMarkdown('- '), shortened(problem)).appendMarkdown('\n');
     }
     if (problems.length > maxNamed) {
-      appendPlainText(tooltip.appendMarkdown('- '), vscode.l10n.t('{0} more', problems.length - maxNamed));
+      appendPlainText(tooltip.appendMarkdown('- '), l10n.t('{0} more', numberText(problems.length - maxNamed)));
     }
     const time = new Date(checkedAt).toLocaleTimeString(textLanguage);
-    const checked = vscode.l10n.t('Checked {0}, at {1}', ageText(checkedAt), time);
+    const checked = l10n.t('Checked {0}, at {1}', ageText(checkedAt), time);
     appendPlainText(tooltip.appendMarkdown('\n\n'), checked).appendMarkdown(` · ${commandLink(command)}\n\n`);
   }
   return tooltip;
@@ -164,7 +165,7 @@ function commandLink({ title, command, arguments: values = [] }: vscode.Command)
 function ageText(checkedAt: number): string {
   const minutes = Math.floor((Date.now() - checkedAt) / 60_000);
   if (minutes < 1) {
-    return vscode.l10n.t('just now');
+    return l10n.t('just now');
   }
   const [amount, unit] =
     minutes < 60

@@ -1,7 +1,9 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { showWarningMessage } from '../dialogs/dialogs';
 import { shortened } from '../dialogs/messageText';
 import { commands } from '../ids';
+import { numberText } from '../numberText';
 import { connectionColors } from './connection';
 import type { ConfigurationProblem, ParsedConnections } from './connectionConfiguration';
 
@@ -25,12 +27,12 @@ export class ConfigurationProblemNotice {
     if (problem === undefined) {
       return;
     }
-    const openSettings = vscode.l10n.t('Open Settings');
+    const openSettings = l10n.t('Open Settings');
     const others = problems.length - 1;
     const sentence =
       others === 0
         ? problemSentence(problem)
-        : `${problemSentence(problem)} ${vscode.l10n.t('Further problems: {0}.', others)}`;
+        : `${problemSentence(problem)} ${l10n.t('Further problems: {0}.', numberText(others))}`;
     if ((await showWarningMessage(sentence, openSettings)) === openSettings) {
       await vscode.commands.executeCommand(commands.openSettings);
     }
@@ -40,12 +42,12 @@ export class ConfigurationProblemNotice {
 /** Returns what is wrong, and what the consequence is. */
 function problemSentence({ path, name, kind, isIgnored }: ConfigurationProblem): string {
   const consequence = isIgnored
-    ? vscode.l10n.t('The connection is ignored until this is corrected.')
-    : vscode.l10n.t('The rest of the connection is used.');
+    ? l10n.t('The connection is ignored until this is corrected.')
+    : l10n.t('The rest of the connection is used.');
   const sentence =
     name === undefined
       ? problemTexts[kind](`etcdscope.${path}`)
-      : vscode.l10n.t("Connection '{0}': {1}", shortened(name), problemTexts[kind](fieldOf(path)));
+      : l10n.t("Connection '{0}': {1}", shortened(name), problemTexts[kind](fieldOf(path)));
   return `${sentence} ${consequence}`;
 }
 
@@ -53,40 +55,37 @@ function problemSentence({ path, name, kind, isIgnored }: ConfigurationProblem):
 function fieldOf(path: string): string {
   const field = path.replace(/^connections\[\d+\]\.?/, '');
   const endpoint = /^endpoints\[(\d+)\]$/.exec(field)?.[1];
-  return endpoint === undefined ? `"${field}"` : vscode.l10n.t('endpoint {0}', Number(endpoint) + 1);
+  return endpoint === undefined ? `"${field}"` : l10n.t('endpoint {0}', numberText(Number(endpoint) + 1));
 }
 
 const problemTexts: Readonly<Record<ConfigurationProblem['kind'], (place: string) => string>> = {
-  notAList: place => vscode.l10n.t('{0} must be a list.', place),
-  notAnObject: place => vscode.l10n.t('{0} must be an object in braces.', place),
-  notAText: place => vscode.l10n.t('{0} must be a string in quotes.', place),
-  notABoolean: place => vscode.l10n.t('{0} must be true or false, without quotes.', place),
-  missing: place => vscode.l10n.t('{0} is missing.', place),
-  empty: place => vscode.l10n.t('{0} is empty.', place),
+  notAList: place => l10n.t('{0} must be a list.', place),
+  notAnObject: place => l10n.t('{0} must be an object in braces.', place),
+  notAText: place => l10n.t('{0} must be a string in quotes.', place),
+  notABoolean: place => l10n.t('{0} must be true or false, without quotes.', place),
+  missing: place => l10n.t('{0} is missing.', place),
+  empty: place => l10n.t('{0} is empty.', place),
   badId: place =>
-    vscode.l10n.t(
+    l10n.t(
       '{0} can only have lowercase letters, digits and hyphens, 63 at most, and cannot start with a hyphen.',
       place,
     ),
-  duplicateId: place => vscode.l10n.t('{0} is already the id of an earlier connection.', place),
-  unknownScheme: place => vscode.l10n.t('{0} must begin with https:// or http://.', place),
-  noHost: place => vscode.l10n.t('{0} is not a host and port, such as https://10.0.0.1:2379.', place),
+  duplicateId: place => l10n.t('{0} is already the id of an earlier connection.', place),
+  unknownScheme: place => l10n.t('{0} must begin with https:// or http://.', place),
+  noHost: place => l10n.t('{0} is not a host and port, such as https://10.0.0.1:2379.', place),
   addressZone: place =>
-    vscode.l10n.t(
-      '{0} is an IPv6 address with a zone, which is not supported. Use another address of the member.',
-      place,
-    ),
-  badPort: place => vscode.l10n.t('{0} must have a port between 1 and 65535.', place),
+    l10n.t('{0} is an IPv6 address with a zone, which is not supported. Use another address of the member.', place),
+  badPort: place => l10n.t('{0} must have a port between 1 and 65535.', place),
   credentialsInside: place =>
-    vscode.l10n.t(
+    l10n.t(
       '{0} must not contain a user name or password. Enter the user name as "username"; you are asked for the password.',
       place,
     ),
-  moreThanHostAndPort: place => vscode.l10n.t('{0} must end after the port, without a path.', place),
-  relativePath: place => vscode.l10n.t('{0} must be an absolute path, or begin with ~/.', place),
-  certificateWithoutKey: place => vscode.l10n.t('{0} requires a "keyFile".', place),
-  keyWithoutCertificate: place => vscode.l10n.t('{0} requires a "certificateFile".', place),
+  moreThanHostAndPort: place => l10n.t('{0} must end after the port, without a path.', place),
+  relativePath: place => l10n.t('{0} must be an absolute path, or begin with ~/.', place),
+  certificateWithoutKey: place => l10n.t('{0} requires a "keyFile".', place),
+  keyWithoutCertificate: place => l10n.t('{0} requires a "certificateFile".', place),
   unknownColor: place =>
-    vscode.l10n.t('{0} must be one of {1}.', place, connectionColors.map(color => `"${color}"`).join(', ')),
-  unknownField: place => vscode.l10n.t('{0} is not a known setting.', place),
+    l10n.t('{0} must be one of {1}.', place, connectionColors.map(color => `"${color}"`).join(', ')),
+  unknownField: place => l10n.t('{0} is not a known setting.', place),
 };

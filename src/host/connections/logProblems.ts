@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import type { WriteAheadLog } from '../../core/snapshot';
 import { quoted } from '../keys/keyInput';
 import { numberText } from '../numberText';
@@ -11,7 +11,6 @@ export function unconfirmedText({ report: { unconfirmed } }: WriteAheadLog): str
   if (!unconfirmed) {
     return undefined;
   }
-  const { l10n } = vscode;
   const { count, newest } = unconfirmed;
   const key = quoted(newest.key);
   const what = !newest.isDeletion
@@ -41,7 +40,6 @@ export function problemsOf(log: WriteAheadLog): readonly string[] {
 
 /** Returns the reasons that are in the files. */
 export function fileProblemsOf({ report: { gaps, problems } }: WriteAheadLog): readonly string[] {
-  const { l10n } = vscode;
   const { corruptedDatabases, corruptedFiles, foreignDatabases, newerDatabases, omittedFiles } = problems;
   return [
     ...(corruptedDatabases > 0

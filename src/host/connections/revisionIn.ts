@@ -1,8 +1,7 @@
-import { textLanguage } from '../numberText';
 import { revisionText } from '../revisionText';
 import { type Connection, openedFile } from './connection';
 
 /** Formats a revision of a connection. Those of a write-ahead log can be estimates, and are marked then. */
 export function revisionIn(connection: Pick<Connection, 'state'> | undefined, revision: bigint): string {
-  return revisionText(revision, openedFile(connection)?.hasEstimates(revision) ?? false, textLanguage);
+  return revisionText(revision, openedFile(connection)?.hasEstimates(revision) ?? false);
 }

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { Limiter } from '../../core/base/limiter';
 import { isUnencrypted } from '../../core/base/loopback';
@@ -47,13 +48,13 @@ export async function offerToStore(
     return;
   }
   const { name } = configuration;
-  const save = vscode.l10n.t('Save');
-  const never = vscode.l10n.t('Never Save');
+  const save = l10n.t('Save');
+  const never = l10n.t('Never Save');
   const question =
     kind === 'password'
-      ? vscode.l10n.t("Save the password of '{0}' in the secret storage of VS Code?", name)
-      : vscode.l10n.t("Save the passphrase of '{0}' in the secret storage of VS Code?", name);
-  const answer = await showInformationMessage(question, save, vscode.l10n.t('Ask Again in the Next Window'), never);
+      ? l10n.t("Save the password of '{0}' in the secret storage of VS Code?", name)
+      : l10n.t("Save the passphrase of '{0}' in the secret storage of VS Code?", name);
+  const answer = await showInformationMessage(question, save, l10n.t('Ask Again in the Next Window'), never);
   if (answer === save) {
     await store(configuration, kind, secret);
   } else if (answer === never) {
@@ -80,16 +81,12 @@ export async function confirmUnencrypted(
     return false;
   }
   const isConfirmed = await confirmDanger({
-    message: vscode.l10n.t(
-      'Send the password of user {0} without encryption to {1}?',
-      username,
-      unencrypted.join(', '),
-    ),
-    detail: vscode.l10n.t(
+    message: l10n.t('Send the password of user {0} without encryption to {1}?', username, unencrypted.join(', ')),
+    detail: l10n.t(
       "The connection '{0}' does not use TLS. Anyone on the network path can read the password and all keys and values. If the cluster supports TLS, change the endpoints to https://.",
       name,
     ),
-    confirmLabel: vscode.l10n.t('Send Password'),
+    confirmLabel: l10n.t('Send Password'),
   });
   if (isConfirmed) {
     await store(configuration, 'consent', 'given');
@@ -104,13 +101,13 @@ function wording(
   if (kind === 'password') {
     const user = username ?? '';
     const prompt = wasRefused
-      ? vscode.l10n.t("'{0}' does not accept this password for user {1}. Enter another one.", name, user)
-      : vscode.l10n.t('Password of user {0}', user);
-    return { title: vscode.l10n.t("Password for '{0}'", name), prompt: prompt };
+      ? l10n.t("'{0}' does not accept this password for user {1}. Enter another one.", name, user)
+      : l10n.t('Password of user {0}', user);
+    return { title: l10n.t("Password for '{0}'", name), prompt: prompt };
   }
   const file = tls?.keyFile ?? '';
   const prompt = wasRefused
-    ? vscode.l10n.t('This passphrase does not decrypt {0}. Enter another one.', file)
-    : vscode.l10n.t('Passphrase of {0}', file);
-  return { title: vscode.l10n.t("Passphrase for '{0}'", name), prompt: prompt };
+    ? l10n.t('This passphrase does not decrypt {0}. Enter another one.', file)
+    : l10n.t('Passphrase of {0}', file);
+  return { title: l10n.t("Passphrase for '{0}'", name), prompt: prompt };
 }

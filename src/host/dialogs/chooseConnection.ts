@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { EtcdscopeError } from '../../core/base/errors';
 import { type Connection, type Connections, placeOf } from '../connections/connection';
@@ -65,10 +66,7 @@ export async function pickConnection(
 ): Promise<Connection | undefined> {
   const candidates = connections.all.filter(applies);
   if (candidates.length === 0) {
-    void sayNone(
-      none ?? vscode.l10n.t('There is no connection to a cluster. Add one first.'),
-      connections.all.length === 0,
-    );
+    void sayNone(none ?? l10n.t('There is no connection to a cluster. Add one first.'), connections.all.length === 0);
   }
   if (candidates.length <= 1) {
     return candidates[0];
@@ -79,13 +77,13 @@ export async function pickConnection(
     connection,
   }));
   const placeHolder = candidates.every(({ configuration }) => configuration.snapshot)
-    ? vscode.l10n.t('Choose a snapshot')
-    : vscode.l10n.t('Choose a connection');
+    ? l10n.t('Choose a snapshot')
+    : l10n.t('Choose a connection');
   return (await showQuickPick(items, { title, placeHolder, matchOnDescription: true }))?.connection;
 }
 
 async function sayNone(none: string, offersToAdd: boolean): Promise<void> {
-  const add = vscode.l10n.t('Add Connection…');
+  const add = l10n.t('Add Connection…');
   if ((await showInformationMessage(none, ...(offersToAdd ? [add] : []))) === add) {
     await vscode.commands.executeCommand(commands.addConnection);
   }
@@ -106,6 +104,6 @@ export function pickWritableConnection(
       configuration.readOnly !== true &&
       configuration.id !== except?.configuration.id &&
       (state.kind !== 'connected' || state.store !== undefined),
-    none: vscode.l10n.t('There is no connection that allows writes.'),
+    none: l10n.t('There is no connection that allows writes.'),
   });
 }

@@ -1,4 +1,5 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
+import type * as vscode from 'vscode';
 import { showInputBox, showWarningMessage } from './dialogs';
 
 /** Asks in a modal dialog. Returns true only if the user clicks the confirmation button. */
@@ -19,7 +20,7 @@ export async function confirmByTyping(question: {
   readonly expected: string;
 }): Promise<boolean> {
   const { title, prompt, expected } = question;
-  const instruction = vscode.l10n.t('Type {0} to confirm.', expected);
+  const instruction = l10n.t('Type {0} to confirm.', expected);
   const typed = await showInputBox({
     title,
     prompt,

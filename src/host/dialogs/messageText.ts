@@ -74,9 +74,3 @@ export function appendPlainText(markdown: MarkdownString, text: string): Markdow
   markdown.value = markdown.value.slice(0, start) + appended;
   return markdown;
 }
-
-/** `vscode.l10n`, or a replacement for it outside of VS Code. */
-export interface Localization {
-  t(message: string, args: Record<string, string | number>): string;
-  t(message: string): string;
-}

@@ -1,7 +1,8 @@
-import { type Localization, shortened } from './messageText';
+import * as l10n from '@vscode/l10n';
+import { shortened } from './messageText';
 
 /** Explains why a file or a folder that the user has chosen was not written, from the error of Node.js. */
-export function notWrittenSentence(path: string, error: unknown, l10n: Localization): string {
+export function notWrittenSentence(path: string, error: unknown): string {
   const { code = '' } = error as NodeJS.ErrnoException;
   const name = shortened(path);
   switch (code) {

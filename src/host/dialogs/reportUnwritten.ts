@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import { showWarningMessage } from './dialogs';
 import { shortened } from './messageText';
 
@@ -9,7 +9,7 @@ const maxNamed = 5;
 export function reportUnwritten(paths: readonly string[]): void {
   const names = paths.slice(0, maxNamed).map(path => `'${shortened(path)}'`);
   void showWarningMessage(
-    vscode.l10n.t(
+    l10n.t(
       'Writing {0} was interrupted when its window ended. Nothing was saved: any file with this name is an older one.',
       names.join(', '),
     ),

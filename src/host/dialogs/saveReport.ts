@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import type { ReportView } from '../../protocol/report';
 import { showQuickPick } from './dialogs';
 import { htmlOfReport } from './reportHtml';
@@ -22,7 +22,6 @@ export async function saveReport(
   view: () => ReportView,
   others: readonly ReportFormat[] = [],
 ): Promise<boolean> {
-  const { l10n } = vscode;
   const formats: readonly ReportFormat[] = [
     {
       label: 'HTML',

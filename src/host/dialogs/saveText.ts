@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../core/base/bytes';
 import { replacePrivateFile } from '../../core/base/partialFiles';
@@ -51,7 +52,7 @@ export async function writeChosenFile(uri: vscode.Uri, bytes: Uint8Array): Promi
   try {
     await replacePrivateFile(uri.fsPath, bytes);
   } catch (error) {
-    throw new vscode.FileSystemError(notWrittenSentence(uri.fsPath, error, vscode.l10n));
+    throw new vscode.FileSystemError(notWrittenSentence(uri.fsPath, error));
   }
 }
 
@@ -76,8 +77,8 @@ export async function saveText(question: SaveQuestion, makeText: () => string | 
 }
 
 async function offerBrowser(uri: vscode.Uri): Promise<void> {
-  const open = vscode.l10n.t('Open in Browser');
-  if ((await showInformationMessage(vscode.l10n.t('Saved {0}.', shortened(uri.fsPath)), open)) === open) {
+  const open = l10n.t('Open in Browser');
+  if ((await showInformationMessage(l10n.t('Saved {0}.', shortened(uri.fsPath)), open)) === open) {
     await vscode.env.openExternal(uri);
   }
 }

@@ -1,19 +1,18 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import { isEtcdscopeError, isOutage } from '../../core/base/errors';
 import type { Connections } from '../connections/connection';
-import { textLanguage } from '../numberText';
 import { errorSubject } from './errorSubject';
 import { errorTexts } from './errorTexts';
 
 /** Returns the message for a notification: what happened, to which cluster and key, and what can be done. */
 export function errorSentence(error: unknown, connections: Pick<Connections, 'all'>): string {
   if (!isEtcdscopeError(error)) {
-    return vscode.l10n.t('An internal error occurred in etcdscope. See the log for details.');
+    return l10n.t('An internal error occurred in etcdscope. See the log for details.');
   }
-  const subject = errorSubject(error, connections, vscode.l10n, textLanguage);
-  const sentence = errorTexts(vscode.l10n)[error.code].sentence(subject);
+  const subject = errorSubject(error, connections);
+  const sentence = errorTexts()[error.code].sentence(subject);
   return subject.fact('outcome') === 'unknown'
-    ? `${sentence} ${vscode.l10n.t('The write may or may not have gone through. Check the key before you retry.')}`
+    ? `${sentence} ${l10n.t('The write may or may not have gone through. Check the key before you retry.')}`
     : sentence;
 }
 
@@ -26,11 +25,11 @@ export function failureSentence(error: unknown, connections: Pick<Connections, '
   const id = isOutage(error) && error.code !== 'cluster.noLeader' ? error.facts.connectionId : undefined;
   const configuration = connections.all.find(({ configuration }) => configuration.id === id)?.configuration;
   return configuration?.endpoints.length === 1
-    ? `${sentence} ${vscode.l10n.t('If the cluster has more members, add their endpoints to the connection.')}`
+    ? `${sentence} ${l10n.t('If the cluster has more members, add their endpoints to the connection.')}`
     : sentence;
 }
 
 /** Returns a few words for a tree item. */
 export function errorSummary(error: unknown): string {
-  return isEtcdscopeError(error) ? errorTexts(vscode.l10n)[error.code].summary : vscode.l10n.t('internal error');
+  return isEtcdscopeError(error) ? errorTexts()[error.code].summary : l10n.t('internal error');
 }

@@ -1,26 +1,23 @@
+import * as l10n from '@vscode/l10n';
 import { equalBytes } from '../../core/base/bytes';
 import { type ErrorFacts, EtcdscopeError, isEtcdscopeError } from '../../core/base/errors';
 import { nextKey, prefixEnd } from '../../core/base/keyValue';
 import { keyText } from '../../core/keyspace/keyText';
 import type { Span } from '../../core/keyspace/partition';
 import { type Connection, type Connections, placeOf } from '../connections/connection';
-import { type Localization, shortened } from '../dialogs/messageText';
+import { shortened } from '../dialogs/messageText';
 import type { KeyTarget, PrefixTarget } from '../keys/keyTarget';
+import { numberText, textLanguage } from '../numberText';
 import type { ErrorSubject } from './errorTexts';
 
 /** Returns the subject of an error, from its facts and from the connection that they refer to. */
-export function errorSubject(
-  error: EtcdscopeError,
-  connections: Pick<Connections, 'all'>,
-  l10n: Localization,
-  language?: string,
-): ErrorSubject {
+export function errorSubject(error: EtcdscopeError, connections: Pick<Connections, 'all'>): ErrorSubject {
   const connection = connectionOf(error, connections);
   // VS Code shows equal messages once: that about a replaced cluster, and those of commands that fail because of it.
   const replacement = error.code === 'cluster.replaced' ? connection?.replacement : undefined;
   const facts: ErrorFacts = {
     username: connection?.configuration.username,
-    ...permittedTexts(error, connection, l10n),
+    ...permittedTexts(error, connection),
     ...(replacement ?? error).facts,
   };
   const fact = (...names: readonly string[]): string | undefined => {
@@ -28,14 +25,14 @@ export function errorSubject(
       const value = facts[name];
       if (value !== undefined && value !== '') {
         // A fact that is a `bigint` is a revision.
-        return typeof value === 'bigint' ? value.toLocaleString(language) : shortened(String(value));
+        return typeof value === 'bigint' ? value.toLocaleString(textLanguage) : shortened(String(value));
       }
     }
     return undefined;
   };
   const key = fact('key', 'prefix');
   return {
-    cluster: clusterText(fact, connection, l10n),
+    cluster: clusterText(fact, connection),
     key: key ? `'${key}'` : l10n.t('The key'),
     caFile: connection?.configuration.tls?.caFile,
     fact,
@@ -51,7 +48,7 @@ function connectionOf(error: EtcdscopeError, { all }: Pick<Connections, 'all'>):
   );
 }
 
-function clusterText(fact: ErrorSubject['fact'], connection: Connection | undefined, l10n: Localization): string {
+function clusterText(fact: ErrorSubject['fact'], connection: Connection | undefined): string {
   const endpoint = fact('endpoint');
   const name = connection && shortened(connection.configuration.name);
   const where = endpoint ?? (connection && placeOf(connection.configuration));
@@ -68,15 +65,14 @@ function clusterText(fact: ErrorSubject['fact'], connection: Connection | undefi
 function permittedTexts(
   { facts }: EtcdscopeError,
   connection: Connection | undefined,
-  l10n: Localization,
 ): { readonly readable?: string | undefined; readonly writable?: string | undefined } {
   const state = connection?.state;
   if (state?.kind !== 'connected') {
     return {};
   }
   return facts.access === 'write'
-    ? { writable: partsText(state.writable?.knownParts, l10n) }
-    : { readable: readableKeysText(connection, l10n) };
+    ? { writable: partsText(state.writable?.knownParts) }
+    : { readable: readableKeysText(connection) };
 }
 
 const maxPartsNamed = 3;
@@ -85,13 +81,13 @@ const maxPartsNamed = 3;
  * Returns the parts of the keyspace that the user can read; undefined if they are unknown, or if the user can read
  * everything.
  */
-export function readableKeysText(connection: Connection | undefined, l10n: Localization): string | undefined {
+export function readableKeysText(connection: Connection | undefined): string | undefined {
   const state = connection?.state;
-  return partsText(state?.kind === 'connected' ? state.readable?.knownParts : undefined, l10n);
+  return partsText(state?.kind === 'connected' ? state.readable?.knownParts : undefined);
 }
 
 /** Returns a text such as `/team/*, /shared/a and 2 more`; undefined for undefined. */
-function partsText(parts: readonly Span[] | undefined, l10n: Localization): string | undefined {
+function partsText(parts: readonly Span[] | undefined): string | undefined {
   if (!parts) {
     return undefined;
   }
@@ -101,7 +97,7 @@ function partsText(parts: readonly Span[] | undefined, l10n: Localization): stri
   const named = parts.slice(0, maxPartsNamed).map(part => shortened(partText(part)));
   const others = parts.length - named.length;
   const text = named.join(', ');
-  return others > 0 ? l10n.t('{keys} and {count} more', { keys: text, count: others }) : text;
+  return others > 0 ? l10n.t('{keys} and {count} more', { keys: text, count: numberText(others) }) : text;
 }
 
 function partText({ key, rangeEnd }: Span): string {

@@ -1,5 +1,4 @@
 import type { ErrorCode } from '../../core/base/errors';
-import type { Localization } from '../dialogs/messageText';
 import { encryptionTexts } from './texts/encryptionTexts';
 import type { ErrorText } from './texts/errorText';
 import { logTexts } from './texts/logTexts';
@@ -12,14 +11,14 @@ import { userTexts } from './texts/userTexts';
 export type { ErrorSubject, ErrorText } from './texts/errorText';
 
 /** Returns the texts of all error codes. A code without texts does not compile. */
-export function errorTexts(l10n: Localization): Readonly<Record<ErrorCode, ErrorText>> {
+export function errorTexts(): Readonly<Record<ErrorCode, ErrorText>> {
   return {
-    ...reachingTexts(l10n),
-    ...storeTexts(l10n),
-    ...snapshotTexts(l10n),
-    ...logTexts(l10n),
-    ...operationTexts(l10n),
-    ...encryptionTexts(l10n),
-    ...userTexts(l10n),
+    ...reachingTexts(),
+    ...storeTexts(),
+    ...snapshotTexts(),
+    ...logTexts(),
+    ...operationTexts(),
+    ...encryptionTexts(),
+    ...userTexts(),
   };
 }

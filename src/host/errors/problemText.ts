@@ -1,7 +1,7 @@
+import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../../core/base/errors';
 import type { NotAskedReason, Problem } from '../../core/health/healthFacts';
 import type { Connections } from '../connections/connection';
-import type { Localization } from '../dialogs/messageText';
 import { errorSubject } from './errorSubject';
 import { errorTexts } from './errorTexts';
 
@@ -21,10 +21,10 @@ const httpRefusal = /^(HPE_.*|ECONNRESET)$/;
 /** Explains why a fact is unknown. */
 export function problemText(
   { code, facts }: Problem,
-  { l10n, connections }: { readonly l10n: Localization; readonly connections: Pick<Connections, 'all'> },
+  { connections }: { readonly connections: Pick<Connections, 'all'> },
 ): ProblemText {
   if (code === 'notAsked') {
-    const reasons = notAskedTexts(l10n);
+    const reasons = notAskedTexts();
     const reason = String(facts.reason);
     return Object.hasOwn(reasons, reason) ? reasons[reason as NotAskedReason] : reasons.notWanted;
   }
@@ -44,8 +44,8 @@ export function problemText(
       ),
     };
   }
-  const { summary, sentence } = errorTexts(l10n)[code];
-  const subject = errorSubject(new EtcdscopeError(code, facts), connections, l10n);
+  const { summary, sentence } = errorTexts()[code];
+  const subject = errorSubject(new EtcdscopeError(code, facts), connections);
   // Facts are collected within one deadline for all calls together. The time that remained for a single call is not
   // meaningful, and the setting for calls does not change it.
   return code === 'call.timeout'
@@ -60,7 +60,7 @@ export function problemText(
 }
 
 /** Returns the texts of all reasons for not asking. A reason without texts does not compile. */
-function notAskedTexts(l10n: Localization): Readonly<Record<NotAskedReason, ProblemText>> {
+function notAskedTexts(): Readonly<Record<NotAskedReason, ProblemText>> {
   return {
     memberUnreachable: {
       summary: l10n.t('not reached'),

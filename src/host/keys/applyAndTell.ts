@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import { compareBytes } from '../../core/base/bytes';
 import { EtcdscopeError, isOutage } from '../../core/base/errors';
 import { type KeyRange, nextKey } from '../../core/base/keyValue';
@@ -98,7 +98,7 @@ function offerRest(
   started: StartedPlan,
   { sentence, write }: { readonly sentence: string; readonly write?: RecentWrite },
 ): void {
-  const retry = vscode.l10n.t('Retry');
+  const retry = l10n.t('Retry');
   const offer = async () => {
     const recentWrites = await services.recentWrites();
     const chosen = await (write
@@ -127,8 +127,8 @@ function offerRest(
 /** Returns what to say before the changes about undoing them. */
 export function undoText(changes: readonly PlannedChange[]): string {
   return canUndo(changes)
-    ? vscode.l10n.t('You can undo this until you close the window.')
-    : vscode.l10n.t('This is too large to undo. Save a snapshot first if you are not sure.');
+    ? l10n.t('You can undo this until you close the window.')
+    : l10n.t('This is too large to undo. Save a snapshot first if you are not sure.');
 }
 
 function canUndo(changes: readonly PlannedChange[]): boolean {

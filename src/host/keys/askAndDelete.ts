@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import type { KeyValue } from '../../core/base/keyValue';
 import type { KeyWriter } from '../../core/keyspace/keyspaceReader';
 import { keyText } from '../../core/keyspace/keyText';
@@ -39,7 +39,7 @@ export async function askAndDelete(
   const write = {
     connectionId,
     generation: connections.find(connectionId)?.generation,
-    sentence: vscode.l10n.t('Deleted {0}.', quoted(key)),
+    sentence: l10n.t('Deleted {0}.', quoted(key)),
     ...singleWrite(key, { before: current, revision }),
   };
   void (await recentWrites()).announce(write, await recoveryNote([current]));

@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import { hasCode } from '../../core/base/errors';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import type { Connections } from '../connections/connection';
@@ -53,8 +53,8 @@ export async function askRevision(
     const revision = revisionFrom(text);
     if (revision === undefined) {
       return timed === undefined
-        ? vscode.l10n.t('Enter a revision.')
-        : vscode.l10n.t('Enter a revision, or a time such as "20 minutes ago" or "02:40".');
+        ? l10n.t('Enter a revision.')
+        : l10n.t('Enter a revision, or a time such as "20 minutes ago" or "02:40".');
     }
     return revisionProblem(revision);
   };
@@ -64,10 +64,10 @@ export async function askRevision(
       return undefined;
     } catch (error) {
       if (hasCode(error, 'revision.compacted')) {
-        return vscode.l10n.t('Revision {0} was compacted and can no longer be read.', numberText(revision));
+        return l10n.t('Revision {0} was compacted and can no longer be read.', numberText(revision));
       }
       return hasCode(error, 'revision.future')
-        ? vscode.l10n.t('The current revision is {0}.', numberText(current))
+        ? l10n.t('The current revision is {0}.', numberText(current))
         : errorSentence(error, connections);
     }
   };
@@ -84,9 +84,7 @@ export async function askRevision(
     return revisionFrom(typed);
   }
   const found = await findRevision(reader, milliseconds);
-  const problem = found
-    ? await revisionProblem(found.revision)
-    : vscode.l10n.t('The revision of that time is unknown.');
+  const problem = found ? await revisionProblem(found.revision) : l10n.t('The revision of that time is unknown.');
   if (found && problem === undefined) {
     reportDistance(found, milliseconds);
     return found.revision;
@@ -97,7 +95,6 @@ export async function askRevision(
 
 /** @param timed See `timesSince`. Without any known time, the question does not offer one. */
 function promptOf(oldest: string, current: string, timed: number | undefined): string {
-  const { l10n } = vscode;
   const revisions = oldest
     ? l10n.t('A revision from {0} to {1}', oldest, current)
     : l10n.t('Any revision since the last compaction, up to {0}', current);
@@ -112,16 +109,16 @@ function promptOf(oldest: string, current: string, timed: number | undefined): s
 /** Returns why no revision can be found for a time. */
 export function timeProblem(ago: number, timed: number | undefined): string | undefined {
   if (timed === undefined) {
-    return vscode.l10n.t('The times of revisions are unknown here. Enter a revision.');
+    return l10n.t('The times of revisions are unknown here. Enter a revision.');
   }
   return Date.now() - ago < timed
-    ? vscode.l10n.t('The times of revisions are known since {0}.', momentText(timed))
+    ? l10n.t('The times of revisions are known since {0}.', momentText(timed))
     : undefined;
 }
 
 /** Finds the revision of some milliseconds ago, with progress because it can require many reads. */
 export function findRevision(reader: KeyspaceReader, milliseconds: number): Promise<RevisionOfTime | undefined> {
-  const title = vscode.l10n.t('Finding the revision of that time');
+  const title = l10n.t('Finding the revision of that time');
   return withCancellableProgress(title, undefined, (_report, signal) => revisionAgo(reader, milliseconds, signal));
 }
 
@@ -129,7 +126,7 @@ export function findRevision(reader: KeyspaceReader, milliseconds: number): Prom
 function reportDistance({ revision, time }: RevisionOfTime, milliseconds: number): void {
   if (Date.now() - milliseconds - time > maxDistance) {
     void showInformationMessage(
-      vscode.l10n.t(
+      l10n.t(
         'The last revision that is known from before that time is {0}, from {1}.',
         numberText(revision),
         momentText(time),

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import type {
   AtRestNames,
   DescribedChange,
@@ -8,7 +9,8 @@ import type {
   WriteOrigin,
 } from '../../core/kubernetes/changes';
 import type { DetailsView } from '../../protocol/watch';
-import { type Localization, nameText, shortened } from '../dialogs/messageText';
+import { nameText, shortened } from '../dialogs/messageText';
+import { numberText } from '../numberText';
 
 /** The maximum number of fields that a row names. */
 const maxNamed = 4;
@@ -16,17 +18,17 @@ const maxNamed = 4;
 const maxWords = 400;
 
 /** Returns what a write changed, in one line. With `isShort`, details that a narrow row has no room for are omitted. */
-export function changeWords({ change, kind }: DescribedChange, l10n: Localization, isShort = false): string {
-  const words = wordsOf(isShort ? withoutDays(change) : change, kind, l10n);
+export function changeWords({ change, kind }: DescribedChange, isShort = false): string {
+  const words = wordsOf(isShort ? withoutDays(change) : change, kind);
   return words.length > maxWords ? `${words.slice(0, maxWords)}…` : words;
 }
 
 /** Returns the text for an event whose previous value could not be read. */
-export function unreadText(l10n: Localization): string {
+export function unreadText(): string {
   return l10n.t('the previous value could not be read');
 }
 
-function wordsOf(change: ValueChange, kind: string | undefined, l10n: Localization): string {
+function wordsOf(change: ValueChange, kind: string | undefined): string {
   switch (change.what) {
     case 'created':
       return kind === undefined ? '' : l10n.t('new {kind}', { kind: nameText(kind) });
@@ -35,25 +37,25 @@ function wordsOf(change: ValueChange, kind: string | undefined, l10n: Localizati
     case 'same':
       return l10n.t('written without changes');
     case 'fields':
-      return fieldsText(change, l10n);
+      return fieldsText(change);
     case 'text':
       return `${change.before} → ${change.after}`;
     case 'encrypted':
-      return encryptedText(change, l10n);
+      return encryptedText(change);
     case 'bytes':
       return l10n.t('new value');
   }
 }
 
 /** Returns the position of a change: the field, or a line in it. */
-export function placeText({ path, line }: FieldChange, l10n: Localization): string {
-  return line === undefined ? path : `${path} ${l10n.t('line {line}', { line })}`.trimStart();
+export function placeText({ path, line }: FieldChange): string {
+  return line === undefined ? path : `${path} ${l10n.t('line {line}', { line: String(line) })}`.trimStart();
 }
 
 /** Returns a text for one changed field, such as `status.readyReplicas 2 → 3`. */
-function fieldText(field: FieldChange, l10n: Localization): string {
+function fieldText(field: FieldChange): string {
   const { what, before, after } = field;
-  const path = placeText(field, l10n);
+  const path = placeText(field);
   switch (what) {
     case 'added':
       return after === undefined
@@ -82,19 +84,16 @@ function withoutDay(field: FieldChange): FieldChange {
   return day !== undefined && day === dayAfter && before !== after ? { ...field, before, after } : field;
 }
 
-function fieldsText({ fields, omitted }: FieldChanges, l10n: Localization): string {
+function fieldsText({ fields, omitted }: FieldChanges): string {
   if (fields.length === 0) {
     return l10n.t('no field changed');
   }
-  const named = fields.slice(0, maxNamed).map(field => fieldText(field, l10n));
+  const named = fields.slice(0, maxNamed).map(field => fieldText(field));
   const others = fields.length - named.length + omitted;
-  return [...named, ...(others > 0 ? [l10n.t('{count} more', { count: others })] : [])].join(' · ');
+  return [...named, ...(others > 0 ? [l10n.t('{count} more', { count: numberText(others) })] : [])].join(' · ');
 }
 
-function encryptedText(
-  { before, after }: { readonly before?: AtRestNames; readonly after?: AtRestNames },
-  l10n: Localization,
-): string {
+function encryptedText({ before, after }: { readonly before?: AtRestNames; readonly after?: AtRestNames }): string {
   const [from, to] = [before, after].map(
     names => names && [names.provider, names.version, names.keyName].map(nameText).join(' '),
   );
@@ -108,7 +107,7 @@ function encryptedText(
 }
 
 /** Returns who made the change, for the column with this title. */
-export function writerWords(origin: WriteOrigin | undefined, l10n: Localization): string {
+export function writerWords(origin: WriteOrigin | undefined): string {
   switch (origin?.kind) {
     case 'writer':
       return nameText(origin.manager.name);
@@ -124,7 +123,7 @@ export function writerWords(origin: WriteOrigin | undefined, l10n: Localization)
 }
 
 /** Returns who made the change, with all known details. */
-export function writerFacts(origin: WriteOrigin | undefined, l10n: Localization): DetailsView['facts'] {
+export function writerFacts(origin: WriteOrigin | undefined): DetailsView['facts'] {
   if (!origin) {
     return [];
   }
@@ -133,20 +132,20 @@ export function writerFacts(origin: WriteOrigin | undefined, l10n: Localization)
     return [{ name, value: managerWords(origin.manager) }];
   }
   if (origin.kind === 'thisWindow') {
-    return [{ name, value: writerWords(origin, l10n) }];
+    return [{ name, value: writerWords(origin) }];
   }
   const { notBefore } = origin;
   return [
     { name, value: l10n.t('unknown') },
-    ...(origin.kind === 'unknown' ? [] : [lastManagerFact(origin, l10n)]),
+    ...(origin.kind === 'unknown' ? [] : [lastManagerFact(origin)]),
     ...(notBefore === undefined ? [] : [{ name: l10n.t('not before'), value: new Date(notBefore).toISOString() }]),
   ];
 }
 
-function lastManagerFact(
-  { manager, field }: Extract<WriteOrigin, { kind: 'lastManager' }>,
-  l10n: Localization,
-): DetailsView['facts'][number] {
+function lastManagerFact({
+  manager,
+  field,
+}: Extract<WriteOrigin, { kind: 'lastManager' }>): DetailsView['facts'][number] {
   const words = managerWords(manager);
   return {
     name: l10n.t('last manager'),

@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import { confirmByTyping } from '../dialogs/confirmation';
 import { keysText } from './objectDetailTexts';
 import { type ChangeExtent, type ChangeTarget, textToType } from './typedConfirmation';
@@ -20,7 +20,6 @@ export async function confirmChange(
 }
 
 function promptOf({ name, production }: ChangeTarget, extent: ChangeExtent): string {
-  const { l10n } = vscode;
   const { existingKeys = 0, deletedPrefix, isFromOtherCluster } = extent;
   if (isFromOtherCluster) {
     return l10n.t('These keys are from a different cluster. Type the name of the connection to write them to it.');

@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../../core/base/errors';
 import { prefixRange } from '../../core/base/keyValue';
 import { checkSample, type KeySample } from '../../core/keyspace/countKeys';
@@ -44,7 +44,7 @@ export async function deleteObjects(
   if (!(await holdsWatchedObjects(store, prefix, { some: sample.keys, registries }))) {
     return false;
   }
-  const title = vscode.l10n.t('Deleting {0}…', keysText(sample.count));
+  const title = l10n.t('Deleting {0}…', keysText(sample.count));
   let { revision } = sample;
   const report = await withCancellableProgress(title, undefined, async (tell, signal) => {
     await checkSample(store, prefix, sample);
@@ -64,7 +64,7 @@ export async function deleteObjects(
     );
   });
   if (!report) {
-    const text = vscode.l10n.t(
+    const text = l10n.t(
       'Nothing was deleted: together, at most {0} keys can be deleted. Delete large directories one at a time.',
       numberText(maxKeys),
     );
@@ -77,8 +77,8 @@ export async function deleteObjects(
   keyChanges.fire({ connectionId, ...prefixRange(prefix) });
   const done =
     deleted === changes.length
-      ? vscode.l10n.t('Deleted {0}.', selectionText(deleted))
-      : vscode.l10n.t('Deleted {0} of {1}.', numberText(deleted), selectionText(changes.length));
+      ? l10n.t('Deleted {0}.', selectionText(deleted))
+      : l10n.t('Deleted {0} of {1}.', numberText(deleted), selectionText(changes.length));
   const sentences = outcomeSentences(changes, changes.length, done);
   const sentence = [...sentences, ...(reason ? [errorSentence(reason, connections)] : [])].join(' ');
   if (changes.some(({ outcome }) => outcome === 'done' || outcome === 'unknown')) {

@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import type { KeyValue } from '../../core/base/keyValue';
 import { keyText } from '../../core/keyspace/keyText';
 import { registryOfKey } from '../../core/kubernetes/registryPath';
@@ -30,19 +30,19 @@ export async function confirmKeyDeletion(
     ...exactKey(key),
     configuration && connectionLine(configuration),
     isAskedAgain
-      ? vscode.l10n.t('It was changed at revision {0} in the meantime. Nothing has been deleted yet.', revision)
-      : vscode.l10n.t('Last changed at revision {0}.', revision),
-    lease === 0n ? undefined : vscode.l10n.t('It has a lease and is deleted automatically when the lease expires.'),
+      ? l10n.t('It was changed at revision {0} in the meantime. Nothing has been deleted yet.', revision)
+      : l10n.t('Last changed at revision {0}.', revision),
+    lease === 0n ? undefined : l10n.t('It has a lease and is deleted automatically when the lease expires.'),
     kubernetesLine(key),
     canUndo
-      ? vscode.l10n.t('You can undo this in the Explorer until you close the window.')
-      : vscode.l10n.t('You can undo this until you close the window.'),
+      ? l10n.t('You can undo this in the Explorer until you close the window.')
+      : l10n.t('You can undo this until you close the window.'),
   ];
-  const message = vscode.l10n.t('Delete the key {0}?', quoted(key));
+  const message = l10n.t('Delete the key {0}?', quoted(key));
   const isConfirmed = await confirmDanger({
     message,
     detail: detail.filter(line => line !== undefined).join('\n'),
-    confirmLabel: vscode.l10n.t('Delete Key'),
+    confirmLabel: l10n.t('Delete Key'),
   });
   return isConfirmed && confirmChange(message, configuration, { existingKeys: 1 });
 }
@@ -65,13 +65,13 @@ function exactKey(key: Uint8Array): readonly string[] {
 /** Returns the line of a question that names the cluster. */
 export function connectionLine({ name, endpoints, production }: ConnectionConfiguration): string {
   const where = `${shortened(name)} (${shortened(endpoints.join(', '))})`;
-  return production ? vscode.l10n.t('PRODUCTION: {0}', where) : vscode.l10n.t('Connection: {0}', where);
+  return production ? l10n.t('PRODUCTION: {0}', where) : l10n.t('Connection: {0}', where);
 }
 
 /** Returns what it means to delete a Kubernetes object without the API server; undefined for other keys. */
 export function kubernetesLine(keyOrPrefix: Uint8Array): string | undefined {
   return registryOfKey(keyOrPrefix) !== undefined
-    ? vscode.l10n.t(
+    ? l10n.t(
         'This is the state of a Kubernetes cluster. Deleting it here bypasses the API server: no finalizers, no admission. Kubernetes then deletes what the objects own, such as Pods and volume claims.',
       )
     : undefined;
@@ -79,5 +79,5 @@ export function kubernetesLine(keyOrPrefix: Uint8Array): string | undefined {
 
 /** Returns the text of the button that deletes keys. */
 export function deleteLabel(count: number): string {
-  return count === 1 ? vscode.l10n.t('Delete 1 Key') : vscode.l10n.t('Delete {0} Keys', numberText(count));
+  return count === 1 ? l10n.t('Delete 1 Key') : l10n.t('Delete {0} Keys', numberText(count));
 }

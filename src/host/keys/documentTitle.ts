@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import { withoutLinks } from '../dialogs/messageText';
 import { atRevision } from '../numberText';
 import { lastSegment } from './keyInput';
@@ -21,9 +21,9 @@ export function titleOfDocument({ key, revision, format }: DocumentTarget): stri
     case 'json':
       return `${title} (JSON)`;
     case 'hex':
-      return vscode.l10n.t('{0} (hex dump)', title);
+      return l10n.t('{0} (hex dump)', title);
     case 'structure':
-      return vscode.l10n.t('{0} (wire structure)', title);
+      return l10n.t('{0} (wire structure)', title);
   }
 }
 

@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import type { CallOptions } from '../../core/base/keyValue';
 import { oldestRevision } from '../../core/keyspace/history/oldestRevision';
 import type { TimeSpan } from '../../core/keyspace/history/revisionClock';
@@ -30,13 +30,13 @@ export async function withTime(reader: KeyspaceReader, revision: bigint, options
 
 export function revisionAndTime(revision: bigint, time: TimeSpan | undefined): string {
   const number = numberText(revision);
-  return time === undefined ? number : vscode.l10n.t('{0} ({1})', number, timeSpanText(time));
+  return time === undefined ? number : l10n.t('{0} ({1})', number, timeSpanText(time));
 }
 
 /** Returns a time as text, such as "11:58", or "between 11:58 and 12:01" if it is not known exactly. */
 export function timeSpanText({ from, to }: TimeSpan): string {
   const [start, end] = [momentText(from), momentText(to)];
-  return start === end ? end : vscode.l10n.t('between {0} and {1}', start, end);
+  return start === end ? end : l10n.t('between {0} and {1}', start, end);
 }
 
 /** Like {@link timeSpanText}, for a row without much room: "11:58–12:01". */

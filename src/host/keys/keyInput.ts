@@ -1,7 +1,8 @@
+import * as l10n from '@vscode/l10n';
 import { byteFromHex, bytesFromText, emptyBytes } from '../../core/base/bytes';
 import { EtcdscopeError, hasCode } from '../../core/base/errors';
 import { keyText } from '../../core/keyspace/keyText';
-import { type Localization, shortened } from '../dialogs/messageText';
+import { shortened } from '../dialogs/messageText';
 
 const backslash = 0x5c;
 const letterX = 0x78;
@@ -40,7 +41,7 @@ export function prefixFromInput(text: string): Uint8Array {
 }
 
 /** Returns what is wrong with a prefix while the user types it, as an input box shows it. */
-export function prefixProblem(text: string, l10n: Localization): string | undefined {
+export function prefixProblem(text: string): string | undefined {
   try {
     prefixFromInput(text);
     return undefined;

@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import { concatBytes, emptyBytes } from '../../core/base/bytes';
 import { prefixRange } from '../../core/base/keyValue';
 import type { CopyRewrite, LeftKeys, MoveReport, MoveRequest } from '../../core/changes';
@@ -43,10 +43,10 @@ export async function confirmMove(
   const reader = await services.connections.reader(connectionId);
   const { keys, count } = isPrefix ? await sampleKeys(reader, from, maxNamed) : { keys: [from], count: 1 };
   if (count === 0) {
-    void showInformationMessage(vscode.l10n.t('There are no keys with the prefix {0}.', quoted(from)));
+    void showInformationMessage(l10n.t('There are no keys with the prefix {0}.', quoted(from)));
     return undefined;
   }
-  const title = vscode.l10n.t('Looking for names that are taken');
+  const title = l10n.t('Looking for names that are taken');
   const conflicts = isPrefix
     ? await withCancellableProgress(title, undefined, async (_report, signal) =>
         (await loadChanges()).moveConflicts(reader, request, { signal }),
@@ -54,45 +54,42 @@ export async function confirmMove(
     : { count: 0 };
   const free = count - conflicts.count;
   if (free <= 0) {
-    void showInformationMessage(vscode.l10n.t('Nothing was changed: all of these names are taken in {0}.', quoted(to)));
+    void showInformationMessage(l10n.t('Nothing was changed: all of these names are taken in {0}.', quoted(to)));
     return undefined;
   }
   const question = isCopy
-    ? vscode.l10n.t('Copy {0} from {1} to {2}?', keysText(free), quoted(from), quoted(to))
-    : vscode.l10n.t('Move {0} from {1} to {2}?', keysText(free), quoted(from), quoted(to));
+    ? l10n.t('Copy {0} from {1} to {2}?', keysText(free), quoted(from), quoted(to))
+    : l10n.t('Move {0} from {1} to {2}?', keysText(free), quoted(from), quoted(to));
   const detail = [
     configuration && connectionLine(configuration),
     kubernetesLine(from) || kubernetesLine(to)
-      ? vscode.l10n.t('This changes the state of a Kubernetes cluster without its API server.')
+      ? l10n.t('This changes the state of a Kubernetes cluster without its API server.')
       : undefined,
     conflicts.count > 0
-      ? vscode.l10n.t(
+      ? l10n.t(
           'Left as it is, because the new name is taken: {0}, such as {1}',
           keysText(conflicts.count),
           quoted(concatBytes(to, conflicts.first ?? emptyBytes)),
         )
       : undefined,
     ...(isPrefix && conflicts.count === 0
-      ? [
-          ...keys.map(quoted),
-          ...(count > keys.length ? [vscode.l10n.t('and {0} more', numberText(count - keys.length))] : []),
-        ]
+      ? [...keys.map(quoted), ...(count > keys.length ? [l10n.t('and {0} more', numberText(count - keys.length))] : [])]
       : []),
     ...(changed?.notes ?? []),
     changed
-      ? vscode.l10n.t(
+      ? l10n.t(
           'Copies with changed values: {0}. The leases are the same: a copy with a lease expires with the original.',
           keysText(changed.count),
         )
       : isCopy
-        ? vscode.l10n.t('The copies have the same values and leases. A copy with a lease expires with the original.')
-        : vscode.l10n.t('Values and leases stay the same.'),
-    vscode.l10n.t('You can undo this until you close the window.'),
+        ? l10n.t('The copies have the same values and leases. A copy with a lease expires with the original.')
+        : l10n.t('Values and leases stay the same.'),
+    l10n.t('You can undo this until you close the window.'),
   ];
   const isConfirmed = await confirmDanger({
     message: question,
     detail: detail.filter(line => line !== undefined).join('\n'),
-    confirmLabel: isCopy ? vscode.l10n.t('Copy') : vscode.l10n.t('Move'),
+    confirmLabel: isCopy ? l10n.t('Copy') : l10n.t('Move'),
   });
   const existingKeys = isCopy ? 0 : free;
   return isConfirmed && (await confirmChange(question, configuration, { existingKeys })) ? free : undefined;
@@ -115,7 +112,7 @@ export async function moveAndTell(
   const store = await liveStore(connections, connectionId);
   const { generation } = connections.find(connectionId) ?? {};
   const { isRepeatable, journaled, moveKeys } = await loadChanges();
-  const title = isCopy ? vscode.l10n.t('Copying keys') : vscode.l10n.t('Moving keys');
+  const title = isCopy ? l10n.t('Copying keys') : l10n.t('Moving keys');
   // Finishing it later would copy the other keys with their former values.
   const move = changed || !isRepeatable(request) ? {} : { move: request };
   const places = isPrefix ? { createsBelow: to, ...move } : { keys: [{ key: to, modRevision: 0n }] };
@@ -152,7 +149,7 @@ export async function moveAndTell(
       // After a lost response, "Nothing was moved." can be wrong.
       moved === 0 && unknown.length > 0 ? undefined : sentence,
       ...left.filter(({ why }) => why !== 'unknown').map(leftSentence),
-      outcome === 'done' ? undefined : vscode.l10n.t('The other keys are where they were.'),
+      outcome === 'done' ? undefined : l10n.t('The other keys are where they were.'),
       reason && errorSentence(reason, connections),
     ]
       .filter(Boolean)
@@ -162,7 +159,6 @@ export async function moveAndTell(
 }
 
 function doneSentence({ from, to, isPrefix, isCopy }: MoveRequest, moved: number): string {
-  const { l10n } = vscode;
   if (moved === 0) {
     return isCopy ? l10n.t('Nothing was copied.') : l10n.t('Nothing was moved.');
   }
@@ -181,12 +177,11 @@ function deletedSentences({ moved, left, outcome }: MoveReport, confirmed: numbe
   const deleted = left.reduce((rest, { count }) => rest - count, confirmed - moved);
   // The confirmed number does not include names that were taken.
   return outcome === 'done' && deleted > 0 && !left.some(({ why }) => why === 'exists')
-    ? [vscode.l10n.t('Deleted by other clients in the meantime: {0}.', keysText(deleted))]
+    ? [l10n.t('Deleted by other clients in the meantime: {0}.', keysText(deleted))]
     : [];
 }
 
 function leftSentence({ why, count, first }: LeftKeys): string {
-  const { l10n } = vscode;
   const keys = count === 1 ? quoted(first) : l10n.t('{0}, such as {1}', keysText(count), quoted(first));
   switch (why) {
     case 'exists':

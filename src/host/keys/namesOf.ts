@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import { numberText } from '../numberText';
 import { quoted } from './keyInput';
 
@@ -8,8 +8,7 @@ const maxNamed = 3;
 /** Returns the first keys, and how many there are besides. */
 export function namesOf(keys: readonly Uint8Array[]): string {
   const more = keys.length - maxNamed;
-  return [
-    ...keys.slice(0, maxNamed).map(quoted),
-    ...(more > 0 ? [vscode.l10n.t('and {0} more', numberText(more))] : []),
-  ].join(', ');
+  return [...keys.slice(0, maxNamed).map(quoted), ...(more > 0 ? [l10n.t('and {0} more', numberText(more))] : [])].join(
+    ', ',
+  );
 }

@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import { nameText } from '../dialogs/messageText';
 import { numberText, textLanguage } from '../numberText';
 import type { ObjectDetails } from './objectDetails';
@@ -25,9 +25,9 @@ const units = [
 export function detailTexts(details: ObjectDetails, now: number): string[] {
   const { createdAt, owner, isTerminating, encryptedBy, isDecrypted, isCorrupted } = details;
   return [
-    ...(isCorrupted ? [vscode.l10n.t('not decodable')] : []),
-    ...(encryptedBy === undefined || isDecrypted ? [] : [vscode.l10n.t('encrypted'), nameText(encryptedBy)]),
-    ...(isTerminating ? [vscode.l10n.t('terminating')] : []),
+    ...(isCorrupted ? [l10n.t('not decodable')] : []),
+    ...(encryptedBy === undefined || isDecrypted ? [] : [l10n.t('encrypted'), nameText(encryptedBy)]),
+    ...(isTerminating ? [l10n.t('terminating')] : []),
     ...(createdAt === undefined ? [] : [ageText(now - createdAt, 'narrow')]),
     ...(owner === undefined ? [] : [nameText(owner)]),
   ];
@@ -37,19 +37,19 @@ export function detailTexts(details: ObjectDetails, now: number): string[] {
 export function detailSentences(details: ObjectDetails, now: number): string[] {
   const { createdAt, generation, owner, isTerminating, encryptedBy, isDecrypted, isCorrupted } = details;
   return [
-    ...(isCorrupted ? [vscode.l10n.t('Cannot be decoded. Check with kubectl whether the API server can read it')] : []),
-    ...(encryptedBy === undefined ? [] : [vscode.l10n.t('Encrypted at rest by {0}', nameText(encryptedBy))]),
-    ...(isDecrypted ? [vscode.l10n.t('Decrypted on this machine to show these details')] : []),
-    ...(isTerminating ? [vscode.l10n.t('Terminating: its deletion was requested')] : []),
+    ...(isCorrupted ? [l10n.t('Cannot be decoded. Check with kubectl whether the API server can read it')] : []),
+    ...(encryptedBy === undefined ? [] : [l10n.t('Encrypted at rest by {0}', nameText(encryptedBy))]),
+    ...(isDecrypted ? [l10n.t('Decrypted on this machine to show these details')] : []),
+    ...(isTerminating ? [l10n.t('Terminating: its deletion was requested')] : []),
     ...(createdAt === undefined ? [] : [createdText(createdAt, now)]),
-    ...(generation === undefined ? [] : [vscode.l10n.t('Generation {0}', generation)]),
-    ...(owner === undefined ? [] : [vscode.l10n.t('Controlled by {0}', nameText(owner))]),
+    ...(generation === undefined ? [] : [l10n.t('Generation {0}', generation)]),
+    ...(owner === undefined ? [] : [l10n.t('Controlled by {0}', nameText(owner))]),
   ];
 }
 
 function createdText(createdAt: number, now: number): string {
   const time = new Date(createdAt).toISOString().replace('.000Z', 'Z');
-  return vscode.l10n.t('Created {0} ago, {1}', ageText(now - createdAt, 'long'), time);
+  return l10n.t('Created {0} ago, {1}', ageText(now - createdAt, 'long'), time);
 }
 
 /** Formats an age. Clocks can differ, so an object that was created in the future has an age of 0. */
@@ -66,5 +66,5 @@ export function durationText(milliseconds: number): string {
 
 /** Returns a text such as "1 key" or "1,234 keys". */
 export function keysText(count: number): string {
-  return count === 1 ? vscode.l10n.t('1 key') : vscode.l10n.t('{0} keys', numberText(count));
+  return count === 1 ? l10n.t('1 key') : l10n.t('{0} keys', numberText(count));
 }

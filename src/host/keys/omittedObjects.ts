@@ -1,21 +1,21 @@
 /** Says which objects of Kubernetes do not return as they were, and why. See `ReturningChanges`. */
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import { namesOf } from './namesOf';
 import { keysText } from './objectDetailTexts';
 
 export function recreatedText(keys: readonly Uint8Array[]): string {
-  return vscode.l10n.t('Not written, because their controllers create them, such as Pods: {0}.', keysText(keys.length));
+  return l10n.t('Not written, because their controllers create them, such as Pods: {0}.', keysText(keys.length));
 }
 
 export function ownerlessText(keys: readonly Uint8Array[]): string {
-  return vscode.l10n.t(
+  return l10n.t(
     'NOT WRITTEN, because their owners do not exist, or their namespace is being deleted: {0}. Kubernetes would delete them again.',
     namesOf(keys),
   );
 }
 
 export function emptiedText(keys: readonly Uint8Array[]): string {
-  return vscode.l10n.t(
+  return l10n.t(
     '⚠ DATA NOT RESTORED: these claims get new, EMPTY volumes, because theirs were deleted or belong to other claims: {0}.',
     namesOf(keys),
   );
@@ -24,7 +24,7 @@ export function emptiedText(keys: readonly Uint8Array[]): string {
 /** @param next How to finish. Without it, nothing has failed: another client has written the objects before they got their owners. */
 export function withoutOwnerText(keys: readonly Uint8Array[], next: string | undefined): string {
   return [
-    vscode.l10n.t('Restored, but possibly WITHOUT THEIR OWNERS: {0}.', namesOf(keys)),
-    next ?? vscode.l10n.t('Another client has written them in the meantime. Check their ownerReferences.'),
+    l10n.t('Restored, but possibly WITHOUT THEIR OWNERS: {0}.', namesOf(keys)),
+    next ?? l10n.t('Another client has written them in the meantime. Check their ownerReferences.'),
   ].join(' ');
 }

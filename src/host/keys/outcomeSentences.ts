@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import type { AppliedChange } from '../../core/changes';
 import { quoted } from './keyInput';
 import { keysText } from './objectDetailTexts';
@@ -36,7 +36,6 @@ export function groupSentences(
   all: number,
   done: string,
 ): readonly string[] {
-  const { l10n } = vscode;
   const [conflict, leaseGone, tooLarge] = (['conflict', 'leaseGone', 'tooLarge'] as const).map(outcome =>
     namesOf(groups.get(outcome)),
   );
@@ -58,11 +57,10 @@ function namesOf(group: OutcomeGroup | undefined): string | undefined {
   }
   return group.count === 1
     ? quoted(group.first)
-    : vscode.l10n.t('{0}, such as {1}', keysText(group.count), quoted(group.first));
+    : l10n.t('{0}, such as {1}', keysText(group.count), quoted(group.first));
 }
 
 function unknownSentence({ count, first, isDeletion }: OutcomeGroup): string {
-  const { l10n } = vscode;
   const key = first ? quoted(first) : '';
   if (count === 1) {
     return isDeletion

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { equalBytes } from '../../core/base/bytes';
 import type { KeyRange, KeyValue } from '../../core/base/keyValue';
@@ -148,7 +149,7 @@ export class RecentWrites {
    */
   async announce(write: RecentWrite, note?: string, ...others: readonly string[]): Promise<string | undefined> {
     this.add(write);
-    const undo = vscode.l10n.t('Undo');
+    const undo = l10n.t('Undo');
     const message = note === undefined ? write.sentence : `${write.sentence} ${note}`;
     const chosen = await showInformationMessage(message, ...others, undo);
     if (chosen === undo) {

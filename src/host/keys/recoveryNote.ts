@@ -1,10 +1,11 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import type { KeyValue } from '../../core/base/keyValue';
 import { yieldIfDue } from '../../core/base/yieldIfDue';
 import type { AppliedChange } from '../../core/changes';
 import { describeRegistryKey, resourceNameOf } from '../../core/kubernetes/registryPath';
 import { nameText } from '../dialogs/messageText';
 import { loadKubernetes } from '../lazy';
+import { numberText } from '../numberText';
 import { detailsOfValue } from './objectDetails';
 
 /** Maximum number of resources that the note names. */
@@ -39,9 +40,9 @@ export async function recoveryNote(before: readonly FormerState[]): Promise<stri
   const others = resources.size - maxNamed;
   return resources.size === 0
     ? undefined
-    : vscode.l10n.t(
+    : l10n.t(
         'Controllers can take up to 30 seconds to see changes to {0} again.',
-        others > 0 ? vscode.l10n.t('{0} and {1} more', names, others) : names,
+        others > 0 ? l10n.t('{0} and {1} more', names, numberText(others)) : names,
       );
 }
 

@@ -1,5 +1,5 @@
 /** What a command does when it is called on several rows of a view. */
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import { emptyBytes, hexFromBytes, startsWithBytes } from '../../core/base/bytes';
 import { type KeyRange, prefixRange } from '../../core/base/keyValue';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
@@ -50,8 +50,8 @@ export function connectionIdOf(rows: readonly KeysRow[]): string | undefined {
   if (ids.size !== 1) {
     void showInformationMessage(
       ids.size === 0
-        ? vscode.l10n.t('Select keys or directories in the etcd view first.')
-        : vscode.l10n.t('Select keys of one connection only.'),
+        ? l10n.t('Select keys or directories in the etcd view first.')
+        : l10n.t('Select keys of one connection only.'),
     );
     return undefined;
   }

@@ -2,8 +2,9 @@
  * Finds out what became of writes that the cluster did not confirm, for all commands: the store reports each of them. As soon as the cluster
  * responds again, the tree and the documents update, and the user can undo what was written.
  */
+
 import { setTimeout as sleep } from 'node:timers/promises';
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import { emptyBytes, equalBytes } from '../../core/base/bytes';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { hasCode, isOutage } from '../../core/base/errors';
@@ -40,7 +41,7 @@ const unsettled = new Set<Lost>();
  * @throws {EtcdscopeError} errors of reading while the cluster does not respond; `cancelled`.
  */
 export async function untilSettled(connectionId: string, store: EtcdStore): Promise<void> {
-  const title = vscode.l10n.t('Waiting for writes that the cluster can still carry out');
+  const title = l10n.t('Waiting for writes that the cluster can still carry out');
   const nextKey = () => [...unsettled].find(lost => lost.connectionId === connectionId)?.write.ranges[0]?.key;
   await withCancellableProgress(title, undefined, async (_report, signal) => {
     for (let key = nextKey(); key; key = nextKey()) {
@@ -64,9 +65,7 @@ export function followLostWrites(services: Services): Disposable {
           services.log.error('Finding out what became of a write', error);
           // Whoever closes the connection, or restores the cluster, expects no more about it.
           if (!write.isReported && !hasCode(error, 'connection.closed', 'cluster.replaced')) {
-            void showWarningMessage(
-              vscode.l10n.t('It is still unknown whether this went through: {0}.', nameOf(write)),
-            );
+            void showWarningMessage(l10n.t('It is still unknown whether this went through: {0}.', nameOf(write)));
           }
         });
       });
@@ -112,10 +111,10 @@ async function settle(services: Services, lost: Lost): Promise<void> {
     return;
   }
   if (!found) {
-    void showInformationMessage(vscode.l10n.t('Nothing was changed. This did not go through: {0}.', name));
+    void showInformationMessage(l10n.t('Nothing was changed. This did not go through: {0}.', name));
     return;
   }
-  const sentence = vscode.l10n.t('This went through after all: {0}.', nameOf(write, found.deleted));
+  const sentence = l10n.t('This went through after all: {0}.', nameOf(write, found.deleted));
   const undo = await undoOf(store, write, found.revision);
   if (undo) {
     void recentWrites.announce({ connectionId, generation, sentence, ...undo });
@@ -147,7 +146,6 @@ async function findOut(write: LostWrite): ReturnType<LostWrite['find']> {
 
 /** Returns what a write does, for a sentence. */
 function nameOf({ ranges: [range], writes }: LostWrite, deleted?: number): string {
-  const { l10n } = vscode;
   const [write] = writes ?? [];
   if (write) {
     return write.value

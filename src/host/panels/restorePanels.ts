@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { Disposable } from '../../core/base/disposable';
 import { isRecord } from '../../core/base/isRecord';
@@ -26,7 +27,7 @@ export function restorePanels(
         const title = shortened(tab.title);
         tab.dispose();
         void showInformationMessage(
-          vscode.l10n.t("'{0}' could not be restored and was closed. Its connection may have been removed.", title),
+          l10n.t("'{0}' could not be restored and was closed. Its connection may have been removed.", title),
         );
       }
     },

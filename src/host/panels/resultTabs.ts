@@ -1,4 +1,5 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
+import type * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { hasCode } from '../../core/base/errors';
 import type { ReportView } from '../../protocol/report';
@@ -113,7 +114,7 @@ export abstract class ResultTabs<T> implements Disposable {
       ? view
       : {
           ...view,
-          notice: [vscode.l10n.t('This result is from {time}. A new attempt failed: {reason}', { time, reason })],
+          notice: [l10n.t('This result is from {time}. A new attempt failed: {reason}', { time, reason })],
         };
   }
 
@@ -124,7 +125,6 @@ export abstract class ResultTabs<T> implements Disposable {
   }
 
   private lostView(name: string): ReportView {
-    const { l10n } = vscode;
     return {
       title: this.options.title,
       facts: [name],

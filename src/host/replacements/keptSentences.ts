@@ -1,11 +1,10 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import { quoted } from '../keys/keyInput';
 import { keysText } from '../keys/objectDetailTexts';
 import type { KeyGroup, PlannedReplacements } from './planReplacements';
 
 /** Says in which keys a text is not replaced, and why. */
 export function keptSentences(kept: PlannedReplacements['kept']): readonly string[] {
-  const { l10n } = vscode;
   const reasons = ['named', 'refused', 'skipped', 'secret', 'denied', 'notText'] as const;
   const [named, refused, skipped, secret, denied, notText] = reasons.map(why => groupText(kept.get(why)));
   return [
@@ -25,6 +24,6 @@ export function keptSentences(kept: PlannedReplacements['kept']): readonly strin
 function groupText(group: KeyGroup | undefined): string | undefined {
   const named = group?.first.map(quoted).join(', ') ?? '';
   return group && group.count > group.first.length
-    ? vscode.l10n.t('{0}, such as {1}', keysText(group.count), named)
+    ? l10n.t('{0}, such as {1}', keysText(group.count), named)
     : group && named;
 }

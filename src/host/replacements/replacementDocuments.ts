@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { DisposableStore } from '../../core/base/disposable';
 import type { KeyValue } from '../../core/base/keyValue';
@@ -34,10 +35,10 @@ export class ReplacementDocuments implements vscode.TextDocumentContentProvider 
 
   /** Returns the command that compares the value of a key with what it is to become. */
   comparisonOf(key: Uint8Array): vscode.Command {
-    const title = vscode.l10n.t('{0} (planned changes)', shortened(keyText(key)));
+    const title = l10n.t('{0} (planned changes)', shortened(keyText(key)));
     const options = { preview: true, preserveFocus: true };
     const documents = [this.uriOf(key, 'before'), this.uriOf(key, 'after')];
-    return { command: 'vscode.diff', title: vscode.l10n.t('Compare'), arguments: [...documents, title, options] };
+    return { command: 'vscode.diff', title: l10n.t('Compare'), arguments: [...documents, title, options] };
   }
 
   /** Updates an open comparison after the user has chosen other places. */

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { hexFromBytes } from '../../core/base/bytes';
 import { DisposableStore } from '../../core/base/disposable';
@@ -189,7 +190,6 @@ class ReviewList implements vscode.TreeDataProvider<ReviewNode> {
   }
 
   private update(): void {
-    const { l10n } = vscode;
     const { count, values } = this.review.planned;
     const omitted = [...this.leftOut.values()].filter(left => left === 'all').length;
     this.view.title = this.review.title;
@@ -213,7 +213,7 @@ function valueItem({ value: { key, places } }: ValueNode, name: Uint8Array): vsc
   const item = new vscode.TreeItem(shortened(text.slice(nameStart)), vscode.TreeItemCollapsibleState.Collapsed);
   item.id = `key ${hexFromBytes(key)}`;
   item.iconPath = new vscode.ThemeIcon(appearanceOfKey(key).icon);
-  const changes = places > 1 ? vscode.l10n.t('{0} changes', numberText(places)) : undefined;
+  const changes = places > 1 ? l10n.t('{0} changes', numberText(places)) : undefined;
   item.description = [shortened(text.slice(0, nameStart)), changes].filter(Boolean).join(' · ');
   item.tooltip = shortened(text);
   return item;

@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import { type KeyRange, prefixRange } from '../../core/base/keyValue';
 import type { AppliedChange, Rewrite, RewriteReport, RewriteRequest } from '../../core/changes';
 import { liveStore } from '../connections/liveStore';
@@ -27,7 +27,6 @@ function keepsValues({ keys, count, bytes }: ConfirmedReplacements): boolean {
 
 /** Returns how long the replacements can be undone. */
 export function undoReplacementsText(request: ConfirmedReplacements): string {
-  const { l10n } = vscode;
   if (keepsValues(request)) {
     return l10n.t('You can undo this until you close the window.');
   }
@@ -51,7 +50,7 @@ export async function writeReplacements(
   const reader = await readableReader(connections, connectionId);
   const { generation } = connections.find(connectionId) ?? {};
   const { journaled, rewriteValues } = await loadChanges();
-  const task = vscode.l10n.t('Replacing in values');
+  const task = l10n.t('Replacing in values');
   const range: KeyRange = prefix ? prefixRange(prefix) : rangeAround(keys);
   const report = await withCancellableProgress(task, undefined, (show, signal) =>
     journaled(store, { connectionId, task, keys, count }, () =>
@@ -69,7 +68,7 @@ export async function writeReplacements(
     ...groupSentences(
       outcomesOf(report, count),
       count,
-      vscode.l10n.t('Replaced in {0} of {1}.', numberText(changed), keysText(count)),
+      l10n.t('Replaced in {0} of {1}.', numberText(changed), keysText(count)),
     ),
     ...(skipped ? keptSentences(new Map([['skipped', { count: skipped.count, first: [skipped.first] }]])) : []),
     ...(reason ? [errorSentence(reason, connections)] : []),

@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import type { ErrorFacts } from '../../core/base/errors';
 
 const names: Readonly<Record<string, string>> = { yaml: 'YAML', toml: 'TOML', xml: 'XML' };
@@ -7,11 +7,6 @@ const names: Readonly<Record<string, string>> = { yaml: 'YAML', toml: 'TOML', xm
 export function brokenSentence({ language, line, column }: ErrorFacts): string {
   const name = names[String(language)];
   return name === undefined
-    ? vscode.l10n.t('Line {0} is no assignment, section or comment, as all lines of the value were.', String(line))
-    : vscode.l10n.t(
-        'The value was {0} and no longer is: see line {1}, column {2}.',
-        name,
-        String(line),
-        String(column),
-      );
+    ? l10n.t('Line {0} is no assignment, section or comment, as all lines of the value were.', String(line))
+    : l10n.t('The value was {0} and no longer is: see line {1}, column {2}.', name, String(line), String(column));
 }

@@ -1,4 +1,5 @@
 /** The setting `etcdscope.protobufTypes`, which says what the values below a prefix are. It applies to all connections and open files. */
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { RecentMap } from '../../core/base/collections';
 import { EtcdscopeError, isEtcdscopeError } from '../../core/base/errors';
@@ -119,8 +120,8 @@ async function typeOfEntry({ file, message }: MessageTypeEntry): Promise<Message
 
 async function warn(error: EtcdscopeError): Promise<void> {
   const { errorSentence } = await import('../errors/errorSentences');
-  const open = vscode.l10n.t('Open Settings');
-  const sentence = vscode.l10n.t('Protobuf values are read without their type. {0}', errorSentence(error, { all: [] }));
+  const open = l10n.t('Open Settings');
+  const sentence = l10n.t('Protobuf values are read without their type. {0}', errorSentence(error, { all: [] }));
   if ((await showWarningMessage(sentence, open)) === open) {
     await vscode.commands.executeCommand(
       'workbench.action.openSettings',

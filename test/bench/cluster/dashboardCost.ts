@@ -20,7 +20,6 @@ const measuredTime = 30_000;
 const drawnSamples = 450;
 
 const origin = 'http://dashboard.invalid';
-const english = { t: (message: string, args: Readonly<Record<string, string | number>> = {}) => fill(message, args) };
 
 /** A round of messages to the page, as text. */
 type Messages = readonly string[];
@@ -51,8 +50,6 @@ async function hostCost(store: EtcdStore) {
   watch.onDidSample(sample => {
     if (watch.state.phase === 'live') {
       const context = {
-        l10n: english,
-        language: 'en',
         connections: { all: [] },
         now: Date.now(),
         thresholds: thresholdsWith({}),
@@ -149,8 +146,4 @@ async function processorSeconds(browser: Browser): Promise<number> {
 
 function eventOf(name: string, data: unknown): string {
   return JSON.stringify({ type: 'event', name, data });
-}
-
-function fill(message: string, args: Readonly<Record<string, string | number>>): string {
-  return message.replace(/\{(\w+)\}/g, (place, name: string) => String(args[name] ?? place));
 }

@@ -14,7 +14,6 @@ import { openSnapshot } from '../../../src/core/snapshot';
 import { expectationOf } from '../../../src/features/encryptionAudit/atRestState';
 import { verdictText } from '../../../src/features/encryptionAudit/auditVerdict';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { english } from '../../unit/features/encryptionAudit/localization';
 
 const password = 'hunter2-of-the-old-days';
 const key = bytesFromText('/registry/secrets/shop/db');
@@ -53,7 +52,7 @@ describe('plaintext from before a Secret was encrypted', function () {
   });
 
   const audit = () => auditEncryption(store, { configuration });
-  const context = { isExpected: expectationOf(configuration), hasConfiguration: true, l10n: english };
+  const context = { isExpected: expectationOf(configuration), hasConfiguration: true };
   /** What the user reads. */
   const sentenceOf = (report: AuditReport) => verdictText(report, context).sentence;
 

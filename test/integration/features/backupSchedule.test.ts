@@ -12,7 +12,6 @@ import { cronJobFiles } from '../../../src/features/backupSchedule/cronJob';
 import { shellWord } from '../../../src/host/connections/etcdctlCommand';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { skip } from '../../support/skip';
-import { english } from '../../unit/features/encryptionAudit/localization';
 
 const run = promisify(execFile);
 
@@ -62,7 +61,7 @@ describe('scheduled backups of a real etcd', function () {
   /** Runs the script with an environment as small as that of cron. */
   async function runScript(given?: BackupPlan['connection'], tools?: string): Promise<string> {
     const connection = given ?? { name: 'test', endpoints: etcd.endpoints, tls: await writeCertificates() };
-    const [script] = systemdFiles({ connection, schedule: { ...schedules.daily, keep: 2 } }, english);
+    const [script] = systemdFiles({ connection, schedule: { ...schedules.daily, keep: 2 } });
     assert.ok(script);
     const file = join(folder, 'etcd-backup');
     const text = script.text
@@ -93,7 +92,7 @@ describe('scheduled backups of a real etcd', function () {
     const place = new RegExp(Object.keys(places).join('|'), 'g');
     const here = (word: string) => word.replace(place, found => places[found] ?? found);
     const connection = { name: 'test', endpoints };
-    const [file] = cronJobFiles({ connection, schedule: { ...schedules.daily, keep: 2 } }, { version }, english);
+    const [file] = cronJobFiles({ connection, schedule: { ...schedules.daily, keep: 2 } }, { version });
     const { initContainers, containers } = parse(file?.text ?? '').spec.jobTemplate.spec.template.spec;
     const start = async ({ command }: { command: readonly string[] }) => {
       const [program = '', ...args] = command.map(here);

@@ -6,12 +6,11 @@ import { ClusterWatch } from '../../../src/features/dashboard/clusterWatch';
 import { type ClusterView, clusterView } from '../../../src/features/dashboard/dashboardView';
 import type { ViewContext } from '../../../src/features/dashboard/viewContext';
 import { type EtcdMember, withEtcd } from '../../support/etcd';
-import { english } from '../../unit/features/encryptionAudit/localization';
 
 const interval = 200;
 
 function contextNow(): ViewContext {
-  return { l10n: english, language: 'en', connections: { all: [] }, now: Date.now(), thresholds: thresholdsWith({}) };
+  return { connections: { all: [] }, now: Date.now(), thresholds: thresholdsWith({}) };
 }
 
 it('the dashboard keeps names, versions and roles when all members are down @anyEtcd', () =>

@@ -6,7 +6,6 @@ import { bytesFromText } from '../../../src/core/base/bytes';
 import { collectFacts, evaluateHealth } from '../../../src/core/health';
 import { checkViews } from '../../../src/features/health/healthView';
 import { withEtcd } from '../../support/etcd';
-import { english } from '../../unit/features/encryptionAudit/localization';
 import { sampleCheck } from '../../unit/features/health/samples';
 
 const run = promisify(execFile);
@@ -19,10 +18,7 @@ it('the commands against NOSPACE also free what was deleted after the health che
     const facts = await collectFacts(store);
     const report = { ...evaluateHealth(facts), checks: [sampleCheck('alarmNoSpace', 'critical')] };
     const configuration = { id: 'full', name: 'Full', endpoints: etcd.endpoints };
-    const [view] = checkViews(
-      { kind: 'examined', configuration, facts, report },
-      { l10n: english, connections: { all: [] } },
-    );
+    const [view] = checkViews({ kind: 'examined', configuration, facts, report }, { connections: { all: [] } });
     const { revision } = await store.delete(key);
     const path = [dirname(etcd.binaries.etcdctl), process.env.PATH].join(delimiter);
     const { stdout } = await run('sh', ['-ec', view?.advice.commands?.join('\n') ?? 'exit 1'], {

@@ -49,15 +49,14 @@ import { fillQuota } from '../../support/etcd/fillQuota';
 import { findEtcd } from '../../support/etcd/findEtcd';
 import { freePorts } from '../../support/etcd/freePorts';
 import { startGuarded } from '../../support/etcd/guardedProcess';
-import { english } from '../../unit/features/encryptionAudit/localization';
 
-const wording = { l10n: english, connections: { all: [] } };
+const wording = { connections: { all: [] } };
 
 async function healthOf(store: EtcdStore, endpoints: readonly string[]) {
   const facts = await collectFacts(store, {});
   const configuration = { id: 'a', name: 'production', endpoints };
   const outcome = { kind: 'examined', configuration, facts, report: evaluateHealth(facts) } as const;
-  const view = healthReport(outcome, { wording, language: 'en' });
+  const view = healthReport(outcome, { wording });
   return { ...view, text: markdownOfReport(view).replaceAll('\\', '') };
 }
 
@@ -132,12 +131,12 @@ async function loseWrites({ etcd, open }: Pick<Cluster, 'etcd' | 'open'>): Promi
 const compared = (store: EtcdStore) => collectMembers(store, { isCompared: true });
 
 const headlineOf = (facts: ClusterFacts) =>
-  quorumView(facts, { ...wording, language: 'en', now: facts.takenAt, thresholds: defaultThresholds });
+  quorumView(facts, { ...wording, now: facts.takenAt, thresholds: defaultThresholds });
 
 async function freeSpaceOf(store: EtcdStore) {
   const plan = planFreeSpace(await collectFacts(store));
   const state = { plan, takenAt: 0, phase: 'planned', steps: [] } as const;
-  const view = freeSpaceView(state, { name: 'a', l10n: english, language: 'en' });
+  const view = freeSpaceView(state, { name: 'a' });
   return { ...view, text: markdownOfReport(view) };
 }
 
@@ -209,7 +208,7 @@ describe('a situation from a public report @anyEtcd', function () {
         await put(store, `cilium/state/identities/v1/value/${labels}/10.0.0.1`, String(id));
       }
       const report = await measureSpace(store);
-      const { verdict } = spaceView({ name: 'a', time: 'now', takenAt: 0, report, isPartial: false }, english, 'en');
+      const { verdict } = spaceView({ name: 'a', time: 'now', takenAt: 0, report, isPartial: false });
       assert.match(verdict.sentence, /^cilium\/state\/identities\/v1\/value\/ takes 5\d%/);
     }));
 
@@ -293,7 +292,7 @@ describe('a situation from a public report @anyEtcd', function () {
     const { count } = await snapshot.range({ key: new Uint8Array([0]), rangeEnd: endOfKeyspace, countOnly: true });
     await snapshot.close();
     assert.ok(count > 0 && count < 300, String(count));
-    const { verdict } = statusReport({ name: 'db', path, isChanged: false }, await describeSnapshot(path), english);
+    const { verdict } = statusReport({ name: 'db', path, isChanged: false }, await describeSnapshot(path));
     assert.match(verdict.sentence, /^Corrupted: \d+ pages? (is|are) unreadable$/);
   });
 
@@ -312,7 +311,7 @@ describe('a situation from a public report @anyEtcd', function () {
       });
       const report = await findLeftovers(store, { time: Date.parse('2026-12-02T12:00:00Z') });
       const state = { name: 'a', time: 'now', isPartial: false, hasOtherRegistries: false, isCurrent: true };
-      const [finding] = leftoverView({ ...state, report }, english).sections[0]?.findings ?? [];
+      const [finding] = leftoverView({ ...state, report }).sections[0]?.findings ?? [];
       assert.match(JSON.stringify(finding?.paragraphs), /conversion webhook does not answer/);
       assert.deepEqual(finding?.commands, [
         "kubectl patch customresourcedefinitions widgets.stable.example.com --type=merge --patch '{spec: {conversion: {strategy: None, webhook: null}}}'",
@@ -358,12 +357,12 @@ describe('a situation from a public report @anyEtcd', function () {
       const saved = await saveSnapshot(store, join(folder, 'a.db'));
       assert.equal(saved.status.keys, 20);
       const differingSource = snapshotSources(facts)[0].name;
-      const { text, isWarning } = savedText({ saved, isQuorumLost: false, differingSource }, english, 'en');
+      const { text, isWarning } = savedText({ saved, isQuorumLost: false, differingSource });
       assert.match(text, /The members hold different data, and the file has the data of member[12]\./);
       assert.ok(isWarning);
 
       const warning = /compacting removes the history that shows what happened/;
-      assert.match(differentDataWarnings(planOf(facts, [{ kind: 'compact', revision: 21n }]), english).join(), warning);
+      assert.match(differentDataWarnings(planOf(facts, [{ kind: 'compact', revision: 21n }])).join(), warning);
       const { verdict } = await freeSpaceOf(store);
       assert.deepEqual([verdict.level, verdict.sentence], ['bad', 'The members hold different data']);
       assert.match(verdict.detail ?? '', warning);
@@ -429,10 +428,7 @@ describe('a situation from a public report @anyEtcd', function () {
       await etcd.etcdctl(['snapshot', 'save', path]);
       await truncate(path, (await stat(path)).size - 32 - 4096);
       const description = await describeSnapshot(path);
-      assert.match(
-        statusReport({ name: 'a', path, isChanged: false }, description, english).verdict.sentence,
-        /^Incomplete/,
-      );
+      assert.match(statusReport({ name: 'a', path, isChanged: false }, description).verdict.sentence, /^Incomplete/);
       const plan = {
         system: 'k3s',
         dataDirectory: '/a',
@@ -442,7 +438,7 @@ describe('a situation from a public report @anyEtcd', function () {
         hasKubernetes: true,
         token: 'a',
       } as const;
-      assert.equal(restorePlanView(plan, 'a', english).verdict.sentence, 'The snapshot is incomplete');
+      assert.equal(restorePlanView(plan, 'a').verdict.sentence, 'The snapshot is incomplete');
     }));
 
   it('etcd-io/etcd#13630: the certificate of a server is used for a client', () =>
@@ -509,7 +505,7 @@ describe('a situation from a public report @anyEtcd', function () {
         await sleep(50);
       }
       const configuration = { id: 'a', name: 'production', endpoints: [client] };
-      const view = healthReport({ kind: 'unreached', configuration, error, takenAt: 0 }, { wording, language: 'en' });
+      const view = healthReport({ kind: 'unreached', configuration, error, takenAt: 0 }, { wording });
       const text = markdownOfReport(view);
       assert.match(view.verdict.sentence, /accepted the connection but did not answer in time$/);
       assert.match(text, /a member does not answer until it has joined a quorum/);

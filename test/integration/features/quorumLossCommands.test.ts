@@ -11,7 +11,6 @@ import type { Connection, Connections } from '../../../src/host/connections/conn
 import type { ReportFinding } from '../../../src/protocol/report';
 import { withEtcd } from '../../support/etcd';
 import { freePorts } from '../../support/etcd/freePorts';
-import { english } from '../../unit/features/encryptionAudit/localization';
 
 it('the commands against a lost quorum are those for the cluster that was there before @anyEtcd', () =>
   withEtcd({ members: 3 }, async ({ etcd, open }) => {
@@ -70,10 +69,10 @@ it('members that left or never came are named, and not called unhealthy @anyEtcd
     );
   }));
 
-const wording = { l10n: english, connections: { all: [] } };
+const wording = { connections: { all: [] } };
 
 function findingsOf(outcome: HealthOutcome): readonly ReportFinding[] {
-  return healthReport(outcome, { wording, language: 'en' }).sections.flatMap(({ findings = [] }) => findings);
+  return healthReport(outcome, { wording }).sections.flatMap(({ findings = [] }) => findings);
 }
 
 function commandsOf(outcome: HealthOutcome): string {

@@ -15,21 +15,20 @@ import { markdownOfReport } from '../../../src/host/dialogs/reportMarkdown';
 import { problemText } from '../../../src/host/errors/problemText';
 import { fillQuota, findEtcd, freePorts, withEtcd } from '../../support/etcd';
 import { startGuarded } from '../../support/etcd/guardedProcess';
-import { english } from '../../unit/features/encryptionAudit/localization';
 
-const wording = { l10n: english, connections: { all: [] } };
+const wording = { connections: { all: [] } };
 const mebibyte = 1024 ** 2;
 
 function healthText(facts: HealthFacts): string {
   const configuration = { id: 'a', name: 'production', endpoints: facts.configuredEndpoints };
   const outcome = { kind: 'examined', configuration, facts, report: evaluateHealth(facts) } as const;
-  return markdownOfReport(healthReport(outcome, { wording, language: 'en' })).replaceAll('\\', '');
+  return markdownOfReport(healthReport(outcome, { wording })).replaceAll('\\', '');
 }
 
 const freeSpaceVerdict = (facts: HealthFacts) =>
   freeSpaceView(
     { plan: planFreeSpace(facts), takenAt: facts.takenAt, phase: 'planned', steps: [] },
-    { name: 'production', l10n: english, language: 'en' },
+    { name: 'production' },
   ).verdict;
 
 /** Collects the facts until the cluster is in the state that the test is about. */

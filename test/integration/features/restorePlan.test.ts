@@ -11,7 +11,6 @@ import { describeSnapshot } from '../../../src/core/snapshot';
 import { revisionBump } from '../../../src/features/snapshot/restorePlanView';
 import { type RestoreStep, restoreSteps } from '../../../src/features/snapshot/restoreSteps';
 import { type EtcdMember, type RunningEtcd, rejectsWith, startEtcd } from '../../support/etcd';
-import { english } from '../../unit/features/encryptionAudit/localization';
 
 const run = promisify(execFile);
 const written = bytesFromText('/written');
@@ -80,21 +79,18 @@ describe('a restore plan that is carried out as printed @anyEtcd', function () {
         const description = await describeSnapshot(file);
         const cluster = { name: 'test', revision: seen, hasQuorum: true, isOther: false, members: facts.members };
         const minRevision = description.status.revision + revisionBump({ description, cluster });
-        const steps = restoreSteps(
-          {
-            system: 'systemd',
-            dataDirectory: '/var/lib/etcd',
-            folder: machines.folder,
-            minRevision,
-            fileName: 'backup.db',
-            members: facts.members,
-            token: 'restored',
-            bump: revisionBump({ description, cluster }),
-            hasKubernetes: false,
-            hasNoDigest: description.digest === 'absent',
-          },
-          english,
-        );
+        const steps = restoreSteps({
+          system: 'systemd',
+          dataDirectory: '/var/lib/etcd',
+          folder: machines.folder,
+          minRevision,
+          fileName: 'backup.db',
+          members: facts.members,
+          token: 'restored',
+          bump: revisionBump({ description, cluster }),
+          hasKubernetes: false,
+          hasNoDigest: description.digest === 'absent',
+        });
         for (const step of steps) {
           const isStop = step.title.startsWith('Stop every member');
           const [, only] = /^Restore the member (member\d)$/.exec(step.title) ?? [];

@@ -7,7 +7,6 @@ import { type ClusterFacts, collectMembers, type MemberFacts } from '../../../sr
 import { problemText } from '../../../src/host/errors/problemText';
 import { type EtcdMember, type RunningEtcd, startHostileServer, withEtcd } from '../../support/etcd';
 import { freePorts } from '../../support/etcd/freePorts';
-import { english } from '../../unit/features/encryptionAudit/localization';
 
 const bytes = bytesFromText;
 
@@ -372,7 +371,7 @@ describe('facts of members @newEtcd', function () {
         const [member] = (await collectMembers(await open())).members;
         assert.ok(member?.status.value);
         assert.ok(member.metrics.problem, 'the port serves no /metrics');
-        const { sentence } = problemText(member.metrics.problem, { l10n: english, connections: { all: [] } });
+        const { sentence } = problemText(member.metrics.problem, { connections: { all: [] } });
         assert.match(sentence, /--listen-client-http-urls/);
         assert.equal(member.certificate?.value?.subject, tls && 'server');
       });

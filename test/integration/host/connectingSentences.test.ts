@@ -5,7 +5,6 @@ import type { Connection } from '../../../src/host/connections/connection';
 import { errorSubject } from '../../../src/host/errors/errorSubject';
 import { errorTexts } from '../../../src/host/errors/errorTexts';
 import { type StartEtcdOptions, startEtcd, type TestCertificates } from '../../support/etcd';
-import { english } from '../../unit/features/encryptionAudit/localization';
 
 interface Mistake {
   readonly title: string;
@@ -84,8 +83,8 @@ describe('what is said when a connection cannot be made', function () {
         };
         await assert.rejects(openEtcd({ endpoints, tls: options }), error => {
           assert.ok(isEtcdscopeError(error));
-          const subject = errorSubject(error, { all: [lab] }, english);
-          assert.match(errorTexts(english)[error.code].sentence(subject), sentence);
+          const subject = errorSubject(error, { all: [lab] });
+          assert.match(errorTexts()[error.code].sentence(subject), sentence);
           return true;
         });
       } finally {

@@ -6,7 +6,6 @@ import { checkPlan, planFreeSpace, planOf, runPlan } from '../../../src/core/ope
 import { freeSpaceView } from '../../../src/features/operations/freeSpaceView';
 import { fillQuota, rejectsWith, type StartEtcdOptions, startEtcd } from '../../support/etcd';
 import { keepWriting } from '../../support/etcd/keepWriting';
-import { english } from '../../unit/features/encryptionAudit/localization';
 
 const quota = 32 * 1024 * 1024;
 const value = new Uint8Array(500_000);
@@ -78,7 +77,7 @@ describe('freeing space', function () {
       const sizes = facts.kubernetes?.value?.resources.find(({ resource }) => resource === 'configmaps');
       assert.ok((sizes?.estimatedBytes ?? 0) < quota / 4, `${sizes?.estimatedBytes} bytes of ConfigMaps`);
       const state = { plan: planFreeSpace(facts), takenAt: 0, phase: 'planned', steps: [] } as const;
-      const { sentence, detail } = freeSpaceView(state, { name: 'test', l10n: english, language: 'en' }).verdict;
+      const { sentence, detail } = freeSpaceView(state, { name: 'test' }).verdict;
       assert.equal(sentence, 'Out of space: etcd refuses to create or update keys');
       assert.match(
         detail ?? '',
@@ -113,7 +112,7 @@ describe('freeing space', function () {
       assert.deepEqual([report.outcome, report.reason], ['done', undefined]);
       await store.put(bytesFromText('/accepted'), value);
       const state = { plan, takenAt: 0, phase: 'ended', steps: report.steps, report } as const;
-      const { verdict } = freeSpaceView(state, { name: 'test', l10n: english, language: 'en' });
+      const { verdict } = freeSpaceView(state, { name: 'test' });
       assert.match(`${verdict.level}: ${verdict.detail}`, /^warning: \S+ still does not answer\. Replace it\./);
     } finally {
       store.close();

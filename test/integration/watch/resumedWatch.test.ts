@@ -8,7 +8,6 @@ import { keptWatch, watchOf } from '../../../src/features/watch/keptWatch';
 import { WatchModel } from '../../../src/features/watch/watchModel';
 import { WatchRun, type WatchStart } from '../../../src/features/watch/watchRun';
 import { type RestorableEtcd, startEtcd, startRestorableEtcd } from '../../support/etcd';
-import { english } from '../../unit/features/encryptionAudit/localization';
 
 const prefix = bytesFromText('/resumed/');
 
@@ -22,7 +21,7 @@ function watching(store: EtcdStore | Promise<EtcdStore>, start: WatchStart) {
   const rows = () =>
     model
       .rows(model.first, model.end)
-      .map(entry => (entry.kind === 'mark' ? markText(entry.mark, english) : Buffer.from(entry.key).toString()));
+      .map(entry => (entry.kind === 'mark' ? markText(entry.mark) : Buffer.from(entry.key).toString()));
   const untilRow = async (text: string) => {
     while (!rows().includes(text)) {
       await once(changes, 'change');

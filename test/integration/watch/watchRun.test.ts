@@ -16,7 +16,6 @@ import { recentRevision } from '../../../src/host/keys/recentRevision';
 import { startDemoEtcd } from '../../support/demo/demoEtcd';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { watchersOf } from '../../support/etcd/watchers';
-import { english } from '../../unit/features/encryptionAudit/localization';
 
 const bytes = bytesFromText;
 
@@ -46,7 +45,7 @@ describe('the run of a watch on a real etcd', function () {
     const run = new WatchRun({ range: prefixRange(bytes(prefix)), model, clock: Date.now, open: async () => store });
     const ended = run.start(start);
     const rows = () => {
-      const tools = { describeChange, describeDecryptedChange, l10n: english, language: 'en', clock: () => 0 };
+      const tools = { describeChange, describeDecryptedChange, clock: () => 0 };
       return new EntryRows(tools)
         .rows(model.rows(model.first, model.end))
         .rows.map(({ event, mark }) => mark?.text ?? `${event?.change} ${event?.name} ${event?.words}`.trim());

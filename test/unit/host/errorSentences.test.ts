@@ -5,15 +5,8 @@ import { type KeyRange, prefixRange } from '../../../src/core/base/keyValue';
 import { unitedSpans } from '../../../src/core/keyspace/limitedReader';
 import type { ReadableKeyspace, WritableKeys } from '../../../src/core/keyspace/readableKeyspace';
 import type { Connection } from '../../../src/host/connections/connection';
-import type { Localization } from '../../../src/host/dialogs/messageText';
 import { errorSubject } from '../../../src/host/errors/errorSubject';
 import { errorTexts } from '../../../src/host/errors/errorTexts';
-
-/** Fills in placeholders as `vscode.l10n` does with the language that the texts are written in. */
-const english: Localization = {
-  t: (message: string, args: Record<string, string | number> = {}) =>
-    message.replace(/\{(\w+)\}/g, (placeholder, name: string) => String(args[name] ?? placeholder)),
-};
 
 const endpoint = 'https://10.0.0.1:2379';
 const production: Connection = {
@@ -21,7 +14,7 @@ const production: Connection = {
   state: { kind: 'disconnected' },
 };
 const connections = { all: [production] };
-const texts = errorTexts(english);
+const texts = errorTexts();
 const codes = Object.keys(texts) as ErrorCode[];
 
 /** VS Code shows equal messages once. */
@@ -37,16 +30,14 @@ describe('the message about a replaced cluster', () => {
         facts => new EtcdscopeError('cluster.replaced', facts),
       ),
     ];
-    const sentences = errors.map(error =>
-      texts['cluster.replaced'].sentence(errorSubject(error, { all }, english, 'en')),
-    );
+    const sentences = errors.map(error => texts['cluster.replaced'].sentence(errorSubject(error, { all })));
     assert.match(sentences[0] ?? '', /^'Production' .* was at revision 4,711 and is now at revision 17\./);
     assert.equal(new Set(sentences).size, 1, sentences.join('\n'));
   });
 });
 
 function sentenceOf(code: ErrorCode, facts: ErrorFacts): string {
-  return texts[code].sentence(errorSubject(new EtcdscopeError(code, facts), connections, english, 'en'));
+  return texts[code].sentence(errorSubject(new EtcdscopeError(code, facts), connections));
 }
 
 /** What core and host tell with each code, where a sentence has to repeat it. */
@@ -121,7 +112,7 @@ describe('error sentences', () => {
 
   it('read well without any fact', () => {
     for (const code of codes) {
-      const sentence = texts[code].sentence(errorSubject(new EtcdscopeError(code), { all: [] }, english));
+      const sentence = texts[code].sentence(errorSubject(new EtcdscopeError(code), { all: [] }));
       assert.match(sentence, /^[\p{Lu}].{12,}[.]$/u, `${code}: ${sentence}`);
       assert.doesNotMatch(sentence, /undefined|null|\{\w+\}|\bNaN\b| {2}/, `${code}: ${sentence}`);
     }
@@ -163,7 +154,7 @@ describe('error sentences', () => {
     };
     const error = new EtcdscopeError('auth.permissionDenied', { endpoint });
     assert.equal(
-      texts[error.code].sentence(errorSubject(error, { all: [limited] }, english)),
+      texts[error.code].sentence(errorSubject(error, { all: [limited] })),
       "Permission denied on 'Production' (https://10.0.0.1:2379). The user is alice. Keys that this user can read: /motd, /team/*, a … f and 1 more. Ask for a role with that permission, or connect as a different user.",
     );
   });
@@ -175,7 +166,7 @@ describe('error sentences', () => {
       const state = { kind: 'connected', reader, readable: reader, writable, version: '3.5.30' } as const;
       const connections = { all: [{ configuration: production.configuration, state }] };
       const error = new EtcdscopeError('auth.permissionDenied', { endpoint, key: '/motd', access: 'write' });
-      return texts[error.code].sentence(errorSubject(error, connections, english));
+      return texts[error.code].sentence(errorSubject(error, connections));
     };
     assert.match(
       sentenceFor([prefixRange(bytesFromText('/team/'))]),

@@ -5,7 +5,6 @@ import type { EtcdUpgradeOptions } from '../../../src/core/operations/etcdUpgrad
 import { refusedFlags } from '../../../src/core/operations/etcdUpgrade/etcdFlags';
 import { etcdUpgradeView } from '../../../src/features/inspection/etcdUpgrade/etcdUpgradeView';
 import { healthFacts, memberFacts, statusFacts, unreachable } from '../../support/healthFacts';
-import { english } from '../features/encryptionAudit/localization';
 
 /** What the view shows in addition to a report. */
 const viewed = {
@@ -47,7 +46,7 @@ describe('the check before an upgrade of etcd', () => {
       report.order.map(({ isDone }) => isDone),
       [false, true, false],
     );
-    const { sections, verdict } = etcdUpgradeView({ ...viewed, report }, english);
+    const { sections, verdict } = etcdUpgradeView({ ...viewed, report });
     const commands = sections.flatMap(section => section.commands ?? []).join();
     assert.ok(commands.includes('endpoint status') && !commands.includes('downgrade enable'), commands);
     assert.notEqual(verdict?.level, 'bad');
@@ -64,7 +63,7 @@ describe('the check before an upgrade of etcd', () => {
     }));
     const records = [1, 2, 3].map(id => ({ source: `member${id}`, members }));
     const report = check(running('3.5.36'), { to: '3.6', configurations, records });
-    const { sections, verdict } = etcdUpgradeView({ ...viewed, report }, english);
+    const { sections, verdict } = etcdUpgradeView({ ...viewed, report });
     assert.deepEqual([report.obstacles, verdict?.level], [[], 'information']);
     const commands = sections.flatMap(({ findings = [] }) => findings.flatMap(finding => finding.commands));
     assert.deepEqual(commands, ['etcdutl check v2store --data-dir=/var/lib/etcd']);

@@ -6,7 +6,6 @@ import type { EtcdscopeError } from '../../../src/core/base/errors';
 import { openSnapshot } from '../../../src/core/snapshot';
 import { formatOf } from '../../../src/core/snapshot/archive/fileFormat';
 import { snapshotTexts } from '../../../src/host/errors/texts/snapshotTexts';
-import { english } from '../features/encryptionAudit/localization';
 
 /** The beginning of a file, its format, and a part of what the user reads. */
 const files: readonly (readonly [string, string, RegExp])[] = [
@@ -27,7 +26,7 @@ async function sentenceOf(path: string): Promise<string> {
   );
   assert.equal(code, 'snapshot.notDatabase');
   const fact = (name: string) => (facts[name] === undefined ? undefined : String(facts[name]));
-  return snapshotTexts(english)[code].sentence({ cluster: '', key: '', fact });
+  return snapshotTexts()[code].sentence({ cluster: '', key: '', fact });
 }
 
 describe('files that are no snapshot', () => {

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { equalBytes } from '../../../core/base/bytes';
 import { hasCode } from '../../../core/base/errors';
@@ -36,15 +37,12 @@ export function presentTarget(uri: vscode.Uri): KeyTarget {
   }
   if (target.revision !== undefined) {
     throw vscode.FileSystemError.NoPermissions(
-      vscode.l10n.t(
-        'This is the key at revision {0}. Earlier revisions cannot be changed.',
-        numberText(target.revision),
-      ),
+      l10n.t('This is the key at revision {0}. Earlier revisions cannot be changed.', numberText(target.revision)),
     );
   }
   if (target.format !== undefined) {
     throw vscode.FileSystemError.NoPermissions(
-      vscode.l10n.t('This is a read-only view of the key. Open the key itself to change it.'),
+      l10n.t('This is a read-only view of the key. Open the key itself to change it.'),
     );
   }
   return target;

@@ -1,4 +1,5 @@
 /** File operations for keys, except reading and writing. */
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { EtcdscopeError, hasCode } from '../../../core/base/errors';
 import { type KeyValue, prefixRange } from '../../../core/base/keyValue';
@@ -48,7 +49,7 @@ export async function deleteFile(
   const { generation } = connections.find(target.connectionId) ?? {};
   if (!isRequested && copied && !isSameState(copied, stateOf(current, generation))) {
     throw vscode.FileSystemError.Unavailable(
-      vscode.l10n.t(
+      l10n.t(
         "'{0}' was not deleted: it was changed at revision {1} after its value was copied. To get the latest value, move the key again.",
         shortened(keyText(target.key)),
         numberText(current.modRevision),
@@ -57,7 +58,7 @@ export async function deleteFile(
   }
   if (!isRequested && !(await isCopiedWhole(current))) {
     throw vscode.FileSystemError.NoPermissions(
-      vscode.l10n.t(
+      l10n.t(
         "'{0}' was not deleted: a copy of its text does not contain everything that is stored. To delete the key, run Delete Key in the etcd view.",
         shortened(keyText(target.key)),
       ),
@@ -65,7 +66,7 @@ export async function deleteFile(
   }
   const { configuration } = connections.find(target.connectionId) ?? {};
   if (!(await confirmKeyDeletion(current, configuration, { canUndo: isRequested }))) {
-    throw vscode.FileSystemError.Unavailable(vscode.l10n.t('Nothing was deleted.'));
+    throw vscode.FileSystemError.Unavailable(l10n.t('Nothing was deleted.'));
   }
   await writer.delete(target.key, { expectedModRevision: current.modRevision, expectedValue: current.value });
   keyChanges.fire({ connectionId: target.connectionId, key: target.key });
@@ -84,7 +85,7 @@ export async function restoreFile(
 ): Promise<void> {
   if (!keyValue) {
     throw vscode.FileSystemError.Unavailable(
-      vscode.l10n.t('Nothing was restored: the deleted value is no longer in memory, and VS Code only has its text.'),
+      l10n.t('Nothing was restored: the deleted value is no longer in memory, and VS Code only has its text.'),
     );
   }
   const connectionId = uri.authority;
@@ -109,7 +110,7 @@ async function refuseFolder({ connections }: Services, uri: vscode.Uri): Promise
     throw vscode.FileSystemError.FileNotFound(uri);
   }
   throw vscode.FileSystemError.NoPermissions(
-    vscode.l10n.t('This folder has keys. Nothing was deleted. To delete them, run Delete Prefix in the etcd view.'),
+    l10n.t('This folder has keys. Nothing was deleted. To delete them, run Delete Prefix in the etcd view.'),
   );
 }
 
@@ -143,16 +144,16 @@ export async function copyFile(
   const reader = await connections.reader(from.authority);
   if (!source || (await reader.range({ key: source.key, countOnly: true })).count === 0) {
     throw vscode.FileSystemError.NoPermissions(
-      vscode.l10n.t('Nothing was written: only single keys can be copied, not folders.'),
+      l10n.t('Nothing was written: only single keys can be copied, not folders.'),
     );
   }
   const writer = await connections.writer(target.connectionId);
   const destination = await connections.reader(target.connectionId);
   const existingKeys = (await destination.range({ key: target.key, countOnly: true })).count;
   const { configuration } = connections.find(target.connectionId) ?? {};
-  const question = vscode.l10n.t('Copy {0} to {1}?', quoted(source.key), quoted(target.key));
+  const question = l10n.t('Copy {0} to {1}?', quoted(source.key), quoted(target.key));
   if (!(await confirmChange(question, configuration, { existingKeys }))) {
-    throw vscode.FileSystemError.Unavailable(vscode.l10n.t('Nothing was written.'));
+    throw vscode.FileSystemError.Unavailable(l10n.t('Nothing was written.'));
   }
   const copied = { from: source, to: target, mayReplace: overwrite };
   await saver.copy(copied, reader, destination, writer).catch(error => {
@@ -168,7 +169,7 @@ export async function renameFile(services: Services, from: vscode.Uri, to: vscod
   const target = presentTarget(to);
   if (from.authority !== to.authority) {
     throw vscode.FileSystemError.NoPermissions(
-      vscode.l10n.t('Keys can only be moved within one connection. Copy them to the other one instead.'),
+      l10n.t('Keys can only be moved within one connection. Copy them to the other one instead.'),
     );
   }
   const { connectionId } = target;
@@ -188,6 +189,6 @@ export async function renameFile(services: Services, from: vscode.Uri, to: vscod
   const isProduction = connections.find(connectionId)?.configuration.production === true;
   const count = isFile && !isProduction ? 1 : await confirmMove(services, connectionId, request);
   if (count === undefined || (await moveAndTell(services, connectionId, request, count)).moved === 0) {
-    throw vscode.FileSystemError.Unavailable(vscode.l10n.t('Nothing was moved.'));
+    throw vscode.FileSystemError.Unavailable(l10n.t('Nothing was moved.'));
   }
 }

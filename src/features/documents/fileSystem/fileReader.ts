@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { hasCode } from '../../../core/base/errors';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
@@ -50,6 +51,6 @@ export function requireConsent(connections: Pick<Connections, 'find'>, uri: vsco
 
 function notConnected({ configuration }: Connection): vscode.FileSystemError {
   return vscode.FileSystemError.Unavailable(
-    vscode.l10n.t("Connect to '{0}' to open its keys.", shortened(configuration.name)),
+    l10n.t("Connect to '{0}' to open its keys.", shortened(configuration.name)),
   );
 }

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type EtcdscopeError, hasCode } from '../../../core/base/errors';
 import { type EditError, isEditError } from '../../../core/kubernetes/encode/editError';
@@ -42,17 +43,14 @@ export function fileSystemError(
 /** Describes the first problem. The Problems view lists the others. */
 function objectSentence({ problems, line, column }: EditError): string {
   const [first] = problems;
-  const sentence = first ? editProblemSentence(first, vscode.l10n) : '';
+  const sentence = first ? editProblemSentence(first) : '';
   const place = { line: String(line), column: String(column), sentence };
   return problems.length > 1
-    ? vscode.l10n.t(
+    ? l10n.t(
         'Line {line}, column {column}: {sentence} {more} more in Problems. Nothing was written; your text is still in the editor.',
         { ...place, more: String(problems.length - 1) },
       )
-    : vscode.l10n.t(
-        'Line {line}, column {column}: {sentence} Nothing was written; your text is still in the editor.',
-        place,
-      );
+    : l10n.t('Line {line}, column {column}: {sentence} Nothing was written; your text is still in the editor.', place);
 }
 
 /**
@@ -63,8 +61,8 @@ function objectSentence({ problems, line, column }: EditError): string {
 function conflictSentence({ facts }: EtcdscopeError): string {
   const key = shortened(String(facts.key));
   return facts.actual === 0n
-    ? vscode.l10n.t("Your changes are not saved: '{0}' was deleted since you opened it. To create it again, save.", key)
-    : vscode.l10n.t(
+    ? l10n.t("Your changes are not saved: '{0}' was deleted since you opened it. To create it again, save.", key)
+    : l10n.t(
         "Your changes are not saved: another client changed '{0}' since you opened it. To compare, reload or overwrite, save again.",
         key,
       );
@@ -73,25 +71,25 @@ function conflictSentence({ facts }: EtcdscopeError): string {
 function editSentence({ facts }: EtcdscopeError): string | undefined {
   switch (facts.reason) {
     case 'notEditable':
-      return vscode.l10n.t('Nothing was written: only text, JSON and Kubernetes objects can be edited.');
+      return l10n.t('Nothing was written: only text, JSON and Kubernetes objects can be edited.');
     case 'notText':
-      return vscode.l10n.t(
+      return l10n.t(
         'Only UTF-8 text without control characters can be saved. Nothing was written; your text is still in the editor.',
       );
     case 'badJson':
-      return vscode.l10n.t(
+      return l10n.t(
         'The value was JSON and no longer is: see line {0}, column {1}. Nothing was written; your text is still in the editor.',
         String(facts.line),
         String(facts.column),
       );
     case 'brokenText':
-      return vscode.l10n.t('{0} Nothing was written; your text is still in the editor.', brokenSentence(facts));
+      return l10n.t('{0} Nothing was written; your text is still in the editor.', brokenSentence(facts));
     case 'notInEncoding':
-      return vscode.l10n.t(
+      return l10n.t(
         'The text has characters that its encoding lacks. Nothing was written; your text is still in the editor.',
       );
     case 'notRecognized':
-      return vscode.l10n.t(
+      return l10n.t(
         'Nothing was written: as base64, this text could not be distinguished from an ordinary word. To edit the stored value itself, run "etcd: Open As…" and choose As Stored.',
       );
     default:
@@ -121,7 +119,7 @@ export async function explainUnreadable(
     void showErrorMessage(message);
   } else if (!offered.has(connectionId)) {
     offered.add(connectionId);
-    const connect = vscode.l10n.t('Connect');
+    const connect = l10n.t('Connect');
     const show = state === 'failed' ? showErrorMessage : showInformationMessage;
     const answer = await show(message, connect);
     offered.delete(connectionId);

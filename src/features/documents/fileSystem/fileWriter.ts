@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import type { FileStat } from 'vscode';
 import * as vscode from 'vscode';
 import { RecentMap } from '../../../core/base/collections';
@@ -72,7 +73,7 @@ export class FileWriter implements Disposable {
     const target = presentTarget(uri);
     if (this.isDescription(uri, content)) {
       throw vscode.FileSystemError.NoPermissions(
-        vscode.l10n.t('Nothing was written: this text describes a binary value and is not the value itself.'),
+        l10n.t('Nothing was written: this text describes a binary value and is not the value itself.'),
       );
     }
     // Must run before the first `await`: after that, the document can have been reloaded and show a different text.
@@ -186,7 +187,7 @@ export class FileWriter implements Disposable {
       const write = {
         connectionId: target.connectionId,
         generation,
-        sentence: vscode.l10n.t('Saved {0}.', quoted(target.key)),
+        sentence: l10n.t('Saved {0}.', quoted(target.key)),
         ...singleWrite(target.key, { before: result.before, value, revision: modRevision }),
       };
       (await this.services.recentWrites()).add(write);

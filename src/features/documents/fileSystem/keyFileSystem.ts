@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { RecentMap } from '../../../core/base/collections';
 import type { Disposable } from '../../../core/base/disposable';
@@ -108,7 +109,7 @@ export class KeyFileSystem implements LoadedFileSystem, Disposable {
       if (isOpenAsNotebook(id)) {
         // The settings of a workspace can choose this editor for any key. It runs the scripts in a value at once.
         throw vscode.FileSystemError.NoPermissions(
-          vscode.l10n.t(
+          l10n.t(
             'Keys do not open as notebooks, because these can run scripts. Close this tab, and open the key with the text editor.',
           ),
         );

@@ -1,4 +1,5 @@
 import { X509Certificate } from 'node:crypto';
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { appendPlainText, shortened } from '../../../host/dialogs/messageText';
 import { durationText } from '../../../host/keys/objectDetailTexts';
@@ -56,7 +57,6 @@ function parsed(pem: string): X509Certificate | undefined {
 }
 
 function textOf({ subject, issuer, subjectAltName, validFrom, validTo, ca }: X509Certificate, now: number) {
-  const { l10n } = vscode;
   const [from, to] = [Date.parse(validFrom), Date.parse(validTo)];
   const time = (milliseconds: number) => new Date(milliseconds).toISOString().replace('.000Z', 'Z');
   const validity =

@@ -2,6 +2,7 @@
  * Explains once that VS Code's chat reads editors. An extension cannot exclude its documents from the chat: VS Code adds the
  * selection of an editor to the next prompt, and often the whole file (vscode, chatImplicitContext.ts).
  */
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { showWarningMessage } from '../../../host/dialogs/dialogs';
@@ -39,9 +40,9 @@ function readingPlaces(): readonly string[] {
 async function explain(notice: OnceNotice): Promise<void> {
   // Not after the answer: other documents can open before the user has read the message.
   await notice.given();
-  const turnOff = vscode.l10n.t('Turn Off Automatic Context');
+  const turnOff = l10n.t('Turn Off Automatic Context');
   const answer = await showWarningMessage(
-    vscode.l10n.t("VS Code's chat can add text from your editors to prompts, including the values of Secrets."),
+    l10n.t("VS Code's chat can add text from your editors to prompts, including the values of Secrets."),
     turnOff,
   );
   if (answer === turnOff) {

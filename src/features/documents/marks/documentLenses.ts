@@ -1,4 +1,5 @@
 /** Code lenses of documents: what happened to the key or the cluster, and a command that shows the data of a Secret. */
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { type EtcdscopeError, isOutage } from '../../../core/base/errors';
@@ -81,14 +82,14 @@ function commandForNews(uri: vscode.Uri, news: KeyNews): vscode.Command {
     const revision = numberText(news.revision);
     return {
       title: news.isRestored
-        ? vscode.l10n.t('$(warning)\u00a0Cluster restored or replaced · Compare')
-        : vscode.l10n.t('$(warning)\u00a0Changed by another client · Compare'),
+        ? l10n.t('$(warning)\u00a0Cluster restored or replaced · Compare')
+        : l10n.t('$(warning)\u00a0Changed by another client · Compare'),
       tooltip: news.isRestored
-        ? vscode.l10n.t(
+        ? l10n.t(
             'The cluster was restored from a backup or replaced, and the key is at revision {0} now. Click to compare your text with the current value.',
             revision,
           )
-        : vscode.l10n.t(
+        : l10n.t(
             'Another client changed the key at revision {0}. Click to compare your text with the current value.',
             revision,
           ),
@@ -100,12 +101,12 @@ function commandForNews(uri: vscode.Uri, news: KeyNews): vscode.Command {
   return {
     title:
       news.kind === 'expired'
-        ? vscode.l10n.t('$(warning)\u00a0Deleted with its lease · Show History')
-        : vscode.l10n.t('$(warning)\u00a0Deleted · Show History'),
+        ? l10n.t('$(warning)\u00a0Deleted with its lease · Show History')
+        : l10n.t('$(warning)\u00a0Deleted · Show History'),
     tooltip:
       news.kind === 'expired'
-        ? vscode.l10n.t('The key no longer exists: its lease expired or was revoked')
-        : vscode.l10n.t('The key no longer exists'),
+        ? l10n.t('The key no longer exists: its lease expired or was revoked')
+        : l10n.t('The key no longer exists'),
     command: commands.showHistory,
     arguments: [{ connectionId, key }],
   };
@@ -115,11 +116,9 @@ function commandForOutage(connectionId: string, { code }: EtcdscopeError): vscod
   return {
     title:
       code === 'cluster.noLeader'
-        ? vscode.l10n.t('$(error)\u00a0Quorum lost, value may be outdated · Show Members')
-        : vscode.l10n.t('$(error)\u00a0Cluster not reachable · Show Members'),
-    tooltip: vscode.l10n.t(
-      'Changes cannot be saved. They stay in the editor: save them when the cluster is available again.',
-    ),
+        ? l10n.t('$(error)\u00a0Quorum lost, value may be outdated · Show Members')
+        : l10n.t('$(error)\u00a0Cluster not reachable · Show Members'),
+    tooltip: l10n.t('Changes cannot be saved. They stay in the editor: save them when the cluster is available again.'),
     command: commands.showDashboard,
     arguments: [{ connectionId }],
   };
@@ -133,7 +132,7 @@ function lensOfSecret(bases: DocumentStates, document: vscode.TextDocument): rea
   return data
     ? [
         new vscode.CodeLens(document.lineAt(document.positionAt(data.index)).range, {
-          title: vscode.l10n.t('Show Decoded Data'),
+          title: l10n.t('Show Decoded Data'),
           command: commands.showDecodedData,
           arguments: [document.uri],
         }),

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import type { EtcdscopeError } from '../../../core/base/errors';
@@ -24,7 +25,7 @@ const priority = 101;
 export function showDocumentStatus({ connections }: Services, bases: DocumentStates): Disposable {
   const disposables = new DisposableStore();
   const item = disposables.add(
-    new StatusBarEntry('etcdscope.document', vscode.l10n.t('etcd Key'), vscode.StatusBarAlignment.Right, priority),
+    new StatusBarEntry('etcdscope.document', l10n.t('etcd Key'), vscode.StatusBarAlignment.Right, priority),
   );
   const update = () => {
     const document = vscode.window.activeTextEditor?.document;
@@ -88,7 +89,7 @@ export function nameClusterOfTabs(connections: Connections): Disposable {
 
 function clusterText({ configuration }: Connection): string {
   const { name, production } = configuration;
-  return production ? vscode.l10n.t('PRODUCTION: {0}', name) : vscode.l10n.t('Connection: {0}', name);
+  return production ? l10n.t('PRODUCTION: {0}', name) : l10n.t('Connection: {0}', name);
 }
 
 function textOf(
@@ -101,14 +102,12 @@ function textOf(
   const parts = [`${name}${snapshotMark(connection, uri)}`];
   if (facts) {
     parts.push(
-      facts.keyValue
-        ? vscode.l10n.t('Revision {0}', numberText(facts.keyValue.modRevision))
-        : vscode.l10n.t('New Key, Not Saved'),
+      facts.keyValue ? l10n.t('Revision {0}', numberText(facts.keyValue.modRevision)) : l10n.t('New Key, Not Saved'),
       [layersText(facts.layers ?? []), formatOf(facts)].filter(Boolean).join(' › '),
       ...formOf(uri),
     );
     if (!facts.isEditable || !isPermitted || uri.query !== '' || connection?.configuration.readOnly) {
-      parts.push(vscode.l10n.t('Read-Only'));
+      parts.push(l10n.t('Read-Only'));
     }
   }
   return parts.join(' · ');
@@ -117,51 +116,51 @@ function textOf(
 function newsText(news: KeyNews): string {
   switch (news.kind) {
     case 'changed':
-      return vscode.l10n.t('Outdated');
+      return l10n.t('Outdated');
     case 'deleted':
-      return vscode.l10n.t('Deleted');
+      return l10n.t('Deleted');
     case 'expired':
-      return vscode.l10n.t('Deleted With Its Lease');
+      return l10n.t('Deleted With Its Lease');
   }
 }
 
 function outageText({ code }: EtcdscopeError): string {
-  return code === 'cluster.noLeader' ? vscode.l10n.t('Quorum Lost') : vscode.l10n.t('Not Reachable');
+  return code === 'cluster.noLeader' ? l10n.t('Quorum Lost') : l10n.t('Not Reachable');
 }
 
 function readOnlyText(connection: Connection): string {
   const file = openedFile(connection);
   if (!file) {
-    return vscode.l10n.t('read-only');
+    return l10n.t('read-only');
   }
   const revision = numberText(file.revision);
   return connection.configuration.snapshot?.log
-    ? vscode.l10n.t('read-only write-ahead log up to revision {0}', revision)
-    : vscode.l10n.t('read-only snapshot of revision {0}', revision);
+    ? l10n.t('read-only write-ahead log up to revision {0}', revision)
+    : l10n.t('read-only snapshot of revision {0}', revision);
 }
 
 function editingText({ isEditable, form, protection }: DocumentFacts, { uri, isPermitted }: DocumentContext): string {
   const { format, revision } = targetFromUri(uri);
   if (!isPermitted) {
-    return vscode.l10n.t('Cannot be edited: your user has no write permission for this key');
+    return l10n.t('Cannot be edited: your user has no write permission for this key');
   }
   if (revision !== undefined) {
-    return vscode.l10n.t('Cannot be edited: this is an earlier revision');
+    return l10n.t('Cannot be edited: this is an earlier revision');
   }
   if (format !== undefined) {
-    return vscode.l10n.t('Cannot be edited in this view: open the key itself');
+    return l10n.t('Cannot be edited in this view: open the key itself');
   }
   if (isEditable) {
-    return vscode.l10n.t('Can be edited');
+    return l10n.t('Can be edited');
   }
   if (form?.messageType && !protection) {
-    return vscode.l10n.t('Cannot be edited: saving could lose data, see the first line');
+    return l10n.t('Cannot be edited: saving could lose data, see the first line');
   }
   return protection?.kind === 'locked'
-    ? vscode.l10n.t('Cannot be edited: the value is encrypted and could not be decrypted')
+    ? l10n.t('Cannot be edited: the value is encrypted and could not be decrypted')
     : protection
-      ? vscode.l10n.t('Cannot be edited: it is unknown how the API server encrypts the value')
-      : vscode.l10n.t('Cannot be edited: only text, JSON and Kubernetes objects can');
+      ? l10n.t('Cannot be edited: it is unknown how the API server encrypts the value')
+      : l10n.t('Cannot be edited: only text, JSON and Kubernetes objects can');
 }
 
 /** Returns the revision of a file whose keyspace the document is from, which is shown next to its name. */
@@ -174,13 +173,13 @@ function snapshotMark(connection: Connection | undefined, uri: vscode.Uri): stri
 function formOf(uri: vscode.Uri): readonly string[] {
   switch (targetFromUri(uri).format) {
     case 'yaml':
-      return [vscode.l10n.t('as YAML')];
+      return [l10n.t('as YAML')];
     case 'json':
-      return [vscode.l10n.t('as JSON')];
+      return [l10n.t('as JSON')];
     case 'hex':
-      return [vscode.l10n.t('Hex Dump')];
+      return [l10n.t('Hex Dump')];
     case 'structure':
-      return [vscode.l10n.t('Wire Structure')];
+      return [l10n.t('Wire Structure')];
     case undefined:
       return [];
   }
@@ -199,14 +198,14 @@ function formatOf({ format, form, kind: storedKind, atRest }: DocumentFacts): st
       return kind ?? 'CBOR';
     case 'encrypted':
       return atRest
-        ? vscode.l10n.t('Encrypted: {0}', [atRest.provider, atRest.version].map(nameText).join(' '))
-        : vscode.l10n.t('Encrypted');
+        ? l10n.t('Encrypted: {0}', [atRest.provider, atRest.version].map(nameText).join(' '))
+        : l10n.t('Encrypted');
     case 'protobuf':
-      return form?.messageType ? nameText(form.messageType.name) : vscode.l10n.t('Protobuf');
+      return form?.messageType ? nameText(form.messageType.name) : l10n.t('Protobuf');
     case 'text':
-      return vscode.l10n.t('Text');
+      return l10n.t('Text');
     case 'binary':
-      return vscode.l10n.t('Binary');
+      return l10n.t('Binary');
   }
 }
 
@@ -225,25 +224,22 @@ function tooltipOf(
   const lines: string[] = [];
   if (connection) {
     const { name, production, readOnly } = connection.configuration;
-    const marks = [
-      ...(production ? [vscode.l10n.t('production')] : []),
-      ...(readOnly ? [readOnlyText(connection)] : []),
-    ];
+    const marks = [...(production ? [l10n.t('production')] : []), ...(readOnly ? [readOnlyText(connection)] : [])];
     lines.push([`${name} (${placeOf(connection.configuration)})`, ...marks].join(', '));
   }
   if (facts?.keyValue) {
     const { createRevision, modRevision, version, lease } = facts.keyValue;
     lines.push(
       // The write-ahead log can begin after the key was created.
-      ...(version === 0n ? [] : [vscode.l10n.t('Created at revision {0}', numberText(createRevision))]),
-      vscode.l10n.t('Changed at revision {0}', numberText(modRevision)),
+      ...(version === 0n ? [] : [l10n.t('Created at revision {0}', numberText(createRevision))]),
+      l10n.t('Changed at revision {0}', numberText(modRevision)),
       ...(news?.kind === 'changed' && !news.isRestored
-        ? [vscode.l10n.t('Changed by another client at revision {0} in the meantime', numberText(news.revision))]
+        ? [l10n.t('Changed by another client at revision {0} in the meantime', numberText(news.revision))]
         : []),
-      ...(version === 0n ? [] : [vscode.l10n.t('Version {0}', numberText(version))]),
-      lease === 0n ? vscode.l10n.t('No lease') : vscode.l10n.t('Lease {0}', leaseText(lease)),
+      ...(version === 0n ? [] : [l10n.t('Version {0}', numberText(version))]),
+      lease === 0n ? l10n.t('No lease') : l10n.t('Lease {0}', leaseText(lease)),
       sizeText(facts.size),
-      ...(facts.managedFields === 'hidden' ? [vscode.l10n.t('managedFields are hidden')] : []),
+      ...(facts.managedFields === 'hidden' ? [l10n.t('managedFields are hidden')] : []),
       ...(connection?.configuration.readOnly ? [] : [editingText(facts, context)]),
     );
   }
@@ -253,14 +249,14 @@ function tooltipOf(
 /** Returns the size, with the exact number for users who compare it with a limit: `7.5 KiB (7,719 bytes)`. */
 function sizeText(size: number): string {
   const text = quantityText(size, 'bytes', textLanguage);
-  return size < 1024 ? text : vscode.l10n.t('{0} ({1} bytes)', text, numberText(size));
+  return size < 1024 ? text : l10n.t('{0} ({1} bytes)', text, numberText(size));
 }
 
 function revealCommand(uri: vscode.Uri): vscode.Command {
   const { connectionId, key } = targetFromUri(uri);
   return {
     command: commands.revealInTree,
-    title: vscode.l10n.t('Reveal in etcd View'),
+    title: l10n.t('Reveal in etcd View'),
     arguments: [{ connectionId, key }],
   };
 }

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { leaseText } from '../../../core/base/keyValue';
@@ -19,7 +20,7 @@ const priority = 102;
 export function showLeaseStatus({ connections, log }: Services, bases: DocumentStates): Disposable {
   const disposables = new DisposableStore();
   const entry = disposables.add(
-    new StatusBarEntry('etcdscope.lease', vscode.l10n.t('etcd Lease'), vscode.StatusBarAlignment.Right, priority),
+    new StatusBarEntry('etcdscope.lease', l10n.t('etcd Lease'), vscode.StatusBarAlignment.Right, priority),
   );
   let followed: { readonly id: bigint; readonly connectionId: string } | undefined;
   let timer: NodeJS.Timeout | undefined;
@@ -70,13 +71,13 @@ function show(entry: StatusBarEntry, { id, remaining, granted }: Lease): void {
   const time = durationText(remaining * 1000);
   entry.show({
     icon: 'watch',
-    text: vscode.l10n.t('Expires in {0}', time),
-    tooltip: vscode.l10n.t(
+    text: l10n.t('Expires in {0}', time),
+    tooltip: l10n.t(
       'etcd deletes this key in {0}, unless a client renews lease {1} (TTL {2}). Click to change the time.',
       time,
       leaseText(id),
       durationText(granted * 1000),
     ),
-    command: { command: commands.setTimeToLive, title: vscode.l10n.t('Set Time to Live') },
+    command: { command: commands.setTimeToLive, title: l10n.t('Set Time to Live') },
   });
 }

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { hasCode } from '../../../core/base/errors';
@@ -37,7 +38,7 @@ export function markProtection(bases: DocumentStates, permissions: EditPermissio
     ),
   );
 
-  const name = vscode.l10n.t('etcd Value Encrypted at Rest');
+  const name = l10n.t('etcd Value Encrypted at Rest');
   const item = disposables.add(
     new StatusBarEntry('etcdscope.protection', name, vscode.StatusBarAlignment.Right, priority),
   );
@@ -63,42 +64,37 @@ export function markProtection(bases: DocumentStates, permissions: EditPermissio
 
 function statusText(protection: Protection): string {
   return protection.kind === 'opened'
-    ? vscode.l10n.t('Decrypted: {0}', nameText(protection.keyName))
-    : vscode.l10n.t('Encrypted: {0}', nameText(protection.keyName));
+    ? l10n.t('Decrypted: {0}', nameText(protection.keyName))
+    : l10n.t('Encrypted: {0}', nameText(protection.keyName));
 }
 
 function tooltipOf(protection: Protection): string {
   const names = namesOf(protection);
   if (protection.kind === 'locked') {
-    return [
-      vscode.l10n.t('Encrypted at rest by {0}, not decrypted', names),
-      vscode.l10n.t('Click to show the raw bytes'),
-    ].join('\n');
+    return [l10n.t('Encrypted at rest by {0}, not decrypted', names), l10n.t('Click to show the raw bytes')].join('\n');
   }
   return [
-    vscode.l10n.t('Encrypted at rest by {0}, decrypted on this machine', names),
-    ...(protection.isAuthenticated ? [] : [vscode.l10n.t('AES-CBC does not detect modified values')]),
+    l10n.t('Encrypted at rest by {0}, decrypted on this machine', names),
+    ...(protection.isAuthenticated ? [] : [l10n.t('AES-CBC does not detect modified values')]),
     ...(protection.isStale
       ? [
           protection.writesPlain
-            ? vscode.l10n.t('The API server now stores this resource as plaintext')
-            : vscode.l10n.t('The API server now encrypts with a different key'),
+            ? l10n.t('The API server now stores this resource as plaintext')
+            : l10n.t('The API server now encrypts with a different key'),
         ]
       : []),
     savingText(protection),
-    vscode.l10n.t('Click to show the raw bytes'),
+    l10n.t('Click to show the raw bytes'),
   ].join('\n');
 }
 
 function savingText({ canSeal, writesPlain }: Protection & { readonly kind: 'opened' }): string {
   if (!canSeal) {
-    return vscode.l10n.t('Cannot be saved: it is unknown how the API server encrypts it');
+    return l10n.t('Cannot be saved: it is unknown how the API server encrypts it');
   }
   return writesPlain
-    ? vscode.l10n.t('When you save, you are asked whether to keep the value encrypted')
-    : vscode.l10n.t(
-        'When you save, the value is encrypted with the first provider and key of the EncryptionConfiguration',
-      );
+    ? l10n.t('When you save, you are asked whether to keep the value encrypted')
+    : l10n.t('When you save, the value is encrypted with the first provider and key of the EncryptionConfiguration');
 }
 
 function lensesOf(uri: vscode.Uri, protection: Protection, needsPermission: boolean): vscode.CodeLens[] {
@@ -110,11 +106,11 @@ function lensesOf(uri: vscode.Uri, protection: Protection, needsPermission: bool
     const name = withoutIcons(nameText(protection.keyName));
     const title = protection.isStale
       ? protection.writesPlain
-        ? vscode.l10n.t('$(unlock)\u00a0Decrypted · {0} · new writes are plaintext', name)
-        : vscode.l10n.t('$(unlock)\u00a0Decrypted · {0} · old key', name)
-      : vscode.l10n.t('$(unlock)\u00a0Decrypted · {0}', name);
+        ? l10n.t('$(unlock)\u00a0Decrypted · {0} · new writes are plaintext', name)
+        : l10n.t('$(unlock)\u00a0Decrypted · {0} · old key', name)
+      : l10n.t('$(unlock)\u00a0Decrypted · {0}', name);
     const edit = {
-      title: vscode.l10n.t('$(edit)\u00a0Edit Decrypted Value…'),
+      title: l10n.t('$(edit)\u00a0Edit Decrypted Value…'),
       command: commands.editDecryptedValue,
       arguments: [uri],
     };
@@ -127,7 +123,7 @@ function lensesOf(uri: vscode.Uri, protection: Protection, needsPermission: bool
     ...(needsFile
       ? [
           lens({
-            title: vscode.l10n.t('$(key)\u00a0Choose EncryptionConfiguration…'),
+            title: l10n.t('$(key)\u00a0Choose EncryptionConfiguration…'),
             command: commands.setEncryptionConfiguration,
             arguments: [{ connectionId }],
           }),
@@ -136,7 +132,7 @@ function lensesOf(uri: vscode.Uri, protection: Protection, needsPermission: bool
     ...(needsPlugin
       ? [
           lens({
-            title: vscode.l10n.t("$(plug)\u00a0Set KMS Plugin '{0}'…", withoutIcons(shortened(keyName))),
+            title: l10n.t("$(plug)\u00a0Set KMS Plugin '{0}'…", withoutIcons(shortened(keyName))),
             command: commands.setKmsPlugin,
             arguments: [{ connectionId, plugin: keyName }],
           }),
@@ -152,7 +148,7 @@ const ofPlugins = ['encryption.kmsRequired', 'encryption.kmsFailed'] as const;
 function showRawBytes(uri: vscode.Uri): vscode.Command {
   const { connectionId, key } = targetFromUri(uri);
   return {
-    title: vscode.l10n.t('Show Raw Bytes at Rest'),
+    title: l10n.t('Show Raw Bytes at Rest'),
     command: commands.showRawBytes,
     arguments: [{ connectionId, key }],
   };
@@ -161,6 +157,6 @@ function showRawBytes(uri: vscode.Uri): vscode.Command {
 function namesOf({ provider, version, keyName }: Protection): string {
   const names = { provider, version, key: shortened(keyName) };
   return provider === 'kms'
-    ? vscode.l10n.t("the plugin '{key}' (kms {version})", names)
-    : vscode.l10n.t("the key '{key}' ({provider} {version})", names);
+    ? l10n.t("the plugin '{key}' (kms {version})", names)
+    : l10n.t("the key '{key}' ({provider} {version})", names);
 }

@@ -1,8 +1,10 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { Disposable } from '../../../core/base/disposable';
 import { type GuessedLanguage, guessLanguage } from '../../../core/kubernetes/text/guessLanguage';
 import { shortened } from '../../../host/dialogs/messageText';
 import { binaryLanguage } from '../../../host/ids';
+import { numberText } from '../../../host/numberText';
 import { isSecret } from '../../../host/values/documentFormat';
 import type { DocumentStates } from '../documentStates';
 import { followDocuments, isKeyDocument } from '../openDocuments';
@@ -96,7 +98,7 @@ export function documentSymbols(document: vscode.TextDocument): vscode.DocumentS
 
 function symbolOf(entry: OutlineEntry, document: vscode.TextDocument): vscode.DocumentSymbol {
   const { line, endLine, column, endColumn, kind, value, children } = entry;
-  const name = kind === 'rest' ? vscode.l10n.t('Only the first {0} fields are listed', maxEntries) : entry.name;
+  const name = kind === 'rest' ? l10n.t('Only the first {0} fields are listed', numberText(maxEntries)) : entry.name;
   const selection = new vscode.Range(line, column, line, endColumn);
   const range = new vscode.Range(selection.start, document.lineAt(endLine).range.end);
   const detail = kind === 'scalar' && value !== name ? value.slice(0, maxDetail) : '';

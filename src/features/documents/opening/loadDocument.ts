@@ -1,4 +1,5 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
+import type * as vscode from 'vscode';
 import { bytesFromText, emptyBytes } from '../../../core/base/bytes';
 import { hasCode } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';
@@ -10,7 +11,6 @@ import { readWritePermissions } from '../../../host/connections/writePermissions
 import { shortened } from '../../../host/dialogs/messageText';
 import { type DocumentFormat, targetFromUri } from '../../../host/keys/keyUri';
 import { loadKubernetes, loadKubernetesThread } from '../../../host/lazy';
-import { localization } from '../../../host/numberText';
 import type { Services } from '../../../host/services';
 import { isObjectKey, type ObjectForm } from '../../../host/values/documentFormat';
 import { loadMessageType } from '../../../host/values/messageTypes';
@@ -37,7 +37,7 @@ export async function renderKey(
     { decodeValue, renderYaml, renderHex, textOfBytes },
     { decodeContentInThread, renderInThread, textOfMessageInThread },
   ] = await Promise.all([loadKubernetes(), loadKubernetesThread()]);
-  const tools = { renderYaml, renderHex, textOfBytes, renderInThread, l10n: localization };
+  const tools = { renderYaml, renderHex, textOfBytes, renderInThread };
   const decoded = await (form.isStored || format === 'hex' ? decodeValue : decodeContentInThread)(key, plaintext);
   const locked = protection?.kind === 'locked' ? await whyLocked(protection.error, connections) : undefined;
   const { renderValue, withoutManyBrackets } = await import('./renderDocument');
@@ -57,11 +57,11 @@ export async function renderKey(
           ? `\n${await renderInThread(decoded, 'yaml')}`
           : '';
       return {
-        ...renderMessage({ ...message, text: message.text + stored }, type, form, localization),
+        ...renderMessage({ ...message, text: message.text + stored }, type, form),
         ...(layers && { layers }),
       };
     }
-    const otherType = type && vscode.l10n.t('It cannot be read as {0}, the type of its prefix.', shortened(type.name));
+    const otherType = type && l10n.t('It cannot be read as {0}, the type of its prefix.', shortened(type.name));
     return renderValue(key, decoded, form, tools, locked ?? otherType);
   };
   const rendered = await withoutManyBrackets(await render(), decoded, tools);
@@ -72,7 +72,7 @@ export async function renderKey(
 /** Returns why a value is not decrypted, in a sentence that does not repeat the name of its document. */
 async function whyLocked(error: unknown, connections: Connections): Promise<string> {
   if (error === undefined) {
-    return vscode.l10n.t('To decrypt it, set the EncryptionConfiguration of the API server for this connection.');
+    return l10n.t('To decrypt it, set the EncryptionConfiguration of the API server for this connection.');
   }
   const { errorSentence } = await import('../../../host/errors/errorSentences');
   return errorSentence(error, connections);
@@ -141,7 +141,7 @@ async function newDocument(key: Uint8Array, text: string, form: ObjectForm): Pro
   if (type) {
     // A message with required fields cannot be empty.
     const empty = await (await loadKubernetesThread()).textOfMessageInThread(emptyBytes, type);
-    return renderMessage(empty ?? { text: '\n' }, type, form, localization);
+    return renderMessage(empty ?? { text: '\n' }, type, form);
   }
   return {
     content: bytesFromText(text),

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { RecentMap } from '../../../core/base/collections';
 import { EtcdscopeError } from '../../../core/base/errors';
@@ -69,7 +70,7 @@ export function chooseForm(
   form: ChosenForm,
 ): boolean {
   if (findOpenDocument(uri.with({ query: '' }).toString())?.isDirty) {
-    void showInformationMessage(vscode.l10n.t('Save or revert your changes first: the document must be read again.'));
+    void showInformationMessage(l10n.t('Save or revert your changes first: the document must be read again.'));
     return false;
   }
   forms.choose(uri, form);

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { layersText } from '../../../core/kubernetes/layers/layer';
 import { describeRegistryKey } from '../../../core/kubernetes/registryPath';
@@ -40,7 +41,7 @@ export interface OpenAsParts {
 export async function openAs({ services, forms, fileSystem }: OpenAsParts, given: unknown): Promise<void> {
   const target = givenTarget(given);
   if (!target) {
-    void showInformationMessage(vscode.l10n.t('Open a key or select one in the etcd view first.'));
+    void showInformationMessage(l10n.t('Open a key or select one in the etcd view first.'));
     return;
   }
   const { key, revision } = target;
@@ -55,7 +56,7 @@ export async function openAs({ services, forms, fileSystem }: OpenAsParts, given
     const own = message ? undefined : mode === 'text' ? 'text' : decoded.object === undefined ? 'hex' : language;
     const isBinary = revision === undefined && isEditableAsBytes(decoded);
     const items = [
-      ...(message ? [{ label: type.name, description: vscode.l10n.t('the key itself'), form: {} }] : []),
+      ...(message ? [{ label: type.name, description: l10n.t('the key itself'), form: {} }] : []),
       ...itemsFor(formatsOf(decoded), own, decoded.layers !== undefined),
       ...(message || (isEditableAsBytes(decoded) && !describeRegistryKey(key)) ? [messageItem()] : []),
       ...(isBinary ? [...notationItems(), encodingItem(), messagePackItem()] : []),
@@ -63,8 +64,8 @@ export async function openAs({ services, forms, fileSystem }: OpenAsParts, given
       ...(isSecret(decoded) ? [decodedDataItem()] : []),
     ];
     const picked = await showQuickPick(items, {
-      title: vscode.l10n.t('Open As'),
-      placeHolder: vscode.l10n.t('Choose how to show the value'),
+      title: l10n.t('Open As'),
+      placeHolder: l10n.t('Choose how to show the value'),
     });
     if (picked?.isDecodedData) {
       await vscode.commands.executeCommand(commands.showDecodedData, target);
@@ -90,47 +91,47 @@ export async function openAs({ services, forms, fileSystem }: OpenAsParts, given
 }
 
 function decodedDataItem(): FormatItem {
-  return { label: vscode.l10n.t('Decoded Data'), description: vscode.l10n.t('masked values'), isDecodedData: true };
+  return { label: l10n.t('Decoded Data'), description: l10n.t('masked values'), isDecodedData: true };
 }
 
 function notationItems(): readonly FormatItem[] {
-  const description = vscode.l10n.t('to edit the bytes');
+  const description = l10n.t('to edit the bytes');
   return [
-    { label: vscode.l10n.t('Hexadecimal'), description, form: { notation: 'hex' } },
+    { label: l10n.t('Hexadecimal'), description, form: { notation: 'hex' } },
     { label: 'Base64', description, form: { notation: 'base64' } },
   ];
 }
 
 function encodingItem(): FormatItem {
   return {
-    label: vscode.l10n.t('Text in Another Encoding…'),
-    description: vscode.l10n.t('saved in the same encoding'),
+    label: l10n.t('Text in Another Encoding…'),
+    description: l10n.t('saved in the same encoding'),
     needsEncoding: true,
   };
 }
 
 function messageItem(): FormatItem {
   return {
-    label: vscode.l10n.t('Protobuf Message…'),
-    description: vscode.l10n.t('with the names of a .proto file'),
+    label: l10n.t('Protobuf Message…'),
+    description: l10n.t('with the names of a .proto file'),
     needsType: true,
     form: {},
   };
 }
 
 function messagePackItem(): FormatItem {
-  return { label: 'MessagePack', description: vscode.l10n.t('as JSON'), form: { notation: 'messagePack' } };
+  return { label: 'MessagePack', description: l10n.t('as JSON'), form: { notation: 'messagePack' } };
 }
 
 /** Switches between the content of a packed value and the stored bytes. */
 function layersItem(layers: string, isStored: boolean): FormatItem {
   return isStored
     ? {
-        label: vscode.l10n.t('Content'),
-        description: vscode.l10n.t('unpacked from {0}', layers),
+        label: l10n.t('Content'),
+        description: l10n.t('unpacked from {0}', layers),
         form: { isStored: false },
       }
-    : { label: vscode.l10n.t('As Stored'), description: layers, form: { isStored: true } };
+    : { label: l10n.t('As Stored'), description: layers, form: { isStored: true } };
 }
 
 function itemsFor(
@@ -138,17 +139,17 @@ function itemsFor(
   own: DocumentFormat | 'text' | undefined,
   isPacked: boolean,
 ): readonly FormatItem[] {
-  const readOnly = vscode.l10n.t('read-only');
+  const readOnly = l10n.t('read-only');
   const labels: Readonly<Record<DocumentFormat, string>> = {
-    yaml: vscode.l10n.t('YAML'),
-    json: vscode.l10n.t('JSON'),
-    hex: vscode.l10n.t('Hex Dump'),
-    structure: vscode.l10n.t('Wire Structure'),
+    yaml: l10n.t('YAML'),
+    json: l10n.t('JSON'),
+    hex: l10n.t('Hex Dump'),
+    structure: l10n.t('Wire Structure'),
   };
-  const asStored: FormatItem = { label: vscode.l10n.t('As Stored'), description: vscode.l10n.t('the key itself') };
+  const asStored: FormatItem = { label: l10n.t('As Stored'), description: l10n.t('the key itself') };
   const others = formats.map(format =>
     format === own
-      ? { label: labels[format], description: vscode.l10n.t('the key itself') }
+      ? { label: labels[format], description: l10n.t('the key itself') }
       : { label: labels[format], description: readOnly, format },
   );
   return own === 'text' && !isPacked ? [asStored, ...others] : others;

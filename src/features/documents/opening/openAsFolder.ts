@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { emptyBytes } from '../../../core/base/bytes';
 import { folderFromPrefix } from '../../../core/keyspace/keyPath';
@@ -13,7 +14,7 @@ import { rememberFolder } from './openedFolder';
 
 /** Adds a directory of keys, or a whole connection, to the folders of the workspace. */
 export async function openAsFolder(services: DocumentServices, row: unknown): Promise<void> {
-  const title = vscode.l10n.t('Open as Folder');
+  const title = l10n.t('Open as Folder');
   const connection = await chooseConnection(services, row, { title });
   if (!connection) {
     return;
@@ -22,7 +23,7 @@ export async function openAsFolder(services: DocumentServices, row: unknown): Pr
   const prefix = isPrefixTarget(row) ? row.prefix : emptyBytes;
   const path = folderFromPrefix(prefix);
   if (path === undefined) {
-    void showInformationMessage(vscode.l10n.t('Only directories that end with a slash can be opened as a folder.'));
+    void showInformationMessage(l10n.t('Only directories that end with a slash can be opened as a folder.'));
     return;
   }
   const uri = vscode.Uri.from({ scheme: keyScheme, authority, path });
@@ -32,7 +33,7 @@ export async function openAsFolder(services: DocumentServices, row: unknown): Pr
     return;
   }
   if (openDocuments().some(({ isDirty }) => isDirty)) {
-    void showInformationMessage(vscode.l10n.t('Save or revert your changes first: VS Code can reload the window.'));
+    void showInformationMessage(l10n.t('Save or revert your changes first: VS Code can reload the window.'));
     return;
   }
   if (!(await isConfirmed(folders))) {
@@ -50,7 +51,6 @@ export async function openAsFolder(services: DocumentServices, row: unknown): Pr
  * is missing.
  */
 async function isConfirmed(folders: readonly vscode.WorkspaceFolder[]): Promise<boolean> {
-  const { l10n } = vscode;
   const notes = [
     ...(vscode.workspace.workspaceFile
       ? []

@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import { showQuickPick } from '../../../host/dialogs/dialogs';
 import { shortened } from '../../../host/dialogs/messageText';
 import { fromEncoding } from '../../../host/values/textEncoding';
@@ -43,8 +43,8 @@ export async function pickEncoding(value: Uint8Array): Promise<ChosenForm | unde
     }),
   );
   const picked = await showQuickPick(items, {
-    title: vscode.l10n.t('Text in Another Encoding'),
-    placeHolder: vscode.l10n.t('Choose the encoding in which you can read the text'),
+    title: l10n.t('Text in Another Encoding'),
+    placeHolder: l10n.t('Choose the encoding in which you can read the text'),
   });
   return picked && { encoding: picked.encoding };
 }

@@ -1,4 +1,5 @@
 import { basename } from 'node:path';
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { textFromBytes } from '../../../core/base/bytes';
 import { yieldIfDue } from '../../../core/base/yieldIfDue';
@@ -19,7 +20,7 @@ const maxOffered = 200;
  * @throws EtcdscopeError `file.unreadable`.
  */
 export async function pickMessageType(key: Uint8Array, content: Uint8Array): Promise<boolean> {
-  const title = vscode.l10n.t('Open as Protobuf Message');
+  const title = l10n.t('Open as Protobuf Message');
   const file = await pickFile(title);
   const message = file && (await pickMessage(title, file, await loadSchemaFile(file), content));
   const prefix = message ? await askPrefix(title, key, message) : undefined;
@@ -44,7 +45,7 @@ async function pickFile(title: string): Promise<string | undefined> {
     ...inWorkspace.flatMap(uris => uris.map(({ fsPath }) => fsPath).sort()),
   ]);
   const other = {
-    label: vscode.l10n.t('Choose a File…'),
+    label: l10n.t('Choose a File…'),
     iconPath: new vscode.ThemeIcon('folder-opened'),
     alwaysShow: true,
     file: undefined,
@@ -55,7 +56,7 @@ async function pickFile(title: string): Promise<string | undefined> {
     iconPath: new vscode.ThemeIcon('file'),
     file,
   }));
-  const placeHolder = vscode.l10n.t('Choose the .proto file or the descriptor set that defines the message');
+  const placeHolder = l10n.t('Choose the .proto file or the descriptor set that defines the message');
   const picked =
     items.length === 0
       ? other
@@ -63,7 +64,7 @@ async function pickFile(title: string): Promise<string | undefined> {
   if (picked !== other) {
     return picked?.file;
   }
-  const [uri] = (await vscode.window.showOpenDialog({ title: placeHolder, openLabel: vscode.l10n.t('Choose') })) ?? [];
+  const [uri] = (await vscode.window.showOpenDialog({ title: placeHolder, openLabel: l10n.t('Choose') })) ?? [];
   return uri?.fsPath;
 }
 
@@ -80,23 +81,18 @@ async function pickMessage(
     const { kind } = fitOf(content, descriptorOf({ name, schema }), registryOf(schema));
     if (kind !== 'none') {
       const isWhole = kind === 'whole';
-      const description = isWhole
-        ? vscode.l10n.t('has all fields of this value')
-        : vscode.l10n.t('lacks fields of this value');
+      const description = isWhole ? l10n.t('has all fields of this value') : l10n.t('lacks fields of this value');
       items.push({ label: name, description, isWhole });
     }
   }
   const [missing] = missingImports;
-  const imports =
-    missing === undefined ? '' : ` ${vscode.l10n.t("The import '{0}' was not found.", shortened(missing))}`;
+  const imports = missing === undefined ? '' : ` ${l10n.t("The import '{0}' was not found.", shortened(missing))}`;
   if (items.length === 0) {
-    void showInformationMessage(
-      vscode.l10n.t('No message in {0} matches this value.', shortened(basename(file))) + imports,
-    );
+    void showInformationMessage(l10n.t('No message in {0} matches this value.', shortened(basename(file))) + imports);
     return undefined;
   }
   items.sort((a, b) => Number(b.isWhole) - Number(a.isWhole));
-  const placeHolder = vscode.l10n.t('Choose the type of the value.') + (items[0]?.isWhole ? '' : imports);
+  const placeHolder = l10n.t('Choose the type of the value.') + (items[0]?.isWhole ? '' : imports);
   return (await showQuickPick(items, { title, placeHolder }))?.label;
 }
 
@@ -107,15 +103,15 @@ function askPrefix(title: string, key: Uint8Array, message: string): Thenable<st
   return showInputBox({
     title,
     value: current ?? (text.slice(0, text.lastIndexOf('/') + 1) || text),
-    prompt: vscode.l10n.t(
+    prompt: l10n.t(
       'The prefix of the keys whose values are {0}, on all connections. A * between slashes matches any name.',
       message,
     ),
     validateInput: prefix =>
       !matchesPrefix(key, prefix)
-        ? vscode.l10n.t('The key must begin with the prefix.')
+        ? l10n.t('The key must begin with the prefix.')
         : current !== undefined && prefix.length < current.length
-          ? vscode.l10n.t("The longer prefix '{0}' has a type already. Keep it, or make it longer.", shortened(current))
+          ? l10n.t("The longer prefix '{0}' has a type already. Keep it, or make it longer.", shortened(current))
           : undefined,
   });
 }

@@ -1,4 +1,5 @@
 /** Renders a value in a format that is not its default. These documents are read-only. */
+import * as l10n from '@vscode/l10n';
 import { bytesFromText } from '../../../core/base/bytes';
 import type { DecodedValue } from '../../../core/kubernetes';
 import { readStructure } from '../../../core/kubernetes/protobuf/structure';
@@ -38,7 +39,7 @@ export async function renderAs(
     case 'json':
       return { ...about, ...(await renderObject(decoded, { ...form, language: format as 'yaml' | 'json' }, tools)) };
     case 'structure':
-      return { ...about, content: bytesFromText(structureText(decoded, tools)), language: binaryLanguage };
+      return { ...about, content: bytesFromText(structureText(decoded)), language: binaryLanguage };
     case 'hex':
       return { ...about, content: bytesFromText(hexText(decoded, tools)), language: binaryLanguage };
   }
@@ -48,7 +49,7 @@ function hexText({ value }: DecodedValue, { renderHex }: RenderTools): string {
   return renderHex(value, { limit: maxDumped });
 }
 
-function structureText({ format, value }: DecodedValue, { l10n }: RenderTools): string {
+function structureText({ format, value }: DecodedValue): string {
   const isEnveloped = format === 'kubernetes-protobuf';
   const { fields, problem } = readStructure(value, isEnveloped ? magicLength : 0, value.length);
   return [
@@ -58,7 +59,7 @@ function structureText({ format, value }: DecodedValue, { l10n }: RenderTools): 
         )
       : l10n.t('The fields of this value, by number and wire type.'),
     ...(problem
-      ? [l10n.t('Incomplete: {problem} at byte {offset}.', { problem: problem.code, offset: problem.offset })]
+      ? [l10n.t('Incomplete: {problem} at byte {offset}.', { problem: problem.code, offset: String(problem.offset) })]
       : []),
     '',
     ...structureLines(fields),

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import { bytesFromText } from '../../../core/base/bytes';
 import type { DecodedValue } from '../../../core/kubernetes';
 import { corruptedObjectAt } from '../../../core/kubernetes/corruption';
@@ -7,8 +8,9 @@ import { layersText } from '../../../core/kubernetes/layers/layer';
 import { describeRegistryKey } from '../../../core/kubernetes/registryPath';
 import { isHelmConfigMap } from '../../../core/kubernetes/secretContent';
 import { mayBeEncodedText } from '../../../core/kubernetes/text/encodedText';
-import { type Localization, nameText, shortened } from '../../../host/dialogs/messageText';
+import { nameText, shortened } from '../../../host/dialogs/messageText';
 import { binaryLanguage } from '../../../host/ids';
+import { numberTexts } from '../../../host/numberText';
 import {
   editModeOf,
   isEditableAsBytes,
@@ -25,11 +27,9 @@ const maxDumped = 1024 * 1024;
 /** Maximum number of bytes in the hex dump of a value that is too large for a document: enough to identify it. */
 const maxDumpedOfLarge = 256 * 1024;
 
-/** The functions of `core/kubernetes` that rendering requires, and the localization of the sentences in a document. */
+/** The functions of `core/kubernetes` that rendering requires. */
 export type RenderTools = Pick<typeof import('../../../core/kubernetes'), 'renderYaml' | 'renderHex' | 'textOfBytes'> &
-  Pick<typeof import('../../../core/kubernetes/thread'), 'renderInThread'> & {
-    readonly l10n: Localization;
-  };
+  Pick<typeof import('../../../core/kubernetes/thread'), 'renderInThread'> & {};
 
 /**
  * Renders a value as a document: text and JSON exactly as they are stored, a Kubernetes object in the given form, and everything
@@ -48,7 +48,7 @@ export async function renderValue(
   const mode = editModeOf(key, decoded);
   const about = aboutValue(decoded, mode !== undefined);
   const mismatches = identityMismatches(key, decoded);
-  const corruption = corruptionNotice(key, decoded, tools.l10n);
+  const corruption = corruptionNotice(key, decoded);
   if (mode === 'text') {
     const invalidAt = invalidJsonAt(decoded);
     return {
@@ -76,7 +76,7 @@ export async function renderValue(
   if (asChosen) {
     return { ...about, ...asChosen, form };
   }
-  const text = await dump(decoded, tools, maxDumped, corruption ?? notice ?? encodingNotice(decoded, tools.l10n));
+  const text = await dump(decoded, tools, maxDumped, corruption ?? notice ?? encodingNotice(decoded));
   return { ...about, content: bytesFromText(text), language: binaryLanguage };
 }
 
@@ -104,7 +104,7 @@ async function renderChosen(
 }
 
 /** Returns where to read a value as text if it can be one. Its bytes do not say in which encoding. */
-function encodingNotice({ format, value, layers }: DecodedValue, l10n: Localization): string | undefined {
+function encodingNotice({ format, value, layers }: DecodedValue): string | undefined {
   return format === 'binary' && !layers && mayBeEncodedText(value)
     ? l10n.t('If this is text in a different encoding than UTF-8, run "etcd: Open As…" and choose the encoding.')
     : undefined;
@@ -119,8 +119,8 @@ export async function withoutManyBrackets(
   if (!hasTooManyBrackets(rendered.content)) {
     return rendered;
   }
-  const title = tools.l10n.t('VS Code freezes when it shows this many brackets, so this is a hex dump.');
-  const notice = tools.l10n.t('To read the value as text, save it to a file.');
+  const title = l10n.t('VS Code freezes when it shows this many brackets, so this is a hex dump.');
+  const notice = l10n.t('To read the value as text, save it to a file.');
   // Without its fields, which can have the brackets.
   const text = await dump({ format: 'text', value: decoded.value }, tools, maxDumped, notice, title);
   return { ...aboutValue(decoded, false), content: bytesFromText(text), language: binaryLanguage };
@@ -146,7 +146,7 @@ export function aboutValue(
 export async function renderObject(
   decoded: DecodedValue,
   form: ObjectForm,
-  { renderInThread, l10n }: RenderTools,
+  { renderInThread }: RenderTools,
   corruption?: string,
 ): Promise<Pick<RenderedValue, 'content' | 'language' | 'managedFields'>> {
   const { language } = form;
@@ -166,10 +166,10 @@ function hasManagedFields({ object }: DecodedValue): boolean {
 
 async function dump(
   decoded: DecodedValue,
-  { renderHex, renderInThread, l10n }: RenderTools,
+  { renderHex, renderInThread }: RenderTools,
   limit: number,
   notice?: string,
-  title = titleOf(decoded, l10n),
+  title = titleOf(decoded),
 ): Promise<string> {
   const { value, structure, layers, problem } = decoded;
   const parts = [title];
@@ -181,11 +181,13 @@ async function dump(
     );
   }
   if (value.length > limit) {
-    parts.push(l10n.t('Only the first {shown} of its {size} bytes follow.', { shown: limit, size: value.length }));
+    parts.push(
+      l10n.t('Only the first {shown} of its {size} bytes follow.', numberTexts({ shown: limit, size: value.length })),
+    );
   }
   if (problem && !layers && decoded.format !== 'text') {
     const { code, offset } = problem;
-    parts.push(l10n.t('It cannot be decoded: {problem} at byte {offset}.', { problem: code, offset }));
+    parts.push(l10n.t('It cannot be decoded: {problem} at byte {offset}.', { problem: code, offset: String(offset) }));
   }
   const fields = structure === undefined || value.length > limit ? '' : `${await renderInThread(decoded, 'yaml')}\n`;
   const head = [parts.join(' '), ...(notice === undefined ? [] : [wrapped(notice)])].join('\n');
@@ -210,23 +212,20 @@ function wrapped(text: string): string {
   return lines.join('\n');
 }
 
-function encryptedTitle(
-  { provider, version, keyName }: NonNullable<DecodedValue['atRest']>,
-  l10n: Localization,
-): string {
+function encryptedTitle({ provider, version, keyName }: NonNullable<DecodedValue['atRest']>): string {
   const names = { provider, version, key: shortened(keyName) };
   return provider === 'kms'
     ? l10n.t("A value encrypted at rest by {provider} {version} with the plugin '{key}', as a hex dump.", names)
     : l10n.t("A value encrypted at rest by {provider} {version} with the key '{key}', as a hex dump.", names);
 }
 
-function titleOf({ format, kind, atRest, value }: DecodedValue, l10n: Localization): string {
+function titleOf({ format, kind, atRest, value }: DecodedValue): string {
   if (value.length > maxShown) {
     return l10n.t('This value is too large for a document, so this is a hex dump of its beginning.');
   }
   switch (format) {
     case 'encrypted':
-      return atRest ? encryptedTitle(atRest, l10n) : l10n.t('A value encrypted at rest, as a hex dump.');
+      return atRest ? encryptedTitle(atRest) : l10n.t('A value encrypted at rest, as a hex dump.');
     case 'kubernetes-protobuf':
       return l10n.t('A Kubernetes object ({kind}) as a hex dump.', {
         kind: kind === undefined ? l10n.t('unknown kind') : nameText(kind),
@@ -245,14 +244,14 @@ function titleOf({ format, kind, atRest, value }: DecodedValue, l10n: Localizati
  * request for its resource fail, in kubectl and in all controllers. Undefined for an intact value, and for a key that does not
  * belong to an API server.
  */
-function corruptionNotice(key: Uint8Array, decoded: DecodedValue, l10n: Localization): string | undefined {
+function corruptionNotice(key: Uint8Array, decoded: DecodedValue): string | undefined {
   const described = describeRegistryKey(key);
   const offset = corruptedObjectAt(described, decoded);
   if (described === undefined || offset === undefined) {
     return undefined;
   }
   const { kind, apiVersion } = decoded;
-  const names = { resource: shortened(described.resource), offset };
+  const names = { resource: shortened(described.resource), offset: String(offset) };
   return [
     decoded.format === 'encrypted'
       ? l10n.t('Labeled as encrypted, but not encrypted: the value is readable below.')

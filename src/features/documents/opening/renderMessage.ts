@@ -1,7 +1,8 @@
+import * as l10n from '@vscode/l10n';
 import { bytesFromText } from '../../../core/base/bytes';
 import type { MessageText } from '../../../core/kubernetes/messages/messageText';
 import type { MessageType } from '../../../core/kubernetes/messages/messageType';
-import { type Localization, shortened } from '../../../host/dialogs/messageText';
+import { shortened } from '../../../host/dialogs/messageText';
 import type { ObjectForm } from '../../../host/values/documentFormat';
 import type { RenderedValue } from './loadedDocument';
 
@@ -10,7 +11,6 @@ export function renderMessage(
   { text, lostField, mayBePacked }: MessageText,
   messageType: MessageType,
   form: ObjectForm,
-  l10n: Localization,
 ): RenderedValue {
   const type = shortened(messageType.name);
   const comment = mayBePacked

@@ -163,7 +163,7 @@ export function editDiagnostics(problems: readonly EditProblem[]): readonly vsco
 function diagnosticOf(problem: EditProblem): vscode.Diagnostic {
   const { code, line, column, endLine, endColumn } = problem;
   const range = new vscode.Range(line - 1, column - 1, endLine - 1, endColumn - 1);
-  const diagnostic = new vscode.Diagnostic(range, editProblemSentence(problem, vscode.l10n));
+  const diagnostic = new vscode.Diagnostic(range, editProblemSentence(problem));
   diagnostic.code = code;
   diagnostic.source = keyScheme;
   return diagnostic;

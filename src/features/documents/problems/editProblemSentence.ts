@@ -1,8 +1,9 @@
+import * as l10n from '@vscode/l10n';
 import type { EditProblem, ExpectedType } from '../../../core/kubernetes';
-import { type Localization, shortened } from '../../../host/dialogs/messageText';
+import { shortened } from '../../../host/dialogs/messageText';
 
 /** Returns a sentence that explains why a text cannot be stored, shown at the position of the problem. */
-export function editProblemSentence(problem: EditProblem, l10n: Localization): string {
+export function editProblemSentence(problem: EditProblem): string {
   const field = shortened(problem.path);
   const { declared = '' } = problem;
   switch (problem.code) {
@@ -19,9 +20,9 @@ export function editProblemSentence(problem: EditProblem, l10n: Localization): s
     case 'duplicateKey':
       return l10n.t("Duplicate field '{field}'.", { field });
     case 'unknownField':
-      return unknownField(field, problem.suggestion, l10n);
+      return unknownField(field, problem.suggestion);
     case 'wrongType':
-      return l10n.t("'{field}' must be {type}.", { field, type: typeName(problem.expected, l10n) });
+      return l10n.t("'{field}' must be {type}.", { field, type: typeName(problem.expected) });
     case 'outOfRange':
       return l10n.t("'{field}' is out of range.", { field });
     case 'badQuantity':
@@ -79,13 +80,13 @@ export function editProblemSentence(problem: EditProblem, l10n: Localization): s
   }
 }
 
-function unknownField(field: string, suggestion: string | undefined, l10n: Localization): string {
+function unknownField(field: string, suggestion: string | undefined): string {
   return suggestion === undefined
     ? l10n.t("Unknown field '{field}'.", { field })
     : l10n.t("Unknown field '{field}'. Did you mean '{suggestion}'?", { field, suggestion });
 }
 
-function typeName(expected: ExpectedType | undefined, l10n: Localization): string {
+function typeName(expected: ExpectedType | undefined): string {
   switch (expected) {
     case 'object':
       return l10n.t('an object');

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { shortened } from '../../../host/dialogs/messageText';
 import { keyScheme } from '../../../host/ids';
@@ -39,14 +40,14 @@ function sentenceOf({ what, inKey, inObject }: IdentityMismatch): string {
   const facts = { inKey: shortened(inKey), inObject: shortened(inObject) };
   switch (what) {
     case 'kind':
-      return vscode.l10n.t("The key is for '{inKey}', but the kind of this object is '{inObject}'.", facts);
+      return l10n.t("The key is for '{inKey}', but the kind of this object is '{inObject}'.", facts);
     case 'group':
-      return vscode.l10n.t("The key is for the group '{inKey}', but the group of this object is '{inObject}'.", facts);
+      return l10n.t("The key is for the group '{inKey}', but the group of this object is '{inObject}'.", facts);
     case 'name':
-      return vscode.l10n.t("The key is for '{inKey}', but the name of this object is '{inObject}'.", facts);
+      return l10n.t("The key is for '{inKey}', but the name of this object is '{inObject}'.", facts);
     case 'namespace':
       return inKey === ''
-        ? vscode.l10n.t("The key has no namespace, but this object is in '{inObject}'.", facts)
-        : vscode.l10n.t("The key is for the namespace '{inKey}', but this object is in '{inObject}'.", facts);
+        ? l10n.t("The key has no namespace, but this object is in '{inObject}'.", facts)
+        : l10n.t("The key is for the namespace '{inKey}', but this object is in '{inObject}'.", facts);
   }
 }

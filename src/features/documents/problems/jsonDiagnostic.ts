@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { keyScheme } from '../../../host/ids';
 
@@ -11,7 +12,7 @@ const word = /[^\s,:"{}[\]]+/;
 export function jsonDiagnostic(at: number, document: vscode.TextDocument): vscode.Diagnostic {
   const position = document.positionAt(at);
   const range = document.getWordRangeAtPosition(position, word) ?? new vscode.Range(position, position.translate(0, 1));
-  const sentence = vscode.l10n.t('This is not valid JSON. Programs that read this value can fail, or ignore it.');
+  const sentence = l10n.t('This is not valid JSON. Programs that read this value can fail, or ignore it.');
   const diagnostic = new vscode.Diagnostic(range, sentence, vscode.DiagnosticSeverity.Warning);
   diagnostic.source = keyScheme;
   diagnostic.code = 'invalidJson';

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { Connection, Connections } from '../../../host/connections/connection';
@@ -22,14 +23,14 @@ export function createAskToReplace(
     const connection = connections.find(target.connectionId);
     const detail = detailOf(connection);
     if (current === undefined) {
-      const create = vscode.l10n.t('Create Again');
+      const create = l10n.t('Create Again');
       const message = [sentenceOfMissing(conflict), await sentenceOfLease(conflict, connection)].join(' ').trim();
       return (await ask(message, detail, create)) === create ? 'overwrite' : undefined;
     }
-    const apply = vscode.l10n.t('Apply My Changes');
-    const compare = vscode.l10n.t('Compare');
-    const overwrite = vscode.l10n.t('Overwrite');
-    const reload = vscode.l10n.t('Reload');
+    const apply = l10n.t('Apply My Changes');
+    const compare = l10n.t('Compare');
+    const overwrite = l10n.t('Overwrite');
+    const reload = l10n.t('Reload');
     const choices = [...(conflict.merged?.value ? [apply] : []), compare, overwrite, reload];
     const details = [detail, ...changesOf(conflict)].join('\n');
     switch (await ask(sentenceOfChanged(conflict, current.modRevision), details, ...choices)) {
@@ -58,14 +59,14 @@ async function ask(message: string, detail: string, ...choices: readonly string[
 function sentenceOfMissing({ target, expectedRevision, isClusterReplaced }: SaveConflict): string {
   const key = shortened(keyText(target.key));
   if (isClusterReplaced) {
-    return vscode.l10n.t(
+    return l10n.t(
       "The cluster was restored from a backup or replaced since you opened '{0}', and the key no longer exists. Nothing was written.",
       key,
     );
   }
   return expectedRevision === undefined
-    ? vscode.l10n.t("'{0}' does not exist. Nothing was written.", key)
-    : vscode.l10n.t("'{0}' was deleted since you opened it. Nothing was written.", key);
+    ? l10n.t("'{0}' does not exist. Nothing was written.", key)
+    : l10n.t("'{0}' was deleted since you opened it. Nothing was written.", key);
 }
 
 /** Mentions the lease of a deleted key, because a lock that is created again without its lease is never released. */
@@ -77,8 +78,8 @@ async function sentenceOfLease(
     return '';
   }
   return !isClusterReplaced && (await isLeaseGone(connection, lease))
-    ? vscode.l10n.t('It had a lease, which has expired. The new key will have none.')
-    : vscode.l10n.t('It had a lease. The new key will have none.');
+    ? l10n.t('It had a lease, which has expired. The new key will have none.')
+    : l10n.t('It had a lease. The new key will have none.');
 }
 
 function sentenceOfChanged(
@@ -88,7 +89,7 @@ function sentenceOfChanged(
   const key = shortened(keyText(target.key));
   const current = numberText(currentRevision);
   if (isClusterReplaced) {
-    return vscode.l10n.t(
+    return l10n.t(
       "The cluster was restored from a backup or replaced since you opened '{0}', which is at revision {1} now. Nothing was written.",
       key,
       current,
@@ -96,19 +97,15 @@ function sentenceOfChanged(
   }
   switch (expectedRevision) {
     case undefined:
-      return vscode.l10n.t(
+      return l10n.t(
         "'{0}' is at revision {1}, and it is unknown which revision your text is based on. Nothing was written.",
         key,
         current,
       );
     case 0n:
-      return vscode.l10n.t(
-        "Another client created '{0}' at revision {1} in the meantime. Nothing was written.",
-        key,
-        current,
-      );
+      return l10n.t("Another client created '{0}' at revision {1} in the meantime. Nothing was written.", key, current);
     default:
-      return vscode.l10n.t(
+      return l10n.t(
         "Another client changed '{0}' at revision {1} since you opened it at revision {2}. Nothing was written.",
         key,
         current,
@@ -120,8 +117,8 @@ function sentenceOfChanged(
 function detailOf(connection: Connection | undefined): string {
   const name = shortened(connection?.configuration.name ?? '');
   return connection?.configuration.production
-    ? vscode.l10n.t('Connection: {0} (production)', name)
-    : vscode.l10n.t('Connection: {0}', name);
+    ? l10n.t('Connection: {0} (production)', name)
+    : l10n.t('Connection: {0}', name);
 }
 
 /** Returns what each side changed, and what the user loses with each answer. */
@@ -130,16 +127,16 @@ function changesOf({ merged, isClusterReplaced }: SaveConflict): readonly string
   return [
     ...(merged
       ? [
-          vscode.l10n.t('You changed: {0}', namesOf(merged.mine)),
-          vscode.l10n.t('The other client changed: {0}', namesOf(merged.theirs)),
+          l10n.t('You changed: {0}', namesOf(merged.mine)),
+          l10n.t('The other client changed: {0}', namesOf(merged.theirs)),
         ]
       : []),
     ...(both.length > 0
-      ? [vscode.l10n.t('Your changes cannot be applied automatically, because both changed: {0}', namesOf(both))]
+      ? [l10n.t('Your changes cannot be applied automatically, because both changed: {0}', namesOf(both))]
       : []),
     isClusterReplaced
-      ? vscode.l10n.t('Overwrite replaces the current value. Reload discards your changes.')
-      : vscode.l10n.t("Overwrite discards the other client's changes. Reload discards yours."),
+      ? l10n.t('Overwrite replaces the current value. Reload discards your changes.')
+      : l10n.t("Overwrite discards the other client's changes. Reload discards yours."),
   ];
 }
 
@@ -149,11 +146,11 @@ const maxNamed = 5;
 function namesOf(fields: readonly string[]): string {
   const names = fields.slice(0, maxNamed).map(shortened).join(', ');
   const more = fields.length - maxNamed;
-  return more > 0 ? vscode.l10n.t('{0} and {1} more', names, numberText(more)) : names || vscode.l10n.t('no field');
+  return more > 0 ? l10n.t('{0} and {1} more', names, numberText(more)) : names || l10n.t('no field');
 }
 
 async function compareTexts({ target, current, readAt }: SaveConflict): Promise<void> {
-  const title = vscode.l10n.t(
+  const title = l10n.t(
     '{0}: revision {1} ↔ your text',
     shortened(keyText(target.key)),
     numberText(current?.modRevision ?? readAt),

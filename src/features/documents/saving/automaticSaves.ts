@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { isKeyDocument } from '../openDocuments';
@@ -56,7 +57,7 @@ export class AutomaticSaves implements Disposable {
     if (isAutomatic) {
       this.refused.add(id);
       throw vscode.FileSystemError.Unavailable(
-        vscode.l10n.t('Auto Save never writes to etcd. To write your changes, save the document.'),
+        l10n.t('Auto Save never writes to etcd. To write your changes, save the document.'),
       );
     }
   }

@@ -1,4 +1,5 @@
 /** Explains to the user once that VS Code keeps unsaved changes of Secrets on disk. */
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { Disposable } from '../../../core/base/disposable';
 import { EtcdscopeError } from '../../../core/base/errors';
@@ -30,12 +31,12 @@ export async function editDecryptedValue(
     return;
   }
   if (notice.isNeeded) {
-    const edit = vscode.l10n.t('Edit Value');
+    const edit = l10n.t('Edit Value');
     const answer = await showWarningMessage(
-      vscode.l10n.t('VS Code will back up your unsaved changes in plaintext.'),
+      l10n.t('VS Code will back up your unsaved changes in plaintext.'),
       {
         modal: true,
-        detail: vscode.l10n.t(
+        detail: l10n.t(
           'While a decrypted value has unsaved changes, VS Code keeps a copy of it in your user profile. The copy is deleted when you save or revert the document. It stays if you close the window with unsaved changes.',
         ),
       },
@@ -65,7 +66,7 @@ export function explainBackups(notice: OnceNotice): Disposable {
     if (isEdited && secretKind.test(document.getText(firstLines))) {
       void notice.given();
       void showInformationMessage(
-        vscode.l10n.t(
+        l10n.t(
           'VS Code keeps unsaved changes of this Secret in plaintext in your user profile. Save or revert the document to delete that copy.',
         ),
       );

@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import { bytesFromText, startsWithBytes } from '../../../core/base/bytes';
 import { EtcdscopeError } from '../../../core/base/errors';
 import { keyText } from '../../../core/keyspace/keyText';
@@ -40,21 +40,21 @@ export class EncryptionChooser {
     const object = shortened(keyText(target.key));
     const choice = next
       ? await this.ask(target, {
-          message: vscode.l10n.t("Encrypt '{0}' with the key '{1}'?", object, shortened(next.keyName)),
-          detail: vscode.l10n.t(
+          message: l10n.t("Encrypt '{0}' with the key '{1}'?", object, shortened(next.keyName)),
+          detail: l10n.t(
             'No stored object uses this key yet. An API server that has not loaded this EncryptionConfiguration cannot read the object, and cannot list the resource while it exists.',
           ),
-          keep: current && vscode.l10n.t("Keep Its Current Key '{0}'", shortened(current.keyName)),
-          change: vscode.l10n.t('All API Servers Have Loaded It'),
+          keep: current && l10n.t("Keep Its Current Key '{0}'", shortened(current.keyName)),
+          change: l10n.t('All API Servers Have Loaded It'),
         })
       : await this.ask(target, {
-          message: vscode.l10n.t("'{0}' is encrypted. Store it as plaintext?", object),
-          detail: vscode.l10n.t(
+          message: l10n.t("'{0}' is encrypted. Store it as plaintext?", object),
+          detail: l10n.t(
             'The EncryptionConfiguration has identity first for this resource, or does not include it. Anyone who can read etcd, its data directory or a backup could read the value.',
           ),
           // The first button, because Enter must not store plaintext.
-          keep: vscode.l10n.t('Keep It Encrypted'),
-          change: vscode.l10n.t('Store Plaintext'),
+          keep: l10n.t('Keep It Encrypted'),
+          change: l10n.t('Store Plaintext'),
         });
     if (next && choice === 'next') {
       this.confirmed.add(id);
@@ -78,8 +78,8 @@ export class EncryptionChooser {
   ): Promise<'current' | 'next'> {
     const { name = connectionId, production = false } = this.connections.find(connectionId)?.configuration ?? {};
     const connection = production
-      ? vscode.l10n.t('Connection: {0} (production)', shortened(name))
-      : vscode.l10n.t('Connection: {0}', shortened(name));
+      ? l10n.t('Connection: {0} (production)', shortened(name))
+      : l10n.t('Connection: {0}', shortened(name));
     const options = { modal: true, detail: `${connection}\n${detail}` };
     const answer = await showWarningMessage(message, options, ...(keep === undefined ? [] : [keep]), change);
     if (answer === undefined) {

@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import type { EtcdscopeError } from '../../../core/base/errors';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { Connections } from '../../../host/connections/connection';
@@ -14,14 +14,14 @@ export async function confirmBrokenText(
   { connectionId, key }: KeyTarget,
   error: EtcdscopeError,
 ): Promise<void> {
-  const save = vscode.l10n.t('Save Anyway');
+  const save = l10n.t('Save Anyway');
   const connection = connections.find(connectionId);
   const detail = [
     ...(connection ? [connectionLine(connection.configuration)] : []),
-    vscode.l10n.t("Programs that read '{0}' can fail. Nothing was written yet.", shortened(keyText(key))),
+    l10n.t("Programs that read '{0}' can fail. Nothing was written yet.", shortened(keyText(key))),
   ].join('\n');
   // The first button, because Enter must not write.
-  const keep = vscode.l10n.t('Keep Editing');
+  const keep = l10n.t('Keep Editing');
   if ((await showWarningMessage(brokenSentence(error.facts), { modal: true, detail }, keep, save)) !== save) {
     throw error;
   }

@@ -1,4 +1,5 @@
 /** Determines which keys the user of a connection has permission to write. Documents of other keys are read-only. */
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { Disposable } from '../../../core/base/disposable';
 import type { Connections } from '../../../host/connections/connection';
@@ -40,11 +41,11 @@ export function explainMissingPermission(connections: Pick<Connections, 'find'>,
 function lensFor(connections: Pick<Connections, 'find'>, uri: vscode.Uri): vscode.Command {
   const user = connections.find(uri.authority)?.configuration.username;
   return {
-    title: vscode.l10n.t('$(lock)\u00a0Read-only · no write permission'),
+    title: l10n.t('$(lock)\u00a0Read-only · no write permission'),
     tooltip:
       user === undefined
-        ? vscode.l10n.t('Your user has no write permission for this key')
-        : vscode.l10n.t("User '{0}' has no write permission for this key", shortened(user)),
+        ? l10n.t('Your user has no write permission for this key')
+        : l10n.t("User '{0}' has no write permission for this key", shortened(user)),
     command: '',
   };
 }

@@ -1,4 +1,5 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
+import type * as vscode from 'vscode';
 import { EtcdscopeError } from '../../../core/base/errors';
 import { keyText } from '../../../core/keyspace/keyText';
 import { describeRegistryKey } from '../../../core/kubernetes/registryPath';
@@ -43,10 +44,10 @@ export class SaveWarning {
   }
 
   private async askOnce(connectionId: string): Promise<void> {
-    const save = vscode.l10n.t('Save');
-    const never = vscode.l10n.t("Save and Don't Ask Again for This Connection");
+    const save = l10n.t('Save');
+    const never = l10n.t("Save and Don't Ask Again for This Connection");
     const answer = await showWarningMessage(
-      vscode.l10n.t('Write directly to etcd, bypassing the Kubernetes API server?'),
+      l10n.t('Write directly to etcd, bypassing the Kubernetes API server?'),
       { modal: true, detail: this.detail(connectionId) },
       save,
       ...(this.memory ? [never] : []),
@@ -66,21 +67,21 @@ export class SaveWarning {
    * @throws EtcdscopeError `cancelled` if the user declines.
    */
   async askAboutInvalidObject({ connectionId, key }: KeyTarget): Promise<void> {
-    const save = vscode.l10n.t('Save Invalid Object');
+    const save = l10n.t('Save Invalid Object');
     const answer = await showWarningMessage(
-      vscode.l10n.t("'{0}' would not be a Kubernetes object. Save it?", shortened(keyText(key))),
+      l10n.t("'{0}' would not be a Kubernetes object. Save it?", shortened(keyText(key))),
       {
         modal: true,
         detail: [
           this.connectionLine(connectionId),
-          vscode.l10n.t(
+          l10n.t(
             'The API server cannot decode this value, and cannot list {0} while it exists. Controllers and kubectl then fail for all of them.',
             describeRegistryKey(key)?.resource ?? '',
           ),
         ].join('\n'),
       },
       // The first button, because Enter must not write.
-      vscode.l10n.t('Keep Editing'),
+      l10n.t('Keep Editing'),
       save,
     );
     if (answer !== save) {
@@ -96,20 +97,18 @@ export class SaveWarning {
   private connectionLine(connectionId: string): string {
     const { name = connectionId, production = false } = this.connections.find(connectionId)?.configuration ?? {};
     const connection = shortened(name);
-    return production
-      ? vscode.l10n.t('Connection: {0} (production)', connection)
-      : vscode.l10n.t('Connection: {0}', connection);
+    return production ? l10n.t('Connection: {0} (production)', connection) : l10n.t('Connection: {0}', connection);
   }
 
   private detail(connectionId: string): string {
     return [
       this.connectionLine(connectionId),
-      vscode.l10n.t(
+      l10n.t(
         'Admission and validation are skipped: etcd stores what you wrote, even if the API server would reject it.',
       ),
       // Only the API server increases it (kubernetes, pkg/registry/apps/deployment/strategy.go, PrepareForUpdate), and kubectl compares
       // it with status.observedGeneration (kubectl, pkg/polymorphichelpers/rollout_status.go).
-      vscode.l10n.t(
+      l10n.t(
         "Controllers act on the change, but metadata.generation stays the same. 'kubectl rollout status' can therefore report success before the rollout has started.",
       ),
     ].join('\n');

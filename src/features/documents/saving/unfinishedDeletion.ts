@@ -1,4 +1,5 @@
 /** Explains what is left to do after an edit in etcd removed the finalizers of an object that is being deleted. */
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { bytesFromText, textFromBytes } from '../../../core/base/bytes';
 import { EtcdscopeError, hasCode } from '../../../core/base/errors';
@@ -19,6 +20,7 @@ import { quoted } from '../../../host/keys/keyInput';
 import { keysText } from '../../../host/keys/objectDetailTexts';
 import type { RecentWrite } from '../../../host/keys/recentWrites';
 import { loadInspection, loadKubernetes } from '../../../host/lazy';
+import { numberText } from '../../../host/numberText';
 import type { Services } from '../../../host/services';
 
 export interface SavedObject {
@@ -74,7 +76,6 @@ const definitions = 'customresourcedefinitions';
  * @returns false if there are none.
  */
 async function warnAboutDefinition(services: Services, { saved, write }: SavedObject): Promise<boolean> {
-  const { l10n } = vscode;
   const count = await customResources(services, write.connectionId, saved.key);
   if (count === 0) {
     return false;
@@ -114,7 +115,7 @@ async function customResources(services: Services, connectionId: string, key: Ui
 async function offerDeletion(services: Services, { saved, write }: SavedObject): Promise<void> {
   const { connectionId, generation } = write;
   const { connections } = services;
-  const deletion = vscode.l10n.t('Delete Key…');
+  const deletion = l10n.t('Delete Key…');
   if ((await offerCommand(saved.key, undefined, deletion)) !== deletion) {
     return;
   }
@@ -129,7 +130,7 @@ async function offerDeletion(services: Services, { saved, write }: SavedObject):
       throw error;
     }
     void showInformationMessage(
-      vscode.l10n.t('{0} was not deleted: it was changed or deleted after you saved it.', quoted(saved.key)),
+      l10n.t('{0} was not deleted: it was changed or deleted after you saved it.', quoted(saved.key)),
     );
   }
 }
@@ -140,12 +141,12 @@ async function offerCommand(
   note?: string,
   ...buttons: readonly string[]
 ): Promise<string | undefined> {
-  const message = vscode.l10n.t(
+  const message = l10n.t(
     '{0} stays Terminating, although it has no finalizers left. The API server removes it when it is deleted again.',
     quoted(key),
   );
   const command = objectCommands({ keys: [key], count: 1 }, 'delete');
-  const copy = vscode.l10n.t('Copy kubectl Command');
+  const copy = l10n.t('Copy kubectl Command');
   const text = note === undefined ? message : `${message} ${note}`;
   const chosen = await showInformationMessage(text, ...(command ? [copy] : []), ...buttons);
   if (command && chosen === copy) {
@@ -160,7 +161,7 @@ async function explainNamespace(services: Services, object: SavedObject, isLast:
   if (content?.count !== 0) {
     await warnAboutContent(object, content);
   } else if (isLast) {
-    await offerCommand(object.saved.key, vscode.l10n.t('No objects of this namespace are left in this etcd.'));
+    await offerCommand(object.saved.key, l10n.t('No objects of this namespace are left in this etcd.'));
   }
 }
 
@@ -170,7 +171,7 @@ async function contentOf(services: Services, { saved, write }: SavedObject): Pro
   try {
     const reader = await services.connections.reader(connectionId);
     const { namespaceContent } = await loadInspection();
-    const title = vscode.l10n.t('Counting the objects in {0}', quoted(saved.key));
+    const title = l10n.t('Counting the objects in {0}', quoted(saved.key));
     const content = await withCancellableProgress(title, undefined, (_report, signal) =>
       namespaceContent(reader, saved.key, { signal }),
     );
@@ -183,7 +184,6 @@ async function contentOf(services: Services, { saved, write }: SavedObject): Pro
 
 /** Deleting the namespace again would leave its objects in etcd, where no request shows them. */
 async function warnAboutContent({ saved, write }: SavedObject, content: NamespaceContent | undefined): Promise<void> {
-  const { l10n } = vscode;
   const undo = l10n.t('Undo');
   const copy = l10n.t('Copy kubectl Command');
   const command = finalizeCommand(saved.key, 'kubernetes');
@@ -205,5 +205,5 @@ async function warnAboutContent({ saved, write }: SavedObject, content: Namespac
 function resourcesText({ resources }: NamespaceContent): string {
   const names = resources.slice(0, maxNamed).map(nameText).join(', ');
   const others = resources.length - maxNamed;
-  return others > 0 ? vscode.l10n.t('{0} and {1} more', names, others) : names;
+  return others > 0 ? l10n.t('{0} and {1} more', names, numberText(others)) : names;
 }

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import type { EtcdStore } from '../../../core/etcd';
@@ -62,7 +63,7 @@ export class SecretPanel implements Disposable {
     this.panel = this.disposables.add(
       new Panel(services, {
         name: 'secretData',
-        title: vscode.l10n.t('{0} (decoded)', nameOfDocument(target)),
+        title: l10n.t('{0} (decoded)', nameOfDocument(target)),
         icon: 'key',
         contract: secretData,
         startData: { language: textLanguage, translations: vscode.l10n.bundle } satisfies StartData,
@@ -159,7 +160,7 @@ export class SecretPanel implements Disposable {
         this.entries = entries ?? [];
       }
       this.revision = keyValue.modRevision;
-      this.problem = entries ? undefined : vscode.l10n.t('The value of this key is not a Secret, or is encrypted.');
+      this.problem = entries ? undefined : l10n.t('The value of this key is not a Secret, or is encrypted.');
     } catch (error) {
       services.log.error('Reading the data of a Secret', error);
       if (isOutdated()) {
@@ -183,7 +184,7 @@ export class SecretPanel implements Disposable {
       facts: [
         name,
         shortened(keyText(target.key)),
-        ...(revision === undefined ? [] : [vscode.l10n.t('revision {0}', numberText(revision))]),
+        ...(revision === undefined ? [] : [l10n.t('revision {0}', numberText(revision))]),
       ],
       ...(problem !== undefined && { problem }),
       entries: entries.slice(0, maxEntries).map((entry, index) => ({
@@ -204,7 +205,7 @@ export class SecretPanel implements Disposable {
     if (entry) {
       await vscode.env.clipboard.writeText(entry.text ?? entry.base64);
       setStatusBarMessage(
-        entry.text === undefined ? vscode.l10n.t('Value copied as base64') : vscode.l10n.t('Value copied'),
+        entry.text === undefined ? l10n.t('Value copied as base64') : l10n.t('Value copied'),
         statusTime,
       );
     }
@@ -214,7 +215,7 @@ export class SecretPanel implements Disposable {
 function noteOf({ size, text }: SecretEntry): Pick<SecretEntryView, 'note'> {
   const shownSize = quantityText(size, 'bytes', textLanguage);
   if (text === undefined) {
-    return { note: vscode.l10n.t('Binary value of {0}. It is copied as base64.', shownSize) };
+    return { note: l10n.t('Binary value of {0}. It is copied as base64.', shownSize) };
   }
-  return size > maxRevealed ? { note: vscode.l10n.t('Too large to show: {0}.', shownSize) } : {};
+  return size > maxRevealed ? { note: l10n.t('Too large to show: {0}.', shownSize) } : {};
 }

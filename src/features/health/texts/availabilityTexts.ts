@@ -1,6 +1,7 @@
+import * as l10n from '@vscode/l10n';
 import type { UnusableAddress } from '../../../core/etcd';
 import type { CheckMeasures, CheckOf, MemberFinding } from '../../../core/health/healthReport';
-import type { Localization } from '../../../host/dialogs/messageText';
+import { numberText, numberTexts } from '../../../host/numberText';
 import { onlyEndpointAdvice } from '../healthVerdict';
 import type { TextsOf } from './checkText';
 import { failing, inspectMembers } from './operatorCommands';
@@ -17,7 +18,7 @@ export const availabilityTexts: TextsOf<
   | 'unstartedMembers'
   | 'unusedEndpoints'
   | 'learners'
-> = l10n => ({
+> = () => ({
   endpointHealth: {
     name: l10n.t('Member health'),
     found: ({ healthy, members }, check) => {
@@ -29,10 +30,10 @@ export const availabilityTexts: TextsOf<
       if (isNobodyReached(check)) {
         return members === 1
           ? l10n.t('The only endpoint of this connection is not reachable')
-          : l10n.t('None of the {members} endpoints of this connection is reachable', { members });
+          : l10n.t('None of the {members} endpoints of this connection is reachable', { members: numberText(members) });
       }
       if (unhealthy === 0 && unknown.length > 0) {
-        return unknownHealth(unknown, members, l10n);
+        return unknownHealth(unknown, members);
       }
       if (members === 1) {
         return unhealthy === 0
@@ -45,15 +46,15 @@ export const availabilityTexts: TextsOf<
         case 0:
           return members === 2
             ? l10n.t('Both members are healthy')
-            : l10n.t('All {members} members are healthy', { members });
+            : l10n.t('All {members} members are healthy', { members: numberText(members) });
         case 1:
-          return l10n.t('1 of {members} members is unhealthy', { members });
+          return l10n.t('1 of {members} members is unhealthy', { members: numberText(members) });
         case members:
           return members === 2
             ? l10n.t('Both members are unhealthy')
-            : l10n.t('All {members} members are unhealthy', { members });
+            : l10n.t('All {members} members are unhealthy', { members: numberText(members) });
         default:
-          return l10n.t('{count} of {members} members are unhealthy', { count: unhealthy, members });
+          return l10n.t('{count} of {members} members are unhealthy', numberTexts({ count: unhealthy, members }));
       }
     },
     said: ({ status, problem, details = [] }) =>
@@ -66,17 +67,17 @@ export const availabilityTexts: TextsOf<
     advice: (check, cluster) => ({
       text:
         check.measured?.members === 1 && isNobodyReached(check)
-          ? onlyEndpointAdvice(l10n)
+          ? onlyEndpointAdvice()
           : !cluster.hasQuorum && failing(check).every(({ endpoint }) => endpoint !== undefined)
             ? l10n.t(
                 'These members answer, and only wait for a quorum. Leave them running, and solve that problem first.',
               )
             : cluster.hasInvalidCertificate
-              ? certificateAdvice(l10n)
+              ? certificateAdvice()
               : l10n.t(
                   'Check the process, the log, the disk and the network of the members listed here. Bring them back before you touch the healthy members. Replace a member only if its machine or disk is lost.',
                 ),
-      commands: inspectMembers(cluster, l10n),
+      commands: inspectMembers(cluster),
     }),
   },
   livez: {
@@ -84,7 +85,7 @@ export const availabilityTexts: TextsOf<
     found: ({ ok, asked }) =>
       ok === asked
         ? l10n.t('All reachable members pass the liveness check')
-        : l10n.t('{ok} of {asked} members pass the liveness check', { ok, asked }),
+        : l10n.t('{ok} of {asked} members pass the liveness check', numberTexts({ ok, asked })),
     why: l10n.t(
       '`/livez` fails if a member cannot read its own data. A supervisor such as the kubelet then restarts it.',
     ),
@@ -99,7 +100,7 @@ export const availabilityTexts: TextsOf<
     found: ({ ok, asked }) =>
       ok === asked
         ? l10n.t('All reachable members pass the readiness check')
-        : l10n.t('{ok} of {asked} members pass the readiness check', { ok, asked }),
+        : l10n.t('{ok} of {asked} members pass the readiness check', numberTexts({ ok, asked })),
     why: l10n.t(
       '`/readyz` fails if a member should not receive traffic: it has no contact with a quorum, it is a learner, or its data is corrupted.',
     ),
@@ -115,10 +116,13 @@ export const availabilityTexts: TextsOf<
     found: ({ tried, failed }) =>
       failed === 0
         ? l10n.t('All advertised client URLs lead to their members')
-        : l10n.t('{failed} of {tried} advertised client URLs do not lead to their member from this machine', {
-            failed,
-            tried,
-          }),
+        : l10n.t(
+            '{failed} of {tried} advertised client URLs do not lead to their member from this machine',
+            numberTexts({
+              failed,
+              tried,
+            }),
+          ),
     why: l10n.t('Clients that discover the members, such as `etcdctl --cluster`, connect to these URLs.'),
     advice: (check, { etcdctl }) => ({
       text: failing(check).some(({ problem }) => wrongEverywhere.has(problem?.facts.reason))
@@ -136,7 +140,9 @@ export const availabilityTexts: TextsOf<
     found: ({ unreached }) =>
       unreached === 1
         ? l10n.t('1 member works, but the others cannot connect to its peer URL')
-        : l10n.t('{unreached} members work, but the others cannot connect to their peer URLs', { unreached }),
+        : l10n.t('{unreached} members work, but the others cannot connect to their peer URLs', {
+            unreached: numberText(unreached),
+          }),
     said: ({ details = [] }) => l10n.t('peer URL {urls}', { urls: details.join(', ') }),
     why: l10n.t(
       'Such a member gets the writes over connections that it has opened itself. If it falls far behind, it cannot catch up: the leader sends snapshots to its peer URL.',
@@ -149,7 +155,7 @@ export const availabilityTexts: TextsOf<
   },
   quorum: {
     name: l10n.t('Quorum'),
-    found: measured => quorumText(measured, l10n),
+    found: measured => quorumText(measured),
     why: l10n.t(
       'Without a quorum, etcd blocks all writes and linearizable reads. In Kubernetes, running pods keep running, but nothing is scheduled, changed or repaired.',
     ),
@@ -165,7 +171,7 @@ export const availabilityTexts: TextsOf<
                 'All members that have started are reachable. What is missing was added and has never started: start it, or remove it. Until then, do not restart, upgrade or defragment the others.',
               )
             : cluster.hasInvalidCertificate
-              ? `${certificateAdvice(l10n)} ${l10n.t('Until then, do not restart, upgrade or defragment the others.')}`
+              ? `${certificateAdvice()} ${l10n.t('Until then, do not restart, upgrade or defragment the others.')}`
               : l10n.t(
                   'Bring the missing members back now. Until then, do not restart, upgrade or defragment the others.',
                 )
@@ -183,11 +189,11 @@ export const availabilityTexts: TextsOf<
                   'A member was added and has never started, and without it there is no quorum. Start it on its machine with an empty data directory and `--initial-cluster-state=existing`: that solves the problem without data loss. Until then, it cannot be removed. If it cannot be started, save a snapshot from a member that is left, open the file, and follow its restore plan.',
                 )
               : cluster.hasInvalidCertificate
-                ? certificateAdvice(l10n)
+                ? certificateAdvice()
                 : l10n.t(
                     'Bring back members whose disks are intact: that restores the quorum without data loss. Copy their data directories first. Only if a majority is lost for good: save a snapshot from a member that is left, open the file, and follow its restore plan.',
                   ),
-      commands: inspectMembers(cluster, l10n),
+      commands: inspectMembers(cluster),
     }),
   },
   memberCount: {
@@ -196,8 +202,8 @@ export const availabilityTexts: TextsOf<
       voters === 1
         ? l10n.t('Single voting member')
         : voters % 2 === 0
-          ? l10n.t('An even number of voting members: {voters}', { voters })
-          : l10n.t('{voters} voting members', { voters }),
+          ? l10n.t('An even number of voting members: {voters}', { voters: numberText(voters) })
+          : l10n.t('{voters} voting members', { voters: numberText(voters) }),
     why: l10n.t(
       'One member tolerates no failures; three tolerate one, five tolerate two. Four members tolerate no more failures than three. With more than seven members, every write waits for more of them.',
     ),
@@ -216,7 +222,7 @@ export const availabilityTexts: TextsOf<
       unstarted === 0
         ? l10n.t('No member is waiting for its first start')
         : unstarted > 1
-          ? l10n.t('{unstarted} members were added but have never started', { unstarted })
+          ? l10n.t('{unstarted} members were added but have never started', { unstarted: numberText(unstarted) })
           : learners === 1
             ? l10n.t('A learner was added but has never started')
             : l10n.t('1 member was added but has never started'),
@@ -239,7 +245,7 @@ export const availabilityTexts: TextsOf<
     found: ({ endpoints }) =>
       endpoints.length === 1
         ? l10n.t('This connection has an endpoint that no member uses: {endpoint}', { endpoint: endpoints[0] ?? '' })
-        : l10n.t('This connection has {count} endpoints that no member uses', { count: endpoints.length }),
+        : l10n.t('This connection has {count} endpoints that no member uses', { count: numberText(endpoints.length) }),
     said: ({ memberId }) => (memberId === '' ? '' : l10n.t('a member of a different cluster answers')),
     why: l10n.t(
       'All started members were found at other addresses. Such an endpoint is usually that of a member that was replaced or removed.',
@@ -261,8 +267,8 @@ export const availabilityTexts: TextsOf<
       learners === 0
         ? l10n.t('No learners')
         : learners === 1
-          ? l10n.t('1 learner in addition to {voters} voting members', { voters })
-          : l10n.t('{learners} learners in addition to {voters} voting members', { learners, voters }),
+          ? l10n.t('1 learner in addition to {voters} voting members', { voters: numberText(voters) })
+          : l10n.t('{learners} learners in addition to {voters} voting members', numberTexts({ learners, voters })),
     why: l10n.t(
       'A learner receives all data but has no vote. Until it is promoted, it adds load but no fault tolerance.',
     ),
@@ -276,7 +282,7 @@ export const availabilityTexts: TextsOf<
 /** The reasons why an advertised address is not used that do not depend on the network of this machine. */
 const wrongEverywhere: ReadonlySet<unknown> = new Set<UnusableAddress>(['unspecifiedAddress', 'loopbackAddress']);
 
-function certificateAdvice(l10n: Localization): string {
+function certificateAdvice(): string {
   return l10n.t(
     'At least one member is running, but its server certificate is not valid for this connection. Check the peer certificates too: members reject one that has expired or is for a different host. Give each member valid certificates with its own addresses, and start those that are down. Certificates are no reason to restore a snapshot.',
   );
@@ -291,27 +297,30 @@ function isNobodyReached({ members = [] }: CheckOf<'endpointHealth'>): boolean {
   return members.length > 0 && members.every(({ memberId }) => memberId === '');
 }
 
-function unknownHealth(unknown: readonly MemberFinding[], members: number, l10n: Localization): string {
+function unknownHealth(unknown: readonly MemberFinding[], members: number): string {
   const count = unknown.length;
   if (unknown.some(({ problem }) => problem?.code !== 'notAsked')) {
-    return l10n.t('The health of {count} of {members} members is unknown: they are not reachable from this machine.', {
-      count,
-      members,
-    });
+    return l10n.t(
+      'The health of {count} of {members} members is unknown: they are not reachable from this machine.',
+      numberTexts({
+        count,
+        members,
+      }),
+    );
   }
   return count === 1
     ? l10n.t('1 of {members} members was not asked, so its health is unknown. Add its endpoint to this connection.', {
-        members,
+        members: numberText(members),
       })
     : l10n.t(
         '{count} of {members} members were not asked, so their health is unknown. Add their endpoints to this connection.',
-        { count, members },
+        numberTexts({ count, members }),
       );
 }
 
-function quorumText(measured: CheckMeasures['quorum'], l10n: Localization): string {
+function quorumText(measured: CheckMeasures['quorum']): string {
   const { voters, quorum, reachable, notAsked, tolerance, isProven } = measured;
-  const counts = { voters, quorum, reachable, notAsked, tolerance };
+  const counts = numberTexts({ voters, quorum, reachable, notAsked, tolerance });
   if (!isProven && reachable + notAsked < quorum) {
     return l10n.t('Quorum is lost: {reachable} of {voters} voting members reachable, {quorum} needed', counts);
   }

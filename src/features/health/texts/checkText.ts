@@ -1,5 +1,4 @@
 import type { CheckId, CheckMeasures, CheckOf, MemberFinding } from '../../../core/health/healthReport';
-import type { Localization } from '../../../host/dialogs/messageText';
 
 /** A command that a finding offers as a button. */
 export type Remedy =
@@ -70,4 +69,4 @@ export interface CheckText<Id extends CheckId> {
 export type CheckTexts<Ids extends CheckId = CheckId> = { readonly [Id in Ids]: CheckText<Id> };
 
 /** Returns the texts of one group of checks. */
-export type TextsOf<Ids extends CheckId> = (l10n: Localization) => CheckTexts<Ids>;
+export type TextsOf<Ids extends CheckId> = () => CheckTexts<Ids>;

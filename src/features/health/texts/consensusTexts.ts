@@ -1,24 +1,26 @@
+import * as l10n from '@vscode/l10n';
+import { numberText } from '../../../host/numberText';
 import type { TextsOf } from './checkText';
 import { quantityText } from './measureText';
 
 /** Texts about the agreement between the members. */
 export const consensusTexts: TextsOf<
   'leaderAgreement' | 'leaderChanges' | 'raftTerm' | 'raftIndexLag' | 'appliedLag'
-> = l10n => ({
+> = () => ({
   leaderAgreement: {
     name: l10n.t('Leader'),
     found: ({ leaders, withoutLeader, isSplit }) =>
       isSplit
         ? l10n.t('{count} members lead a quorum of their own: clients can write to separate clusters', {
-            count: leaders.length,
+            count: numberText(leaders.length),
           })
         : withoutLeader > 0
           ? withoutLeader === 1
             ? l10n.t('1 member has no leader')
-            : l10n.t('{withoutLeader} members have no leader', { withoutLeader })
+            : l10n.t('{withoutLeader} members have no leader', { withoutLeader: numberText(withoutLeader) })
           : leaders.length === 1
             ? l10n.t('All reachable members follow the same leader')
-            : l10n.t('The members follow {count} different leaders', { count: leaders.length }),
+            : l10n.t('The members follow {count} different leaders', { count: numberText(leaders.length) }),
     why: l10n.t(
       'All writes go through the leader. Without a leader that all members follow, writes fail or are delayed.',
     ),
@@ -38,7 +40,7 @@ export const consensusTexts: TextsOf<
     found: ({ worst }) =>
       worst === 0
         ? l10n.t('The leader has not changed')
-        : l10n.t('Leader changes: {rate}', { rate: quantityText(worst, 'perHour', l10n) }),
+        : l10n.t('Leader changes: {rate}', { rate: quantityText(worst, 'perHour') }),
     why: l10n.t(
       'Each election blocks writes for about a second. Frequent elections indicate slow disks, an unreliable network or too little CPU.',
     ),
@@ -67,7 +69,7 @@ export const consensusTexts: TextsOf<
     found: ({ worst }) =>
       worst === 0
         ? l10n.t('No reachable member lags behind')
-        : l10n.t('The slowest member is {count} entries behind', { count: quantityText(worst, 'count', l10n) }),
+        : l10n.t('The slowest member is {count} entries behind', { count: quantityText(worst, 'count') }),
     why: l10n.t('A member that is far behind answers reads late and cannot replace one that fails.'),
     advice: () => ({
       text: l10n.t(
@@ -80,7 +82,7 @@ export const consensusTexts: TextsOf<
     found: ({ worst }) =>
       worst === 0
         ? l10n.t('All reachable members have applied all committed entries')
-        : l10n.t('{count} committed entries are not applied yet', { count: quantityText(worst, 'count', l10n) }),
+        : l10n.t('{count} committed entries are not applied yet', { count: quantityText(worst, 'count') }),
     why: l10n.t('At 5,000 such entries, etcd rejects writes with "too many requests".'),
     advice: () => ({
       text: l10n.t('Check the backend commit in this report, and whether clients read or write large ranges.'),

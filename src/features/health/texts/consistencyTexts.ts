@@ -1,10 +1,12 @@
-import { type Localization, nameText } from '../../../host/dialogs/messageText';
+import * as l10n from '@vscode/l10n';
+import { nameText } from '../../../host/dialogs/messageText';
+import { numberText } from '../../../host/numberText';
 import type { Cluster, TextsOf } from './checkText';
 
 /** Texts about differences between the members, and about their versions. */
 export const consistencyTexts: TextsOf<
   'alarmCorrupt' | 'alarmOther' | 'hashKv' | 'versionsEqual' | 'versionSupported' | 'versionKnownBad'
-> = l10n => {
+> = () => {
   const replace = l10n.t(
     'Save a snapshot of every member and stop client writes. Remove the member that disagrees with the majority and add it again with an empty data directory. Restarting or defragmenting does not fix this.',
   );
@@ -41,7 +43,7 @@ export const consistencyTexts: TextsOf<
           ? l10n.t('No other alarm is active')
           : raised === 1
             ? l10n.t('An unknown alarm is active')
-            : l10n.t('{raised} unknown alarms are active', { raised }),
+            : l10n.t('{raised} unknown alarms are active', { raised: numberText(raised) }),
       why: l10n.t('It was raised by a newer etcd, whose documentation describes its effect.'),
       advice: (_check, { etcdctl }) => ({
         text: l10n.t('Run an etcdctl of the same version as the cluster:'),
@@ -54,10 +56,13 @@ export const consistencyTexts: TextsOf<
         hasGap
           ? l10n.t('The members hold different data: they have applied the same writes, but are at different revisions')
           : hashes <= 1
-            ? l10n.t('{compared} members hold the same data at revision {revision}', { compared, revision })
+            ? l10n.t('{compared} members hold the same data at revision {revision}', {
+                compared: numberText(compared),
+                revision,
+              })
             : l10n.t('{compared} members hold {hashes} different versions of the data at revision {revision}', {
-                compared,
-                hashes,
+                compared: numberText(compared),
+                hashes: numberText(hashes),
                 revision,
               }),
       said: ({ details: [first, compactRevision] = [] }) =>
@@ -104,20 +109,20 @@ export const consistencyTexts: TextsOf<
       found: ({ advisories, notes, checkedOn, age }) => {
         const count = advisories.length;
         if (count === 0) {
-          return `${l10n.t('No known issues in these versions')} (${listAge(checkedOn, age, l10n)})`;
+          return `${l10n.t('No known issues in these versions')} (${listAge(checkedOn, age)})`;
         }
         if (count === notes.length) {
           return count === 1
             ? l10n.t('1 known issue in the versions in use, not urgent')
-            : l10n.t('{count} known issues in the versions in use, none of them urgent', { count });
+            : l10n.t('{count} known issues in the versions in use, none of them urgent', { count: numberText(count) });
         }
         return count === 1
           ? l10n.t('1 known issue in the versions in use')
-          : l10n.t('{count} known issues in the versions in use', { count });
+          : l10n.t('{count} known issues in the versions in use', { count: numberText(count) });
       },
       said: ({ details: [version = ''] = [] }) => version,
       items: ({ advisories, notes }) => {
-        const texts = advisoryTexts(l10n);
+        const texts = advisoryTexts();
         const urgent = advisories.filter(id => !notes.includes(id));
         return [...urgent, ...notes].map(id => (Object.hasOwn(texts, id) ? { text: texts[id] ?? id } : { name: id }));
       },
@@ -127,7 +132,7 @@ export const consistencyTexts: TextsOf<
           l10n.t(
             'Upgrade to the newest patch release of the same minor version, one member at a time. No migration is necessary.',
           ),
-          ...(measured ? [`${l10n.t('Source:')} ${listAge(measured.checkedOn, measured.age, l10n)}.`] : []),
+          ...(measured ? [`${l10n.t('Source:')} ${listAge(measured.checkedOn, measured.age)}.`] : []),
         ].join(' '),
       }),
     },
@@ -145,14 +150,17 @@ function snapshotOfEach({ etcdctl, members }: Cluster): readonly string[] {
 /** Days after which an update of etcdscope is worthwhile for a newer list: etcd publishes fixes every month or two. */
 const maxListAge = 90;
 
-function listAge(date: string, age: number, l10n: Localization): string {
+function listAge(date: string, age: number): string {
   return age > maxListAge
-    ? l10n.t("etcdscope's list of {date}, {age} days old: update etcdscope for a newer one", { date, age })
+    ? l10n.t("etcdscope's list of {date}, {age} days old: update etcdscope for a newer one", {
+        date,
+        age: numberText(age),
+      })
     : l10n.t("etcdscope's list of {date}", { date });
 }
 
 /** Returns the explanation of each advisory in core/health/checks/advisories.ts. */
-export function advisoryTexts(l10n: Localization): Readonly<Record<string, string>> {
+export function advisoryTexts(): Readonly<Record<string, string>> {
   return {
     dataInconsistency: l10n.t('A member that is killed under load can lose committed transactions (3.5.0 to 3.5.2).'),
     defragmentationCorruption: l10n.t('Defragmentation can corrupt the database (3.4.0 to 3.4.3).'),

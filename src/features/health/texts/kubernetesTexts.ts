@@ -1,11 +1,13 @@
+import * as l10n from '@vscode/l10n';
 import { nameText } from '../../../host/dialogs/messageText';
+import { numberText, numberTexts } from '../../../host/numberText';
 import type { TextsOf } from './checkText';
 import { bytesText, quantityText, shareText } from './measureText';
 
 /** Texts about the objects of Kubernetes. */
 export const kubernetesTexts: TextsOf<
   'secretsEncryption' | 'memberNodes' | 'eventsShare' | 'largestResource'
-> = l10n => ({
+> = () => ({
   secretsEncryption: {
     name: l10n.t('Encryption at rest'),
     found: ({ count, sampled, plaintext, hasOtherRegistries }) =>
@@ -15,9 +17,15 @@ export const kubernetesTexts: TextsOf<
           ? l10n.t('There are no Secrets')
           : plaintext === 0
             ? sampled === count
-              ? l10n.t('All {count} Secrets are encrypted', { count })
-              : l10n.t('All {sampled} checked Secrets are encrypted, of {count} in total', { sampled, count })
-            : l10n.t('{plaintext} of {sampled} checked Secrets are stored in plaintext', { plaintext, sampled }),
+              ? l10n.t('All {count} Secrets are encrypted', { count: numberText(count) })
+              : l10n.t(
+                  'All {sampled} checked Secrets are encrypted, of {count} in total',
+                  numberTexts({ sampled, count }),
+                )
+            : l10n.t(
+                '{plaintext} of {sampled} checked Secrets are stored in plaintext',
+                numberTexts({ plaintext, sampled }),
+              ),
     why: l10n.t('Anyone with access to the data directory, a snapshot or a backup can read them.'),
     advice: ({ measured }) => ({
       text: measured?.hasEncrypted
@@ -36,7 +44,7 @@ export const kubernetesTexts: TextsOf<
         ? l10n.t('Every member runs on a node of the cluster')
         : missing === 1
           ? l10n.t('1 member has no Kubernetes node of its name')
-          : l10n.t('{missing} members have no Kubernetes nodes of their names', { missing }),
+          : l10n.t('{missing} members have no Kubernetes nodes of their names', { missing: numberText(missing) }),
     why: l10n.t(
       'The other members have the names of nodes, so this node was probably deleted. That does not remove its etcd member, which still counts towards the quorum. While it is down, `kubeadm join` fails.',
     ),
@@ -49,11 +57,11 @@ export const kubernetesTexts: TextsOf<
         ? l10n.t('There are no Events')
         : share === undefined
           ? l10n.t('Events use at least {size} ({count} in total), and their share of the data is unknown', {
-              count: quantityText(count, 'count', l10n),
+              count: quantityText(count, 'count'),
               size: bytesText(estimatedBytes),
             })
           : l10n.t('Events use about {size}, {share} of the data ({count} in total)', {
-              count: quantityText(count, 'count', l10n),
+              count: quantityText(count, 'count'),
               size: bytesText(estimatedBytes),
               share: shareText(share),
             }),
@@ -78,7 +86,7 @@ export const kubernetesTexts: TextsOf<
           ? l10n.t('Unknown: the sizes of the checked values differ too much to estimate the rest')
           : l10n.t('{resource}: about {size}, {share} of the data ({count} in total)', {
               resource: resource === '' ? l10n.t('keys without a prefix') : nameText(resource),
-              count: quantityText(count, 'count', l10n),
+              count: quantityText(count, 'count'),
               size: bytesText(estimatedBytes),
               share: shareText(share),
             }),

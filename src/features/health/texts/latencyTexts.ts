@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import type { TextsOf } from './checkText';
 import { millisecondsText, quantityText } from './measureText';
 
@@ -10,15 +11,15 @@ export const latencyTexts: TextsOf<
   | 'backendCommit'
   | 'proposalsFailed'
   | 'proposalsPending'
-> = l10n => ({
+> = () => ({
   readLatency: {
     name: l10n.t('Read latency'),
     found: ({ worst, isLeaderSlow }) =>
       isLeaderSlow
         ? l10n.t('The leader is probably slow: linearizable reads at all other members take up to {time}', {
-            time: millisecondsText(worst, l10n),
+            time: millisecondsText(worst),
           })
-        : l10n.t('The slowest linearizable read took {time}', { time: millisecondsText(worst, l10n) }),
+        : l10n.t('The slowest linearizable read took {time}', { time: millisecondsText(worst) }),
     why: l10n.t(
       'Followers ask the leader for each such read, and the leader contacts a quorum. A slow leader therefore delays all members.',
     ),
@@ -39,8 +40,7 @@ export const latencyTexts: TextsOf<
   },
   peerRoundTrip: {
     name: l10n.t('Round trip between members'),
-    found: ({ worst }) =>
-      l10n.t('A round trip between members takes {time} (p99)', { time: millisecondsText(worst, l10n) }),
+    found: ({ worst }) => l10n.t('A round trip between members takes {time} (p99)', { time: millisecondsText(worst) }),
     why: l10n.t('Each write waits for a round trip to a majority of the members, and late heartbeats cause elections.'),
     advice: () => ({
       text: l10n.t(
@@ -50,7 +50,7 @@ export const latencyTexts: TextsOf<
   },
   requestLatency: {
     name: l10n.t('Request latency'),
-    found: ({ worst }) => l10n.t('A request takes {time} (p99)', { time: millisecondsText(worst, l10n) }),
+    found: ({ worst }) => l10n.t('A request takes {time} (p99)', { time: millisecondsText(worst) }),
     why: l10n.t('This is how long clients such as the API server wait.'),
     advice: () => ({
       text: l10n.t(
@@ -62,8 +62,8 @@ export const latencyTexts: TextsOf<
     name: l10n.t('WAL fsync'),
     found: ({ worst, isLeaderSlow }) =>
       isLeaderSlow
-        ? l10n.t('A WAL fsync of the leader takes {time} (p99)', { time: millisecondsText(worst, l10n) })
-        : l10n.t('A WAL fsync takes {time} (p99)', { time: millisecondsText(worst, l10n) }),
+        ? l10n.t('A WAL fsync of the leader takes {time} (p99)', { time: millisecondsText(worst) })
+        : l10n.t('A WAL fsync takes {time} (p99)', { time: millisecondsText(worst) }),
     why: l10n.t(
       'Every write waits for an fsync on a majority of the members. Slow disks are the most common cause of leader changes.',
     ),
@@ -82,7 +82,7 @@ export const latencyTexts: TextsOf<
   },
   backendCommit: {
     name: l10n.t('Backend commit'),
-    found: ({ worst }) => l10n.t('A backend commit takes {time} (p99)', { time: millisecondsText(worst, l10n) }),
+    found: ({ worst }) => l10n.t('A backend commit takes {time} (p99)', { time: millisecondsText(worst) }),
     why: l10n.t('Reads and writes wait while a commit runs.'),
     advice: () => ({
       text: l10n.t(
@@ -96,7 +96,7 @@ export const latencyTexts: TextsOf<
     found: ({ worst }) =>
       worst === 0
         ? l10n.t('No proposals failed')
-        : l10n.t('Failed proposals: {rate}', { rate: quantityText(worst, 'perHour', l10n) }),
+        : l10n.t('Failed proposals: {rate}', { rate: quantityText(worst, 'perHour') }),
     why: l10n.t('Each failed proposal is a rejected write, usually during an election or without a quorum.'),
     advice: () => ({
       text: l10n.t(
@@ -109,7 +109,7 @@ export const latencyTexts: TextsOf<
     found: ({ worst }) =>
       worst === 0
         ? l10n.t('No proposals are pending')
-        : l10n.t('{count} proposals are pending', { count: quantityText(worst, 'count', l10n) }),
+        : l10n.t('{count} proposals are pending', { count: quantityText(worst, 'count') }),
     why: l10n.t('A queue that does not drain means more writes than the cluster can handle, or no quorum.'),
     advice: () => ({
       text: l10n.t(

@@ -1,5 +1,6 @@
+import * as l10n from '@vscode/l10n';
 import type { Limit, Unit } from '../../../core/health/healthReport';
-import type { Localization } from '../../../host/dialogs/messageText';
+import { numberText } from '../../../host/numberText';
 import * as quantity from '../../../protocol/quantityText';
 
 const minute = 60;
@@ -7,14 +8,16 @@ const hour = 60 * minute;
 const day = 24 * hour;
 
 /** Returns a value with its unit, rounded for readability: `12.4 ms`, `1.9 GiB`, `37 %`. */
-export function quantityText(value: number, unit: Unit, l10n: Localization): string {
+export function quantityText(value: number, unit: Unit): string {
   switch (unit) {
     case 'milliseconds':
-      return millisecondsText(value, l10n);
+      return millisecondsText(value);
     case 'seconds':
-      return durationText(value, l10n);
+      return durationText(value);
     case 'days':
-      return Math.floor(value) === 1 ? l10n.t('1 day') : l10n.t('{count} days', { count: Math.floor(value) });
+      return Math.floor(value) === 1
+        ? l10n.t('1 day')
+        : l10n.t('{count} days', { count: numberText(Math.floor(value)) });
     case 'bytes':
       return bytesText(value);
     case 'share':
@@ -30,13 +33,9 @@ export function quantityText(value: number, unit: Unit, l10n: Localization): str
  * Returns a text such as `warning above 50 %, critical above 75 %, ignored up to 100 MiB`.
  * @param allowance The amount up to which the limits do not apply.
  */
-export function limitText(
-  { unit, bad, warning, critical }: Limit,
-  allowance: string | undefined,
-  l10n: Localization,
-): string {
+export function limitText({ unit, bad, warning, critical }: Limit, allowance: string | undefined): string {
   const side = (value: number) => {
-    const limit = quantityText(value, unit, l10n);
+    const limit = quantityText(value, unit);
     return bad === 'above' ? l10n.t('above {limit}', { limit }) : l10n.t('below {limit}', { limit });
   };
   return [
@@ -56,14 +55,14 @@ export function shareText(share: number): string {
 }
 
 /** Returns a duration in milliseconds if it is below one second, otherwise in seconds. */
-export function millisecondsText(milliseconds: number, l10n: Localization): string {
+export function millisecondsText(milliseconds: number): string {
   return Math.abs(milliseconds) >= 1000
     ? l10n.t('{count} s', { count: decimals(milliseconds / 1000, 1) })
     : l10n.t('{count} ms', { count: decimals(milliseconds, Math.abs(milliseconds) < 10 ? 1 : 0) });
 }
 
 /** Returns a duration in the largest unit that gives a value of at least two. */
-export function durationText(seconds: number, l10n: Localization): string {
+export function durationText(seconds: number): string {
   if (seconds >= 2 * day) {
     return l10n.t('{count} days', { count: decimals(seconds / day, 0) });
   }

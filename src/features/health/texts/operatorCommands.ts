@@ -1,6 +1,6 @@
+import * as l10n from '@vscode/l10n';
 import type { CheckId, CheckOf, MemberFinding } from '../../../core/health/healthReport';
 import { patient } from '../../../host/connections/etcdctlCommand';
-import type { Localization } from '../../../host/dialogs/messageText';
 import type { Cluster } from './checkText';
 
 /** Returns the members with a warning or a critical finding. */
@@ -12,17 +12,17 @@ export function failing<Id extends CheckId>({ members = [] }: CheckOf<Id>): read
  * Returns commands that show the health of the members as reported by etcd and, in case etcd does not respond, by the system that
  * runs it.
  */
-export function inspectMembers({ etcdctl, addresses, hasKubernetes }: Cluster, l10n: Localization): readonly string[] {
+export function inspectMembers({ etcdctl, addresses, hasKubernetes }: Cluster): readonly string[] {
   // Not `--cluster`, which needs a quorum to list the members.
   const health = etcdctl(['endpoint', 'health', '-w', 'table'], addresses.join(','));
-  return [health, ...inspectProcesses(hasKubernetes, l10n)];
+  return [health, ...inspectProcesses(hasKubernetes)];
 }
 
 /**
  * Returns commands that show the state and the log of etcd on the machine where it runs.
  * @param hasKubernetes Undefined if unknown: then there are commands for both cases.
  */
-export function inspectProcesses(hasKubernetes: boolean | undefined, l10n: Localization): readonly string[] {
+export function inspectProcesses(hasKubernetes: boolean | undefined): readonly string[] {
   // Uses the container runtime, because the API server may be down if its etcd is.
   const pod = ['crictl ps --all --name etcd', 'journalctl --unit kubelet --since=-15min --no-pager | tail -n 50'];
   const service = ['systemctl status etcd', 'journalctl --unit etcd --since=-15min --no-pager | tail -n 50'];

@@ -1,10 +1,12 @@
+import * as l10n from '@vscode/l10n';
+import { numberText } from '../../../host/numberText';
 import type { TextsOf } from './checkText';
 import { millisecondsText } from './measureText';
 
 /** Texts about access, certificates and clocks. */
 export const securityTexts: TextsOf<
   'certificateExpiry' | 'clientCertificate' | 'clockSkew' | 'authentication' | 'plainHttp'
-> = l10n => ({
+> = () => ({
   certificateExpiry: {
     name: l10n.t('Server certificates'),
     found: ({ worst }) => {
@@ -13,7 +15,7 @@ export const securityTexts: TextsOf<
         ? l10n.t('A server certificate has expired')
         : days <= 1
           ? l10n.t('A server certificate expires in less than 2 days')
-          : l10n.t('The first server certificate expires in {days} days', { days });
+          : l10n.t('The first server certificate expires in {days} days', { days: numberText(days) });
     },
     why: l10n.t(
       'Clients reject a member with an expired certificate. Connections that are already open still work, so the failure shows only when a client or a member restarts.',
@@ -39,7 +41,7 @@ export const securityTexts: TextsOf<
         ? l10n.t('The client certificate of this connection has expired')
         : days <= 1
           ? l10n.t('The client certificate of this connection expires in less than 2 days')
-          : l10n.t('The client certificate of this connection expires in {days} days', { days });
+          : l10n.t('The client certificate of this connection expires in {days} days', { days: numberText(days) });
     },
     why: l10n.t(
       'The members reject new connections with an expired certificate. Certificates that were issued together, such as those of the API server, often expire together.',
@@ -61,12 +63,12 @@ export const securityTexts: TextsOf<
     name: l10n.t('Clocks'),
     found: ({ least, most }, { status }) =>
       status === 'ok' || least <= 0
-        ? l10n.t('The clocks differ by less than {time}', { time: millisecondsText(most, l10n) })
-        : l10n.t('Two clocks differ by at least {time}', { time: millisecondsText(least, l10n) }),
+        ? l10n.t('The clocks differ by less than {time}', { time: millisecondsText(most) })
+        : l10n.t('Two clocks differ by at least {time}', { time: millisecondsText(least) }),
     said: ({ value = 0 }) =>
       value < 0
-        ? l10n.t('about {time} behind this machine', { time: millisecondsText(-value, l10n) })
-        : l10n.t('about {time} ahead of this machine', { time: millisecondsText(value, l10n) }),
+        ? l10n.t('about {time} behind this machine', { time: millisecondsText(-value) })
+        : l10n.t('about {time} ahead of this machine', { time: millisecondsText(value) }),
     why: l10n.t('Certificates, tokens and log timestamps depend on the clocks. Raft does not.'),
     advice: () => ({
       text: l10n.t('Check that the machine is synchronized with its time server:'),
@@ -97,7 +99,7 @@ export const securityTexts: TextsOf<
         ? l10n.t('No unencrypted endpoints on the network')
         : endpoints.length === 1
           ? l10n.t('1 endpoint is unencrypted')
-          : l10n.t('{count} endpoints are unencrypted', { count: endpoints.length }),
+          : l10n.t('{count} endpoints are unencrypted', { count: numberText(endpoints.length) }),
     items: ({ endpoints }) => endpoints.map(name => ({ name })),
     why: l10n.t('Anyone on the network path can read keys, values and passwords.'),
     advice: () => ({

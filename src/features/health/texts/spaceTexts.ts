@@ -1,6 +1,7 @@
+import * as l10n from '@vscode/l10n';
 import type { CheckMeasures, SpaceUse } from '../../../core/health/healthReport';
 import { patient } from '../../../host/connections/etcdctlCommand';
-import type { Localization } from '../../../host/dialogs/messageText';
+import { numberText } from '../../../host/numberText';
 import type { CheckItem, Cluster, TextsOf } from './checkText';
 import { bytesText, durationText, quantityText, shareText } from './measureText';
 import { defragmentOneByOne, failing } from './operatorCommands';
@@ -8,7 +9,7 @@ import { defragmentOneByOne, failing } from './operatorCommands';
 /** Texts about the size of the database, and about what keeps it small. */
 export const spaceTexts: TextsOf<
   'quotaUse' | 'databaseSize' | 'reclaimableSpace' | 'compaction' | 'alarmNoSpace' | 'largeObjects'
-> = l10n => {
+> = () => {
   const oneByOne = l10n.t(
     'Defragmentation blocks the member. Defragment one member at a time, the leader last, and wait until it is healthy again.',
   );
@@ -26,7 +27,7 @@ export const spaceTexts: TextsOf<
             }),
           },
         ]
-      : spaceItems(largest, l10n);
+      : spaceItems(largest);
   return {
     quotaUse: {
       name: l10n.t('Quota'),
@@ -71,11 +72,11 @@ export const spaceTexts: TextsOf<
         const kept =
           revisions === 1
             ? l10n.t('1 revision is kept')
-            : l10n.t('{count} revisions are kept', { count: quantityText(revisions, 'count', l10n) });
+            : l10n.t('{count} revisions are kept', { count: quantityText(revisions, 'count') });
         return oldestAge !== undefined
-          ? l10n.t('{kept}, the oldest is {age} old', { kept, age: durationText(oldestAge, l10n) })
+          ? l10n.t('{kept}, the oldest is {age} old', { kept, age: durationText(oldestAge) })
           : lastCompactionAge !== undefined
-            ? l10n.t('{kept}, last compaction {age} ago', { kept, age: durationText(lastCompactionAge, l10n) })
+            ? l10n.t('{kept}, last compaction {age} ago', { kept, age: durationText(lastCompactionAge) })
             : kept;
       },
       allowance: count => l10n.t('{count} revisions', { count }),
@@ -104,7 +105,9 @@ export const spaceTexts: TextsOf<
               )
             : raised === 1
               ? l10n.t('1 member is out of space: keys cannot be created or updated')
-              : l10n.t('{raised} members are out of space: keys cannot be created or updated', { raised }),
+              : l10n.t('{raised} members are out of space: keys cannot be created or updated', {
+                  raised: numberText(raised),
+                }),
       items: causes,
       why: l10n.t(
         'The whole cluster is affected. Deletions still work. The alarm stays active until it is disarmed, even if space has been freed.',
@@ -131,7 +134,7 @@ export const spaceTexts: TextsOf<
     },
     largeObjects: {
       name: l10n.t('Large values'),
-      found: measured => largestText(measured, l10n),
+      found: measured => largestText(measured),
       items: ({ objects }) => objects.map(({ key, size }) => ({ name: key, text: bytesText(size) })),
       why: l10n.t(
         'By default, etcd rejects requests larger than 1.5 MiB. Each change of a large value sends all of it to every member and every watcher.',
@@ -146,9 +149,9 @@ export const spaceTexts: TextsOf<
 };
 
 /** Returns what uses the most space, largest first. */
-function spaceItems(largest: readonly SpaceUse[] = [], l10n: Localization): readonly CheckItem[] {
+function spaceItems(largest: readonly SpaceUse[] = []): readonly CheckItem[] {
   return largest.map(({ name, count, estimatedBytes, isAtLeast }) => {
-    const amounts = { size: bytesText(estimatedBytes), count: quantityText(count, 'count', l10n) };
+    const amounts = { size: bytesText(estimatedBytes), count: quantityText(count, 'count') };
     return {
       name: name === '' ? l10n.t('keys without a prefix') : name,
       text: isAtLeast
@@ -178,7 +181,7 @@ function compact({ etcdctl, members, leader, asksForPassword }: Cluster): readon
 }
 
 /** Returns the size of the largest value, and how many values were read to find it. */
-function largestText({ count, sampled, largest, objects }: CheckMeasures['largeObjects'], l10n: Localization): string {
+function largestText({ count, sampled, largest, objects }: CheckMeasures['largeObjects']): string {
   if (count === 0) {
     return l10n.t('There are no keys');
   }
@@ -191,13 +194,13 @@ function largestText({ count, sampled, largest, objects }: CheckMeasures['largeO
       ? l10n.t('The largest value is {size}', { size })
       : objects.length === 1
         ? l10n.t('1 large value: {size}', { size })
-        : l10n.t('{count} large values, up to {size}', { count: objects.length, size });
+        : l10n.t('{count} large values, up to {size}', { count: numberText(objects.length), size });
   const read =
     sampled >= count
-      ? l10n.t('all {count} values checked', { count: quantityText(count, 'count', l10n) })
+      ? l10n.t('all {count} values checked', { count: quantityText(count, 'count') })
       : l10n.t('{sampled} of {count} values checked', {
-          sampled: quantityText(sampled, 'count', l10n),
-          count: quantityText(count, 'count', l10n),
+          sampled: quantityText(sampled, 'count'),
+          count: quantityText(count, 'count'),
         });
   return `${found} (${read})`;
 }

@@ -1,4 +1,5 @@
 import { basename, join } from 'node:path';
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { EtcdscopeError, hasCode } from '../../../core/base/errors';
 import { readRegularFile } from '../../../core/base/regularFile';
@@ -12,7 +13,7 @@ import { shortened } from '../../../host/dialogs/messageText';
 import { withCancellableProgress } from '../../../host/dialogs/progress';
 import { saveReport } from '../../../host/dialogs/saveReport';
 import { loadHealth, loadOperations } from '../../../host/lazy';
-import { localization, textLanguage } from '../../../host/numberText';
+import { textLanguage } from '../../../host/numberText';
 import type { Services } from '../../../host/services';
 import { dateTimeText } from '../../../protocol/timeText';
 import type { InspectionKind } from '../inspectionTabs';
@@ -31,7 +32,6 @@ const maxFile = 1024 * 1024;
 
 /** Asks for a release of etcd, and shows what would go wrong if the members changed to it. */
 export function etcdUpgradeInspection(services: Services): InspectionKind<Check> {
-  const { l10n } = vscode;
   const title = l10n.t('Check etcd Upgrade');
   return {
     panel: 'etcdUpgrade',
@@ -52,13 +52,13 @@ export function etcdUpgradeInspection(services: Services): InspectionKind<Check>
         : await memberPods(reader, (await findRegistries(reader)).found);
       return checked({ configuration, facts, to, configurations, records: [] });
     },
-    view: check => etcdUpgradeView(check, localization),
+    view: check => etcdUpgradeView(check),
     act: async (action, { content }) => {
       const { facts, report, configuration, configurations, records } = content;
       const known = { configuration, facts, to: report.to, configurations, records };
       if (action === etcdUpgradeActions.export) {
         const question = { title: l10n.t('Export the Upgrade Check'), name: `${configuration.name}-etcd-upgrade` };
-        await saveReport(question, () => etcdUpgradeView(content, localization));
+        await saveReport(question, () => etcdUpgradeView(content));
       } else if (action === etcdUpgradeActions.flags) {
         const files = await chosenFiles();
         return files.length > 0 ? checked({ ...known, configurations: [...configurations, ...files] }) : undefined;
@@ -87,7 +87,7 @@ async function checked({ to, ...known }: Known): Promise<Check> {
 
 async function membersOf({ connections }: Services, connectionId: string, name: string): Promise<ClusterFacts> {
   const store = await liveStore(connections, connectionId);
-  const title = vscode.l10n.t("Checking the members of '{0}'", shortened(name));
+  const title = l10n.t("Checking the members of '{0}'", shortened(name));
   return withCancellableProgress(title, undefined, async (_report, signal) => {
     const { collectMembers } = await loadHealth();
     return collectMembers(store, { isBrief: true, signal });
@@ -97,7 +97,6 @@ async function membersOf({ connections }: Services, connectionId: string, name: 
 /** Asks for the release. Returns undefined, with a message, if none is possible. */
 async function chooseTarget(title: string, facts: ClusterFacts): Promise<string | undefined> {
   const { clusterRelease, upgradeTargets } = await loadOperations();
-  const { l10n } = vscode;
   const from = clusterRelease(facts);
   if (from === undefined) {
     void showInformationMessage(l10n.t('No member reported its release. Run a health check to find out why.'));
@@ -119,8 +118,8 @@ async function chooseTarget(title: string, facts: ClusterFacts): Promise<string 
 async function chosenFiles(): Promise<readonly MemberConfiguration[]> {
   const files =
     (await vscode.window.showOpenDialog({
-      title: vscode.l10n.t('Choose the Manifests, Unit Files or Configuration Files of the Members'),
-      openLabel: vscode.l10n.t('Check'),
+      title: l10n.t('Choose the Manifests, Unit Files or Configuration Files of the Members'),
+      openLabel: l10n.t('Check'),
       canSelectMany: true,
     })) ?? [];
   return Promise.all(
@@ -153,7 +152,7 @@ async function recordsOf(
   name: string,
 ): Promise<readonly MemberRecords[]> {
   const store = await liveStore(connections, connectionId);
-  const title = vscode.l10n.t("Reading the databases of '{0}'", shortened(name));
+  const title = l10n.t("Reading the databases of '{0}'", shortened(name));
   return withCancellableProgress(title, undefined, async (report, signal) => {
     const { readMemberRecords } = await loadOperations();
     const folder = await temporaryFolder();

@@ -1,7 +1,9 @@
+import * as l10n from '@vscode/l10n';
 import type { EtcdUpgradeReport } from '../../../core/operations';
 import type { ConnectionConfiguration } from '../../../host/connections/connection';
 import { etcdctlCommand } from '../../../host/connections/etcdctlCommand';
-import { type Localization, nameText } from '../../../host/dialogs/messageText';
+import { nameText } from '../../../host/dialogs/messageText';
+import { numberText } from '../../../host/numberText';
 import { againAction } from '../../../host/panels/againAction';
 import {
   type Level,
@@ -33,11 +35,11 @@ const levelOrder: readonly Level[] = ['bad', 'warning', 'information', 'good'];
 const readsMembersAnew = '3.6';
 
 /** Returns the text of a check. */
-export function etcdUpgradeView(check: EtcdUpgradeCheck, l10n: Localization): ReportView {
+export function etcdUpgradeView(check: EtcdUpgradeCheck): ReportView {
   const { report, configuration, time, checkedOn } = check;
   const { from, to, isDowngrade, obstacles } = report;
   const findings = obstacles
-    .map(obstacle => obstacleFinding(obstacle, report, l10n))
+    .map(obstacle => obstacleFinding(obstacle, report))
     .sort((a, b) => levelOrder.indexOf(a.level) - levelOrder.indexOf(b.level));
   return {
     title: isDowngrade ? l10n.t('etcd Downgrade to {to}', { to }) : l10n.t('etcd Upgrade to {to}', { to }),
@@ -50,14 +52,13 @@ export function etcdUpgradeView(check: EtcdUpgradeCheck, l10n: Localization): Re
     verdict: verdictOf(
       check,
       findings.map(({ level }) => level),
-      l10n,
     ),
     sections: [
       ...(findings.length > 0 ? [{ title: l10n.t('Findings'), findings }] : []),
-      ...uncheckedSection(check, l10n),
-      { title: l10n.t('Steps'), steps: stepsOf(check, l10n) },
-      checkedSection(check, l10n),
-      ...(isDowngrade ? [commandSection(check, l10n)] : []),
+      ...uncheckedSection(check),
+      { title: l10n.t('Steps'), steps: stepsOf(check) },
+      checkedSection(check),
+      ...(isDowngrade ? [commandSection(check)] : []),
     ],
     actions: [
       { id: etcdUpgradeActions.export, label: l10n.t('Export…') },
@@ -87,7 +88,7 @@ function uncheckedOf({ report }: EtcdUpgradeCheck): readonly ('flags' | 'records
 }
 
 /** Returns the worst thing that is true. */
-function verdictOf(check: EtcdUpgradeCheck, levels: readonly string[], l10n: Localization): ReportView['verdict'] {
+function verdictOf(check: EtcdUpgradeCheck, levels: readonly string[]): ReportView['verdict'] {
   const { to, isDowngrade } = check.report;
   const bad = levels.filter(level => level === 'bad').length;
   const warnings = levels.filter(level => level === 'warning').length;
@@ -98,7 +99,7 @@ function verdictOf(check: EtcdUpgradeCheck, levels: readonly string[], l10n: Loc
         ? l10n.t('Do not downgrade to etcd {to} yet', { to })
         : l10n.t('Do not upgrade to etcd {to} yet', { to }),
       detail: counted(bad, l10n.t('Solve the problem below first.'), count =>
-        l10n.t('Solve the {count} problems below first.', { count }),
+        l10n.t('Solve the {count} problems below first.', { count: numberText(count) }),
       ),
     };
   }
@@ -108,7 +109,11 @@ function verdictOf(check: EtcdUpgradeCheck, levels: readonly string[], l10n: Loc
       sentence: counted(
         warnings,
         l10n.t('1 finding needs your attention before the change to etcd {to}', { to }),
-        count => l10n.t('{count} findings need your attention before the change to etcd {to}', { count, to }),
+        count =>
+          l10n.t('{count} findings need your attention before the change to etcd {to}', {
+            count: numberText(count),
+            to,
+          }),
       ),
       detail: '',
     };
@@ -129,7 +134,7 @@ function verdictOf(check: EtcdUpgradeCheck, levels: readonly string[], l10n: Loc
   );
 }
 
-function uncheckedSection(check: EtcdUpgradeCheck, l10n: Localization): readonly ReportSection[] {
+function uncheckedSection(check: EtcdUpgradeCheck): readonly ReportSection[] {
   const { to } = check.report;
   const texts = {
     flags: {
@@ -177,10 +182,7 @@ function uncheckedSection(check: EtcdUpgradeCheck, l10n: Localization): readonly
       ];
 }
 
-function checkedSection(
-  { report: { checkedFlags, checkedDatabases, order } }: EtcdUpgradeCheck,
-  l10n: Localization,
-): ReportSection {
+function checkedSection({ report: { checkedFlags, checkedDatabases, order } }: EtcdUpgradeCheck): ReportSection {
   const listed = (sources: readonly string[]): Prose =>
     sources.length === 0 ? [l10n.t('not checked')] : [sources.map(nameText).join(', ')];
   return {
@@ -198,7 +200,7 @@ function checkedSection(
   };
 }
 
-function stepsOf({ report }: EtcdUpgradeCheck, l10n: Localization): readonly ReportStep[] {
+function stepsOf({ report }: EtcdUpgradeCheck): readonly ReportStep[] {
   const { to, isDowngrade, recommended, order, obstacles } = report;
   const outdated = obstacles.find(obstacle => obstacle.id === 'outdated');
   const step = (title: string, detail: string, isDone = false): ReportStep => ({
@@ -243,7 +245,7 @@ function stepsOf({ report }: EtcdUpgradeCheck, l10n: Localization): readonly Rep
             ? [l10n.t('It is the leader: move the leadership to a different member first.')]
             : []),
           index === last && !isDowngrade
-            ? wayBack(to, l10n)
+            ? wayBack(to)
             : l10n.t(
                 'Continue when all members are healthy. Until the last one is replaced, the health check reports different versions.',
               ),
@@ -260,7 +262,7 @@ function isDowngradeRunning({ obstacles }: EtcdUpgradeReport): boolean {
 }
 
 /** Returns how to return to the earlier release once all members are replaced (etcd.io, "Downgrading etcd clusters"). */
-function wayBack(to: string, l10n: Localization): string {
+function wayBack(to: string): string {
   return to === '3.5'
     ? l10n.t('After this step, restoring the snapshot is the only way back to the earlier release.')
     : l10n.t(
@@ -268,7 +270,7 @@ function wayBack(to: string, l10n: Localization): string {
       );
 }
 
-function commandSection({ report, configuration }: EtcdUpgradeCheck, l10n: Localization): ReportSection {
+function commandSection({ report, configuration }: EtcdUpgradeCheck): ReportSection {
   const { to } = report;
   const begin = ['validate', 'enable'].map(action => etcdctlCommand(['downgrade', action, to], configuration));
   return {

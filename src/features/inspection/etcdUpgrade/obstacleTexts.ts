@@ -1,6 +1,8 @@
+import * as l10n from '@vscode/l10n';
 import type { RefusedFlag, UpgradeObstacle } from '../../../core/operations';
-import { type Localization, nameText } from '../../../host/dialogs/messageText';
+import { nameText } from '../../../host/dialogs/messageText';
 import { commands } from '../../../host/ids';
+import { numberText } from '../../../host/numberText';
 import { type Level, type Prose, prose, type ReportFinding } from '../../../protocol/report';
 import { counted } from '../foundObjects';
 
@@ -20,12 +22,12 @@ interface Texts {
 }
 
 /** Returns the finding for an obstacle. */
-export function obstacleFinding(obstacle: UpgradeObstacle, change: Change, l10n: Localization): ReportFinding {
-  const { level, title, text, items = [], action } = textsOf(obstacle, change, l10n);
+export function obstacleFinding(obstacle: UpgradeObstacle, change: Change): ReportFinding {
+  const { level, title, text, items = [], action } = textsOf(obstacle, change);
   return { level, title, items, paragraphs: [{ text: prose(text) }], commands: [], ...(action && { action }) };
 }
 
-function textsOf(obstacle: UpgradeObstacle, { to, isDowngrade }: Change, l10n: Localization): Texts {
+function textsOf(obstacle: UpgradeObstacle, { to, isDowngrade }: Change): Texts {
   const checkHealth = { id: commands.runHealthCheck, label: l10n.t('Run Health Check') };
   switch (obstacle.id) {
     case 'membersUnknown':
@@ -45,7 +47,7 @@ function textsOf(obstacle: UpgradeObstacle, { to, isDowngrade }: Change, l10n: L
       return {
         level: 'bad',
         title: counted(obstacle.members.length, l10n.t('1 member cannot be reached'), count =>
-          l10n.t('{count} members cannot be reached', { count }),
+          l10n.t('{count} members cannot be reached', { count: numberText(count) }),
         ),
         text: l10n.t(
           'Each member is stopped for its replacement. If one is already down, the cluster can lose its quorum. Its release is unknown, too.',
@@ -57,7 +59,7 @@ function textsOf(obstacle: UpgradeObstacle, { to, isDowngrade }: Change, l10n: L
       return {
         level: 'warning',
         title: counted(obstacle.members.length, l10n.t('The state of 1 member is unknown'), count =>
-          l10n.t('The state of {count} members is unknown', { count }),
+          l10n.t('The state of {count} members is unknown', { count: numberText(count) }),
         ),
         text: l10n.t(
           'None of its addresses is an endpoint of this connection, or the user may not read its status. Add the endpoints of all members, and use a user with the role root. Then check again.',
@@ -66,12 +68,12 @@ function textsOf(obstacle: UpgradeObstacle, { to, isDowngrade }: Change, l10n: L
         action: checkHealth,
       };
     case 'alarm':
-      return alarmTexts(obstacle, l10n);
+      return alarmTexts(obstacle);
     case 'learners':
       return {
         level: 'warning',
         title: counted(obstacle.members.length, l10n.t('1 member is a learner'), count =>
-          l10n.t('{count} members are learners', { count }),
+          l10n.t('{count} members are learners', { count: numberText(count) }),
         ),
         text: l10n.t('Complete the change of members first: promote the learner, or remove it.'),
         items: namesOf(obstacle.members),
@@ -124,13 +126,13 @@ function textsOf(obstacle: UpgradeObstacle, { to, isDowngrade }: Change, l10n: L
         text: l10n.t('Choose the file that starts etcd, or the configuration file that it reads.'),
       };
     case 'flags':
-      return flagTexts(obstacle, to, l10n);
+      return flagTexts(obstacle, to);
     case 'records':
-      return recordTexts(obstacle, to, l10n);
+      return recordTexts(obstacle, to);
   }
 }
 
-function alarmTexts({ alarm, members }: Extract<UpgradeObstacle, { id: 'alarm' }>, l10n: Localization): Texts {
+function alarmTexts({ alarm, members }: Extract<UpgradeObstacle, { id: 'alarm' }>): Texts {
   const facts = {
     level: 'bad',
     title: l10n.t('The alarm {alarm} is raised', { alarm }),
@@ -149,11 +151,7 @@ function alarmTexts({ alarm, members }: Extract<UpgradeObstacle, { id: 'alarm' }
       };
 }
 
-function flagTexts(
-  { source, flags }: Extract<UpgradeObstacle, { id: 'flags' }>,
-  to: string,
-  l10n: Localization,
-): Texts {
+function flagTexts({ source, flags }: Extract<UpgradeObstacle, { id: 'flags' }>, to: string): Texts {
   const isFatal = flags.some(flag => flag.isFatal);
   const facts = { source: nameText(source), to };
   return {
@@ -165,11 +163,11 @@ function flagTexts(
       to === '3.5'
         ? l10n.t('Change them when you replace the member.')
         : l10n.t('Change them before you replace the member. Its current release accepts the result, too.'),
-    items: flags.map(flag => flagItem(flag, l10n)),
+    items: flags.map(flag => flagItem(flag)),
   };
 }
 
-function flagItem({ name, replacement, isFatal, isOff }: RefusedFlag, l10n: Localization): Prose {
+function flagItem({ name, replacement, isFatal, isOff }: RefusedFlag): Prose {
   const prefix = isFatal ? '--' : '';
   return replacement === undefined
     ? [
@@ -187,7 +185,6 @@ function flagItem({ name, replacement, isFatal, isOff }: RefusedFlag, l10n: Loca
 function recordTexts(
   { source, removed, missing, learners }: Extract<UpgradeObstacle, { id: 'records' }>,
   to: string,
-  l10n: Localization,
 ): Texts {
   const named = (members: readonly { readonly name?: string; readonly id: bigint }[], text: string): readonly Prose[] =>
     members.map(({ name, id }) => [{ code: nameText(name || id.toString(16)) }, ` ${text}`]);

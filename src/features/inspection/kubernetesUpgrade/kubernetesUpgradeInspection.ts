@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import { bytesFromText } from '../../../core/base/bytes';
 import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
 import { isPartlyReadable } from '../../../host/connections/partlyReadable';
@@ -7,7 +7,7 @@ import { showQuickPick } from '../../../host/dialogs/dialogs';
 import { shortened } from '../../../host/dialogs/messageText';
 import { saveReport } from '../../../host/dialogs/saveReport';
 import { loadInspection } from '../../../host/lazy';
-import { localization, textLanguage } from '../../../host/numberText';
+import { textLanguage } from '../../../host/numberText';
 import type { Services } from '../../../host/services';
 import { dateTimeText } from '../../../protocol/timeText';
 import { readWithProgress } from '../inspectedKeyspace';
@@ -19,7 +19,6 @@ import { upgradeActions, upgradeView } from './upgradeView';
 
 /** Asks for a release of Kubernetes, and shows which stored objects it cannot read. */
 export function kubernetesUpgradeInspection(services: Services): InspectionKind<UpgradeCheck> {
-  const { l10n } = vscode;
   const title = l10n.t('Check Kubernetes Upgrade');
   return {
     panel: 'kubernetesUpgrade',
@@ -54,7 +53,7 @@ export function kubernetesUpgradeInspection(services: Services): InspectionKind<
         ...(current !== undefined && { current }),
       };
     },
-    view: check => upgradeView(check, localization),
+    view: check => upgradeView(check),
     act: async (action, { connectionId, content }) => {
       if (action === upgradeActions.export) {
         await exportCheck(content);
@@ -66,7 +65,6 @@ export function kubernetesUpgradeInspection(services: Services): InspectionKind<
 }
 
 async function exportCheck(check: UpgradeCheck): Promise<void> {
-  const { l10n } = vscode;
   const csv = {
     label: 'CSV',
     description: l10n.t('a line for each resource and API version'),
@@ -80,7 +78,7 @@ async function exportCheck(check: UpgradeCheck): Promise<void> {
     write: () => jsonText(check),
   };
   const question = { title: l10n.t('Export the Upgrade Check'), name: `${check.name}-kubernetes-upgrade` };
-  await saveReport(question, () => upgradeView(check, localization), [csv, json]);
+  await saveReport(question, () => upgradeView(check), [csv, json]);
 }
 
 function versionRows({ stored }: UpgradeCheck): readonly (readonly string[])[] {
@@ -105,10 +103,10 @@ async function chooseRelease(title: string, current: string | undefined): Promis
   const possible = knownReleases.filter(release => minorRelease(release) >= minorRelease(current ?? '1.0'));
   const items = (possible.length > 0 ? possible : knownReleases.slice(0, 1)).map(label => ({
     label,
-    ...(label === next && { description: vscode.l10n.t('follows the release of the nodes') }),
-    ...(label === current && { description: vscode.l10n.t('the release of the nodes') }),
+    ...(label === next && { description: l10n.t('follows the release of the nodes') }),
+    ...(label === current && { description: l10n.t('the release of the nodes') }),
   }));
   const sorted = [...items.filter(({ label }) => label === next), ...items.filter(({ label }) => label !== next)];
-  const placeHolder = vscode.l10n.t('Choose the release that you want to upgrade to');
+  const placeHolder = l10n.t('Choose the release that you want to upgrade to');
   return (await showQuickPick(sorted, { title, placeHolder }))?.label;
 }

@@ -1,8 +1,9 @@
+import * as l10n from '@vscode/l10n';
 import type { CustomResourceVersions, StoredVersion } from '../../../core/inspection';
 import { isResourceName } from '../../../core/kubernetes/registryObjects';
 import { rewriteCommands } from '../../../host/atRest/rewriteCommands';
 import { shellWord } from '../../../host/connections/etcdctlCommand';
-import type { Localization } from '../../../host/dialogs/messageText';
+import { numberText } from '../../../host/numberText';
 import { type Prose, prose, type ReportFinding } from '../../../protocol/report';
 import { type FoundObjects, keyItems, maxNamed } from '../foundObjects';
 import { deleteCommands, migrationCommands, minorOf } from './upgradeCommands';
@@ -10,7 +11,7 @@ import { type Removed, together, type UpgradeCheck } from './upgradeConcerns';
 
 type Finding = Omit<ReportFinding, 'action'>;
 
-export function unreadableFinding(found: Removed, { stored, current }: UpgradeCheck, l10n: Localization): Finding {
+export function unreadableFinding(found: Removed, { stored, current }: UpgradeCheck): Finding {
   const { resource, unreadableIn = '', replacement } = found;
   const { release } = stored;
   const isAlreadyUnreadable = current !== undefined && minorOf(current) >= minorOf(unreadableIn);
@@ -47,8 +48,8 @@ export function unreadableFinding(found: Removed, { stored, current }: UpgradeCh
   const commands = replacement === undefined ? deleteCommands(found) : migrationCommands(resource, current);
   return {
     level: 'bad',
-    title: storedAs(found, l10n),
-    items: keyItems(found, l10n),
+    title: storedAs(found),
+    items: keyItems(found),
     paragraphs: [
       {
         text: prose(
@@ -63,11 +64,11 @@ export function unreadableFinding(found: Removed, { stored, current }: UpgradeCh
   };
 }
 
-export function outdatedFinding(found: Removed, { current }: UpgradeCheck, l10n: Localization): Finding {
+export function outdatedFinding(found: Removed, { current }: UpgradeCheck): Finding {
   return {
     level: 'information',
-    title: storedAs(found, l10n),
-    items: keyItems(found, l10n),
+    title: storedAs(found),
+    items: keyItems(found),
     paragraphs: [
       {
         text: prose(
@@ -82,19 +83,21 @@ export function outdatedFinding(found: Removed, { current }: UpgradeCheck, l10n:
   };
 }
 
-export function unknownFinding(concerns: readonly FoundObjects[], l10n: Localization): Finding {
+export function unknownFinding(concerns: readonly FoundObjects[]): Finding {
   const { count } = together(concerns);
   const items = concerns
     .slice(0, maxNamed)
-    .map((concern): Prose => [{ code: concern.resource }, `: ${l10n.t('{count}', { count: concern.count })}`]);
+    .map(
+      (concern): Prose => [{ code: concern.resource }, `: ${l10n.t('{count}', { count: numberText(concern.count) })}`],
+    );
   const rest = concerns.length - items.length;
   return {
     level: 'warning',
     title:
       count === 1
         ? l10n.t('1 object has no readable API version')
-        : l10n.t('{count} objects have no readable API version', { count }),
-    items: rest > 0 ? [...items, [l10n.t('and {count} more resources', { count: rest })]] : items,
+        : l10n.t('{count} objects have no readable API version', { count: numberText(count) }),
+    items: rest > 0 ? [...items, [l10n.t('and {count} more resources', { count: numberText(rest) })]] : items,
     paragraphs: [
       {
         text: prose(
@@ -108,11 +111,11 @@ export function unknownFinding(concerns: readonly FoundObjects[], l10n: Localiza
   };
 }
 
-export function undefinedFinding(found: FoundObjects & StoredVersion, l10n: Localization): Finding {
+export function undefinedFinding(found: FoundObjects & StoredVersion): Finding {
   return {
     level: 'bad',
-    title: storedAs(found, l10n),
-    items: keyItems(found, l10n),
+    title: storedAs(found),
+    items: keyItems(found),
     paragraphs: [
       {
         text: prose(
@@ -126,15 +129,11 @@ export function undefinedFinding(found: FoundObjects & StoredVersion, l10n: Loca
   };
 }
 
-export function unservedFinding(
-  found: FoundObjects & StoredVersion,
-  { current }: UpgradeCheck,
-  l10n: Localization,
-): Finding {
+export function unservedFinding(found: FoundObjects & StoredVersion, { current }: UpgradeCheck): Finding {
   return {
     level: 'information',
-    title: storedAs(found, l10n),
-    items: keyItems(found, l10n),
+    title: storedAs(found),
+    items: keyItems(found),
     paragraphs: [
       {
         text: prose(
@@ -151,7 +150,6 @@ export function unservedFinding(
 export function unusedFinding(
   { resource, definition, unusedVersions }: CustomResourceVersions,
   { isCurrent }: UpgradeCheck,
-  l10n: Localization,
 ): Finding {
   const left = definition.storedVersions.filter(name => !unusedVersions.includes(name));
   // kubectl also reads YAML, which needs no double quotes: PowerShell before 7.3 would remove them.
@@ -171,8 +169,12 @@ export function unusedFinding(
   };
 }
 
-function storedAs({ resource, count, apiVersion }: FoundObjects & StoredVersion, l10n: Localization): string {
+function storedAs({ resource, count, apiVersion }: FoundObjects & StoredVersion): string {
   return count === 1
     ? l10n.t('{resource}: 1 object is stored as {version}', { resource, version: apiVersion })
-    : l10n.t('{resource}: {count} objects are stored as {version}', { resource, count, version: apiVersion });
+    : l10n.t('{resource}: {count} objects are stored as {version}', {
+        resource,
+        count: numberText(count),
+        version: apiVersion,
+      });
 }

@@ -1,5 +1,6 @@
+import * as l10n from '@vscode/l10n';
 import type { StoredResource } from '../../../core/inspection';
-import type { Localization } from '../../../host/dialogs/messageText';
+import { numberText, numberTexts } from '../../../host/numberText';
 import { againAction } from '../../../host/panels/againAction';
 import { prose, type ReportView } from '../../../protocol/report';
 import { goodIfSeen } from '../../../protocol/verdict';
@@ -21,16 +22,16 @@ export const upgradeActions = { export: 'export' } as const;
 const maxFindings = 50;
 
 /** Returns the text of a check. */
-export function upgradeView(check: UpgradeCheck, l10n: Localization): ReportView {
+export function upgradeView(check: UpgradeCheck): ReportView {
   const { name, stored, time, isPartial } = check;
   const { release, revision, keys } = stored;
   const parts = partsOf(stored);
   const findings = [
-    ...parts.unreadable.map(each => unreadableFinding(each, check, l10n)),
-    ...parts.undefinedVersions.map(each => undefinedFinding(each, l10n)),
-    ...(parts.unknown.length > 0 ? [unknownFinding(parts.unknown, l10n)] : []),
-    ...parts.outdated.map(each => outdatedFinding(each, check, l10n)),
-    ...parts.unservedVersions.map(each => unservedFinding(each, check, l10n)),
+    ...parts.unreadable.map(each => unreadableFinding(each, check)),
+    ...parts.undefinedVersions.map(each => undefinedFinding(each)),
+    ...(parts.unknown.length > 0 ? [unknownFinding(parts.unknown)] : []),
+    ...parts.outdated.map(each => outdatedFinding(each, check)),
+    ...parts.unservedVersions.map(each => unservedFinding(each, check)),
   ].map((finding, index) => ({
     ...finding,
     action: { id: String(index), label: l10n.t('Show Objects…') },
@@ -40,16 +41,22 @@ export function upgradeView(check: UpgradeCheck, l10n: Localization): ReportView
   const unused = stored.customResources.filter(({ unusedVersions }) => unusedVersions.length > 0 && !isPartial);
   return {
     title: l10n.t('Kubernetes Upgrade to {release}', { release }),
-    facts: [name, l10n.t('{keys} keys at revision {revision}', { keys, revision: Number(revision) }), time],
-    ...notice(check, l10n),
-    verdict: verdictOf(check, parts, l10n),
+    facts: [
+      name,
+      l10n.t('{keys} keys at revision {revision}', numberTexts({ keys, revision: Number(revision) })),
+      time,
+    ],
+    ...notice(check),
+    verdict: verdictOf(check, parts),
     sections: [
       ...(findings.length > 0
         ? [
             {
               title: l10n.t('Findings'),
               findings: findings.slice(0, maxFindings),
-              ...(omitted > 0 && { items: [[l10n.t('{count} more are in the table below.', { count: omitted })]] }),
+              ...(omitted > 0 && {
+                items: [[l10n.t('{count} more are in the table below.', { count: numberText(omitted) })]],
+              }),
             },
           ]
         : []),
@@ -62,11 +69,11 @@ export function upgradeView(check: UpgradeCheck, l10n: Localization): ReportView
                   'No stored object uses these API versions, but the definitions still list them. Remove them from `status.storedVersions` before you remove the versions from a definition.',
                 ),
               ),
-              findings: unused.map(each => unusedFinding(each, check, l10n)),
+              findings: unused.map(each => unusedFinding(each, check)),
             },
           ]
         : []),
-      ...(stored.resources.length > 0 ? [versionTable(check, l10n)] : []),
+      ...(stored.resources.length > 0 ? [versionTable(check)] : []),
     ],
     actions: [
       { id: upgradeActions.export, label: l10n.t('Export…') },
@@ -76,15 +83,12 @@ export function upgradeView(check: UpgradeCheck, l10n: Localization): ReportView
 }
 
 /** Returns what limits the whole report. */
-function notice(
-  { stored, isPartial, isCurrent, hasOtherRegistries }: UpgradeCheck,
-  l10n: Localization,
-): Pick<ReportView, 'notice'> {
+function notice({ stored, isPartial, isCurrent, hasOtherRegistries }: UpgradeCheck): Pick<ReportView, 'notice'> {
   const sentences = [
     ...(isPartial
       ? [l10n.t('The user of this connection cannot read all keys. Only the readable ones were checked.')]
       : []),
-    ...(hasOtherRegistries ? [otherRegistriesText(l10n)] : []),
+    ...(hasOtherRegistries ? [otherRegistriesText()] : []),
     ...(stored.isIncomplete || stored.withoutValue > 0
       ? [l10n.t('The snapshot or write-ahead log is incomplete. Objects in its missing part were not checked.')]
       : []),
@@ -104,7 +108,6 @@ function verdictOf(
     isCurrent,
   }: UpgradeCheck,
   { unreadable, outdated, unknown, undefinedVersions }: Parts,
-  l10n: Localization,
 ): ReportView['verdict'] {
   const sum = (counts: readonly { readonly count: number }[]) => counts.reduce((total, { count }) => total + count, 0);
   const objects = resources.reduce((total, { versions }) => total + sum(versions), 0) + sum(unknown);
@@ -125,11 +128,11 @@ function verdictOf(
     return {
       level: 'bad',
       sentence: counted(sum(unreadable), l10n.t('Kubernetes {release} cannot read 1 object', { release }), count =>
-        l10n.t('Kubernetes {release} cannot read {count} objects', { release, count }),
+        l10n.t('Kubernetes {release} cannot read {count} objects', { release, count: numberText(count) }),
       ),
       detail: [
         l10n.t('Rewrite or delete them before the upgrade. Otherwise, every list of their resource will fail.'),
-        ...(unknown.length > 0 ? [l10n.t('Not checked: {count} objects.', { count: sum(unknown) })] : []),
+        ...(unknown.length > 0 ? [l10n.t('Not checked: {count} objects.', { count: numberText(sum(unknown)) })] : []),
       ].join(' '),
     };
   }
@@ -139,7 +142,10 @@ function verdictOf(
       sentence: counted(
         sum(undefinedVersions),
         l10n.t('1 object has an API version that its definition no longer has'),
-        count => l10n.t('{count} objects have API versions that their definitions no longer have', { count }),
+        count =>
+          l10n.t('{count} objects have API versions that their definitions no longer have', {
+            count: numberText(count),
+          }),
       ),
       detail: l10n.t('The API server cannot read them, in this release or any other.'),
     };
@@ -148,7 +154,7 @@ function verdictOf(
     return {
       level: 'warning',
       sentence: counted(sum(unknown), l10n.t('1 object could not be checked'), count =>
-        l10n.t('{count} objects could not be checked', { count }),
+        l10n.t('{count} objects could not be checked', { count: numberText(count) }),
       ),
       detail: l10n.t('Kubernetes {release} can read all others.', { release }),
     };
@@ -173,19 +179,16 @@ function verdictOf(
     : goodIfSeen(isCurrent, upToDate, { ...upToDate, level: 'information' });
 }
 
-function versionTable(
-  { stored: { resources }, checkedOn }: UpgradeCheck,
-  l10n: Localization,
-): ReportView['sections'][number] {
+function versionTable({ stored: { resources }, checkedOn }: UpgradeCheck): ReportView['sections'][number] {
   const rows = resources.flatMap(({ resource, versions, unknown }: StoredResource) => [
     ...versions.map(({ apiVersion, count, removedIn }) => [
       [{ code: resource }],
       [{ code: apiVersion }],
-      [l10n.t('{count}', { count })],
+      [l10n.t('{count}', { count: numberText(count) })],
       [removedIn ?? ''],
     ]),
     ...(unknown.count > 0
-      ? [[[{ code: resource }], [l10n.t('unknown')], [l10n.t('{count}', { count: unknown.count })], ['']]]
+      ? [[[{ code: resource }], [l10n.t('unknown')], [l10n.t('{count}', { count: numberText(unknown.count) })], ['']]]
       : []),
   ]);
   return {

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import { equalBytes } from '../../../core/base/bytes';
 import type { Leftover, LeftoverReason, TerminatingNamespace } from '../../../core/inspection';
 import {
@@ -9,7 +10,8 @@ import {
 } from '../../../core/kubernetes/kubectlCommands';
 import { describeStoredKey } from '../../../core/kubernetes/registryObjects';
 import { resourceNameOf } from '../../../core/kubernetes/registryPath';
-import { type Localization, nameText, quotedText } from '../../../host/dialogs/messageText';
+import { nameText, quotedText } from '../../../host/dialogs/messageText';
+import { numberText } from '../../../host/numberText';
 import { type Level, type Prose, prose, type ReportFinding } from '../../../protocol/report';
 import { counted, keyItems } from '../foundObjects';
 
@@ -25,20 +27,20 @@ export const levelOf: Readonly<Record<LeftoverReason, Level>> = {
   nodeGone: 'information',
 };
 
-export function leftoverFinding(leftover: Leftover, l10n: Localization): Finding {
-  const { title, text, command } = textsOf(leftover, l10n);
+export function leftoverFinding(leftover: Leftover): Finding {
+  const { title, text, command } = textsOf(leftover);
   const isStuck = leftover.reason === 'stuckDeletion';
   return {
     level: levelOf[leftover.reason],
     title,
-    items: keyItems(leftover, l10n),
-    paragraphs: isStuck ? finalizerParagraphs([leftover.cause], l10n) : [{ text: prose(text ?? '') }],
+    items: keyItems(leftover),
+    paragraphs: isStuck ? finalizerParagraphs([leftover.cause]) : [{ text: prose(text ?? '') }],
     commands: isStuck ? editCommands([leftover]) : command === undefined ? [] : [command],
   };
 }
 
 /** @param isWhole False if some objects could not be read, so that the namespace may have more of them. */
-export function terminatingFinding(namespace: TerminatingNamespace, isWhole: boolean, l10n: Localization): Finding {
+export function terminatingFinding(namespace: TerminatingNamespace, isWhole: boolean): Finding {
   const { name, since, finalizers, messages, count, keys, isStuck, waiting } = namespace;
   // As in RFC 3339: 2026-05-06T14:12:09Z.
   const facts = { name: nameText(name), since: nameText(since.slice(0, 16)).replace('T', ' ') };
@@ -55,7 +57,7 @@ export function terminatingFinding(namespace: TerminatingNamespace, isWhole: boo
     title: isStuck
       ? l10n.t('The namespace {name} was deleted at {since} UTC, but still exists', facts)
       : l10n.t('The namespace {name} is being deleted, which began at {since} UTC', facts),
-    items: count > 0 ? [...reported, ...keyItems(namespace, l10n)] : [],
+    items: count > 0 ? [...reported, ...keyItems(namespace)] : [],
     paragraphs: [
       ...(isStuck
         ? [
@@ -65,10 +67,10 @@ export function terminatingFinding(namespace: TerminatingNamespace, isWhole: boo
                   ? l10n.t(
                       'The API server cannot read the custom resources in it, because their conversion webhook does not answer. `kubectl get` and `kubectl delete` fail for the same reason. Start the webhook again. If it is gone for good, for example because it was in this namespace, turn the conversion off with the command below. After that, Kubernetes completes the deletion.',
                     )
-                  : stateText(namespace, { isWhole, untouched: untouchedCount }, l10n),
+                  : stateText(namespace, { isWhole, untouched: untouchedCount }),
               ),
             },
-            ...finalizerParagraphs([...waiting.map(({ cause }) => cause), ...finalizers], l10n),
+            ...finalizerParagraphs([...waiting.map(({ cause }) => cause), ...finalizers]),
           ]
         : [{ text: [l10n.t('This can take a few minutes. Search again later.')] }]),
     ],
@@ -107,7 +109,6 @@ function conversionCommand(resource: string): string {
 function stateText(
   { count, finalizers }: TerminatingNamespace,
   { isWhole, untouched }: { readonly isWhole: boolean; readonly untouched: number },
-  l10n: Localization,
 ): string {
   if (untouched > 0) {
     return l10n.t(
@@ -151,14 +152,14 @@ interface Texts {
   readonly command?: string | undefined;
 }
 
-function textsOf(leftover: Leftover, l10n: Localization): Texts {
+function textsOf(leftover: Leftover): Texts {
   const { reason, count, keys } = leftover;
   const [resource, cause] = [nameText(leftover.resource), nameText(leftover.cause)];
   switch (reason) {
     case 'corrupted':
       return {
         title: counted(count, l10n.t('{resource}: 1 object cannot be decoded', { resource }), more =>
-          l10n.t('{resource}: {count} objects cannot be decoded', { resource, count: more }),
+          l10n.t('{resource}: {count} objects cannot be decoded', { resource, count: numberText(more) }),
         ),
         text: l10n.t(
           'If the API server cannot read such an object either, every list that contains it fails, also those of controllers. Check with `kubectl get` before you change anything. If that fails, show its history and choose **Restore…** in the menu of an earlier revision soon: Kubernetes compacts the history every 5 minutes, and after that only a snapshot has it. Only if there is no earlier revision and nobody needs the object, choose **Delete Key…** in the menu of its row. After that, controllers can take up to 30 seconds to see changes to this resource again.',
@@ -168,7 +169,10 @@ function textsOf(leftover: Leftover, l10n: Localization): Texts {
     case 'namespaceGone':
       return {
         title: counted(count, l10n.t('1 object is in the namespace {cause}, which does not exist', { cause }), more =>
-          l10n.t('{count} objects are in the namespace {cause}, which does not exist', { cause, count: more }),
+          l10n.t('{count} objects are in the namespace {cause}, which does not exist', {
+            cause,
+            count: numberText(more),
+          }),
         ),
         text: l10n.t(
           '`kubectl` still lists and deletes them if you name the namespace, but their controllers can no longer create anything in it.',
@@ -178,7 +182,7 @@ function textsOf(leftover: Leftover, l10n: Localization): Texts {
     case 'definitionGone':
       return {
         title: counted(count, l10n.t('1 object of {cause} has no CustomResourceDefinition', { cause }), more =>
-          l10n.t('{count} objects of {cause} have no CustomResourceDefinition', { cause, count: more }),
+          l10n.t('{count} objects of {cause} have no CustomResourceDefinition', { cause, count: numberText(more) }),
         ),
         text: l10n.t(
           'No request to the API server shows them. To manage them with `kubectl`, create the definition again. If an aggregated API server keeps its objects here, they are in use.',
@@ -186,12 +190,16 @@ function textsOf(leftover: Leftover, l10n: Localization): Texts {
       };
     case 'stuckDeletion':
       return {
-        title: stuckTitle(count, resource, leftover.cause && cause, l10n),
+        title: stuckTitle(count, resource, leftover.cause && cause),
       };
     case 'ownerGone':
       return {
         title: counted(count, l10n.t('{resource}: 1 object has lost its owner ({cause})', { resource, cause }), more =>
-          l10n.t('{resource}: {count} objects have lost their owner ({cause})', { resource, cause, count: more }),
+          l10n.t('{resource}: {count} objects have lost their owner ({cause})', {
+            resource,
+            cause,
+            count: numberText(more),
+          }),
         ),
         text: l10n.t(
           'The garbage collector deletes such objects within a few minutes. If it does not, check the log of kube-controller-manager before you delete anything.',
@@ -201,7 +209,7 @@ function textsOf(leftover: Leftover, l10n: Localization): Texts {
     case 'neverExpires':
       return {
         title: counted(count, l10n.t('1 Event never expires'), more =>
-          l10n.t('{count} Events never expire', { count: more }),
+          l10n.t('{count} Events never expire', { count: numberText(more) }),
         ),
         text: l10n.t(
           'A lease usually deletes an Event after an hour. These have no lease, for example because they were copied or restored without it. They only take space.',
@@ -211,7 +219,7 @@ function textsOf(leftover: Leftover, l10n: Localization): Texts {
     case 'nodeGone':
       return {
         title: counted(count, l10n.t('1 Lease belongs to a node that does not exist'), more =>
-          l10n.t('{count} Leases belong to nodes that do not exist', { count: more }),
+          l10n.t('{count} Leases belong to nodes that do not exist', { count: numberText(more) }),
         ),
         text: l10n.t('They do no harm and take little space.'),
         command: objectCommands(leftover, 'delete'),
@@ -219,7 +227,7 @@ function textsOf(leftover: Leftover, l10n: Localization): Texts {
   }
 }
 
-function stuckTitle(count: number, resource: string, finalizer: string, l10n: Localization): string {
+function stuckTitle(count: number, resource: string, finalizer: string): string {
   if (finalizer) {
     return counted(
       count,
@@ -228,12 +236,12 @@ function stuckTitle(count: number, resource: string, finalizer: string, l10n: Lo
         l10n.t('{resource}: {count} objects cannot be deleted (finalizer {finalizer})', {
           resource,
           finalizer,
-          count: more,
+          count: numberText(more),
         }),
     );
   }
   return counted(count, l10n.t('{resource}: 1 object was deleted, but still exists', { resource }), more =>
-    l10n.t('{resource}: {count} objects were deleted, but still exist', { resource, count: more }),
+    l10n.t('{resource}: {count} objects were deleted, but still exist', { resource, count: numberText(more) }),
   );
 }
 
@@ -242,7 +250,7 @@ function stuckTitle(count: number, resource: string, finalizer: string, l10n: Lo
  * Protection", "Garbage Collection").
  * @param lists names with commas between them; empty for objects without a finalizer.
  */
-function finalizerParagraphs(lists: readonly string[], l10n: Localization): ReportFinding['paragraphs'] {
+function finalizerParagraphs(lists: readonly string[]): ReportFinding['paragraphs'] {
   const usual: Readonly<Record<string, string>> = {
     'kubernetes.io/pvc-protection': l10n.t(
       'Kubernetes removes it when no Pod uses the claim. If no Pod does, check that kube-controller-manager runs. If you remove it yourself while a Pod uses the claim, that Pod can lose its data.',

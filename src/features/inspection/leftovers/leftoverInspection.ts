@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
 import { keyText } from '../../../core/keyspace/keyText';
 import { isPartlyReadable } from '../../../host/connections/partlyReadable';
@@ -7,7 +7,7 @@ import { shortened } from '../../../host/dialogs/messageText';
 import { saveReport } from '../../../host/dialogs/saveReport';
 import { commands } from '../../../host/ids';
 import { loadInspection } from '../../../host/lazy';
-import { localization, textLanguage } from '../../../host/numberText';
+import { textLanguage } from '../../../host/numberText';
 import type { Services } from '../../../host/services';
 import { dateTimeText } from '../../../protocol/timeText';
 import { readWithProgress } from '../inspectedKeyspace';
@@ -17,7 +17,6 @@ import { isCorrupted, type LeftoverCheck, leftoverView, shownEntries } from './l
 
 /** Shows the objects that nobody will clean up. It deletes nothing. */
 export function leftoverInspection(services: Services): InspectionKind<LeftoverCheck> {
-  const { l10n } = vscode;
   return {
     panel: 'leftovers',
     icon: 'trash',
@@ -44,7 +43,7 @@ export function leftoverInspection(services: Services): InspectionKind<LeftoverC
         isCurrent,
       };
     },
-    view: check => leftoverView(check, localization),
+    view: check => leftoverView(check),
     act: async (action, { connectionId, content }) => {
       if (action === 'export') {
         await exportCheck(content);
@@ -57,7 +56,6 @@ export function leftoverInspection(services: Services): InspectionKind<LeftoverC
 }
 
 async function exportCheck(check: LeftoverCheck): Promise<void> {
-  const { l10n } = vscode;
   const csv = {
     label: 'CSV',
     description: l10n.t('the first objects of each finding'),
@@ -71,7 +69,7 @@ async function exportCheck(check: LeftoverCheck): Promise<void> {
     write: () => jsonText(check),
   };
   const question = { title: l10n.t('Export the Leftovers'), name: `${check.name}-leftovers` };
-  await saveReport(question, () => leftoverView(check, localization), [csv, json]);
+  await saveReport(question, () => leftoverView(check), [csv, json]);
 }
 
 /** Returns the first objects of each finding. */

@@ -1,6 +1,7 @@
+import * as l10n from '@vscode/l10n';
 import type { Leftover, LeftoverReason, LeftoverReport, TerminatingNamespace } from '../../../core/inspection';
 import { isResourceName } from '../../../core/kubernetes/registryObjects';
-import type { Localization } from '../../../host/dialogs/messageText';
+import { numberText, numberTexts } from '../../../host/numberText';
 import { againAction } from '../../../host/panels/againAction';
 import type { ReportView } from '../../../protocol/report';
 import { goodIfSeen, type NotGoodVerdict } from '../../../protocol/verdict';
@@ -58,11 +59,11 @@ export function isCorrupted(entry: Entry | undefined): boolean {
 }
 
 /** Returns the text of a search. */
-export function leftoverView(check: LeftoverCheck, l10n: Localization): ReportView {
+export function leftoverView(check: LeftoverCheck): ReportView {
   const { name, report, time } = check;
   const { keys, revision } = report;
   const findings = shownEntries(check).map((entry, index) => ({
-    ...('reason' in entry ? leftoverFinding(entry, l10n) : terminatingFinding(entry, isWhole(check), l10n)),
+    ...('reason' in entry ? leftoverFinding(entry) : terminatingFinding(entry, isWhole(check))),
     // Since then, other objects can have got these names.
     ...(!check.isCurrent && { commands: [] }),
     ...(entry.keys.length > 0 && {
@@ -73,12 +74,16 @@ export function leftoverView(check: LeftoverCheck, l10n: Localization): ReportVi
     }),
   }));
   const omitted = entriesOf(check).length - findings.length;
-  const notes = notesOf(check, l10n);
+  const notes = notesOf(check);
   return {
     title: l10n.t('Leftovers'),
-    facts: [name, l10n.t('{keys} keys at revision {revision}', { keys, revision: Number(revision) }), time],
+    facts: [
+      name,
+      l10n.t('{keys} keys at revision {revision}', numberTexts({ keys, revision: Number(revision) })),
+      time,
+    ],
     ...(notes.length > 0 && { notice: [notes.join(' ')] }),
-    verdict: verdictOf(check, l10n),
+    verdict: verdictOf(check),
     sections:
       findings.length === 0
         ? []
@@ -86,7 +91,9 @@ export function leftoverView(check: LeftoverCheck, l10n: Localization): ReportVi
             {
               title: l10n.t('Findings'),
               findings,
-              ...(omitted > 0 && { items: [[l10n.t('{count} more are in the exported JSON.', { count: omitted })]] }),
+              ...(omitted > 0 && {
+                items: [[l10n.t('{count} more are in the exported JSON.', { count: numberText(omitted) })]],
+              }),
             },
           ],
     actions: [
@@ -105,10 +112,7 @@ function isWhole({ report, isPartial }: LeftoverCheck): boolean {
 }
 
 /** Returns what limits the whole report. */
-function notesOf(
-  { report, isPartial, isCurrent, hasOtherRegistries }: LeftoverCheck,
-  l10n: Localization,
-): readonly string[] {
+function notesOf({ report, isPartial, isCurrent, hasOtherRegistries }: LeftoverCheck): readonly string[] {
   const missing = l10n.t('Objects whose owner, namespace, definition or node is gone cannot be recognized.');
   return [
     ...(isPartial ? [l10n.t('The user of this connection cannot read all keys.'), missing] : []),
@@ -117,7 +121,7 @@ function notesOf(
       : []),
     ...(report.isAtOneRevision ? [] : [l10n.t('The revision was compacted during the search.'), missing]),
     ...(report.isEachChecked ? [] : [l10n.t('There are too many objects or owners to check each object.')]),
-    ...(hasOtherRegistries ? [otherRegistriesText(l10n)] : []),
+    ...(hasOtherRegistries ? [otherRegistriesText()] : []),
     ...(isCurrent
       ? []
       : [l10n.t('This is a snapshot or an earlier revision. Check the cluster itself before you change anything.')]),
@@ -125,7 +129,7 @@ function notesOf(
 }
 
 /** Returns the worst thing that is true. */
-function verdictOf(check: LeftoverCheck, l10n: Localization): ReportView['verdict'] {
+function verdictOf(check: LeftoverCheck): ReportView['verdict'] {
   const { terminating, encrypted, keys } = check.report;
   const leftovers = certainLeftovers(check);
   const total = (reasons: (reason: LeftoverReason) => boolean) =>
@@ -140,7 +144,7 @@ function verdictOf(check: LeftoverCheck, l10n: Localization): ReportView['verdic
           count =>
             l10n.t(
               '{count} encrypted objects could not be checked. To check them, choose "Set EncryptionConfiguration…" in the menu of the connection.',
-              { count },
+              { count: numberText(count) },
             ),
         )
       : '';
@@ -151,7 +155,7 @@ function verdictOf(check: LeftoverCheck, l10n: Localization): ReportView['verdic
   });
   const count = total(() => true);
   const leftOver = counted(count, l10n.t('1 leftover object'), more =>
-    l10n.t('{count} leftover objects', { count: more }),
+    l10n.t('{count} leftover objects', { count: numberText(more) }),
   );
   const readFirst = l10n.t('Read each finding before you delete anything.');
   const corrupted = total(reason => reason === 'corrupted');
@@ -159,7 +163,7 @@ function verdictOf(check: LeftoverCheck, l10n: Localization): ReportView['verdic
     return verdict(
       'bad',
       counted(corrupted, l10n.t('1 object cannot be decoded'), more =>
-        l10n.t('{count} objects cannot be decoded', { count: more }),
+        l10n.t('{count} objects cannot be decoded', { count: numberText(more) }),
       ),
       l10n.t('If the API server cannot read them either, every list that contains them fails.'),
       readFirst,
@@ -170,7 +174,7 @@ function verdictOf(check: LeftoverCheck, l10n: Localization): ReportView['verdic
     return verdict(
       'warning',
       counted(stuck, l10n.t('1 namespace cannot be deleted'), more =>
-        l10n.t('{count} namespaces cannot be deleted', { count: more }),
+        l10n.t('{count} namespaces cannot be deleted', { count: numberText(more) }),
       ),
       ...(count > 0 ? [`${leftOver}.`] : []),
     );
@@ -183,7 +187,7 @@ function verdictOf(check: LeftoverCheck, l10n: Localization): ReportView['verdic
     return verdict(
       'information',
       counted(terminating.length, l10n.t('1 namespace is being deleted'), more =>
-        l10n.t('{count} namespaces are being deleted', { count: more }),
+        l10n.t('{count} namespaces are being deleted', { count: numberText(more) }),
       ),
       l10n.t('Search again in 10 minutes: until then, this can be under way.'),
     );

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { DisposableStore } from '../../../core/base/disposable';
 import type { ValueQuery } from '../../../core/inspection';
@@ -37,10 +38,7 @@ export async function askQuery(
   const pick = disposables.add(createQuickPick<QueryItem>());
   pick.title = title;
   const showExample = (isOfKubernetes?: boolean) => {
-    pick.placeholder = vscode.l10n.t(
-      'Text in values, or a field: {0}',
-      isOfKubernetes ? 'spec.replicas > 3' : 'rollout > 50',
-    );
+    pick.placeholder = l10n.t('Text in values, or a field: {0}', isOfKubernetes ? 'spec.replicas > 3' : 'rollout > 50');
   };
   showExample();
   void isKubernetes().then(showExample, () => undefined);
@@ -87,7 +85,6 @@ function meaningsOf(text: string, field: ValueQuery | undefined): readonly Query
   if (text.trim() === '') {
     return [];
   }
-  const { l10n } = vscode;
   const item = (label: string, icon: string, query: ValueQuery): QueryItem => ({
     label,
     description: text,

@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import { hexFromBytes } from '../../../core/base/bytes';
 import { EtcdscopeError } from '../../../core/base/errors';
 import { type KeyRange, prefixRange } from '../../../core/base/keyValue';
@@ -42,21 +42,19 @@ export async function replaceValues(services: Services, search: ValueSearch): Pr
   const { connectionId } = place;
   const { query, text, prefix } = request;
   if (query.kind === 'field') {
-    void showInformationMessage(vscode.l10n.t('Only the results of a search for text can be replaced.'));
+    void showInformationMessage(l10n.t('Only the results of a search for text can be replaced.'));
     return false;
   }
   // Fails for a read-only connection before the user types anything.
   await connections.writer(connectionId);
   if (place.revision !== undefined) {
-    void showInformationMessage(vscode.l10n.t('These are keys at an earlier revision, which cannot be changed.'));
+    void showInformationMessage(l10n.t('These are keys at an earlier revision, which cannot be changed.'));
     return false;
   }
   // The lines of Secrets and of decrypted values are not listed, and neither would their changes be.
   const found = search.found.filter(({ lines }) => lines.length > 0).map(({ key }) => key);
   const isAll = state.kind === 'full';
-  const nothing = vscode.l10n.t(
-    'There is nothing to replace. Secrets and decrypted values can only be changed one by one.',
-  );
+  const nothing = l10n.t('There is nothing to replace. Secrets and decrypted values can only be changed one by one.');
   if (found.length === 0 && !isAll) {
     void showInformationMessage(nothing);
     return false;
@@ -65,22 +63,19 @@ export async function replaceValues(services: Services, search: ValueSearch): Pr
   await readWritePermissions(connection);
   const canWrite = (key: Uint8Array) => canWriteKey(connection, key);
   if (!isAll && !found.some(canWrite)) {
-    void showInformationMessage(vscode.l10n.t('You have no write permission for these keys.'));
+    void showInformationMessage(l10n.t('You have no write permission for these keys.'));
     return false;
   }
   const isSaved = () => isAllSaved(connectionId, isAll ? [prefixRange(prefix)] : found.map(key => ({ key })));
   if (!isSaved()) {
     return false;
   }
-  const title = vscode.l10n.t('Replace in Values');
+  const title = l10n.t('Replace in Values');
   const replacement = await showInputBox({
     title,
     prompt: isAll
-      ? vscode.l10n.t(
-          "The text that replaces '{0}' in all keys that have it. You see the changes first.",
-          shortened(text),
-        )
-      : vscode.l10n.t(
+      ? l10n.t("The text that replaces '{0}' in all keys that have it. You see the changes first.", shortened(text))
+      : l10n.t(
           "The text that replaces '{0}' in {1}. You see all changes first.",
           shortened(text),
           keysText(found.length),
@@ -100,7 +95,7 @@ export async function replaceValues(services: Services, search: ValueSearch): Pr
     isConcerned: key => !search.dismissed.has(hexFromBytes(key)),
     canWrite,
   };
-  const planned = await withCancellableProgress(vscode.l10n.t('Preparing the changes'), undefined, (report, signal) => {
+  const planned = await withCancellableProgress(l10n.t('Preparing the changes'), undefined, (report, signal) => {
     const all = isAll ? (search.progress?.total ?? 0) : found.length;
     return planReplacements(reader, wanted, {
       signal,
@@ -140,20 +135,20 @@ async function askAndWrite(
   const keys = planned.keys.filter(({ key }) => leftOut.get(hexFromBytes(key)) !== 'all');
   const request = { ...planned, keys, count: planned.count - omitted };
   if (request.count === 0 || !configuration) {
-    void showInformationMessage(vscode.l10n.t('Select at least one change.'));
+    void showInformationMessage(l10n.t('Select at least one change.'));
     return false;
   }
-  const message = vscode.l10n.t('Replace in {0}?', keysText(request.count));
+  const message = l10n.t('Replace in {0}?', keysText(request.count));
   const detail = [
     connectionLine(configuration),
     ...(keys.some(({ key }) => kubernetesLine(key))
-      ? [vscode.l10n.t('This changes the state of a Kubernetes cluster without its API server.')]
+      ? [l10n.t('This changes the state of a Kubernetes cluster without its API server.')]
       : []),
     ...keptSentences(kept),
     undoReplacementsText(request),
   ].join('\n');
   const isConfirmed =
-    (await confirmDanger({ message, detail, confirmLabel: vscode.l10n.t('Replace') })) &&
+    (await confirmDanger({ message, detail, confirmLabel: l10n.t('Replace') })) &&
     (await confirmChange(message, configuration, { existingKeys: request.count }));
   if (!isConfirmed) {
     return false;
@@ -174,7 +169,7 @@ async function askAndWrite(
 function isAllSaved(connectionId: string, ranges: readonly KeyRange[]): boolean {
   const unsaved = ranges.map(range => unsavedKey(connectionId, range)).find(key => key !== undefined);
   if (unsaved) {
-    void showInformationMessage(vscode.l10n.t('Save or undo your changes to {0} first.', quoted(unsaved)));
+    void showInformationMessage(l10n.t('Save or undo your changes to {0} first.', quoted(unsaved)));
   }
   return unsaved === undefined;
 }

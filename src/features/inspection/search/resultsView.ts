@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { equalBytes, hexFromBytes } from '../../../core/base/bytes';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
@@ -120,7 +121,7 @@ export class ResultsView implements Disposable, vscode.TreeDataProvider<ResultNo
     const name = this.connections.find(connectionId)?.configuration.name ?? connectionId;
     return [
       ...(search.isPartial || (search.state.kind !== 'running' && isPartlyReadable(this, connectionId, prefix))
-        ? [vscode.l10n.t('partial')]
+        ? [l10n.t('partial')]
         : []),
       shortened(text),
       shortened(name),
@@ -129,7 +130,6 @@ export class ResultsView implements Disposable, vscode.TreeDataProvider<ResultNo
   }
 
   private messageOf(search: ValueSearch): string {
-    const { l10n } = vscode;
     const { state, progress, found } = search;
     const keys = found.length === 1 ? l10n.t('1 key found') : l10n.t('{0} keys found', numberText(found.length));
     const read = progress
@@ -154,7 +154,6 @@ export class ResultsView implements Disposable, vscode.TreeDataProvider<ResultNo
 
   /** Returns sentences about keys that were not searched. */
   private gapsOf({ request, progress, dismissed }: ValueSearch): readonly string[] {
-    const { l10n } = vscode;
     const {
       locked = 0,
       withoutValue = 0,
@@ -203,7 +202,7 @@ function keyItem(node: KeyNode): vscode.TreeItem {
   );
   item.id = `key ${hexFromBytes(key)}`;
   item.iconPath = new vscode.ThemeIcon(appearanceOfKey(key).icon);
-  const matches = count > 1 ? vscode.l10n.t('{0} matches', numberText(count)) : undefined;
+  const matches = count > 1 ? l10n.t('{0} matches', numberText(count)) : undefined;
   item.description = [shortened(text.slice(0, nameStart)), matches].filter(Boolean).join(' · ');
   item.tooltip = shortened(text);
   // package.json matches this with `viewItem`.
@@ -236,7 +235,7 @@ function openingAt(target: KeyTarget, line: FoundLine | undefined): vscode.Comma
   const selection = line && new vscode.Range(line.line, line.column, line.line, line.column + line.end - line.start);
   return {
     command: 'vscode.open',
-    title: vscode.l10n.t('Open Key'),
+    title: l10n.t('Open Key'),
     arguments: [uriFromKey(target, { revision }), selection && { selection }, titleOfDocument(target)],
   };
 }

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { emptyBytes, equalBytes } from '../../../core/base/bytes';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
@@ -39,7 +40,7 @@ export class ValueSearches implements Disposable {
   /** Asks what to search for, in a connection or below a prefix, and lists what is found. */
   async searchValues(row: unknown): Promise<void> {
     const target = row instanceof vscode.Uri ? directoryFromUri(row) : row;
-    const title = vscode.l10n.t('Search Values');
+    const title = l10n.t('Search Values');
     const connection = await chooseConnection(this.services, target, { title });
     if (!connection) {
       return;

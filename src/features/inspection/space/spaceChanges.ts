@@ -1,6 +1,8 @@
+import * as l10n from '@vscode/l10n';
 import type { PrefixTotals, SpaceReport, Totals } from '../../../core/inspection';
 import { keyText } from '../../../core/keyspace/keyText';
-import { type Localization, nameText } from '../../../host/dialogs/messageText';
+import { nameText } from '../../../host/dialogs/messageText';
+import { numberText, textLanguage } from '../../../host/numberText';
 import { quantityText } from '../../../protocol/quantityText';
 import type { Prose, ReportSection } from '../../../protocol/report';
 import { shownKey } from '../shownKey';
@@ -9,17 +11,13 @@ import { type EarlierAnalysis, minInterval, type SpaceAnalysis } from './spaceAn
 const maxRows = 20;
 
 /** Returns what has changed since the analysis before, by the first levels. */
-export function changesSection(
-  { report, before, takenAt, database }: SpaceAnalysis,
-  l10n: Localization,
-  language: string,
-): readonly ReportSection[] {
+export function changesSection({ report, before, takenAt, database }: SpaceAnalysis): readonly ReportSection[] {
   if (!before) {
     return [];
   }
   const changes = changesOf(before, report);
   const signed = (value: number, unit: 'bytes' | 'count') =>
-    `${value > 0 ? '+' : value < 0 ? '−' : ''}${quantityText(Math.abs(value), unit, language)}`;
+    `${value > 0 ? '+' : value < 0 ? '−' : ''}${quantityText(Math.abs(value), unit, textLanguage)}`;
   const row = (name: Prose, { bytes, keys, writes }: Totals): readonly Prose[] => [
     name,
     [signed(bytes, 'bytes')],
@@ -37,7 +35,7 @@ export function changesSection(
               ? l10n.t('Compared with the analysis of {time}.', { time: before.time })
               : l10n.t('Compared with {name}, revision {revision}.', {
                   name: nameText(before.source),
-                  revision: Number(before.revision),
+                  revision: numberText(Number(before.revision)),
                 }),
             ...(before.source === undefined && takenAt - before.takenAt < minInterval && database
               ? [l10n.t(' Analyze again 10 minutes after it to see when the database reaches its quota.')]

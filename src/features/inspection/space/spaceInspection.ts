@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { RecentMap } from '../../../core/base/collections';
 import { spaceOf } from '../../../core/health/members/memberSpace';
@@ -10,7 +11,7 @@ import { shortened } from '../../../host/dialogs/messageText';
 import { saveReport } from '../../../host/dialogs/saveReport';
 import { commands } from '../../../host/ids';
 import { loadHealth, loadInspection } from '../../../host/lazy';
-import { localization, textLanguage } from '../../../host/numberText';
+import { textLanguage } from '../../../host/numberText';
 import type { Services } from '../../../host/services';
 import { delimiterOf } from '../../../host/settings';
 import { dateTimeText } from '../../../protocol/timeText';
@@ -25,7 +26,6 @@ const maxKept = 20;
 
 /** Reads all keys of a cluster or file, and shows what takes the space. */
 export function spaceInspection(services: Services): InspectionKind<SpaceAnalysis> {
-  const { l10n } = vscode;
   /** By connection, also after its tab was closed. */
   const last = new RecentMap<string, EarlierAnalysis>(maxKept);
   return {
@@ -54,7 +54,7 @@ export function spaceInspection(services: Services): InspectionKind<SpaceAnalysi
       }
       return analysis;
     },
-    view: analysis => spaceView(analysis, localization, textLanguage),
+    view: analysis => spaceView(analysis),
     act: async (action, { connectionId, content }) => {
       if (action === spaceActions.freeSpace) {
         await vscode.commands.executeCommand(commands.freeSpace, { connectionId });
@@ -76,7 +76,7 @@ export function spaceInspection(services: Services): InspectionKind<SpaceAnalysi
 
 async function measure(services: Services, { configuration, reader }: InspectedKeyspace): Promise<SpaceReport> {
   const { measureSpace } = await loadInspection();
-  const title = vscode.l10n.t("Reading all keys of '{0}'", shortened(configuration.name));
+  const title = l10n.t("Reading all keys of '{0}'", shortened(configuration.name));
   return readWithProgress(services, configuration.id, title, options =>
     measureSpace(reader, { ...options, delimiter: delimiterOf(configuration) }),
   );
@@ -84,7 +84,6 @@ async function measure(services: Services, { configuration, reader }: InspectedK
 
 /** Analyzes a different connection that the user chooses, such as the backup of last Monday. */
 async function chooseEarlier(services: Services, connectionId: string): Promise<EarlierAnalysis | undefined> {
-  const { l10n } = vscode;
   const other = await pickConnection(services.connections, {
     title: l10n.t('Compare With'),
     applies: ({ configuration }) => configuration.id !== connectionId,
@@ -124,7 +123,6 @@ function totalsOf({ keys, bytes, writes, past }: Totals): Totals {
 }
 
 async function exportAnalysis(analysis: SpaceAnalysis): Promise<void> {
-  const { l10n } = vscode;
   const data = [
     {
       label: 'CSV',
@@ -135,7 +133,7 @@ async function exportAnalysis(analysis: SpaceAnalysis): Promise<void> {
     { label: 'JSON', description: l10n.t('all numbers'), ending: 'json', write: () => jsonText(analysis) },
   ];
   const question = { title: l10n.t('Export the Analysis'), name: `${analysis.name}-space` };
-  await saveReport(question, () => spaceView(analysis, localization, textLanguage), data);
+  await saveReport(question, () => spaceView(analysis), data);
 }
 
 /** Returns the lines of the CSV file: every area, each after the one that contains it. */

@@ -1,5 +1,7 @@
+import * as l10n from '@vscode/l10n';
 import type { Area } from '../../../core/inspection';
-import { type Localization, nameText } from '../../../host/dialogs/messageText';
+import { nameText } from '../../../host/dialogs/messageText';
+import { numberText, textLanguage } from '../../../host/numberText';
 import { quantityText, shareText } from '../../../protocol/quantityText';
 import type { ReportView } from '../../../protocol/report';
 import { shownKey } from '../shownKey';
@@ -9,10 +11,10 @@ import { type SpaceAnalysis, timeLeft } from './spaceAnalysis';
 const [minute, hour, day] = [60_000, 3_600_000, 86_400_000];
 
 /** Returns the worst thing that is true about the space. */
-export function spaceVerdict(analysis: SpaceAnalysis, l10n: Localization, language: string): ReportView['verdict'] {
+export function spaceVerdict(analysis: SpaceAnalysis): ReportView['verdict'] {
   const { report, database } = analysis;
   const { root } = report;
-  const bytes = (value: number) => quantityText(value, 'bytes', language);
+  const bytes = (value: number) => quantityText(value, 'bytes', textLanguage);
   if (root.keys === 0) {
     const sentence =
       report.isIncomplete || analysis.isPartial
@@ -25,10 +27,13 @@ export function spaceVerdict(analysis: SpaceAnalysis, l10n: Localization, langua
   const largest = main
     ? l10n.t('{name} takes {share} of {size}', {
         name: nameText(shownKey(main.key)),
-        share: shareText(share, language),
+        share: shareText(share, textLanguage),
         size: bytes(root.bytes),
       })
-    : l10n.t('{count} keys take {size}, and none of them stands out', { count: root.keys, size: bytes(root.bytes) });
+    : l10n.t('{count} keys take {size}, and none of them stands out', {
+        count: numberText(root.keys),
+        size: bytes(root.bytes),
+      });
   if (database === undefined) {
     const past = l10n.t('Older revisions take another {size} until the next compaction.', { size: bytes(root.past) });
     return { level: 'information', sentence: largest, detail: root.past > root.bytes * notablePast ? past : '' };
@@ -37,7 +42,7 @@ export function spaceVerdict(analysis: SpaceAnalysis, l10n: Localization, langua
   const used = size / quota;
   const file = l10n.t('The database file is {size}, {share} of its {quota} quota.', {
     size: bytes(size),
-    share: shareText(used, language),
+    share: shareText(used, textLanguage),
     quota: bytes(quota),
   });
   const other = { other: bytes(size - root.bytes), size: bytes(size) };
@@ -49,7 +54,7 @@ export function spaceVerdict(analysis: SpaceAnalysis, l10n: Localization, langua
     left === undefined
       ? undefined
       : l10n.t('At the rate since the last analysis, the database reaches its quota in about {time}.', {
-          time: durationText(left, l10n),
+          time: durationText(left),
         });
   const details = (...sentences: readonly (string | undefined)[]) => sentences.filter(text => text).join(' ');
   const others = isMostlyOther ? `${rest}. ${advice}` : undefined;
@@ -75,13 +80,13 @@ const notablePast = 0.1;
 /** Shares of the quota. */
 const [warningShare, badShare] = [0.8, 0.95];
 
-function durationText(milliseconds: number, l10n: Localization): string {
+function durationText(milliseconds: number): string {
   if (milliseconds < 2 * hour) {
-    return l10n.t('{count} min', { count: Math.round(milliseconds / minute) });
+    return l10n.t('{count} min', { count: numberText(Math.round(milliseconds / minute)) });
   }
   return milliseconds < 2 * day
-    ? l10n.t('{count} hours', { count: Math.round(milliseconds / hour) })
-    : l10n.t('{count} days', { count: Math.round(milliseconds / day) });
+    ? l10n.t('{count} hours', { count: numberText(Math.round(milliseconds / hour)) })
+    : l10n.t('{count} days', { count: numberText(Math.round(milliseconds / day)) });
 }
 
 /** The share of its parent from which a part stands for all of it. */

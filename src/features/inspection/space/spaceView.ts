@@ -1,6 +1,8 @@
+import * as l10n from '@vscode/l10n';
 import type { Area, RankedKey, SpaceCause, SpaceReport, Totals } from '../../../core/inspection';
 import { registryDirectoryName } from '../../../core/kubernetes/registryPath';
-import { type Localization, nameText } from '../../../host/dialogs/messageText';
+import { nameText } from '../../../host/dialogs/messageText';
+import { numberText, numberTexts, textLanguage } from '../../../host/numberText';
 import { againAction } from '../../../host/panels/againAction';
 import { quantityText, shareText } from '../../../protocol/quantityText';
 import type { ReportArea, ReportSection, ReportTable, ReportView } from '../../../protocol/report';
@@ -23,24 +25,32 @@ export const spaceActions = {
 
 const maxRows = 20;
 /** Returns the text of an analysis. */
-export function spaceView(analysis: SpaceAnalysis, l10n: Localization, language: string): ReportView {
+export function spaceView(analysis: SpaceAnalysis): ReportView {
   const { name, report, time, isPartial } = analysis;
   const { root, revision, isIncomplete, withoutValue } = report;
-  const bytes = (value: number) => quantityText(value, 'bytes', language);
+  const bytes = (value: number) => quantityText(value, 'bytes', textLanguage);
   return {
     title: l10n.t('Space'),
-    facts: [name, l10n.t('{keys} keys at revision {revision}', { keys: root.keys, revision: Number(revision) }), time],
+    facts: [
+      name,
+      l10n.t('{keys} keys at revision {revision}', numberTexts({ keys: root.keys, revision: Number(revision) })),
+      time,
+    ],
     ...((isIncomplete || isPartial) && {
       notice: [
         isPartial
           ? l10n.t('The user of this connection cannot read all keys. Only the readable ones are included.')
           : l10n.t('The snapshot or write-ahead log is incomplete. Its missing part is not included.'),
         ...(withoutValue > 0
-          ? [l10n.t('{count} keys are not included, because no file has their values.', { count: withoutValue })]
+          ? [
+              l10n.t('{count} keys are not included, because no file has their values.', {
+                count: numberText(withoutValue),
+              }),
+            ]
           : []),
       ],
     }),
-    verdict: spaceVerdict(analysis, l10n, language),
+    verdict: spaceVerdict(analysis),
     sections:
       root.keys === 0
         ? []
@@ -54,15 +64,15 @@ export function spaceView(analysis: SpaceAnalysis, l10n: Localization, language:
                   { name: l10n.t('Keys'), unit: 'count' },
                   ...(root.past > 0 ? [{ name: l10n.t('Older Revisions'), unit: 'bytes' } as const] : []),
                 ],
-                root: areaView(root, { name: l10n.t('All Keys'), action: spaceActions.area, l10n }),
+                root: areaView(root, { name: l10n.t('All Keys'), action: spaceActions.area }),
               },
             },
-            ...changesSection(analysis, l10n, language),
-            causeSection(report, l10n, language),
-            prefixSection(report, l10n, language),
+            ...changesSection(analysis),
+            causeSection(report),
+            prefixSection(report),
             {
               title: l10n.t('Largest Keys'),
-              table: rankingTable(report.largest, { action: spaceActions.largest, l10n, bytes }),
+              table: rankingTable(report.largest, { action: spaceActions.largest, bytes }),
             },
             ...(report.mostWritten.length > 0
               ? [
@@ -73,7 +83,7 @@ export function spaceView(analysis: SpaceAnalysis, l10n: Localization, language:
                         'Writes since each key was created. Every write keeps its own copy of the value until the next compaction.',
                       ),
                     ],
-                    table: rankingTable(report.mostWritten, { action: spaceActions.written, l10n, bytes }),
+                    table: rankingTable(report.mostWritten, { action: spaceActions.written, bytes }),
                   },
                 ]
               : []),
@@ -105,10 +115,9 @@ export function targetOf(report: SpaceReport, action: string): Pick<Area, 'key' 
 interface AreaContext {
   readonly name: string;
   readonly action: string;
-  readonly l10n: Localization;
 }
 
-function areaView(area: Area, { name, action, l10n }: AreaContext): ReportArea {
+function areaView(area: Area, { name, action }: AreaContext): ReportArea {
   const { key, parts, rest, isPrefix } = area;
   const names = parts.map(part => partName(part, key.length));
   const views = parts.map((part, index) => {
@@ -116,12 +125,14 @@ function areaView(area: Area, { name, action, l10n }: AreaContext): ReportArea {
     // The resource `nodes` has the keys below `minions`, and a key can have the name of a prefix.
     const isUnique = names.indexOf(own) === names.lastIndexOf(own);
     const shown = isUnique ? own : shownKey(part.key.subarray(key.length));
-    return areaView(part, { name: shown, action: `${action}.${index}`, l10n });
+    return areaView(part, { name: shown, action: `${action}.${index}` });
   });
   const others =
     rest.keys === 0
       ? l10n.t('deleted keys')
-      : counted(rest.keys, l10n.t('1 smaller key'), count => l10n.t('{count} smaller keys', { count }));
+      : counted(rest.keys, l10n.t('1 smaller key'), count =>
+          l10n.t('{count} smaller keys', { count: numberText(count) }),
+        );
   return {
     name,
     values: valuesOf(area),
@@ -147,7 +158,7 @@ function partName({ key, isPrefix }: Area, start: number): string {
   return (isPrefix ? registryDirectoryName(key) : undefined) ?? (own.length > 1 ? own.replace(/\/$/, '') : own);
 }
 
-function prefixSection({ largestPrefixes, root }: SpaceReport, l10n: Localization, language: string): ReportSection {
+function prefixSection({ largestPrefixes, root }: SpaceReport): ReportSection {
   return {
     title: l10n.t('Largest Prefixes'),
     table: {
@@ -160,9 +171,9 @@ function prefixSection({ largestPrefixes, root }: SpaceReport, l10n: Localizatio
       ],
       rows: largestPrefixes.map(({ prefix, bytes, keys, writer }) => [
         [{ code: shownKey(prefix) }],
-        [quantityText(bytes, 'bytes', language)],
-        [shareText(bytes / root.bytes, language)],
-        [quantityText(keys, 'count', language)],
+        [quantityText(bytes, 'bytes', textLanguage)],
+        [shareText(bytes / root.bytes, textLanguage)],
+        [quantityText(keys, 'count', textLanguage)],
         [writer === undefined ? '' : nameText(writer)],
       ]),
       numbers: [1, 2, 3],
@@ -174,7 +185,7 @@ function prefixSection({ largestPrefixes, root }: SpaceReport, l10n: Localizatio
   };
 }
 
-function causeSection({ causes, root }: SpaceReport, l10n: Localization, language: string): ReportSection {
+function causeSection({ causes, root }: SpaceReport): ReportSection {
   const names: Readonly<Record<SpaceCause, string>> = {
     managedFields: l10n.t('Managed fields (within the objects)'),
     events: l10n.t('Events'),
@@ -190,10 +201,10 @@ function causeSection({ causes, root }: SpaceReport, l10n: Localization, languag
       const isPart = cause === 'managedFields';
       return [
         [names[cause]],
-        [quantityText(bytes, 'bytes', language)],
-        [shareText(bytes / root.bytes, language)],
-        [isPart ? '' : quantityText(keys, 'count', language)],
-        [isPart ? '' : quantityText(writes, 'count', language)],
+        [quantityText(bytes, 'bytes', textLanguage)],
+        [shareText(bytes / root.bytes, textLanguage)],
+        [isPart ? '' : quantityText(keys, 'count', textLanguage)],
+        [isPart ? '' : quantityText(writes, 'count', textLanguage)],
       ];
     });
   return {
@@ -220,9 +231,9 @@ function rankingTable(
   ranked: readonly RankedKey[],
   {
     action,
-    l10n,
+
     bytes,
-  }: { readonly action: string; readonly l10n: Localization; readonly bytes: (value: number) => string },
+  }: { readonly action: string; readonly bytes: (value: number) => string },
 ): ReportTable {
   const shown = ranked.slice(0, maxRows);
   return {
@@ -230,7 +241,7 @@ function rankingTable(
     rows: shown.map(({ key, bytes: size, writes, writer }) => [
       [{ code: shownKey(key) }],
       [bytes(size)],
-      [l10n.t('{count}', { count: writes })],
+      [l10n.t('{count}', { count: numberText(writes) })],
       [writer === undefined ? '' : nameText(writer)],
     ]),
     numbers: [1, 2],

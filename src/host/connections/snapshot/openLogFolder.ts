@@ -1,6 +1,6 @@
 import { access, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import { removeLeftFolders } from '../../../core/base/ownNames';
 import { fullPath } from '../../../core/base/regularFile';
 import { readFormat } from '../../../core/snapshot/archive/unpacking';
@@ -28,7 +28,7 @@ export async function openLogFolder(
   { path, databases, logs }: LogSources & { readonly path: string },
   { unpackingDirectory, log, signal }: SnapshotOpening,
 ): Promise<OpenedConnection> {
-  const title = vscode.l10n.t("Opening '{0}'", shortened(configuration.name));
+  const title = l10n.t("Opening '{0}'", shortened(configuration.name));
   let unpacked: UnpackedSnapshot | undefined;
   try {
     const store = await withCancellableProgress(title, signal, async (report, either) => {
@@ -39,7 +39,7 @@ export async function openLogFolder(
       if (backup) {
         await removeLeftFolders(unpackingDirectory);
         const { openBackup } = await import('./openBackup');
-        const onProgress = (share: number) => report({ share, step: vscode.l10n.t('Reading changes…') });
+        const onProgress = (share: number) => report({ share, step: l10n.t('Reading changes…') });
         const opened = await openBackup(path, backup, unpackingDirectory, { signal: either, onProgress });
         unpacked = opened.unpacked;
         return opened.store;
@@ -47,12 +47,12 @@ export async function openLogFolder(
       if (!isFolder) {
         await removeLeftFolders(unpackingDirectory);
         const { unpackLog } = await import('./unpackLog');
-        const step = vscode.l10n.t('Unpacking…');
+        const step = l10n.t('Unpacking…');
         const onProgress = (share: number) => report({ share: share * unpackingShare, step });
         unpacked = await unpackLog(path, unpackingDirectory, { signal: either, onProgress });
       }
       const before = isFolder ? 0 : unpackingShare;
-      const step = vscode.l10n.t('Replaying the log…');
+      const step = l10n.t('Replaying the log…');
       const folder = unpacked?.path ?? path;
       return openWriteAheadLog(folder, {
         databases: [...(await existing(databases)), ...((await snapshotsIn(folder)) ?? [])],

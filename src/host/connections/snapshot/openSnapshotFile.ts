@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../../core/base/errors';
 import { removeLeftFolders } from '../../../core/base/ownNames';
@@ -40,7 +41,7 @@ export async function openSnapshotFile(
   path: string,
   { unpackingDirectory, log, signal, changed }: SnapshotOpening,
 ): Promise<OpenedConnection> {
-  const title = vscode.l10n.t("Opening '{0}'", shortened(configuration.name));
+  const title = l10n.t("Opening '{0}'", shortened(configuration.name));
   let unpacked: UnpackedSnapshot | undefined;
   try {
     const store = await withCancellableProgress(title, signal, async (report, either) => {
@@ -49,7 +50,7 @@ export async function openSnapshotFile(
       const isPacked = isArchive || format === 'gzip' || format === 'zlib';
       if (isPacked) {
         await removeLeftFolders(unpackingDirectory);
-        const step = vscode.l10n.t('Unpacking…');
+        const step = l10n.t('Unpacking…');
         const onProgress = (share: number) => report({ share: share * unpackingShare, step });
         const options = { signal: either, onProgress };
         unpacked = isArchive
@@ -61,7 +62,7 @@ export async function openSnapshotFile(
       }
       const { openSnapshot } = await loadSnapshot();
       const before = isPacked ? unpackingShare : 0;
-      const step = vscode.l10n.t('Reading keys…');
+      const step = l10n.t('Reading keys…');
       const onProgress = (share: number) => report({ share: before + share * (1 - before), step });
       return openSnapshot(unpacked?.path ?? path, { signal: either, onProgress });
     });
@@ -137,12 +138,12 @@ async function opened(
 function confirmUnpacking(path: string, { unpacked, free }: UnpackingSizes): Promise<boolean> {
   const sizeText = (bytes: number) => quantityText(bytes, 'bytes', textLanguage);
   return confirmDanger({
-    message: vscode.l10n.t("Unpack '{0}'? It needs {1} of disk space.", shortened(path), sizeText(unpacked)),
-    detail: vscode.l10n.t(
+    message: l10n.t("Unpack '{0}'? It needs {1} of disk space.", shortened(path), sizeText(unpacked)),
+    detail: l10n.t(
       'The disk has {0} of free space. The unpacked copy is deleted when you close the snapshot.',
       sizeText(free),
     ),
-    confirmLabel: vscode.l10n.t('Unpack {0}', sizeText(unpacked)),
+    confirmLabel: l10n.t('Unpack {0}', sizeText(unpacked)),
   });
 }
 
@@ -150,17 +151,17 @@ function confirmUnpacking(path: string, { unpacked, free }: UnpackingSizes): Pro
 async function reportCorruption(connectionId: string, path: string, corruption: Corruption): Promise<void> {
   const file = shortened(path);
   const sentence = {
-    cutOff: vscode.l10n.t('{0} is incomplete: the file ends before its database does. Use a different copy.', file),
-    wrongDigest: vscode.l10n.t(
+    cutOff: l10n.t('{0} is incomplete: the file ends before its database does. Use a different copy.', file),
+    wrongDigest: l10n.t(
       '{0} is corrupted: its content does not match its SHA-256 digest, so values can be wrong. Use a different copy.',
       file,
     ),
-    extended: vscode.l10n.t(
+    extended: l10n.t(
       '{0} has further bytes after its end. Its keys can be read, but etcd may refuse to restore it. Use a different copy.',
       file,
     ),
   }[corruption];
-  const status = vscode.l10n.t('Snapshot Status');
+  const status = l10n.t('Snapshot Status');
   if ((await showWarningMessage(sentence, status)) === status) {
     await vscode.commands.executeCommand(commands.showSnapshotStatus, { connectionId });
   }
@@ -169,7 +170,7 @@ async function reportCorruption(connectionId: string, path: string, corruption: 
 /** Warns once each time the file is opened. After that, the tree item shows it. */
 async function reportChange(connectionId: string, path: string, change: FileChange): Promise<void> {
   const sentence = errorSentence(new EtcdscopeError('snapshot.changed', { path, change }), { all: [] });
-  const again = vscode.l10n.t('Open Again');
+  const again = l10n.t('Open Again');
   // A deleted file can be read only as long as it stays open, so it cannot be opened again.
   const ways = change === 'deleted' ? [] : [again];
   if ((await showWarningMessage(sentence, ...ways)) === again) {

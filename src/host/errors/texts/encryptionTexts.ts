@@ -1,9 +1,10 @@
+import * as l10n from '@vscode/l10n';
 import type { ConfigurationProblemCode } from '../../../core/encryption/configuration/configurationError';
-import type { Localization } from '../../dialogs/messageText';
+import { numberText } from '../../numberText';
 import { type ErrorSubject, type ErrorTexts, ending, sentences } from './errorText';
 
 /** Returns the texts of errors about values that are encrypted at rest, and about the configuration for their encryption. */
-export function encryptionTexts(l10n: Localization): ErrorTexts<'encryption'> {
+export function encryptionTexts(): ErrorTexts<'encryption'> {
   /** Returns the name and provider of the key, or the plugin for kms. */
   const keyOf = (fact: ErrorSubject['fact']): string => {
     const names = { provider: fact('provider') ?? '', version: fact('version') ?? '', name: fact('keyName') ?? '' };
@@ -24,10 +25,10 @@ export function encryptionTexts(l10n: Localization): ErrorTexts<'encryption'> {
           ending(fact('line'), line =>
             l10n.t('Check line {line}, column {column}.', { line, column: fact('column') ?? '1' }),
           ),
-          configurationProblemText(l10n, fact('reason'), { expected: fact('expected'), bytes: fact('bytes') }),
+          configurationProblemText(fact('reason'), { expected: fact('expected'), bytes: fact('bytes') }),
           ending(fact('path'), path => l10n.t('Check {path}.', { path })),
           more === 1 ? l10n.t('There is one more problem.') : undefined,
-          more > 1 ? l10n.t('There are {count} more problems.', { count: more }) : undefined,
+          more > 1 ? l10n.t('There are {count} more problems.', { count: numberText(more) }) : undefined,
         );
       },
     },
@@ -113,13 +114,13 @@ export function encryptionTexts(l10n: Localization): ErrorTexts<'encryption'> {
     },
     'encryption.kmsFailed': {
       summary: l10n.t('KMS plugin failed'),
-      sentence: subject => kmsFailure(l10n, keyOf(subject.fact), subject),
+      sentence: subject => kmsFailure(keyOf(subject.fact), subject),
     },
   };
 }
 
 /** Returns the text for a reason from core/etcd/kms or core/encryption. */
-function kmsFailure(l10n: Localization, key: string, { fact }: ErrorSubject): string {
+function kmsFailure(key: string, { fact }: ErrorSubject): string {
   const socket = fact('socket') ?? '';
   switch (fact('reason')) {
     case 'noSocket':
@@ -175,7 +176,6 @@ function kmsFailure(l10n: Localization, key: string, { fact }: ErrorSubject): st
  * code. Undefined for an unknown code.
  */
 function configurationProblemText(
-  l10n: Localization,
   code: string | undefined,
   { expected = '', bytes = '' }: { readonly expected?: string; readonly bytes?: string } = {},
 ): string | undefined {

@@ -1,8 +1,8 @@
-import type { Localization } from '../../dialogs/messageText';
+import * as l10n from '@vscode/l10n';
 import { type ErrorTexts, ending, sentences } from './errorText';
 
 /** Returns the texts of errors about write-ahead logs. */
-export function logTexts(l10n: Localization): ErrorTexts<'log'> {
+export function logTexts(): ErrorTexts<'log'> {
   return {
     'log.valueMissing': {
       summary: l10n.t('value is older than the log'),

@@ -1,9 +1,10 @@
+import * as l10n from '@vscode/l10n';
 import type { Surprise } from '../../../core/operations';
-import { type Localization, nameText } from '../../dialogs/messageText';
+import { nameText } from '../../dialogs/messageText';
 import { type ErrorTexts, ending, sentences } from './errorText';
 
 /** Returns why a guided operation waits or has stopped, and what to do. */
-export function surpriseText(reason: string, member: string | undefined, l10n: Localization): string | undefined {
+export function surpriseText(reason: string, member: string | undefined): string | undefined {
   const name = member === undefined ? l10n.t('A member') : nameText(member);
   const texts: Readonly<Record<Surprise['reason'], string>> = {
     clusterReplaced: l10n.t('The cluster was restored from a backup or replaced by a different one.'),
@@ -57,14 +58,14 @@ export function surpriseText(reason: string, member: string | undefined, l10n: L
 }
 
 /** Returns the texts of errors of guided operations. Their steps say what was done before. */
-export function operationTexts(l10n: Localization): ErrorTexts<'operation'> {
+export function operationTexts(): ErrorTexts<'operation'> {
   return {
     'operation.stopped': {
       summary: l10n.t('stopped'),
       sentence: ({ cluster, fact }) =>
         sentences(
           l10n.t('The operation on {cluster} was stopped.', { cluster }),
-          ending(fact('reason'), reason => surpriseText(reason, fact('member'), l10n) ?? reason),
+          ending(fact('reason'), reason => surpriseText(reason, fact('member')) ?? reason),
           l10n.t('No further step was carried out.'),
         ),
     },

@@ -1,8 +1,8 @@
-import type { Localization } from '../../dialogs/messageText';
+import * as l10n from '@vscode/l10n';
 import { type ErrorTexts, ending, sentences, withoutFullStop } from './errorText';
 
 /** Returns the texts of errors that prevent a connection to a cluster, or access to it. */
-export function reachingTexts(l10n: Localization): ErrorTexts<'connection' | 'tls' | 'auth'> {
+export function reachingTexts(): ErrorTexts<'connection' | 'tls' | 'auth'> {
   return {
     'connection.refused': {
       summary: l10n.t('connection refused'),

@@ -1,8 +1,9 @@
-import type { Localization } from '../../dialogs/messageText';
+import * as l10n from '@vscode/l10n';
+import { numberText, numberTexts } from '../../numberText';
 import { type ErrorTexts, ending, sentences, withoutFullStop } from './errorText';
 
 /** Returns the texts of errors about snapshot files. */
-export function snapshotTexts(l10n: Localization): ErrorTexts<'snapshot'> {
+export function snapshotTexts(): ErrorTexts<'snapshot'> {
   return {
     'snapshot.unreadable': {
       summary: l10n.t('snapshot cannot be read'),
@@ -41,7 +42,7 @@ export function snapshotTexts(l10n: Localization): ErrorTexts<'snapshot'> {
               { path },
             );
           default:
-            return wrongFormatText(fact('format'), path, l10n);
+            return wrongFormatText(fact('format'), path);
         }
       },
     },
@@ -120,7 +121,7 @@ export function snapshotTexts(l10n: Localization): ErrorTexts<'snapshot'> {
               '{path} unpacks to more than {limit} GiB, which is too large for an etcd database. The unpacked data was deleted.',
               {
                 path,
-                limit: Number(fact('limit') ?? 0) / 1024 ** 3,
+                limit: numberText(Number(fact('limit') ?? 0) / 1024 ** 3),
               },
             );
           case 'sparse':
@@ -184,10 +185,13 @@ export function snapshotTexts(l10n: Localization): ErrorTexts<'snapshot'> {
             return sentences(
               l10n.t('Not enough disk space to save {path}. Nothing was saved.', { path }),
               ending(fact('needed'), needed =>
-                l10n.t('It needs {needed} MiB, and {free} MiB are free.', {
-                  needed: Math.ceil(Number(needed) / 1024 ** 2),
-                  free: Math.floor(Number(fact('free') ?? 0) / 1024 ** 2),
-                }),
+                l10n.t(
+                  'It needs {needed} MiB, and {free} MiB are free.',
+                  numberTexts({
+                    needed: Math.ceil(Number(needed) / 1024 ** 2),
+                    free: Math.floor(Number(fact('free') ?? 0) / 1024 ** 2),
+                  }),
+                ),
               ),
               l10n.t('Free some space, or choose a different disk.'),
             );
@@ -231,7 +235,7 @@ export function snapshotTexts(l10n: Localization): ErrorTexts<'snapshot'> {
 }
 
 /** Names a file that is no database of etcd, and says what to do with it. */
-function wrongFormatText(format: string | undefined, path: string, l10n: Localization): string {
+function wrongFormatText(format: string | undefined, path: string): string {
   const unpacking = (program: string) =>
     l10n.t('{path} is compressed in a format that is not supported. Unpack it with {program}, and open the result.', {
       path,

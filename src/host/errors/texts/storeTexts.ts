@@ -1,10 +1,11 @@
-import type { Localization } from '../../dialogs/messageText';
+import * as l10n from '@vscode/l10n';
+import { numberText } from '../../numberText';
 import { type ErrorTexts, ending, revisionsOf, sentences, withoutFullStop } from './errorText';
 
 /** Returns the texts of errors about calls to a cluster. */
-export function storeTexts(
-  l10n: Localization,
-): ErrorTexts<'store' | 'key' | 'lease' | 'revision' | 'cluster' | 'message' | 'request' | 'call'> {
+export function storeTexts(): ErrorTexts<
+  'store' | 'key' | 'lease' | 'revision' | 'cluster' | 'message' | 'request' | 'call'
+> {
   return {
     'store.notLive': {
       summary: l10n.t('no live cluster'),
@@ -200,7 +201,9 @@ export function storeTexts(
       sentence: ({ cluster, fact }) =>
         sentences(
           l10n.t('{cluster} sent a larger response than the call allows. The response was discarded.', { cluster }),
-          ending(fact('maxBytes'), bytes => l10n.t('The limit is {limit} KiB.', { limit: Number(bytes) / 1024 })),
+          ending(fact('maxBytes'), bytes =>
+            l10n.t('The limit is {limit} KiB.', { limit: numberText(Number(bytes) / 1024) }),
+          ),
           l10n.t('No etcd server does this. Check which server the endpoint leads to before you connect to it again.'),
         ),
     },
@@ -222,7 +225,7 @@ export function storeTexts(
           ending(fact('milliseconds'), milliseconds =>
             l10n.t('{cluster} did not answer within {seconds} seconds.', {
               cluster,
-              seconds: Math.round(Number(milliseconds) / 100) / 10,
+              seconds: numberText(Math.round(Number(milliseconds) / 100) / 10),
             }),
           ) ?? l10n.t('{cluster} did not answer in time.', { cluster }),
           fact('outcome') === 'unknown'

@@ -1,8 +1,8 @@
-import type { Localization } from '../../dialogs/messageText';
+import * as l10n from '@vscode/l10n';
 import { type ErrorTexts, ending, sentences, withoutFullStop } from './errorText';
 
 /** Returns the texts of errors about the user's own settings, files and edits. */
-export function userTexts(l10n: Localization): ErrorTexts<'configuration' | 'file' | 'edit' | 'search' | 'cancelled'> {
+export function userTexts(): ErrorTexts<'configuration' | 'file' | 'edit' | 'search' | 'cancelled'> {
   return {
     'configuration.invalid': {
       summary: l10n.t('bad settings'),
@@ -60,10 +60,10 @@ export function userTexts(l10n: Localization): ErrorTexts<'configuration' | 'fil
       sentence: ({ cluster, fact }) => {
         const path = fact('path') ?? l10n.t('A file');
         if (fact('file') === 'encryptionConfiguration') {
-          return configurationFile(l10n, path, fact('reason'));
+          return configurationFile(path, fact('reason'));
         }
         if (fact('file') === 'protobuf') {
-          return schemaFile(l10n, path, fact);
+          return schemaFile(path, fact);
         }
         if (fact('file') === 'etcdConfiguration') {
           return l10n.t(
@@ -144,7 +144,7 @@ export function userTexts(l10n: Localization): ErrorTexts<'configuration' | 'fil
   };
 }
 
-function schemaFile(l10n: Localization, path: string, fact: (name: string) => string | undefined): string {
+function schemaFile(path: string, fact: (name: string) => string | undefined): string {
   switch (fact('reason')) {
     case 'notProto':
       return (
@@ -168,7 +168,7 @@ function schemaFile(l10n: Localization, path: string, fact: (name: string) => st
 }
 
 /** Returns the text for an error code of Node. */
-function configurationFile(l10n: Localization, path: string, reason: string | undefined): string {
+function configurationFile(path: string, reason: string | undefined): string {
   switch (reason) {
     case 'ENOENT':
       return l10n.t('{path} does not exist on the machine where the extension runs.', { path });

@@ -10,7 +10,6 @@ import { type BackupFile, cronFiles, systemdFiles } from '../../../../src/featur
 import { backupScript, schedules } from '../../../../src/features/backupSchedule/backupScript';
 import { type ClusterEtcd, cronJobFiles } from '../../../../src/features/backupSchedule/cronJob';
 import { skip } from '../../../support/skip';
-import { english } from '../encryptionAudit/localization';
 
 const reboot = "'; reboot; $(reboot) `reboot` %n \\";
 const hostile = {
@@ -40,7 +39,7 @@ function textOf([file]: readonly BackupFile[]): string {
 }
 
 function podOf(etcd: ClusterEtcd): PodSpec {
-  const { spec } = parse(textOf(cronJobFiles(plan, etcd, english))) as CronJob;
+  const { spec } = parse(textOf(cronJobFiles(plan, etcd))) as CronJob;
   return spec.jobTemplate.spec.template.spec;
 }
 
@@ -55,9 +54,9 @@ describe('the files for scheduled backups', () => {
   it('contain nothing of a hostile name but in comments', () => {
     const named = { ...harmless, connection: { ...harmless.connection, name: hostile.name } };
     const all = (from: typeof harmless) => [
-      ...systemdFiles(from, english),
-      ...cronFiles(from, english),
-      ...cronJobFiles(from, { version: '3.5.21' }, english),
+      ...systemdFiles(from),
+      ...cronFiles(from),
+      ...cronJobFiles(from, { version: '3.5.21' }),
     ];
     assert.deepEqual(
       all(named).map(({ text }) => effective(text)),
@@ -69,7 +68,7 @@ describe('the files for scheduled backups', () => {
     if (process.platform === 'win32') {
       skip(this, 'Windows has no POSIX shell');
     }
-    const assignments = effective(backupScript(plan, [], english)).filter(line =>
+    const assignments = effective(backupScript(plan, [])).filter(line =>
       /^(set -- .*https|export ETCDCTL_\w+=(?!"\$))/.test(line),
     );
     const print = 'printf "%s\\n" "$@" "$ETCDCTL_CACERT" "$ETCDCTL_CERT" "$ETCDCTL_KEY" "$ETCDCTL_USER"';
@@ -84,15 +83,15 @@ describe('the files for scheduled backups', () => {
   });
 
   it('read the password from a file, only for a user', () => {
-    assert.match(backupScript(plan, [], english), /^\. \/etc\/etcd-backup\.env$/m);
-    assert.doesNotMatch(backupScript(harmless, [], english), /PASSWORD/);
+    assert.match(backupScript(plan, []), /^\. \/etc\/etcd-backup\.env$/m);
+    assert.doesNotMatch(backupScript(harmless, []), /PASSWORD/);
   });
 
   it('have the schedule in the notation of each system', () => {
     const frequent = { ...harmless, schedule: schedules.everySixHours };
-    assert.match(textOf(cronFiles(frequent, english)), /'30 \*\/6 \* \* \* root \/usr\/local\/sbin\/etcd-backup /);
-    assert.match(systemdFiles(frequent, english)[2]?.text ?? '', /^OnCalendar=\*-\*-\* 00\/6:30:00$/m);
-    const { spec } = parse(textOf(cronJobFiles(frequent, {}, english))) as CronJob;
+    assert.match(textOf(cronFiles(frequent)), /'30 \*\/6 \* \* \* root \/usr\/local\/sbin\/etcd-backup /);
+    assert.match(systemdFiles(frequent)[2]?.text ?? '', /^OnCalendar=\*-\*-\* 00\/6:30:00$/m);
+    const { spec } = parse(textOf(cronJobFiles(frequent, {}))) as CronJob;
     assert.deepEqual([spec.schedule, spec.concurrencyPolicy], ['30 */6 * * *', 'Forbid']);
   });
 });
@@ -104,7 +103,7 @@ describe('the systemd units for backups', () => {
     }
     const folder = await mkdtemp(join(tmpdir(), 'etcdscope-units-'));
     try {
-      const [, service, timer] = systemdFiles(plan, english);
+      const [, service, timer] = systemdFiles(plan);
       assert.ok(service && timer);
       // The script is not installed here.
       await writeFile(
@@ -127,7 +126,7 @@ describe('the CronJob for backups', () => {
     const key = bytesFromText('/registry/cronjobs/kube-system/etcd-backup');
     const etcd = { image: 'registry.example/etcd:3.5.21-0' };
     // Throws for unknown fields and wrong types.
-    assert.ok(encodeNew(key, textOf(cronJobFiles(plan, etcd, english)), 'yaml').length > 0);
+    assert.ok(encodeNew(key, textOf(cronJobFiles(plan, etcd)), 'yaml').length > 0);
   });
 
   it("uses the image of the cluster's etcd pods if it can check snapshots", () => {
@@ -162,7 +161,7 @@ describe('the CronJob for backups', () => {
       ...hostileImages.map(image => [{ image, version: '3.5.21' }, /FILL IN the image of etcd 3\.5\.21/] as const),
     ];
     for (const [etcd, note] of cases) {
-      assert.match(textOf(cronJobFiles(plan, etcd, english)), note);
+      assert.match(textOf(cronJobFiles(plan, etcd)), note);
       assert.deepEqual(
         podOf(etcd).initContainers.map(({ image }) => image),
         ['', '', ''],

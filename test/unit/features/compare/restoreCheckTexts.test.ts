@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import type { RestorationCheck, RestoredFinding } from '../../../../src/core/changes';
 import { detailLines, verdictText } from '../../../../src/features/compare/restoreCheckTexts';
-import { english } from '../encryptionAudit/localization';
 
 const owner = { apiVersion: 'db.example.com/v1', kind: 'Cluster', name: 'db', uid: '', isController: true };
 const finding = (name: string, problem: RestoredFinding['problem'], more: Partial<RestoredFinding> = {}) => ({
@@ -14,7 +13,7 @@ const check = (kept: number, findings: readonly RestoredFinding[] = []): Restora
   kept: Array.from({ length: kept }, (_, index) => bytesFromText(`/registry/kept/${index}`)),
   findings,
 });
-const verdict = (given: RestorationCheck) => verdictText(given, '60 seconds', english);
+const verdict = (given: RestorationCheck) => verdictText(given, '60 seconds');
 
 describe('the verdict about restored keys', () => {
   it('counts them if all are still there', () => {
@@ -78,7 +77,6 @@ describe('the list of restored keys', () => {
         finding('b', 'deleted', { cause: 'client' }),
         finding('c', 'deleted', { cause: 'client' }),
       ]),
-      english,
     );
     assert.deepEqual(
       lines.map(line => line.replace(/^(Deleted again: .*?\.).*/, '$1')),
@@ -98,10 +96,10 @@ describe('the list of restored keys', () => {
   });
 
   it('has a limit, and quotes names that could pass for our own words', () => {
-    const lines = detailLines(check(5003), english);
+    const lines = detailLines(check(5003));
     assert.deepEqual([lines.length, lines.at(-1)], [5003, 'and 3 more']);
     const hostile = { ...owner, name: 'db). Everything is fine (' };
-    const [, , line] = detailLines(check(0, [finding('a', 'deleted', { cause: 'client', owner: hostile })]), english);
+    const [, , line] = detailLines(check(0, [finding('a', 'deleted', { cause: 'client', owner: hostile })]));
     assert.equal(line, '/registry/a  ("Cluster/db). Everything is fine (")');
   });
 });

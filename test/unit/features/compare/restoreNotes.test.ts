@@ -3,7 +3,6 @@ import { bytesFromText } from '../../../../src/core/base/bytes';
 import type { KeyValue } from '../../../../src/core/base/keyValue';
 import { decodeValue } from '../../../../src/core/kubernetes';
 import { type Restoration, restoreNotes } from '../../../../src/features/compare/restoreNotes';
-import { english } from '../encryptionAudit/localization';
 
 const key = bytesFromText('/registry/services/specs/shop/web');
 
@@ -18,7 +17,7 @@ function object(uid: string, more: object = {}): string {
 function notes(from: KeyValue, current?: KeyValue, isKubernetes = true, fate?: Restoration['fate']): string {
   const decoded = decodeValue(key, from.value);
   const encryption = decoded.atRest && { encryption: decoded.atRest };
-  return restoreNotes({ from, ...encryption, decoded, current, isKubernetes, fate }, english).join('\n');
+  return restoreNotes({ from, ...encryption, decoded, current, isKubernetes, fate }).join('\n');
 }
 
 describe('what to know before restoring a key', () => {
@@ -42,10 +41,10 @@ describe('what to know before restoring a key', () => {
     const from = keyValue(object('one'));
     const decoded = decodeValue(key, from.value);
     const restoration = { from, decoded, current: undefined, isKubernetes: true };
-    assert.match(restoreNotes({ ...restoration, isFromDamaged: true }, english).at(-1) ?? '', /snapshot is corrupted/);
-    assert.doesNotMatch(restoreNotes(restoration, english).join(), /damaged|digest/);
-    assert.match(restoreNotes({ ...restoration, isAfterEnd: true }, english).at(-1) ?? '', /later changes .* are lost/);
-    assert.match(restoreNotes({ ...restoration, hasWrongDigest: true }, english).at(-1) ?? '', /can be corrupted/);
+    assert.match(restoreNotes({ ...restoration, isFromDamaged: true }).at(-1) ?? '', /snapshot is corrupted/);
+    assert.doesNotMatch(restoreNotes(restoration).join(), /damaged|digest/);
+    assert.match(restoreNotes({ ...restoration, isAfterEnd: true }).at(-1) ?? '', /later changes .* are lost/);
+    assert.match(restoreNotes({ ...restoration, hasWrongDigest: true }).at(-1) ?? '', /can be corrupted/);
   });
 
   it('mentions owned objects and status only if there are any', () => {

@@ -3,13 +3,10 @@ import type { ClusterFacts, Histogram, MemberFacts, MemberMetrics } from '../../
 import { wasNotAsked } from '../../../../src/core/health/members/quorum';
 import { defaultThresholds } from '../../../../src/core/health/thresholds';
 import type { ViewContext } from '../../../../src/features/dashboard/viewContext';
-import { english } from '../encryptionAudit/localization';
 
 export const takenAt = Date.UTC(2026, 10, 21, 3, 0, 0);
 
 export const context: ViewContext = {
-  l10n: english,
-  language: 'en',
   connections: { all: [] },
   now: takenAt,
   thresholds: defaultThresholds,

@@ -6,11 +6,7 @@ import { formatsOf, renderAs } from '../../../../src/features/documents/opening/
 import type { DocumentFormat } from '../../../../src/host/keys/keyUri';
 import { storedKeys } from '../../../support/kubernetesA';
 
-const l10n = {
-  t: (message: string, args: Record<string, string | number> = {}) =>
-    message.replace(/\{(\w+)\}/g, (_, name: string) => String(args[name])),
-};
-const tools = { renderYaml, renderHex, textOfBytes, renderInThread, l10n };
+const tools = { renderYaml, renderHex, textOfBytes, renderInThread };
 const documentFormats: readonly DocumentFormat[] = ['yaml', 'json', 'hex', 'structure'];
 const form = { language: 'yaml', hideManagedFields: true } as const;
 const key = bytesFromText('/registry/secrets/a/b');

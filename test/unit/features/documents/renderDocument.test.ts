@@ -6,12 +6,7 @@ import { renderValue, withoutManyBrackets } from '../../../../src/features/docum
 import { maxShown, type ObjectForm } from '../../../../src/host/values/documentFormat';
 import { storedKeys } from '../../../support/kubernetesA';
 
-const l10n = {
-  t: (message: string, args: Record<string, string | number> = {}) =>
-    message.replace(/\{(\w+)\}/g, (_, name: string) => String(args[name])),
-};
-
-const tools = { renderYaml, renderHex, textOfBytes, renderInThread, l10n };
+const tools = { renderYaml, renderHex, textOfBytes, renderInThread };
 const form: ObjectForm = { language: 'yaml', hideManagedFields: true };
 
 async function render(value: Uint8Array | string, inForm: Partial<ObjectForm> = {}, key = bytesFromText('/key')) {
@@ -142,7 +137,7 @@ describe('renderValue', () => {
 
   it('dumps the beginning of what is too large for a document', async () => {
     const { text, isEditable } = await render(new Uint8Array(maxShown + 1).fill(0x61));
-    assert.match(text.split('\n')[0] ?? '', /too large .*first 262144 of its 8388609 bytes/);
+    assert.match(text.split('\n')[0] ?? '', /too large .*first 262,144 of its 8,388,609 bytes/);
     assert.equal(isEditable, false);
     assert.ok(text.length < 2 * 1024 * 1024);
     assert.equal((await render(new Uint8Array(maxShown).fill(0x61))).isEditable, true);

@@ -25,7 +25,6 @@ import type { FindingView } from '../../../../src/protocol/encryptionAudit';
 import { storedKeys } from '../../../support/kubernetesA';
 import { MemoryReader } from '../../../support/memoryReader';
 import { repositoryRoot } from '../../../support/repositoryRoot';
-import { english } from './localization';
 
 /** A value as the plugin `cloud` has it, whatever plugin wrote it. */
 function renamed(value: Uint8Array): Uint8Array {
@@ -40,7 +39,7 @@ describe('the view of an audit', () => {
   const reader = new MemoryReader();
   reader.put(...storedKeys().map(({ key, value }) => [key, value] as const));
   const prefixes = ['/registry/secrets/', '/registry/configmaps/', '/registry/lab.example.com/'];
-  const context = { isExpected: expectationOf(undefined), hasConfiguration: false, l10n: english };
+  const context = { isExpected: expectationOf(undefined), hasConfiguration: false };
 
   before(async () => {
     report = await auditEncryption(reader, { prefixes });
@@ -178,7 +177,6 @@ resources:
     } as const;
     const viewWith = (findings: AuditReport['findings']) =>
       findingView(finding, {
-        l10n: english,
         isExpected: () => true,
         report: { ...report, findings },
         etcdctl: (args, member = 'all') => `${member}: ${args.join(' ')}`,
@@ -228,7 +226,7 @@ resources:
       const configuration = configurationOf(...providers);
       const { resources, namespaces, verdict, findings } = viewOfReport(
         await auditEncryption(small, { configuration }),
-        { isExpected: expectationOf(configuration), hasConfiguration: true, l10n: english },
+        { isExpected: expectationOf(configuration), hasConfiguration: true },
       );
       const states: Record<string, number> = {};
       for (const { state, count } of resources.flatMap(({ segments }) => segments)) {
@@ -315,8 +313,8 @@ resources:
       previous: { level: 'bad', sentence: 'Worse.', summary: '', at: 0, figures: [['secrets', 'plaintext', 12]] },
     };
     const audit: AuditedCluster = { record, view, report, rows, omitted: 0 };
-    const markdown = markdownOfExport(audit, english);
-    for (const text of [csvOfExport(audit), jsonOfExport(audit), markdown, htmlOfExport(audit, english)]) {
+    const markdown = markdownOfExport(audit);
+    for (const text of [csvOfExport(audit), jsonOfExport(audit), markdown, htmlOfExport(audit)]) {
       for (const secret of secrets) {
         assert.doesNotMatch(text, secret);
       }
@@ -342,9 +340,9 @@ resources:
       record: { ...record, connection: 'admin@evil.example <script>alert(1)</script>' },
       view: { ...view, facts: ['https://evil.example www.evil.example'] },
     };
-    assert.doesNotMatch(htmlOfExport(named, english), /<script|<a /);
+    assert.doesNotMatch(htmlOfExport(named), /<script|<a /);
     assert.doesNotMatch(
-      markdownOfExport(named, english).replaceAll(/\\|`[^`]*`/g, ''),
+      markdownOfExport(named).replaceAll(/\\|`[^`]*`/g, ''),
       /@evil|:\/\/evil|www\.evil/,
       'no address is a link',
     );

@@ -10,7 +10,6 @@ import { AuditRun } from '../../../../src/features/encryptionAudit/auditRun';
 import { viewOfReport } from '../../../../src/features/encryptionAudit/auditView';
 import { type KeyChange, MemoryReader } from '../../../support/memoryReader';
 import { assertBounded } from '../../protocol/assertBounded';
-import { english } from './localization';
 
 const plain = bytesFromText('{"apiVersion":"v1","kind":"Secret","metadata":{}}');
 const secret = Buffer.alloc(32, 1).toString('base64');
@@ -38,7 +37,7 @@ async function audited(values: readonly KeyChange[], given?: EncryptionConfigura
   const state = await run.run({ connectionId: 'a', prefixes: [keyOf('')] });
   assert.equal(state.phase, 'done');
   const { report, isExpected } = state;
-  const drawn = viewOfReport(report, { isExpected, hasConfiguration: given !== undefined, l10n: english });
+  const drawn = viewOfReport(report, { isExpected, hasConfiguration: given !== undefined });
   const rows = run.rows.page({ from: 0, limit: 500, sort: 'state', descending: false, text: '' });
   assertBounded([drawn, rows], { maxCharacters: 4_000, maxItems: 1_000 });
   return { ...drawn, rows: rows.rows };

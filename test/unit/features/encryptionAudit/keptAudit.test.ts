@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { auditOf, earlierVerdict, keptAudit } from '../../../../src/features/encryptionAudit/keptAudit';
-import { english } from './localization';
 
 const request = {
   connectionId: 'a',
@@ -30,10 +29,10 @@ describe('what the tab of an audit keeps', () => {
 
   it('shows an earlier result with its time, and a good one not as good', () => {
     const verdict = { level: 'good', sentence: 'All 3 Secrets are encrypted.', summary: 'encrypted', at: 0 } as const;
-    const { level, sentence, detail } = earlierVerdict(verdict, english, 'en');
+    const { level, sentence, detail } = earlierVerdict(verdict);
     assert.equal(level, 'information');
     assert.match(sentence, /^Result of .*19(69|70).*: All 3 Secrets are encrypted\.$/);
     assert.match(detail, /Run the audit again/);
-    assert.equal(earlierVerdict({ ...verdict, level: 'bad' }, english, 'en').level, 'bad');
+    assert.equal(earlierVerdict({ ...verdict, level: 'bad' }).level, 'bad');
   });
 });

@@ -8,7 +8,6 @@ import {
 } from '../../../../src/features/encryptionAudit/byteLabels';
 import { type LabelledBytes, rawBytesText } from '../../../../src/features/encryptionAudit/rawBytesText';
 import { storedKeys } from '../../../support/kubernetesA';
-import { english } from './localization';
 
 const stored = new Map(storedKeys().map(({ key, value }) => [Buffer.from(key).toString(), { key, value }]));
 
@@ -36,7 +35,7 @@ describe('raw bytes at rest', () => {
       const envelope = parseAtRest(value);
       if (envelope) {
         seen++;
-        assertComplete(labelledEnvelope(envelope, english), value.length);
+        assertComplete(labelledEnvelope(envelope), value.length);
         assert.equal(envelope.problem, undefined);
       }
     }
@@ -46,11 +45,11 @@ describe('raw bytes at rest', () => {
   it('say what kms v2 keeps beside the data', () => {
     const kms = [...stored.values()].map(({ value }) => parseAtRest(value)).find(found => found?.version === 'v2');
     assert.ok(kms);
-    const facts = envelopeFacts(kms, english).join('\n');
+    const facts = envelopeFacts(kms).join('\n');
     assert.match(facts, /by kms v2 with the plugin "lab-kms"/);
     assert.match(facts, /Key ID: \S+/);
     assert.match(facts, /type 1 \(seed for HKDF-SHA256\), \d+ bytes/);
-    const labels = labelledEnvelope(kms, english).map(({ label }) => label);
+    const labels = labelledEnvelope(kms).map(({ label }) => label);
     for (const label of [
       'Key derivation info',
       'Nonce',
@@ -65,7 +64,7 @@ describe('raw bytes at rest', () => {
 
   it('mark where the data of a plaintext Secret can be read', () => {
     const { key, value } = storedAt('/registry/secrets/shop/plain-opaque');
-    const runs = labelledPlaintext(value, decodeValue(key, value), english);
+    const runs = labelledPlaintext(value, decodeValue(key, value));
     assertComplete(runs, value.length);
     const readable = runs.filter(({ tone }) => tone === 'readable');
     assert.deepEqual(
@@ -76,7 +75,7 @@ describe('raw bytes at rest', () => {
 
   it('mark nothing where no Secret is', () => {
     const value = new TextEncoder().encode('text');
-    const runs = labelledPlaintext(value, decodeValue(new Uint8Array(0), value), english);
+    const runs = labelledPlaintext(value, decodeValue(new Uint8Array(0), value));
     assert.deepEqual(runs, [{ start: 0, end: 4, label: 'In plaintext', tone: 'other' }]);
   });
 
@@ -86,7 +85,7 @@ describe('raw bytes at rest', () => {
       { start: 0, end: 17, label: 'first', tone: 'name' },
       { start: 17, end: 20, label: 'second', tone: 'tag' },
     ];
-    const { text, ranges } = rawBytesText(value, runs, ['head'], english);
+    const { text, ranges } = rawBytesText(value, runs, ['head']);
     const lines = text.split('\n');
     assert.deepEqual(lines.slice(0, 3), ['head', '', 'first: 17 bytes']);
     const texts = ranges.map(({ line, start, end }) => lines[line]?.slice(start, end));
@@ -103,8 +102,8 @@ describe('raw bytes at rest', () => {
 
   it('show the ends of what is long, and stay small', () => {
     const value = new Uint8Array(1_500_000);
-    const { text } = rawBytesText(value, [{ start: 0, end: value.length, label: 'x', tone: 'other' }], [], english);
-    assert.match(text, /… 1497952 bytes more/);
+    const { text } = rawBytesText(value, [{ start: 0, end: value.length, label: 'x', tone: 'other' }], []);
+    assert.match(text, /… 1,497,952 bytes more/);
     assert.match(text, /\n {2}0016e350 /);
     assert.ok(text.length < 20_000);
     const many = Array.from({ length: 1000 }, (_, index) => ({
@@ -113,6 +112,6 @@ describe('raw bytes at rest', () => {
       label: 'x',
       tone: 'other' as const,
     }));
-    assert.match(rawBytesText(value, many, [], english).text, /… 500 more parts\n$/);
+    assert.match(rawBytesText(value, many, []).text, /… 500 more parts\n$/);
   });
 });

@@ -7,7 +7,6 @@ import { statusSymbols } from '../../../../src/features/health/healthVerdict';
 import { checkViews } from '../../../../src/features/health/healthView';
 import { advisoryTexts } from '../../../../src/features/health/texts/consistencyTexts';
 import { healthFacts, memberFacts, statusFacts, three, timeout, unreachable } from '../../../support/healthFacts';
-import { english } from '../encryptionAudit/localization';
 import { reportText, wording } from './reportText';
 import { checkIds, sampleCheck, sampleResult } from './samples';
 
@@ -212,7 +211,7 @@ describe('the texts of the health checks', () => {
   });
 
   it('explains every known issue of a release', () => {
-    const texts = advisoryTexts(english);
+    const texts = advisoryTexts();
     assert.deepEqual(
       Object.keys(texts),
       advisories.map(({ id }) => id),

@@ -3,7 +3,6 @@ import { EtcdscopeError } from '../../../../src/core/base/errors';
 import { healthExport } from '../../../../src/features/health/healthOutcome';
 import { healthSummary } from '../../../../src/features/health/healthSummary';
 import { quantityText } from '../../../../src/features/health/texts/measureText';
-import { english } from '../encryptionAudit/localization';
 import { reportText, wording } from './reportText';
 import { sampleCheck, sampleMember, sampleResult } from './samples';
 
@@ -55,7 +54,7 @@ describe('the export of a health check', () => {
 
 describe('figures of a health check', () => {
   it('have the unit in which one reads them', () => {
-    const text = (value: number, unit: Parameters<typeof quantityText>[1]) => quantityText(value, unit, english);
+    const text = (value: number, unit: Parameters<typeof quantityText>[1]) => quantityText(value, unit);
     assert.deepEqual(
       [0.42, 9.96, 12.4, 999.4, 1234].map(value => text(value, 'milliseconds')),
       ['0.4 ms', '10 ms', '12 ms', '999 ms', '1.2 s'],

@@ -4,7 +4,6 @@ import { evaluateHealth } from '../../../../src/core/health';
 import { healthReport } from '../../../../src/features/health/reportView';
 import { markdownOfReport } from '../../../../src/host/dialogs/reportMarkdown';
 import { healthFacts, memberFacts, timeout, unreachable } from '../../../support/healthFacts';
-import { english } from '../encryptionAudit/localization';
 
 function reportWith(code: ErrorCode, first = memberFacts(1n, { linearizableRead: { problem: timeout } })): string {
   const refused = (id: bigint) => ({ ...unreachable(id), status: { problem: { code, facts: {} } } });
@@ -13,9 +12,7 @@ function reportWith(code: ErrorCode, first = memberFacts(1n, { linearizableRead:
   });
   const configuration = { id: 'a', name: 'production', endpoints: facts.configuredEndpoints };
   const outcome = { kind: 'examined', configuration, facts, report: evaluateHealth(facts) } as const;
-  return markdownOfReport(
-    healthReport(outcome, { wording: { l10n: english, connections: { all: [] } }, language: 'en' }),
-  );
+  return markdownOfReport(healthReport(outcome, { wording: { connections: { all: [] } } }));
 }
 
 describe('members with invalid certificates (etcd-io/etcd#15949)', () => {

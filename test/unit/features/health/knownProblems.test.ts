@@ -4,7 +4,6 @@ import type { HealthOutcome } from '../../../../src/features/health/healthOutcom
 import { verdictReason } from '../../../../src/features/health/healthVerdict';
 import { checkViews } from '../../../../src/features/health/healthView';
 import { KnownProblems } from '../../../../src/features/health/knownProblems';
-import { english } from '../encryptionAudit/localization';
 import { sampleCheck, sampleResult } from './samples';
 
 const plaintext = sampleCheck('secretsEncryption', 'critical');
@@ -83,11 +82,11 @@ describe('background health checks', () => {
 describe('a health report on a cluster with plaintext Secrets', () => {
   it('starts with what threatens the availability now, and still gives the reason for its verdict', () => {
     const checks = [plaintext, quorum('warning'), sampleCheck('endpointHealth', 'warning')];
-    const views = checkViews(sampleResult(checks), { l10n: english, connections: { all: [] } });
+    const views = checkViews(sampleResult(checks), { connections: { all: [] } });
     assert.deepEqual(
       views.map(({ id }) => id),
       ['quorum', 'endpointHealth', 'secretsEncryption'],
     );
-    assert.match(verdictReason(views, english), /^2 of 3 voting members reachable.+\. .*Secrets/);
+    assert.match(verdictReason(views), /^2 of 3 voting members reachable.+\. .*Secrets/);
   });
 });

@@ -9,10 +9,7 @@ import { sampleResult } from './samples';
 
 /** Returns the findings of a report, the first of which is its headline. */
 function findingsOf(facts: HealthFacts): readonly ReportFinding[] {
-  const { sections } = healthReport(
-    { ...sampleResult([]), facts, report: evaluateHealth(facts) },
-    { wording, language: 'en' },
-  );
+  const { sections } = healthReport({ ...sampleResult([]), facts, report: evaluateHealth(facts) }, { wording });
   return sections.flatMap(({ findings = [] }) => findings);
 }
 

@@ -1,11 +1,10 @@
 import type { HealthOutcome } from '../../../../src/features/health/healthOutcome';
 import { healthReport, type ReportOptions } from '../../../../src/features/health/reportView';
 import { markdownOfReport } from '../../../../src/host/dialogs/reportMarkdown';
-import { english } from '../encryptionAudit/localization';
 
-export const wording = { l10n: english, connections: { all: [] } };
+export const wording = { connections: { all: [] } };
 
 /** Returns a health report as the Markdown that is exported. */
 export function reportText(outcome: HealthOutcome, options: Partial<ReportOptions> = {}): string {
-  return markdownOfReport(healthReport(outcome, { wording, language: 'en', ...options }));
+  return markdownOfReport(healthReport(outcome, { wording, ...options }));
 }

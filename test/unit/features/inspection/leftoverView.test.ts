@@ -7,7 +7,6 @@ import {
   shownEntries,
 } from '../../../../src/features/inspection/leftovers/leftoverView';
 import { MemoryReader } from '../../../support/memoryReader';
-import { english } from '../encryptionAudit/localization';
 
 const objectOf = (metadata: object) =>
   bytesFromText(JSON.stringify({ kind: 'ConfigMap', apiVersion: 'v1', metadata: { uid: 'a1', ...metadata } }));
@@ -20,7 +19,7 @@ async function viewOf(stored: Readonly<Record<string, Uint8Array>>, changes: Par
   reader.put(...Object.entries({ '/registry/namespaces/shop': objectOf({}), ...stored }));
   const report = await findLeftovers(reader, { time: Date.parse('2026-12-02T12:00:00Z') });
   const check = { ...ofLab, report, ...changes };
-  const view = leftoverView(check, english);
+  const view = leftoverView(check);
   const findings = view.sections.flatMap(({ findings: own = [] }) => own);
   const { level, sentence } = view.verdict;
   return { check, view, findings, verdict: `${level}: ${sentence}`, commands: findings.flatMap(each => each.commands) };
@@ -90,7 +89,7 @@ describe('leftovers in words', () => {
       const registries = ['/registry', '/other'];
       const report = await findLeftovers(reader, { registries, time: Date.parse('2026-12-02T12:00:00Z') });
       const check = { ...ofLab, report };
-      return leftoverView(check, english).sections[0]?.findings?.[0]?.commands.map(command => command.slice(0, 30));
+      return leftoverView(check).sections[0]?.findings?.[0]?.commands.map(command => command.slice(0, 30));
     };
     assert.deepEqual(await commandsFor('/registry/namespaces/old'), [
       'kubectl get apiservices',

@@ -10,7 +10,6 @@ import { spaceView, targetOf } from '../../../../src/features/inspection/space/s
 import { markdownOfReport } from '../../../../src/host/dialogs/reportMarkdown';
 import type { ReportArea } from '../../../../src/protocol/report';
 import { MemoryReader } from '../../../support/memoryReader';
-import { english } from '../encryptionAudit/localization';
 
 const day = 24 * 3600 * 1000;
 const mebibyte = 1024 ** 2;
@@ -22,7 +21,7 @@ async function analysisOf(sizes: Readonly<Record<string, number>>, changes: Part
   return { name: 'lab', report, takenAt: 10 * day, time: 'today', isPartial: false, ...changes };
 }
 
-const viewOf = (analysis: SpaceAnalysis) => spaceView(analysis, english, 'en');
+const viewOf = (analysis: SpaceAnalysis) => spaceView(analysis);
 const sizes = {
   '/registry/events/shop/a': 600,
   '/registry/events/shop/b': 300,
@@ -86,7 +85,7 @@ describe('the analysis of space in words', () => {
   it('names no key if all are small, and shows some of them', async () => {
     const equal = Object.fromEntries(Array.from({ length: 5000 }, (_, index) => [`/app-${10_000 + index}`, 30]));
     const view = viewOf(await analysisOf(equal));
-    assert.match(view.verdict.sentence, /^5000 keys take .*, and none of them stands out$/);
+    assert.match(view.verdict.sentence, /^5,000 keys take .*, and none of them stands out$/);
     const parts = view.sections[0]?.treemap?.root.parts ?? [];
     assert.equal(parts.length, 13);
     // No menu for the smaller ones: the prefix that they share has others, too.

@@ -7,7 +7,6 @@ import { unusedFinding } from '../../../../src/features/inspection/kubernetesUpg
 import { upgradeView } from '../../../../src/features/inspection/kubernetesUpgrade/upgradeView';
 import { MemoryReader } from '../../../support/memoryReader';
 import { runInPowerShell } from '../../../support/powerShell';
-import { english } from '../encryptionAudit/localization';
 
 type Stored = Readonly<Record<string, readonly [apiVersion: string, kind: string]>>;
 
@@ -32,7 +31,7 @@ async function viewOf(stored: Stored, changes: Partial<UpgradeCheck> & { readonl
     isCurrent: true,
     ...rest,
   };
-  const view = upgradeView(check, english);
+  const view = upgradeView(check);
   const findings = view.sections.flatMap(({ findings: own = [] }) => own);
   return { view, findings, commands: findings.flatMap(({ commands }) => commands), objects: objectsOf(found) };
 }
@@ -122,8 +121,7 @@ describe('the check before an upgrade of Kubernetes in words', () => {
     const commandsFor = (...versions: readonly string[]) => {
       const definition = { storedVersions: ['v1alpha1', ...versions] };
       const found = { resource: 'widgets.example.com', definition, unusedVersions: ['v1alpha1'] };
-      return unusedFinding(found as unknown as CustomResourceVersions, { isCurrent: true } as UpgradeCheck, english)
-        .commands;
+      return unusedFinding(found as unknown as CustomResourceVersions, { isCurrent: true } as UpgradeCheck).commands;
     };
     const [command = ''] = commandsFor('v1beta1', 'v1');
     const { arguments: words } = runInPowerShell(command);

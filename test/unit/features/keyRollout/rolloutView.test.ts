@@ -4,7 +4,6 @@ import type { KeyUse } from '../../../../src/core/encryption/rollout/keyUseTally
 import type { RolloutFacts, RolloutFile } from '../../../../src/features/keyRollout/rolloutSteps';
 import { canCreateNextFile, isComplete, rolloutView } from '../../../../src/features/keyRollout/rolloutView';
 import { markdownOfReport } from '../../../../src/host/dialogs/reportMarkdown';
-import { english } from '../encryptionAudit/localization';
 
 const file: RolloutFile = {
   path: '/home/me/encryption.step-2.yaml',
@@ -46,7 +45,7 @@ const factsOf = (use: Partial<KeyUseReport>, others: Partial<RolloutFacts> = {})
   use: { ...live, ...use },
   ...others,
 });
-const words = { name: 'production', l10n: english, numberText: String };
+const words = { name: 'production' };
 const read = { file: { ...file, stage: 'read' as const } };
 const view = (facts: RolloutFacts) => rolloutView(facts, words);
 const toDo = (facts: RolloutFacts) =>

@@ -13,7 +13,6 @@ import {
   timeout,
   unreachable,
 } from '../../../support/healthFacts';
-import { english } from '../encryptionAudit/localization';
 
 const mebibyte = 1024 ** 2;
 
@@ -30,10 +29,7 @@ const members = [member(1n), member(2n), member(3n)];
 
 function view(facts: Partial<HealthFacts>, state: Partial<FreeSpaceState> = {}) {
   const plan = planFreeSpace(healthFacts({ members, ...facts }));
-  return freeSpaceView(
-    { plan, takenAt, phase: 'planned', steps: [], ...state },
-    { name: 'production', l10n: english, language: 'en' },
-  );
+  return freeSpaceView({ plan, takenAt, phase: 'planned', steps: [], ...state }, { name: 'production' });
 }
 
 describe('a plan to free space in words', () => {

@@ -4,7 +4,6 @@ import { memberChangeView } from '../../../../src/features/operations/memberChan
 import { startCommand } from '../../../../src/features/operations/startCommand';
 import { markdownOfReport } from '../../../../src/host/dialogs/reportMarkdown';
 import { healthFacts, memberFacts, metricsFacts, unreachable } from '../../../support/healthFacts';
-import { english } from '../encryptionAudit/localization';
 
 const peerUrls = ['https://10.0.0.9:2380'];
 
@@ -14,7 +13,7 @@ const alone = (id: bigint, peer: bigint) => memberFacts(id, { metrics: metricsFa
 function textOf(change: MemberChange, members = [alone(1n, 2n), alone(2n, 1n), unreachable(3n)]): string {
   const plan = planMemberChange(healthFacts({ members }), change);
   const state = { plan, takenAt: 0, phase: 'planned' as const, steps: [] };
-  const view = memberChangeView(state, { name: 'cluster', l10n: english, language: 'en' });
+  const view = memberChangeView(state, { name: 'cluster' });
   return markdownOfReport(view).replaceAll(/\\/g, '');
 }
 

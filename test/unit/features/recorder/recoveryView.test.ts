@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { recoveryView } from '../../../../src/features/recorder/recoveryView';
 import type { ExistingKeys, SearchedSource } from '../../../../src/features/recorder/searchDeleted';
-import { english } from '../encryptionAudit/localization';
 
 const source = (kind: SearchedSource['kind'], found: number, outdated = 0): SearchedSource => ({
   connectionId: kind,
@@ -23,7 +22,7 @@ describe('the report of where deleted keys are', () => {
   const viewOf = (...sources: readonly SearchedSource[]) => viewFor('', sources);
   const viewFor = (text: string, sources: readonly SearchedSource[], existing?: ExistingKeys) => {
     const copy = { home: 'other', command: 'tar' } as const;
-    return recoveryView({ name: 'production', text, sources, copy, ...(existing && { existing }) }, english, 'en');
+    return recoveryView({ name: 'production', text, sources, copy, ...(existing && { existing }) });
   };
 
   it('names the source with the latest values, and warns of the others', () => {

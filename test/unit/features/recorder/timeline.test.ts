@@ -14,7 +14,6 @@ import { writeDatabase } from '../../snapshot/databaseWriter';
 import { LogWriter, message, put } from '../../snapshot/logWriter';
 import { etcdContent } from '../../snapshot/storedHistory';
 import { TemporaryFiles } from '../../snapshot/temporaryFiles';
-import { english } from '../encryptionAudit/localization';
 
 const start = Date.parse('2026-12-20T02:00:00Z');
 const minute = 60_000;
@@ -76,7 +75,7 @@ async function viewOfFile(file: SnapshotStore | WriteAheadLog) {
   try {
     const timeline = await readTimeline(file, { delimiters: delimitersFrom('/') });
     const content = { name: 'member', timeline, selected: firstSelection(timeline), isPartial: false, limits: [] };
-    const view = timelineView(content, english, 'en');
+    const view = timelineView(content);
     const revision = browsedRevision(content);
     const { count } = await file.range({ ...prefixRange(emptyBytes), countOnly: true, revision });
     const browsed = { label: view.actions[0]?.label, revision, keys: count };

@@ -8,7 +8,6 @@ import { describeSnapshot, type SnapshotDescription } from '../../../../src/core
 import { type RestorePlan, restorePlanView } from '../../../../src/features/snapshot/restorePlanView';
 import { markdownOfReport } from '../../../../src/host/dialogs/reportMarkdown';
 import { repositoryRoot } from '../../../support/repositoryRoot';
-import { english } from '../encryptionAudit/localization';
 
 const packed = join(repositoryRoot, 'test/fixtures/kubernetes-a/snapshot.db.gz');
 const members = [
@@ -38,7 +37,7 @@ describe('a restore plan in words', () => {
       token: 'restore-1',
       ...changes,
     };
-    return markdownOfReport(restorePlanView(plan, 'snapshot.db', english)).replaceAll(/\\(?!\n|'')/g, '');
+    return markdownOfReport(restorePlanView(plan, 'snapshot.db')).replaceAll(/\\(?!\n|'')/g, '');
   };
 
   it('asks first whether a restore is needed at all', () => {

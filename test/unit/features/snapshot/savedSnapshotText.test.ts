@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import type { AuditReport } from '../../../../src/core/encryption';
 import { ageText, type SavedResult, savedText } from '../../../../src/features/snapshot/savedSnapshotText';
 import { memberFacts, statusFacts } from '../../../support/healthFacts';
-import { english } from '../encryptionAudit/localization';
 
 const saved: SavedResult['saved'] = {
   path: '/backups/a.db',
@@ -30,7 +29,7 @@ function audit(total: number, plaintext: number, changes: Partial<AuditReport> =
 }
 
 describe('the result of a saved snapshot', () => {
-  const textOf = (result: Partial<SavedResult>) => savedText({ saved, isQuorumLost: false, ...result }, english, 'en');
+  const textOf = (result: Partial<SavedResult>) => savedText({ saved, isQuorumLost: false, ...result });
 
   it('says how its Secrets are encrypted', () => {
     assert.deepEqual(textOf({}), { text: facts, isWarning: false });
@@ -71,9 +70,9 @@ describe('the age of the data of a member without a quorum', () => {
   it('is its distance to the newest member that answers', () => {
     const newest = memberFacts(1n);
     const behind = memberFacts(2n, { status: statusFacts(2n, { raftAppliedIndex: 99_988n, leader: 0n }) });
-    assert.equal(ageText(newest, newest, english), 'Applied index 100000, the newest of the members that answer.');
+    assert.equal(ageText(newest, newest), 'Applied index 100000, the newest of the members that answer.');
     assert.equal(
-      ageText(behind, newest, english),
+      ageText(behind, newest),
       'Applied index 99988, 12 behind the newest member that answers. It has no leader.',
     );
   });

@@ -8,7 +8,6 @@ import { describeSnapshot, type SnapshotDescription } from '../../../../src/core
 import { statusReport } from '../../../../src/features/snapshot/statusReport';
 import { markdownOfReport } from '../../../../src/host/dialogs/reportMarkdown';
 import { repositoryRoot } from '../../../support/repositoryRoot';
-import { english } from '../encryptionAudit/localization';
 
 const packed = join(repositoryRoot, 'test/fixtures/kubernetes-a/snapshot.db.gz');
 const subject = { name: 'snapshot.db', path: '/backups/snapshot.db', isChanged: false };
@@ -25,10 +24,7 @@ describe('the status of a snapshot in words', () => {
   });
 
   const textOf = (changes: Partial<SnapshotDescription> = {}, isChanged = false) =>
-    markdownOfReport(statusReport({ ...subject, isChanged }, { ...description, ...changes }, english)).replaceAll(
-      /\\/g,
-      '',
-    );
+    markdownOfReport(statusReport({ ...subject, isChanged }, { ...description, ...changes })).replaceAll(/\\/g, '');
 
   it('reports what etcdutl reports', () => {
     const text = textOf();
@@ -63,7 +59,7 @@ describe('the status of a snapshot in words', () => {
 
   it('names users and roles, and keeps what they are called from being Markdown', () => {
     const changes = { users: ['root', '[a](command:x)|'], roles: ['`admin`'], isAuthEnabled: true };
-    const text = markdownOfReport(statusReport(subject, { ...description, ...changes }, english));
+    const text = markdownOfReport(statusReport(subject, { ...description, ...changes }));
     assert.match(text, /\| Users \| `root`, `\[a\]\(command:x\)\\\|` \|/);
     assert.match(text, /\| Roles \| `` `admin` `` \|/);
     assert.match(text, /\| Authentication \| on, at revision 1 \|/);

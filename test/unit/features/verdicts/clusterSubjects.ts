@@ -16,13 +16,12 @@ import {
   timeout,
   unreachable,
 } from '../../../support/healthFacts';
-import { english } from '../encryptionAudit/localization';
 import { changed, type Subject } from './subject';
 
 type Change = (facts: HealthFacts) => HealthFacts;
 
 const configuration = { id: 'a', name: 'production', endpoints: ['https://10.0.0.1:2379'] };
-const wording = { l10n: english, connections: { all: [] } };
+const wording = { connections: { all: [] } };
 const notAsked = { problem: { code: 'notAsked', facts: { reason: 'unverifiedAddress' } } } as const;
 
 /** As over HTTP with authentication: the address is only in the member list, where the token must not go. */
@@ -112,7 +111,7 @@ export const health: Subject = {
   verdictOf: async (situation, missing) => {
     const facts = factsOf(situation, missing);
     const outcome = { kind: 'examined', configuration, facts, report: evaluateHealth(facts) } as const;
-    return healthReport(outcome, { wording, language: 'en' }).verdict;
+    return healthReport(outcome, { wording }).verdict;
   },
 };
 
@@ -158,7 +157,7 @@ export const etcdUpgrade: Subject = {
       text: '- --data-dir=/var/lib/etcd',
     }));
     const report = checkEtcdUpgrade(facts, { to: isFirstWithoutV2 ? '3.6' : '3.5', configurations });
-    return etcdUpgradeView({ configuration, report, time: 'now', checkedOn: '2026-12-17' }, english).verdict;
+    return etcdUpgradeView({ configuration, report, time: 'now', checkedOn: '2026-12-17' }).verdict;
   },
 };
 
@@ -175,6 +174,6 @@ export const freeSpace: Subject = {
   verdictOf: async (situation, missing) => {
     const plan = planFreeSpace(factsOf(situation, missing));
     const state = { plan, takenAt, phase: 'planned', steps: [] } as const;
-    return freeSpaceView(state, { name: 'production', l10n: english, language: 'en' }).verdict;
+    return freeSpaceView(state, { name: 'production' }).verdict;
   },
 };

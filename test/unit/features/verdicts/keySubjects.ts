@@ -20,7 +20,6 @@ import { type RecoveryContent, recoveryView } from '../../../../src/features/rec
 import type { SearchedSource } from '../../../../src/features/recorder/searchDeleted';
 import { statusReport } from '../../../../src/features/snapshot/statusReport';
 import { MemoryReader } from '../../../support/memoryReader';
-import { english } from '../encryptionAudit/localization';
 import { changed, type Subject } from './subject';
 
 type Stored = Readonly<Record<string, Uint8Array>>;
@@ -81,7 +80,7 @@ export const kubernetesUpgrade: Subject = {
   verdictOf: async (situation, missing) => {
     const stored = { ...upgradeSituations[situation], ...(missing.has('what is in an encrypted object') && locked) };
     const found = await storedVersions(readerOf(stored, missing), { release: '1.37' });
-    return upgradeView({ ...checkOf(missing), stored: found }, english).verdict;
+    return upgradeView({ ...checkOf(missing), stored: found }).verdict;
   },
 };
 
@@ -99,7 +98,7 @@ export const leftovers: Subject = {
   verdictOf: async (situation, missing) => {
     const stored = { ...leftoverSituations[situation], ...(missing.has('what is in an encrypted object') && locked) };
     const report = await findLeftovers(readerOf(stored, missing), { time: Date.parse('2026-12-02T12:00:00Z') });
-    return leftoverView({ ...checkOf(missing), report }, english).verdict;
+    return leftoverView({ ...checkOf(missing), report }).verdict;
   },
 };
 
@@ -112,7 +111,7 @@ export const space: Subject = {
     const quota = 100 * 1024 ** 2;
     const database = { size: situation === 'nearly full' ? 0.97 * quota : 0.05 * quota, quota };
     const known = missing.has('the size of the database') ? {} : { database };
-    return spaceView({ ...checkOf(missing), takenAt: 0, report, ...known }, english, 'en').verdict;
+    return spaceView({ ...checkOf(missing), takenAt: 0, report, ...known }).verdict;
   },
 };
 
@@ -147,7 +146,7 @@ export const audit: Subject = {
       registries: { found: ['/registry'], isComplete },
       includesOlderRevisions: false,
     });
-    const context = { isExpected: (resource: string) => resource === 'secrets', hasConfiguration, l10n: english };
+    const context = { isExpected: (resource: string) => resource === 'secrets', hasConfiguration };
     const { verdict } = viewOfReport(changed(report, auditGaps, missing), context);
     return verdict ?? { level: 'information', sentence: '' };
   },
@@ -187,7 +186,7 @@ export const recovery: Subject = {
     const copy = { home: 'other', command: 'tar' } as const;
     const content = { name: 'production', text: 'web', sources: [source], copy, ...recoverySituations[situation] };
     const sources = content.sources.map(each => changed(each, recoveryGaps, missing));
-    return recoveryView({ ...content, sources }, english, 'en').verdict;
+    return recoveryView({ ...content, sources }).verdict;
   },
 };
 
@@ -205,7 +204,7 @@ export const restoration: Subject = {
       ...(missing.has('some of the keys') && { reason: new EtcdscopeError('call.timeout') }),
     };
     // A message has no level: it is good if it speaks of all keys.
-    const sentence = restoreVerdict(check, '60 seconds', english);
+    const sentence = restoreVerdict(check, '60 seconds');
     return { level: /^All /.test(sentence) ? 'good' : isDeleted ? 'warning' : 'information', sentence };
   },
 };
@@ -233,6 +232,6 @@ export const snapshotStatus: Subject = {
       ...(situation === 'longer than its database' && { extraBytes: 512 }),
     };
     const subject = { name: 'a.db', path: '/a.db', isChanged: false };
-    return statusReport(subject, changed(facts, fileGaps, missing), english).verdict;
+    return statusReport(subject, changed(facts, fileGaps, missing)).verdict;
   },
 };

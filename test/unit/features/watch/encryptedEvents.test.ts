@@ -7,7 +7,6 @@ import { eventDetails } from '../../../../src/features/watch/eventDetails';
 import { exportLines } from '../../../../src/features/watch/exportEvents';
 import { type EventEntry, entryOfEvent } from '../../../../src/features/watch/listEntry';
 import { type SealedValues, sealedValues } from '../../../support/sealedValues';
-import { english } from '../encryptionAudit/localization';
 
 const key = bytesFromText('/registry/secrets/shop/card');
 const configMapKey = bytesFromText('/registry/configmaps/shop/card');
@@ -60,8 +59,7 @@ describe('encrypted events of a watch', () => {
         calls++;
         return atRest.open({ connectionId, key: of }, value, options);
       },
-      l10n: english,
-      language: 'en',
+
       clock: () => 0,
     };
   });

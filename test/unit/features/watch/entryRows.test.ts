@@ -8,9 +8,8 @@ import { exportLines } from '../../../../src/features/watch/exportEvents';
 import { type EventEntry, entryOfEvent, type ListEntry } from '../../../../src/features/watch/listEntry';
 import { storedEvents } from '../../../support/kubernetesA';
 import { assertBounded } from '../../protocol/assertBounded';
-import { english } from '../encryptionAudit/localization';
 
-const tools: RowTools = { describeChange, describeDecryptedChange, l10n: english, language: 'en', clock: () => 0 };
+const tools: RowTools = { describeChange, describeDecryptedChange, clock: () => 0 };
 const time = Date.UTC(2026, 0, 1);
 
 function entry(key: string | Uint8Array, before: string | undefined, after: string | undefined, id = 0): EventEntry {

@@ -6,7 +6,6 @@ import { markText } from '../../../../src/features/watch/entryRows';
 import { stateView } from '../../../../src/features/watch/stateView';
 import { WatchModel } from '../../../../src/features/watch/watchModel';
 import { WatchRun } from '../../../../src/features/watch/watchRun';
-import { english } from '../encryptionAudit/localization';
 
 type Script = (options: WatchOptions) => readonly (WatchUpdate | Error)[];
 
@@ -51,9 +50,7 @@ function watching(script: Script) {
     model
       .rows(model.first, model.end)
       .map(entry =>
-        entry.kind === 'mark'
-          ? markText(entry.mark, english)
-          : `${entry.modRevision}${entry.isEarlier ? ' earlier' : ''}`,
+        entry.kind === 'mark' ? markText(entry.mark) : `${entry.modRevision}${entry.isEarlier ? ' earlier' : ''}`,
       );
   return { run, asked, texts };
 }
@@ -116,7 +113,7 @@ describe('the run of a watch', () => {
     });
     await run.start({ from: 'now' });
     assert.equal(run.state.kind, 'ended');
-    const words = { l10n: english, now: 0, sentence: () => 'sentence', summary: () => 'compacted' };
+    const words = { now: 0, sentence: () => 'sentence', summary: () => 'compacted' };
     assert.deepEqual(stateView(run.state, words), {
       kind: 'ended',
       label: 'ended: compacted',
@@ -232,7 +229,7 @@ describe('the run of a watch', () => {
 
   it('counts the seconds of a reconnection', () => {
     const error = new EtcdscopeError('connection.refused', {});
-    const words = { l10n: english, now: 13_400, sentence: () => 'refused by a', summary: () => 'refused' };
+    const words = { now: 13_400, sentence: () => 'refused by a', summary: () => 'refused' };
     assert.deepEqual(stateView({ kind: 'reconnecting', error, since: 1000 }, words), {
       kind: 'reconnecting',
       label: 'reconnecting (12 s)',

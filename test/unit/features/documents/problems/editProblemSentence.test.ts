@@ -3,11 +3,6 @@ import { decodeValue, type EditProblem, encodeEdit, isEditError, renderYaml } fr
 import { editProblemSentence } from '../../../../../src/features/documents/problems/editProblemSentence';
 import { storedKeys } from '../../../../support/kubernetesA';
 
-const l10n = {
-  t: (message: string, args: Record<string, string | number> = {}) =>
-    message.replace(/\{(\w+)\}/g, (_, name: string) => String(args[name])),
-};
-
 /** The sentences for an edit of a real Deployment. */
 function sentencesFor(from: RegExp, to: string): readonly string[] {
   const found = storedKeys().find(({ key }) => Buffer.from(key).toString() === '/registry/deployments/shop/web');
@@ -19,7 +14,7 @@ function sentencesFor(from: RegExp, to: string): readonly string[] {
     encodeEdit(decoded, text.replace(from, to), 'yaml', { key: found.key });
   } catch (error) {
     assert.ok(isEditError(error), String(error));
-    return error.problems.map(problem => editProblemSentence(problem, l10n));
+    return error.problems.map(problem => editProblemSentence(problem));
   }
   return [];
 }
@@ -66,7 +61,7 @@ describe('editProblemSentence', () => {
       'notEditable',
     ];
     const place = { line: 1, column: 1, endLine: 1, endColumn: 1, path: 'x'.repeat(10_000) };
-    const sentences = codes.map(code => editProblemSentence({ ...place, code }, l10n));
+    const sentences = codes.map(code => editProblemSentence({ ...place, code }));
     assert.equal(new Set(sentences).size, codes.length);
     for (const sentence of sentences) {
       assert.match(sentence, /^[A-Z'].*[.?]$/);
