@@ -6,6 +6,15 @@ import { setMaxListeners } from 'node:events';
 import { access, constants } from 'node:fs/promises';
 import { dirname, extname, posix } from 'node:path';
 import { parseArgs } from 'node:util';
+import type { AuditedCluster } from './capabilities/encryptionAudit/auditDocument';
+import { type AuditMeans, AuditRun } from './capabilities/encryptionAudit/auditRun';
+import {
+  csvOfExport,
+  htmlOfExport,
+  jsonOfExport,
+  markdownOfExport,
+} from './capabilities/encryptionAudit/exportFormats';
+import { viewOfReport } from './capabilities/encryptionAudit/viewOfReport';
 import { describeError, EtcdscopeError, hasCode, isEtcdscopeError } from './core/base/errors';
 import { replacePrivateFile } from './core/base/partialFiles';
 import { readRegularFile } from './core/base/regularFile';
@@ -16,16 +25,12 @@ import { openEtcd } from './core/etcd';
 import { findRegistries } from './core/health/kubernetes/findRegistries';
 import type { Registries } from './core/kubernetes/registryPath';
 import { openSnapshot } from './core/snapshot';
-import type { AuditedCluster } from './features/encryptionAudit/auditDocument';
-import { type AuditMeans, AuditRun } from './features/encryptionAudit/auditRun';
-import { viewOfReport } from './features/encryptionAudit/auditView';
-import { csvOfExport, htmlOfExport, jsonOfExport, markdownOfExport } from './features/encryptionAudit/exportFormats';
 import { type Corruption, findCorruption } from './host/connections/snapshot/snapshotFile';
-import { shortened } from './host/dialogs/messageText';
-import { notWrittenSentence } from './host/dialogs/notWrittenSentence';
-import { authorOfReport } from './host/dialogs/reportAuthor';
-import { errorSubject } from './host/errors/errorSubject';
-import { errorTexts } from './host/errors/errorTexts';
+import { errorSubject } from './report/errors/errorSubject';
+import { errorTexts } from './report/errors/errorTexts';
+import { shortened } from './report/messageText';
+import { notWrittenSentence } from './report/notWrittenSentence';
+import { authorOfReport } from './report/writers/reportAuthor';
 
 const usage = `Checks which objects of Kubernetes are encrypted at rest in etcd.
 

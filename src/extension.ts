@@ -16,10 +16,10 @@ import { register as registerKeyspace } from './features/keyspace/register';
 import { register as registerLeases } from './features/leases/register';
 import { register as registerManifests } from './features/manifests/register';
 import { register as registerOperations } from './features/operations/register';
-import { register as registerRecorder } from './features/recorder/register';
 import { register as registerReferences } from './features/references/register';
 import { register as registerSnapshot } from './features/snapshot/register';
 import { register as registerWatch } from './features/watch/register';
+import { register as registerWriteAheadLog } from './features/writeAheadLog/register';
 import { createAtRestValues } from './host/atRest/createAtRestValues';
 import { PlaintextSecrets } from './host/atRest/plaintextSecrets';
 import { createConnections } from './host/connections/createConnections';
@@ -27,8 +27,8 @@ import { HeldValues } from './host/keys/heldValues';
 import { createKeyChanges } from './host/keys/keyChanges';
 import { registerMissingDocuments } from './host/keys/keyUri';
 import { Log } from './host/log';
-import { setLanguage } from './host/numberText';
 import type { Services } from './host/services';
+import { setLanguage } from './report/numberText';
 
 /** The maximum number of new keys that are not saved yet. Each belongs to an open editor, and is removed when that closes. */
 const maxPendingKeys = 200;
@@ -84,7 +84,7 @@ export function activate(context: vscode.ExtensionContext): void {
   own(registerWatch(services));
   own(registerOperations(services));
   own(registerSnapshot({ ...services, openSnapshots, memory: context.globalState }));
-  own(registerRecorder(services));
+  own(registerWriteAheadLog(services));
   own(registerBackupSchedule(services));
   own(registerManifests(services));
   own(registerCompare(services));

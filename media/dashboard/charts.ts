@@ -1,7 +1,7 @@
+import { oneOf, record, type ShapeType } from '../../src/core/base/shape';
 import type { HistoryView, NoteView, SampleView, SeriesName } from '../../src/protocol/dashboard';
-import type { Unit } from '../../src/protocol/quantityText';
 import { SampleHistory } from '../../src/protocol/sampleHistory';
-import { oneOf, record, type ShapeType } from '../../src/protocol/shape';
+import type { Unit } from '../../src/report/quantityText';
 import { dropdown } from '../ui/controls';
 import { element } from '../ui/element';
 import { l10n } from '../ui/l10n';

@@ -1,5 +1,5 @@
 import type { NoteView } from '../../src/protocol/dashboard';
-import type { Level } from '../../src/protocol/report';
+import type { Level } from '../../src/report/reportView';
 import { element } from '../ui/element';
 import { levelMark } from '../ui/levelNames';
 

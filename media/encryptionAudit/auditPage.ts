@@ -7,7 +7,7 @@ import {
   type GroupView,
   type ResourceView,
   type Segment,
-} from '../../src/protocol/encryptionAudit';
+} from '../../src/report/auditView';
 import { type BarPart, bar } from '../ui/bar';
 import { button } from '../ui/controls';
 import { element } from '../ui/element';

@@ -1,4 +1,5 @@
-import type { AuditView, encryptionAudit, ProgressView } from '../../src/protocol/encryptionAudit';
+import type { encryptionAudit } from '../../src/protocol/encryptionAudit';
+import type { AuditView, ProgressView } from '../../src/report/auditView';
 import { announcement, button, errorLine, progressLine } from '../ui/controls';
 import { element } from '../ui/element';
 import { l10n } from '../ui/l10n';

@@ -1,3 +1,4 @@
+import { flag, oneOf, optional, record, type ShapeType, text } from '../../src/core/base/shape';
 import {
   type AtRestState,
   type AuditView,
@@ -6,8 +7,7 @@ import {
   type RowQuery,
   type RowView,
   rowColumns,
-} from '../../src/protocol/encryptionAudit';
-import { flag, oneOf, optional, record, type ShapeType, text } from '../../src/protocol/shape';
+} from '../../src/report/auditView';
 import { dropdown, textField } from '../ui/controls';
 import { element, setText } from '../ui/element';
 import type { Column } from '../ui/grid';

@@ -1,3 +1,5 @@
+import { list, text } from '../../src/core/base/shape';
+import type { report } from '../../src/protocol/report';
 import type {
   Prose,
   ReportAction,
@@ -8,9 +10,7 @@ import type {
   ReportStep,
   ReportTable,
   ReportView,
-  report,
-} from '../../src/protocol/report';
-import { list, text } from '../../src/protocol/shape';
+} from '../../src/report/reportView';
 import { announcement, button, errorLine, iconButton } from '../ui/controls';
 import { element, icon } from '../ui/element';
 import { icons } from '../ui/icons';

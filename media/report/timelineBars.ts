@@ -1,4 +1,4 @@
-import type { ReportTimeline } from '../../src/protocol/report';
+import type { ReportTimeline } from '../../src/report/reportView';
 import { dropdown } from '../ui/controls';
 import { element } from '../ui/element';
 import { l10n, language } from '../ui/l10n';

@@ -1,5 +1,5 @@
-import { quantityText, shareText } from '../../src/protocol/quantityText';
-import type { ReportArea, ReportTreemap } from '../../src/protocol/report';
+import { quantityText, shareText } from '../../src/report/quantityText';
+import type { ReportArea, ReportTreemap } from '../../src/report/reportView';
 import { iconButton, setPressed } from '../ui/controls';
 import { element, icon } from '../ui/element';
 import { icons } from '../ui/icons';

@@ -1,5 +1,5 @@
 import { type HierarchyRectangularNode, hierarchy, treemap } from 'd3-hierarchy';
-import type { ReportArea } from '../../src/protocol/report';
+import type { ReportArea } from '../../src/report/reportView';
 import { element } from '../ui/element';
 import { onNextFrame } from '../ui/nextFrame';
 import { onThemeChange, themeColor, themeFont } from '../ui/theme';

@@ -1,6 +1,6 @@
+import { anything, optional, record, type Shape } from '../../src/core/base/shape';
 import { type Contract, type EventHandlers, startDataId } from '../../src/protocol/contract';
 import { HostClient } from '../../src/protocol/hostClient';
-import { anything, optional, record, type Shape } from '../../src/protocol/shape';
 
 /** The API that VS Code provides to a page, once (its `WebviewApi`). */
 interface PageApi {

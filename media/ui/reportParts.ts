@@ -1,5 +1,5 @@
 /** The parts of which the pages with a verdict consist, so that all of them look alike. Their styles are in report.css. */
-import type { Level, Prose } from '../../src/protocol/report';
+import type { Level, Prose } from '../../src/report/reportView';
 import { iconButton } from './controls';
 import { element, icon } from './element';
 import { icons } from './icons';

@@ -1,6 +1,6 @@
-import { quantityText } from '../../src/protocol/quantityText';
-import { dateTimeText } from '../../src/protocol/timeText';
 import type { EventContext, EventView, KeyAction, RowView } from '../../src/protocol/watch';
+import { quantityText } from '../../src/report/quantityText';
+import { dateTimeText } from '../../src/report/timeText';
 import { element, setCutText, setText } from '../ui/element';
 import { type Column, Grid, type Look } from '../ui/grid';
 import { icons } from '../ui/icons';

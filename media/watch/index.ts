@@ -1,4 +1,4 @@
-import { count, flag, record, type ShapeType } from '../../src/protocol/shape';
+import { count, flag, record, type ShapeType } from '../../src/core/base/shape';
 import type {
   DetailsView,
   FiguresView,

@@ -1,5 +1,5 @@
-import { timeText } from '../../src/protocol/timeText';
 import type { ChangeFilter, KeyAction } from '../../src/protocol/watch';
+import { timeText } from '../../src/report/timeText';
 import { l10n, language } from '../ui/l10n';
 
 export const changeLabels: Readonly<Record<ChangeFilter, string>> = {

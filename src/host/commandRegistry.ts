@@ -63,8 +63,8 @@ export function setContext(key: ContextKey, value: boolean | readonly string[]):
 /** Shows an error as one sentence, with a button that opens the log. Resolves when the user closes the message. */
 export async function showError(services: Pick<Services, 'connections'>, error: unknown): Promise<void> {
   const [{ errorSentence }, { withoutLinks }] = await Promise.all([
-    import('./errors/errorSentences'),
-    import('./dialogs/messageText'),
+    import('../report/errors/errorSentences'),
+    import('./dialogs/inertText'),
   ]);
   const showLog = l10n.t('Show Log');
   // Its message is one of ours, or of VS Code.

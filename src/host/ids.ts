@@ -156,6 +156,11 @@ export const commands = Object.fromEntries(commandNames.map(name => [name, `etcd
 
 export type CommandId = (typeof commands)[keyof typeof commands];
 
+/** Returns the command for a button of a report, whose id is a name in {@link commands}. */
+export function commandOfAction(action: string): CommandId {
+  return commands[action as keyof typeof commands];
+}
+
 export const views = {
   keyspace: 'etcdscope.keyspace',
   history: 'etcdscope.history',

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import type { ConnectionConfiguration } from './connections/connection';
+import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import { settings } from './ids';
 
 /**

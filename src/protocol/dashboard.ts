@@ -1,7 +1,8 @@
 /** The messages of the cluster dashboard. */
+
+import { nothing, record, text } from '../core/base/shape';
+import type { Level } from '../report/reportView';
 import { contract, unchecked } from './contract';
-import type { Level } from './report';
-import { nothing, record, text } from './shape';
 
 /** The maximum number of members to display. etcd recommends at most seven (etcd.io, FAQ, "maximum cluster size"). */
 export const maxMembers = 32;

@@ -1,6 +1,7 @@
 /** The messages of the panel with the data of a Secret. A value reaches the page only when the user reveals it. */
+
+import { count, nothing, record } from '../core/base/shape';
 import { contract, unchecked } from './contract';
-import { count, nothing, record } from './shape';
 
 export interface SecretEntryView {
   /** Identifies the value in later messages. Each time the Secret is read, its values receive new ids. */

@@ -1,6 +1,7 @@
 /** The messages of the watch panel. Rows describe changes in words; values remain in the extension. */
+
+import { count, flag, nothing, oneOf, optional, record, type ShapeType, text } from '../core/base/shape';
 import { contract, type StartData, unchecked } from './contract';
-import { count, flag, nothing, oneOf, optional, record, type ShapeType, text } from './shape';
 
 /** The maximum number of rows in one message: more than the tallest screen displays. */
 export const maxRows = 300;

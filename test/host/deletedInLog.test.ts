@@ -6,7 +6,7 @@ import * as vscode from 'vscode';
 import { bytesFromText, emptyBytes } from '../../src/core/base/bytes';
 import { snapshotEntry } from '../../src/features/snapshot/snapshotEntry';
 import { commands } from '../../src/host/ids';
-import type { ReportView } from '../../src/protocol/report';
+import type { ReportView } from '../../src/report/reportView';
 import { LogWriter, message, put } from '../unit/snapshot/logWriter';
 import {
   answering,

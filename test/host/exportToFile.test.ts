@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../src/core/base/bytes';
-import { notWrittenSentence } from '../../src/host/dialogs/notWrittenSentence';
 import { commands } from '../../src/host/ids';
+import { notWrittenSentence } from '../../src/report/notWrittenSentence';
 import { startTestCluster, type TestCluster } from './testCluster';
 
 describe('exporting keys to a file', function () {

@@ -19,9 +19,9 @@ import {
   showQuickPick,
 } from '../../src/host/dialogs/dialogs';
 import { commands } from '../../src/host/ids';
-import { changeWords } from '../../src/host/keys/changeWords';
 import { uriFromKey } from '../../src/host/keys/keyUri';
 import { detailTexts } from '../../src/host/keys/objectDetailTexts';
+import { changeWords } from '../../src/report/changeWords';
 import { repositoryRoot } from '../support/repositoryRoot';
 import { skip } from '../support/skip';
 import { startTcpProxy, type TcpProxy } from '../support/tcpProxy';

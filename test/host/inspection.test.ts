@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as vscode from 'vscode';
 import { commands, extensionId } from '../../src/host/ids';
-import type { ReportView } from '../../src/protocol/report';
+import type { ReportView } from '../../src/report/reportView';
 import { startDemoEtcd } from '../support/demo/demoEtcd';
 import type { RunningEtcd } from '../support/etcd';
 import { acceptUntilEnd } from './quickInput';

@@ -9,7 +9,7 @@ import { openEtcd } from '../../src/core/etcd';
 import { snapshotEntry } from '../../src/features/snapshot/snapshotEntry';
 import { temporaryParent } from '../../src/host/connections/snapshot/temporaryFolder';
 import { commands } from '../../src/host/ids';
-import type { ReportView } from '../../src/protocol/report';
+import type { ReportView } from '../../src/report/reportView';
 import { repositoryRoot } from '../support/repositoryRoot';
 import { answering, closeEditors, startTestCluster, type TestCluster, until, valueText } from './testCluster';
 

@@ -23,11 +23,11 @@ import { secretsPrefixes } from '../../src/core/encryption/audit/storedResources
 import { openSnapshot } from '../../src/core/snapshot';
 import { AuditPanel } from '../../src/features/encryptionAudit/auditPanel';
 import { snapshotEntry } from '../../src/features/snapshot/snapshotEntry';
-import { markdownOfReport } from '../../src/host/dialogs/reportMarkdown';
 import { commands, extensionId } from '../../src/host/ids';
 import { uriFromKey } from '../../src/host/keys/keyUri';
 import { Log } from '../../src/host/log';
-import type { ReportView } from '../../src/protocol/report';
+import type { ReportView } from '../../src/report/reportView';
+import { markdownOfReport } from '../../src/report/writers/reportMarkdown';
 import { repositoryRoot } from '../support/repositoryRoot';
 import { skip } from '../support/skip';
 import { zipOf } from '../support/zipOf';

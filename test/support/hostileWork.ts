@@ -30,9 +30,9 @@ import {
 } from '../../src/core/kubernetes';
 import { textOfMessagePack } from '../../src/core/kubernetes/encode/messagePack';
 import { packedTextsOf } from '../../src/core/kubernetes/layers/packedTexts';
+import { textOfMessage } from '../../src/core/kubernetes/messages/messageDocument';
 import { fitOf } from '../../src/core/kubernetes/messages/messageFit';
 import { registryOf } from '../../src/core/kubernetes/messages/messageRegistry';
-import { textOfMessage } from '../../src/core/kubernetes/messages/messageText';
 import { findReferences } from '../../src/core/kubernetes/references';
 import { describeStoredKey } from '../../src/core/kubernetes/registryObjects';
 import { describeRegistryKey } from '../../src/core/kubernetes/registryPath';
@@ -51,10 +51,10 @@ import { outlineOfText } from '../../src/features/documents/opening/outlineOfTex
 import { identityMismatches } from '../../src/features/documents/problems/identityMismatches';
 import { labelledPlaintext } from '../../src/features/encryptionAudit/byteLabels';
 import { watchOf } from '../../src/features/watch/keptWatch';
-import { markdownCode, markdownCodeBlock, markdownText } from '../../src/host/dialogs/markdownText';
 import { keyFromInput } from '../../src/host/keys/keyInput';
 import { keepLineEndings } from '../../src/host/values/lineEndings';
 import { positionOfByte } from '../../src/host/values/textPosition';
+import { markdownCode, markdownCodeBlock, markdownText } from '../../src/report/writers/markdownText';
 
 export interface HostileWork<Input> {
   readonly name: string;

@@ -19,8 +19,8 @@ import { callThread } from '../../src/core/kubernetes/thread/callThread';
 import { openSnapshot, openWriteAheadLog } from '../../src/core/snapshot';
 import { unpackLog } from '../../src/host/connections/snapshot/unpackLog';
 import { unpackSnapshot } from '../../src/host/connections/snapshot/unpackSnapshot';
-import { errorSubject } from '../../src/host/errors/errorSubject';
-import { errorTexts } from '../../src/host/errors/errorTexts';
+import { errorSubject } from '../../src/report/errors/errorSubject';
+import { errorTexts } from '../../src/report/errors/errorTexts';
 import { workOnTexts, workOnValues } from '../support/hostileWork';
 import { startKmsPlugin } from '../support/kmsPlugin';
 

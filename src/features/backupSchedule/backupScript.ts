@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
-import type { ConnectionConfiguration } from '../../host/connections/connection';
-import { shellWord } from '../../host/connections/etcdctlCommand';
-import { visible } from '../../host/dialogs/markdownText';
-import { nameText } from '../../host/dialogs/messageText';
 import { restoreMemberCommands, setMemberAside } from '../../host/restoreCommands';
+import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+import { shellWord } from '../../report/etcdctlCommand';
+import { nameText } from '../../report/messageText';
+import { visible } from '../../report/writers/markdownText';
 
 /** When backups are saved, and how many are kept. */
 export interface BackupSchedule {

@@ -2,11 +2,11 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { keyText } from '../../core/keyspace/keyText';
 import { showInformationMessage } from '../../host/dialogs/dialogs';
-import { shortened } from '../../host/dialogs/messageText';
 import { lastSegment } from '../../host/keys/keyInput';
 import { isKeyTarget, type KeyTarget, rowsOf } from '../../host/keys/keyTarget';
 import { uriFromKey } from '../../host/keys/keyUri';
 import type { Services } from '../../host/services';
+import { shortened } from '../../report/messageText';
 import { offerMessageType } from './offerMessageType';
 import { nameOf } from './openDifference';
 

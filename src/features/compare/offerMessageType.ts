@@ -2,8 +2,8 @@ import * as l10n from '@vscode/l10n';
 import { textFromBytes } from '../../core/base/bytes';
 import { describeRegistryKey } from '../../core/kubernetes/registryPath';
 import { showInformationMessage } from '../../host/dialogs/dialogs';
-import { shortened } from '../../host/dialogs/messageText';
 import { entryOfKey, setMessageType } from '../../host/values/messageTypes';
+import { shortened } from '../../report/messageText';
 
 /** Offers the protobuf type of one side of a diff for the directory of the other. Without it, YAML is compared with a hex dump. */
 export async function offerMessageType(keys: readonly [Uint8Array, Uint8Array]): Promise<void> {

@@ -6,17 +6,17 @@ import * as vscode from 'vscode';
 import { DisposableStore } from '../../core/base/disposable';
 import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../core/base/errors';
 import type { AppliedChange, RestorationCheck, RestoredKey } from '../../core/changes';
+import { loadChanges } from '../../core/lazy';
 import { valueCodec } from '../../host/atRest/connectionCodec';
 import { showError } from '../../host/commandRegistry';
 import { liveStore } from '../../host/connections/liveStore';
 import { showInformationMessage, showWarningMessage, withProgress } from '../../host/dialogs/dialogs';
 import { showPreview } from '../../host/dialogs/showPreview';
-import { errorSentence } from '../../host/errors/errorSentences';
 import { durationText, keysText } from '../../host/keys/objectDetailTexts';
 import type { RecentWrite } from '../../host/keys/recentWrites';
-import { loadChanges } from '../../host/lazy';
-import { numberText } from '../../host/numberText';
 import type { Services } from '../../host/services';
+import { errorSentence } from '../../report/errors/errorSentences';
+import { numberText } from '../../report/numberText';
 import { detailLines, verdictText } from './restoreCheckTexts';
 
 /** Milliseconds after the restoration. The garbage collector needs a second or two, and some controllers half a minute. */

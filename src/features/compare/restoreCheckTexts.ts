@@ -2,9 +2,9 @@
 import * as l10n from '@vscode/l10n';
 import type { RestorationCheck, RestoredFinding } from '../../core/changes';
 import { keyText } from '../../core/keyspace/keyText';
-import { nameText } from '../../host/dialogs/messageText';
 import { quoted } from '../../host/keys/keyInput';
-import { numberText } from '../../host/numberText';
+import { nameText } from '../../report/messageText';
+import { numberText } from '../../report/numberText';
 
 /** Maximum number of keys that each part of the list names. */
 const maxListed = 5000;

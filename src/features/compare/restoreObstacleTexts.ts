@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import type { AddressConflict, Obstacles, VolumeState } from '../../core/changes';
 import { describeStoredKey } from '../../core/kubernetes/registryObjects';
-import { nameText } from '../../host/dialogs/messageText';
 import { namesOf } from '../../host/keys/namesOf';
 import { keysText } from '../../host/keys/objectDetailTexts';
+import { nameText } from '../../report/messageText';
 
 export interface RestoreObstacleTexts {
   /** For the question before a restoration, the most serious first. */

@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { keyText } from '../../core/keyspace/keyText';
 import { describeRegistryKey } from '../../core/kubernetes/registryPath';
+import { loadChanges } from '../../core/lazy';
 import { areDifferentClusters } from '../../host/connections/sameCluster';
 import { showWarningMessage } from '../../host/dialogs/dialogs';
 import { confirmChange } from '../../host/keys/confirmChange';
@@ -8,9 +9,8 @@ import { connectionLine, kubernetesLine } from '../../host/keys/deletionQuestion
 import { quoted } from '../../host/keys/keyInput';
 import { namesOf } from '../../host/keys/namesOf';
 import { keysText } from '../../host/keys/objectDetailTexts';
-import { loadChanges } from '../../host/lazy';
-import { numberText } from '../../host/numberText';
 import type { Services } from '../../host/services';
+import { numberText } from '../../report/numberText';
 import type { ComparisonRequest } from './comparison';
 import type { ListedDifference } from './differenceList';
 import { sideText } from './openDifference';

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { loadEtcd } from '../../core/lazy';
 import {
   type EndpointProblem,
   parseEndpoint,
@@ -6,9 +7,8 @@ import {
   schemeOf,
   splitEndpoints,
 } from '../../host/connections/endpointInput';
-import { shortened } from '../../host/dialogs/messageText';
-import { errorSentence } from '../../host/errors/errorSentences';
-import { loadEtcd } from '../../host/lazy';
+import { errorSentence } from '../../report/errors/errorSentences';
+import { shortened } from '../../report/messageText';
 import { clusterOfCommand, type FoundCluster } from './foundClusters';
 import { askText } from './quickInputs';
 import { type Answer, mapAnswer, type StepPlace } from './stepSequence';

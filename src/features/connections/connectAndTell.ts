@@ -17,7 +17,7 @@ export async function connectAndTell(services: Pick<Services, 'connections'>, co
     return true;
   } catch (error) {
     if (!hasCode(error, 'cancelled')) {
-      const { failureSentence } = await import('../../host/errors/errorSentences');
+      const { failureSentence } = await import('../../report/errors/errorSentences');
       const isSnapshot = services.connections.find(connectionId)?.configuration.snapshot !== undefined;
       void tell(failureSentence(error, services.connections), { connectionId }, isSnapshot);
     }
@@ -31,7 +31,7 @@ async function warnOfOutage({ connections }: Pick<Services, 'connections'>, targ
   const { outage, alarm } = connections.find(target.connectionId)?.condition ?? {};
   const problem = outage ?? alarm;
   if (problem) {
-    const { errorSentence } = await import('../../host/errors/errorSentences');
+    const { errorSentence } = await import('../../report/errors/errorSentences');
     const isFull = problem.code === 'cluster.noSpace';
     const remedy = isFull ? l10n.t('Free Space…') : l10n.t('Show Members');
     if ((await showWarningMessage(errorSentence(problem, connections), remedy)) === remedy) {

@@ -1,6 +1,6 @@
 import { basename, dirname, join } from 'node:path';
-import type { ConnectionConfiguration } from '../../host/connections/connection';
 import { usesTls } from '../../host/connections/endpointInput';
+import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 
 /** A connection before it is saved in the settings. */
 export type ConnectionDraft = Omit<ConnectionConfiguration, 'id' | 'snapshot'>;

@@ -2,18 +2,19 @@ import * as l10n from '@vscode/l10n';
 import { hasCode } from '../../core/base/errors';
 import { isUnencrypted } from '../../core/base/loopback';
 import type { ClusterFacts, MemberFacts } from '../../core/health';
-import type { ConnectionConfiguration, Connections } from '../../host/connections/connection';
+import { loadHealth } from '../../core/lazy';
+import type { Connections } from '../../host/connections/connection';
 import { type OpenedConnection, withConnection } from '../../host/connections/connectionSession';
 import type { ConnectionServices } from '../../host/connections/createConnections';
 import { usesTls } from '../../host/connections/endpointInput';
 import { showErrorMessage, showInformationMessage, showWarningMessage } from '../../host/dialogs/dialogs';
-import { shortened } from '../../host/dialogs/messageText';
 import { withCancellableProgress } from '../../host/dialogs/progress';
-import { errorSentence } from '../../host/errors/errorSentences';
-import { problemText } from '../../host/errors/problemText';
-import { loadHealth } from '../../host/lazy';
 import type { Log } from '../../host/log';
-import { numberText } from '../../host/numberText';
+import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+import { errorSentence } from '../../report/errors/errorSentences';
+import { problemText } from '../../report/errors/problemText';
+import { shortened } from '../../report/messageText';
+import { numberText } from '../../report/numberText';
 
 /** The maximum number of members in a report. etcd recommends at most seven. */
 const maxNamedMembers = 10;

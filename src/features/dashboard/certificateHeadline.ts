@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { ClusterFacts, MemberFacts } from '../../core/health';
-import { numberText, numberTexts } from '../../host/numberText';
 import type { QuorumView } from '../../protocol/dashboard';
+import { numberText, numberTexts } from '../../report/numberText';
 import { levelOf, type ViewContext } from './viewContext';
 
 const hour = 60 * 60 * 1000;

@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import type * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
+import { record, text } from '../../core/base/shape';
 import { chooseConnection } from '../../host/dialogs/chooseConnection';
 import { isConnectionTarget } from '../../host/keys/keyTarget';
 import type { Services } from '../../host/services';
-import { record, text } from '../../protocol/shape';
 import { ClusterMemory } from './clusterMemory';
 import { DashboardPanel } from './dashboardPanel';
 import { StatusDocuments } from './statusDocuments';

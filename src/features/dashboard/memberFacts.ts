@@ -1,5 +1,5 @@
 import type { MemberFacts, Problem } from '../../core/health';
-import { shortened } from '../../host/dialogs/messageText';
+import { shortened } from '../../report/messageText';
 
 /** The maximum length that the protocol of the panel accepts. */
 const maxKeyCharacters = 100;

@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import type { AlarmType, ClusterFacts, EndpointFacts, MemberFacts, Problem } from '../../core/health';
 import { alarmOfError } from '../../core/health/members/statusAlarms';
-import { shortened } from '../../host/dialogs/messageText';
-import { problemText } from '../../host/errors/problemText';
 import type { NoteView } from '../../protocol/dashboard';
-import type { Level } from '../../protocol/report';
+import { problemText } from '../../report/errors/problemText';
+import { shortened } from '../../report/messageText';
+import type { Level } from '../../report/reportView';
 import { memberIdText, memberName, readProblemOf } from './memberFacts';
 import type { ViewContext } from './viewContext';
 

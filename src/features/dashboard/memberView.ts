@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import type { HealthThresholds, MemberFacts } from '../../core/health';
 import { spaceOf } from '../../core/health/members/memberSpace';
-import { shortened } from '../../host/dialogs/messageText';
-import { problemText } from '../../host/errors/problemText';
-import { textLanguage } from '../../host/numberText';
 import type { FactName, FactView, MemberView } from '../../protocol/dashboard';
-import { quantityText, shareText } from '../../protocol/quantityText';
-import type { Level } from '../../protocol/report';
+import { problemText } from '../../report/errors/problemText';
+import { shortened } from '../../report/messageText';
+import { textLanguage } from '../../report/numberText';
+import { quantityText, shareText } from '../../report/quantityText';
+import type { Level } from '../../report/reportView';
 import { isRefused, memberIdText, memberKey, memberName, readProblemOf } from './memberFacts';
 import { memberNotes } from './memberNotes';
 import { quotaText } from './quotaText';

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import type { MemberFacts } from '../../core/health';
 import { spaceOf } from '../../core/health/members/memberSpace';
-import { textLanguage } from '../../host/numberText';
-import { quantityText, shareText } from '../../protocol/quantityText';
+import { textLanguage } from '../../report/numberText';
+import { quantityText, shareText } from '../../report/quantityText';
 
 /** Returns a text such as `37% of 8 GiB`. It says so if the quota is only assumed to be etcd's default. */
 export function quotaText(used: number, member: Pick<MemberFacts, 'status' | 'metrics'>): string {

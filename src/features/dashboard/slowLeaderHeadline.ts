@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import type { ClusterFacts } from '../../core/health';
 import { isLeaderSlow } from '../../core/health/members/slowLeader';
-import { textLanguage } from '../../host/numberText';
 import type { HistoryView, QuorumView } from '../../protocol/dashboard';
-import { quantityText } from '../../protocol/quantityText';
+import { textLanguage } from '../../report/numberText';
+import { quantityText } from '../../report/quantityText';
 import { memberKey, memberName } from './memberFacts';
 import type { ViewContext } from './viewContext';
 

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
-import { documentName } from '../../host/dialogs/messageText';
+import { documentName } from '../../host/dialogs/inertText';
 
 /** The scheme of the read-only documents with the answers of the members. */
 const statusScheme = 'etcd-status';

@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import type { AlarmType, ClusterFacts, MemberFacts } from '../../core/health';
 import { spaceOf } from '../../core/health/members/memberSpace';
-import { shortened } from '../../host/dialogs/messageText';
-import { numberText, textLanguage } from '../../host/numberText';
 import type { TileView } from '../../protocol/dashboard';
-import { quantityText } from '../../protocol/quantityText';
+import { shortened } from '../../report/messageText';
+import { numberText, textLanguage } from '../../report/numberText';
+import { quantityText } from '../../report/quantityText';
 import { isRefused, memberIdText, memberName } from './memberFacts';
 import { quotaText } from './quotaText';
 import { concernOf, type ViewContext } from './viewContext';

@@ -1,7 +1,7 @@
 import type { CheckStatus, HealthThresholds, Limit } from '../../core/health';
 import { grade } from '../../core/health/checks/checkTools';
 import type { Connections } from '../../host/connections/connection';
-import type { Level } from '../../protocol/report';
+import type { Level } from '../../report/reportView';
 
 /** What is needed to convert facts to text. */
 export interface ViewContext {

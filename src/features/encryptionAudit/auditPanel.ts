@@ -1,27 +1,28 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { type AuditRecord, figuresOf } from '../../capabilities/encryptionAudit/auditDocument';
+import { type AuditRequest, AuditRun, type AuditState } from '../../capabilities/encryptionAudit/auditRun';
+import type { KeptVerdict, Verdict } from '../../capabilities/encryptionAudit/keptVerdict';
+import { viewOfReport } from '../../capabilities/encryptionAudit/viewOfReport';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { Emitter } from '../../core/base/emitter';
-import { etcdctlCommand } from '../../host/connections/etcdctlCommand';
 import { showErrorMessage } from '../../host/dialogs/dialogs';
-import { authorOfReport } from '../../host/dialogs/reportAuthor';
-import { errorSentence } from '../../host/errors/errorSentences';
 import { commands, extensionId } from '../../host/ids';
 import type { KeyTarget } from '../../host/keys/keyTarget';
-import { numberText, textLanguage } from '../../host/numberText';
 import { Panel } from '../../host/panels/panel';
 import type { Services } from '../../host/services';
 import type { StartData } from '../../protocol/contract';
-import { type AuditView, encryptionAudit, type FindingAction, maxRows } from '../../protocol/encryptionAudit';
-import { dateTimeText } from '../../protocol/timeText';
-import { type AuditRecord, figuresOf } from './auditDocument';
-import { type AuditRequest, AuditRun, type AuditState } from './auditRun';
-import { viewOfReport } from './auditView';
+import { encryptionAudit } from '../../protocol/encryptionAudit';
+import { type AuditView, type FindingAction, maxRows } from '../../report/auditView';
+import { errorSentence } from '../../report/errors/errorSentences';
+import { etcdctlCommand } from '../../report/etcdctlCommand';
+import { numberText, textLanguage } from '../../report/numberText';
+import { dateTimeText } from '../../report/timeText';
+import { authorOfReport } from '../../report/writers/reportAuthor';
 import { auditMeans, chooseConfiguration } from './chooseConfiguration';
 import { chooseResources } from './chooseResources';
 import { exportReport } from './exportReport';
 import { earlierVerdict, keptAudit } from './keptAudit';
-import type { KeptVerdict, Verdict } from './verdictMemory';
 
 /** An audit that is restored after a reload of the window. */
 export interface RestoredAudit {

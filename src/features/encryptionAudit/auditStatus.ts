@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
+import type { KeptVerdict } from '../../capabilities/encryptionAudit/keptVerdict';
 import type { ClusterVerdict } from '../../host/connections/clusterStatus';
 import { commands } from '../../host/ids';
-import type { Level } from '../../protocol/report';
-import type { KeptVerdict } from './verdictMemory';
+import type { Level } from '../../report/reportView';
 
 const icons: Readonly<Record<Level, string>> = {
   good: 'shield',

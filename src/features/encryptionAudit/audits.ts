@@ -1,5 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type * as vscode from 'vscode';
+import type { AuditRequest } from '../../capabilities/encryptionAudit/auditRun';
+import type { KeptVerdict } from '../../capabilities/encryptionAudit/keptVerdict';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { isRecord } from '../../core/base/isRecord';
 import { secretsPrefixes } from '../../core/encryption/audit/storedResources';
@@ -8,12 +10,11 @@ import { chooseConnection } from '../../host/dialogs/chooseConnection';
 import { isConnectionTarget } from '../../host/keys/keyTarget';
 import type { Services } from '../../host/services';
 import { AuditPanel, type Judgement, type RestoredAudit } from './auditPanel';
-import type { AuditRequest } from './auditRun';
 import { auditStatus } from './auditStatus';
 import { chooseConfiguration } from './chooseConfiguration';
 import { chooseResources } from './chooseResources';
 import { auditOf } from './keptAudit';
-import type { KeptVerdict, VerdictMemory } from './verdictMemory';
+import type { VerdictMemory } from './verdictMemory';
 
 /** The audits of this window, one tab per connection. */
 export class Audits implements Disposable {

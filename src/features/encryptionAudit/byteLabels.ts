@@ -3,8 +3,8 @@ import { bytesFromText, indexOfBytes } from '../../core/base/bytes';
 import type { AtRestEnvelope, EnvelopePartName, EnvelopeProblemCode } from '../../core/encryption';
 import { keyText } from '../../core/keyspace/keyText';
 import type { DecodedValue } from '../../core/kubernetes';
-import { shortened } from '../../host/dialogs/messageText';
-import { numberText } from '../../host/numberText';
+import { shortened } from '../../report/messageText';
+import { numberText } from '../../report/numberText';
 import { bytesText, type LabelledBytes, type Tone } from './rawBytesText';
 
 const tones: Readonly<Record<EnvelopePartName, Tone>> = {

@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import type { AuditMeans, AuditRequest } from '../../capabilities/encryptionAudit/auditRun';
 import { type KeyspaceReader, readerAtRevision } from '../../core/keyspace/keyspaceReader';
 import { askConfigurationFile } from '../../host/atRest/askConfigurationFile';
 import { readConfiguration } from '../../host/atRest/readConfiguration';
 import type { Connections } from '../../host/connections/connection';
 import type { Services } from '../../host/services';
-import type { AuditMeans, AuditRequest } from './auditRun';
 import { memberAddresses } from './memberAddresses';
 import { temporarySnapshot } from './temporarySnapshot';
 

@@ -1,16 +1,16 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import type { AuditRequest } from '../../capabilities/encryptionAudit/auditRun';
 import { equalBytes } from '../../core/base/bytes';
 import { policyRuleFor } from '../../core/encryption/audit/policy';
 import { policyPrefixes } from '../../core/encryption/audit/policyPrefixes';
 import { type AuditableResource, findResources, secretsPrefixes } from '../../core/encryption/audit/storedResources';
 import { findRegistries } from '../../core/health/kubernetes/findRegistries';
 import { type Registries, registryPrefixes } from '../../core/kubernetes/registryPath';
-import { shortened } from '../../host/dialogs/messageText';
 import { pickSeveral } from '../../host/dialogs/pickSeveral';
-import { numberText } from '../../host/numberText';
 import type { Services } from '../../host/services';
-import type { AuditRequest } from './auditRun';
+import { shortened } from '../../report/messageText';
+import { numberText } from '../../report/numberText';
 import { auditedReader } from './chooseConfiguration';
 
 interface ResourceItem extends vscode.QuickPickItem {

@@ -1,8 +1,13 @@
 import * as l10n from '@vscode/l10n';
+import type { AuditedCluster } from '../../capabilities/encryptionAudit/auditDocument';
+import {
+  csvOfExport,
+  htmlOfExport,
+  jsonOfExport,
+  markdownOfExport,
+} from '../../capabilities/encryptionAudit/exportFormats';
 import { showQuickPick } from '../../host/dialogs/dialogs';
 import { saveText } from '../../host/dialogs/saveText';
-import type { AuditedCluster } from './auditDocument';
-import { csvOfExport, htmlOfExport, jsonOfExport, markdownOfExport } from './exportFormats';
 
 const formats = {
   html: { extension: 'html', write: htmlOfExport },

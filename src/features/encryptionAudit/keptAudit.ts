@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
+import type { AuditRequest } from '../../capabilities/encryptionAudit/auditRun';
+import type { KeptVerdict, Verdict } from '../../capabilities/encryptionAudit/keptVerdict';
 import { hasCode } from '../../core/base/errors';
+import { flag, list, optional, record, type ShapeType, text } from '../../core/base/shape';
 import { keyFromPath, pathFromKey } from '../../core/keyspace/keyPath';
-import { textLanguage } from '../../host/numberText';
-import { flag, list, optional, record, type ShapeType, text } from '../../protocol/shape';
-import { dateTimeText } from '../../protocol/timeText';
-import type { AuditRequest } from './auditRun';
-import type { KeptVerdict, Verdict } from './verdictMemory';
+import { textLanguage } from '../../report/numberText';
+import { dateTimeText } from '../../report/timeText';
 
 /** Enough for all resources of a large cluster, with API group names of the usual length. */
 const maxPrefixes = 500;

@@ -1,5 +1,5 @@
+import { loadHealth } from '../../core/lazy';
 import type { Connections } from '../../host/connections/connection';
-import { loadHealth } from '../../host/lazy';
 
 /**
  * Returns an address of each member of a live cluster that can be defragmented, the leader last. A learner refuses it. Empty if no

@@ -5,12 +5,13 @@ import { EtcdscopeError } from '../../core/base/errors';
 import { keyFromPath, pathFromKey } from '../../core/keyspace/keyPath';
 import { keyText } from '../../core/keyspace/keyText';
 import { showInformationMessage } from '../../host/dialogs/dialogs';
-import { shortened, withoutLinks } from '../../host/dialogs/messageText';
+import { withoutLinks } from '../../host/dialogs/inertText';
 import { binaryLanguage, keyScheme, rawBytesScheme } from '../../host/ids';
 import { isKeyTarget, type KeyTarget } from '../../host/keys/keyTarget';
 import { targetFromUri } from '../../host/keys/keyUri';
-import { atRevision } from '../../host/numberText';
 import type { Services } from '../../host/services';
+import { shortened } from '../../report/messageText';
+import { atRevision } from '../../report/numberText';
 import { decorateRawBytes, provideRawBytes } from './rawBytesDocument';
 
 /** Shows the value of a key as etcd stores it, with a description of each part. */

@@ -6,13 +6,13 @@ import { EtcdscopeError } from '../../core/base/errors';
 import { parseAtRest } from '../../core/encryption';
 import { keyText } from '../../core/keyspace/keyText';
 import { isReadableAtRest } from '../../core/kubernetes/atRest/atRestLabel';
-import { shortened } from '../../host/dialogs/messageText';
+import { loadKubernetes } from '../../core/lazy';
 import { signalOf } from '../../host/dialogs/progress';
-import { errorSentence } from '../../host/errors/errorSentences';
 import type { KeyTarget } from '../../host/keys/keyTarget';
-import { loadKubernetes } from '../../host/lazy';
-import { numberText } from '../../host/numberText';
 import type { Services } from '../../host/services';
+import { errorSentence } from '../../report/errors/errorSentences';
+import { shortened } from '../../report/messageText';
+import { numberText } from '../../report/numberText';
 import { envelopeFacts, labelledEnvelope, labelledPlaintext } from './byteLabels';
 import {
   bytesText,

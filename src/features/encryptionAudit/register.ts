@@ -1,10 +1,10 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { registerCommand } from '../../host/commandRegistry';
-import type { ConnectionConfiguration } from '../../host/connections/connection';
 import { type CommandId, commands, memoryKeys, rawBytesScheme } from '../../host/ids';
 import { restorePanels } from '../../host/panels/restorePanels';
 import type { Services } from '../../host/services';
+import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import type { Audits } from './audits';
 import type { RawBytes } from './rawBytes';
 import type { Memory } from './verdictMemory';

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
+import type { AuditMeans } from '../../capabilities/encryptionAudit/auditRun';
+import { loadOperations, loadSnapshot } from '../../core/lazy';
 import type { Connections } from '../../host/connections/connection';
 import { liveStore } from '../../host/connections/liveStore';
 import { temporaryFolder } from '../../host/connections/snapshot/temporaryFolder';
-import { loadOperations, loadSnapshot } from '../../host/lazy';
-import type { AuditMeans } from './auditRun';
 
 /**
  * Saves a snapshot of a live cluster in a temporary folder, and opens it. `close` deletes it.

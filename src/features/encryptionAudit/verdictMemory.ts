@@ -1,25 +1,8 @@
 import type * as vscode from 'vscode';
-import type { ConnectionConfiguration } from '../../host/connections/connection';
+import type { KeptVerdict } from '../../capabilities/encryptionAudit/keptVerdict';
 import { memoryKeys } from '../../host/ids';
-import type { AuditView } from '../../protocol/encryptionAudit';
-import type { Level } from '../../protocol/report';
-
-export type Verdict = NonNullable<AuditView['verdict']>;
-
-/** The result of an audit in the status bar. It contains counts, but no names of audited objects. */
-export interface KeptVerdict extends Pick<Verdict, 'level' | 'sentence' | 'summary'> {
-  /** Milliseconds since 1970. */
-  readonly at: number;
-  /** How many Secrets are plaintext. Absent if no audit included them. */
-  readonly plaintextSecrets?: number | undefined;
-  /** The result by resource, for comparison with the next audit. */
-  readonly figures?: readonly AuditFigure[];
-  /** Identifies the EncryptionConfiguration that was compared with. */
-  readonly configurationDigest?: string | undefined;
-}
-
-/** The number of objects of a resource that are stored with one provider and key. */
-export type AuditFigure = readonly [resource: string, atRest: string, count: number];
+import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+import type { Level } from '../../report/reportView';
 
 /** The maximum number of figures to keep. Clusters have about a hundred resources. */
 const maxFigures = 500;

@@ -1,10 +1,10 @@
+import { type HealthOutcome, storesKubernetes } from '../../capabilities/health/healthOutcome';
 import { EtcdscopeError, isOutage } from '../../core/base/errors';
 import type { EtcdStore } from '../../core/etcd';
 import type { ThresholdChanges } from '../../core/health';
+import { loadHealth } from '../../core/lazy';
 import type { Connections } from '../../host/connections/connection';
 import { liveStore } from '../../host/connections/liveStore';
-import { loadHealth } from '../../host/lazy';
-import { type HealthOutcome, storesKubernetes } from './healthOutcome';
 
 export interface ExamineOptions {
   readonly changes: ThresholdChanges;

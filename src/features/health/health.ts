@@ -1,5 +1,18 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import {
+  type HealthOutcome,
+  hasSameProblems,
+  healthExport,
+  isAnyMemberDown,
+  type OutdatedReason,
+  takenAtOf,
+  verdictOf,
+} from '../../capabilities/health/healthOutcome';
+import { healthReport, missingReport } from '../../capabilities/health/healthReportView';
+import { healthSummary } from '../../capabilities/health/healthSummary';
+import { checkViews, type Wording } from '../../capabilities/health/healthView';
+import { parseThresholds } from '../../capabilities/health/thresholdSetting';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { hasCode, isOutage } from '../../core/base/errors';
 import type { ClusterStatus } from '../../host/connections/clusterStatus';
@@ -8,35 +21,23 @@ import { FollowedConnections } from '../../host/connections/followedConnections'
 import { Poller } from '../../host/connections/poller';
 import { chooseConnection, pickConnection } from '../../host/dialogs/chooseConnection';
 import { setStatusBarMessage } from '../../host/dialogs/dialogs';
-import { shortened } from '../../host/dialogs/messageText';
 import { withCancellableProgress } from '../../host/dialogs/progress';
 import { saveReport } from '../../host/dialogs/saveReport';
-import { commands } from '../../host/ids';
+import { commandOfAction } from '../../host/ids';
 import { selectedTarget } from '../../host/keys/commandTarget';
 import { isConnectionTarget } from '../../host/keys/keyTarget';
 import { type ReportTab, ReportTabs } from '../../host/panels/reportTabs';
 import type { Services } from '../../host/services';
 import { healthThresholds } from '../../host/settings';
-import { parseThresholds } from '../../host/thresholdSetting';
-import type { ReportView } from '../../protocol/report';
+import { shortened } from '../../report/messageText';
+import type { ReportView } from '../../report/reportView';
 import { examine } from './examine';
 import { type FinishedCheck, HealthChecks } from './healthChecks';
-import {
-  type HealthOutcome,
-  hasSameProblems,
-  healthExport,
-  isAnyMemberDown,
-  takenAtOf,
-  verdictOf,
-} from './healthOutcome';
 import { healthStatus, healthSubject, unopenedStatus } from './healthStatus';
-import { healthSummary } from './healthSummary';
-import { checkViews, type Wording } from './healthView';
 import { KnownProblems } from './knownProblems';
 import { notifyProblems, ThresholdNotice } from './notices';
-import { type OutdatedReason, OutdatedReports } from './outdatedReports';
+import { OutdatedReports } from './outdatedReports';
 import { Rechecks } from './rechecks';
-import { healthReport, missingReport } from './reportView';
 
 /** Health checks on demand or at an interval, with their reports, status bar items and exports. */
 export class Health implements Disposable {
@@ -328,14 +329,17 @@ export class Health implements Disposable {
   private act(action: string, tab: ReportTab<HealthOutcome>): unknown {
     const { connectionId } = tab;
     const shown = this.shownIn(tab);
-    if (shown && action === commands.copyHealthSummary) {
+    if (shown && action === 'copyHealthSummary') {
       return this.copySummaryOf(shown);
     }
-    if (shown && action === commands.exportHealthReport) {
+    if (shown && action === 'exportHealthReport') {
       return this.exportOutcome(shown);
     }
     // A restore plan is about a file, which the user chooses.
-    return vscode.commands.executeCommand(action, ...(action === commands.planRestore ? [] : [{ connectionId }]));
+    return vscode.commands.executeCommand(
+      commandOfAction(action),
+      ...(action === 'planRestore' ? [] : [{ connectionId }]),
+    );
   }
 
   private present(outcome: HealthOutcome): void {

@@ -1,7 +1,7 @@
+import type { HealthOutcome } from '../../capabilities/health/healthOutcome';
 import type { Disposable } from '../../core/base/disposable';
 import { Emitter } from '../../core/base/emitter';
 import { throwIfAborted } from '../../core/base/limiter';
-import type { HealthOutcome } from './healthOutcome';
 
 /** Checks one connection. Rejects with `cancelled` once the signal is aborted. */
 export type Examine = (connectionId: string, signal: AbortSignal) => Promise<HealthOutcome>;

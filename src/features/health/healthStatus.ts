@@ -1,14 +1,14 @@
 import * as l10n from '@vscode/l10n';
+import { type HealthOutcome, takenAtOf, verdictOf } from '../../capabilities/health/healthOutcome';
+import { verdictWord } from '../../capabilities/health/healthVerdict';
+import type { CheckView, Wording } from '../../capabilities/health/healthView';
 import type { EtcdscopeError } from '../../core/base/errors';
 import type { CheckId, CheckStatus } from '../../core/health/healthReport';
 import type { ClusterVerdict } from '../../host/connections/clusterStatus';
 import type { Connection } from '../../host/connections/connection';
-import { problemText } from '../../host/errors/problemText';
 import { commands } from '../../host/ids';
-import { numberText } from '../../host/numberText';
-import { type HealthOutcome, takenAtOf, verdictOf } from './healthOutcome';
-import { verdictWord } from './healthVerdict';
-import type { CheckView, Wording } from './healthView';
+import { problemText } from '../../report/errors/problemText';
+import { numberText } from '../../report/numberText';
 
 const icons: Readonly<Record<CheckStatus, string>> = {
   ok: 'pass',

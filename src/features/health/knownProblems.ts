@@ -1,6 +1,6 @@
+import type { HealthOutcome } from '../../capabilities/health/healthOutcome';
+import { securityChecks, threatsToService } from '../../capabilities/health/healthView';
 import type { CheckId, CheckStatus } from '../../core/health/healthReport';
-import type { HealthOutcome } from './healthOutcome';
-import { securityChecks, threatsToService } from './healthView';
 
 type Statuses = ReadonlyMap<CheckId, CheckStatus>;
 

@@ -1,16 +1,16 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import type { HealthOutcome } from '../../capabilities/health/healthOutcome';
+import { verdictReason, verdictWord } from '../../capabilities/health/healthVerdict';
+import { checkViews, securityChecks, type Wording } from '../../capabilities/health/healthView';
+import { isThresholdName, type ThresholdProblem } from '../../capabilities/health/thresholdSetting';
 import type { CheckId } from '../../core/health/healthReport';
 import { defaultThresholds } from '../../core/health/thresholds';
 import { showErrorMessage, showWarningMessage } from '../../host/dialogs/dialogs';
-import { shortened } from '../../host/dialogs/messageText';
-import { problemText } from '../../host/errors/problemText';
 import { commands, settings } from '../../host/ids';
-import { numberText } from '../../host/numberText';
-import { isThresholdName, type ThresholdProblem } from '../../host/thresholdSetting';
-import type { HealthOutcome } from './healthOutcome';
-import { verdictReason, verdictWord } from './healthVerdict';
-import { checkViews, securityChecks, type Wording } from './healthView';
+import { problemText } from '../../report/errors/problemText';
+import { shortened } from '../../report/messageText';
+import { numberText } from '../../report/numberText';
 
 const place = `${settings.section}.${settings.healthThresholds}`;
 

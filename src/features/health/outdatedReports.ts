@@ -1,8 +1,6 @@
+import type { OutdatedReason } from '../../capabilities/health/healthOutcome';
 import { type Connections, isLive } from '../../host/connections/connection';
 import type { HealthChecks } from './healthChecks';
-
-/** The reason why a report may be outdated. */
-export type OutdatedReason = 'changed' | 'checking' | 'disconnected' | 'reconfigured';
 
 /** Repeats the checks of clusters whose condition has changed since their last check. */
 export class OutdatedReports {

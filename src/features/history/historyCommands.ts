@@ -3,7 +3,6 @@ import * as vscode from 'vscode';
 import { readPast } from '../../core/keyspace/readKey';
 import { chooseConnection, pickConnection } from '../../host/dialogs/chooseConnection';
 import { showInformationMessage, showInputBox } from '../../host/dialogs/dialogs';
-import { shortened } from '../../host/dialogs/messageText';
 import { commands } from '../../host/ids';
 import { askRevision } from '../../host/keys/askRevision';
 import { givenTarget } from '../../host/keys/commandTarget';
@@ -11,8 +10,9 @@ import { titleOfDocument } from '../../host/keys/documentTitle';
 import { keyFromInput, lastSegment, prefixProblem } from '../../host/keys/keyInput';
 import type { KeyTarget } from '../../host/keys/keyTarget';
 import { uriFromKey } from '../../host/keys/keyUri';
-import { numberText } from '../../host/numberText';
 import type { Services } from '../../host/services';
+import { shortened } from '../../report/messageText';
+import { numberText } from '../../report/numberText';
 import type { HistoryView } from './historyView';
 import { isRevisionRow, type RevisionRow, type SourcedRevision } from './revisionRow';
 

@@ -4,8 +4,8 @@ import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { registerCommand, registerCommands } from '../../host/commandRegistry';
 import { type CommandId, commands, keyScheme } from '../../host/ids';
 import { isConnectionTarget } from '../../host/keys/keyTarget';
-import { numberText } from '../../host/numberText';
 import type { Services } from '../../host/services';
+import { numberText } from '../../report/numberText';
 import type { HistoryView } from './historyView';
 
 /** Each runs the function of its name. */

@@ -2,9 +2,9 @@ import { throwIfAborted } from '../../core/base/limiter';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { readPast } from '../../core/keyspace/readKey';
 import type { describeChange } from '../../core/kubernetes';
+import { loadKubernetes } from '../../core/lazy';
 import type { AtRestValues } from '../../host/atRest/atRestValues';
 import type { KeyTarget } from '../../host/keys/keyTarget';
-import { loadKubernetes } from '../../host/lazy';
 import type { RevisionDetails, RevisionRow, SourcedRevision } from './revisionRow';
 
 /** Maximum number of rows with details. These are the newest rows, which users view most. */

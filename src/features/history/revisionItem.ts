@@ -3,12 +3,12 @@ import * as vscode from 'vscode';
 import { leaseText } from '../../core/base/keyValue';
 import type { KeyRevision } from '../../core/keyspace/history/liveHistory';
 import type { FieldManager, WriteOrigin } from '../../core/kubernetes/changes';
-import { nameText, shortened } from '../../host/dialogs/messageText';
 import { commands } from '../../host/ids';
-import { changeWords } from '../../host/keys/changeWords';
 import { shortTimeSpan, timeSpanText } from '../../host/keys/historyStart';
-import { numberText, textLanguage } from '../../host/numberText';
-import { quantityText } from '../../protocol/quantityText';
+import { changeWords } from '../../report/changeWords';
+import { nameText, shortened } from '../../report/messageText';
+import { numberText, textLanguage } from '../../report/numberText';
+import { quantityText } from '../../report/quantityText';
 import type { RevisionRow } from './revisionRow';
 
 /**

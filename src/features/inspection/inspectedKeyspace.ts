@@ -2,11 +2,12 @@ import * as l10n from '@vscode/l10n';
 import type { ReadOptions } from '../../core/inspection';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { decrypting } from '../../host/atRest/decrypting';
-import type { Connection, ConnectionConfiguration } from '../../host/connections/connection';
+import type { Connection } from '../../host/connections/connection';
 import { shownKeyspace } from '../../host/connections/shownKeyspace';
 import { chooseConnection } from '../../host/dialogs/chooseConnection';
 import { withCancellableProgress } from '../../host/dialogs/progress';
 import type { Services } from '../../host/services';
+import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 
 /** The keys of a connection, as the tree shows them, to be read as a whole. */
 export interface InspectedKeyspace {

@@ -1,7 +1,7 @@
 import type { ConnectionTarget } from '../../host/keys/keyTarget';
 import { type ResultTab, ResultTabs, type ResultTabsOptions } from '../../host/panels/resultTabs';
 import type { Services } from '../../host/services';
-import type { ReportView } from '../../protocol/report';
+import type { ReportView } from '../../report/reportView';
 import { chooseKeyspace, type InspectedKeyspace } from './inspectedKeyspace';
 
 /** A kind of inspection with a report. */

@@ -5,7 +5,7 @@ import { isLive } from '../../host/connections/connection';
 import { showQuickPick } from '../../host/dialogs/dialogs';
 import { type CommandId, commands } from '../../host/ids';
 import type { Services } from '../../host/services';
-import { shownKey } from './shownKey';
+import { shownKey } from '../../report/shownKey';
 
 interface Choice {
   readonly label: string;

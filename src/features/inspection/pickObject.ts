@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { showQuickPick } from '../../host/dialogs/dialogs';
-import { shortened } from '../../host/dialogs/messageText';
 import { type CommandId, commands } from '../../host/ids';
-import { numberText } from '../../host/numberText';
-import type { FoundObjects } from './foundObjects';
-import { shownKey } from './shownKey';
+import type { FoundObjects } from '../../report/foundObjects';
+import { shortened } from '../../report/messageText';
+import { numberText } from '../../report/numberText';
+import { shownKey } from '../../report/shownKey';
 
 /** Lets the user choose one of the objects of a finding, and opens it or runs a different command about it. */
 export async function pickObject(

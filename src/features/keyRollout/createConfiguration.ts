@@ -30,11 +30,11 @@ import {
   showQuickPick,
   showWarningMessage,
 } from '../../host/dialogs/dialogs';
-import { shortened } from '../../host/dialogs/messageText';
 import { withCancellableProgress } from '../../host/dialogs/progress';
-import { markdownOfReport } from '../../host/dialogs/reportMarkdown';
-import { numberText } from '../../host/numberText';
 import type { Services } from '../../host/services';
+import { shortened } from '../../report/messageText';
+import { numberText } from '../../report/numberText';
+import { markdownOfReport } from '../../report/writers/reportMarkdown';
 import { findExistingEncryption } from './existingEncryption';
 import { showRollout } from './rolloutDocument';
 import { readRolloutFile } from './rolloutFile';

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { documentName } from '../../host/dialogs/messageText';
+import { documentName } from '../../host/dialogs/inertText';
 import { rolloutScheme } from '../../host/ids';
 
 /** The Markdown preview that is built into VS Code. */

@@ -1,7 +1,7 @@
 import { EtcdscopeError } from '../../core/base/errors';
 import type { EncryptionConfiguration, EncryptionProvider } from '../../core/encryption';
+import { loadEncryption } from '../../core/lazy';
 import { readHashedConfiguration } from '../../host/atRest/readConfiguration';
-import { loadEncryption } from '../../host/lazy';
 import type { Rollout } from './rolloutMemory';
 import type { RolloutFile } from './rolloutSteps';
 

@@ -1,7 +1,7 @@
 import type * as vscode from 'vscode';
-import type { ConnectionConfiguration } from '../../host/connections/connection';
+import { list, optional, record, text } from '../../core/base/shape';
 import { memoryKeys } from '../../host/ids';
-import { list, optional, record, text } from '../../protocol/shape';
+import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 
 /** A rollout that a user follows, possibly for days. Its progress is that of the cluster. */
 export interface Rollout {

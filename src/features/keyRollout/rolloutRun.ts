@@ -3,10 +3,10 @@ import type { EncryptionConfiguration, KeyUseReport } from '../../core/encryptio
 import type { EtcdStore } from '../../core/etcd';
 import { findRegistries } from '../../core/health/kubernetes/findRegistries';
 import { oldestRevision } from '../../core/keyspace/history/oldestRevision';
+import { loadEncryption } from '../../core/lazy';
 import { fileVersion } from '../../host/atRest/readConfiguration';
 import { liveStore } from '../../host/connections/liveStore';
 import { Poller } from '../../host/connections/poller';
-import { loadEncryption } from '../../host/lazy';
 import type { Services } from '../../host/services';
 import { readRolloutFile } from './rolloutFile';
 import type { Rollout } from './rolloutMemory';

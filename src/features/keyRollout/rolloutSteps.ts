@@ -2,10 +2,10 @@
 import * as l10n from '@vscode/l10n';
 import type { KeyUseReport } from '../../core/encryption/rollout/followKeyUse';
 import type { RolloutStage } from '../../core/encryption/rollout/rolloutStage';
-import { rewriteCommands } from '../../host/atRest/rewriteCommands';
-import { shellWord } from '../../host/connections/etcdctlCommand';
-import { numberTexts } from '../../host/numberText';
-import { prose, type ReportAction, type ReportFinding, type ReportStep } from '../../protocol/report';
+import { shellWord } from '../../report/etcdctlCommand';
+import { numberTexts } from '../../report/numberText';
+import { prose, type ReportAction, type ReportFinding, type ReportStep } from '../../report/reportView';
+import { rewriteCommands } from '../../report/rewriteCommands';
 
 /** A file that is being rolled out. It contains no keys. */
 export interface RolloutFile {

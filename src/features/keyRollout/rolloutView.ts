@@ -2,9 +2,9 @@ import * as l10n from '@vscode/l10n';
 import type { KeyUseReport } from '../../core/encryption/rollout/followKeyUse';
 import type { KeyUse } from '../../core/encryption/rollout/keyUseTally';
 import { keyText } from '../../core/keyspace/keyText';
-import { nameText, shortened } from '../../host/dialogs/messageText';
-import { numberText } from '../../host/numberText';
-import type { ReportAction, ReportSection, ReportView } from '../../protocol/report';
+import { nameText, shortened } from '../../report/messageText';
+import { numberText } from '../../report/numberText';
+import type { ReportAction, ReportSection, ReportView } from '../../report/reportView';
 import {
   checkName,
   isWrittenByAll,

@@ -2,8 +2,8 @@ import { lstat } from 'node:fs/promises';
 import * as l10n from '@vscode/l10n';
 import type * as vscode from 'vscode';
 import { showErrorMessage, showWarningMessage } from '../../host/dialogs/dialogs';
-import { notWrittenSentence } from '../../host/dialogs/notWrittenSentence';
 import { askForFile } from '../../host/dialogs/saveText';
+import { notWrittenSentence } from '../../report/notWrittenSentence';
 import { writeKeyFile } from './writeKeyFile';
 
 export interface KeyFileQuestion {

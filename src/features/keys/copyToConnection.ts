@@ -5,14 +5,14 @@ import { keyText } from '../../core/keyspace/keyText';
 import type { Connection } from '../../host/connections/connection';
 import { pickWritableConnection } from '../../host/dialogs/chooseConnection';
 import { showInputBox } from '../../host/dialogs/dialogs';
-import { shortened } from '../../host/dialogs/messageText';
 import { type CopyTarget, isCopyTarget } from '../../host/keys/copyTarget';
 import { prefixFromInput, prefixProblem, quoted } from '../../host/keys/keyInput';
 import { isConnectionTarget } from '../../host/keys/keyTarget';
 import { connectionIdOf, givenRows, type KeysRow, keyRowsOf } from '../../host/keys/selectedRows';
-import { numberText } from '../../host/numberText';
 import type { Services } from '../../host/services';
 import { delimiterOf } from '../../host/settings';
+import { shortened } from '../../report/messageText';
+import { numberText } from '../../report/numberText';
 import { copyKeys } from './copyKeys';
 
 /**

@@ -2,14 +2,14 @@ import * as l10n from '@vscode/l10n';
 import { readKey } from '../../core/keyspace/readKey';
 import { writerOf } from '../../host/connections/writePermissions';
 import { showInformationMessage } from '../../host/dialogs/dialogs';
-import { errorAbout } from '../../host/errors/errorSubject';
 import { askAndDelete } from '../../host/keys/askAndDelete';
 import { givenTarget } from '../../host/keys/commandTarget';
+import { errorAbout } from '../../host/keys/errorAbout';
 import { untilUnchanged } from '../../host/keys/keyChanges';
 import { quoted } from '../../host/keys/keyInput';
 import type { KeyTarget } from '../../host/keys/keyTarget';
-import { numberText } from '../../host/numberText';
 import type { Services } from '../../host/services';
+import { numberText } from '../../report/numberText';
 
 /** Deletes the key of a row or of the active editor, after asking for confirmation. */
 export async function deleteKey(services: Services, row: unknown): Promise<void> {

@@ -1,21 +1,21 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { EtcdscopeError } from '../../core/base/errors';
+import { loadChanges } from '../../core/lazy';
 import { requireWritable, writerOf } from '../../host/connections/writePermissions';
 import { confirmDanger } from '../../host/dialogs/confirmation';
 import { showInformationMessage } from '../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../host/dialogs/progress';
-import { errorAbout } from '../../host/errors/errorSubject';
 import { commands } from '../../host/ids';
 import { applyAndTell, maxUndoBytes, undoText } from '../../host/keys/applyAndTell';
 import { confirmChange } from '../../host/keys/confirmChange';
 import { connectionLine, deleteLabel, kubernetesLine } from '../../host/keys/deletionQuestion';
+import { errorAbout } from '../../host/keys/errorAbout';
 import { quoted } from '../../host/keys/keyInput';
 import { keysText } from '../../host/keys/objectDetailTexts';
 import { connectionIdOf, type KeysRow, keyRowsOf, rangeOfRow, readerOfRows } from '../../host/keys/selectedRows';
-import { loadChanges } from '../../host/lazy';
-import { numberText } from '../../host/numberText';
 import type { Services } from '../../host/services';
+import { numberText } from '../../report/numberText';
 
 /** The maximum number of keys to delete from several rows. They are deleted one by one, unlike those of a directory. */
 const maxKeys = 10_000;

@@ -4,22 +4,22 @@ import { EtcdscopeError, hasCode } from '../../core/base/errors';
 import { prefixRange } from '../../core/base/keyValue';
 import { deleteSampled, type KeySample, sampleKeys } from '../../core/keyspace/countKeys';
 import { keyText } from '../../core/keyspace/keyText';
-import type { ConnectionConfiguration } from '../../host/connections/connection';
+import { loadChanges } from '../../core/lazy';
 import { writerOf } from '../../host/connections/writePermissions';
 import { pickWritableConnection } from '../../host/dialogs/chooseConnection';
 import { confirmDanger } from '../../host/dialogs/confirmation';
 import { showInformationMessage, showInputBox, showWarningMessage, withProgress } from '../../host/dialogs/dialogs';
-import { shortened } from '../../host/dialogs/messageText';
-import { errorAbout } from '../../host/errors/errorSubject';
 import { confirmChange } from '../../host/keys/confirmChange';
 import { deleteObjects } from '../../host/keys/deleteObjects';
 import { connectionLine, deleteLabel, kubernetesLine } from '../../host/keys/deletionQuestion';
+import { errorAbout } from '../../host/keys/errorAbout';
 import { prefixFromInput, prefixProblem, quoted } from '../../host/keys/keyInput';
 import { isPrefixTarget, type PrefixTarget } from '../../host/keys/keyTarget';
 import { keysText } from '../../host/keys/objectDetailTexts';
-import { loadChanges } from '../../host/lazy';
-import { numberText } from '../../host/numberText';
 import type { Services } from '../../host/services';
+import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+import { shortened } from '../../report/messageText';
+import { numberText } from '../../report/numberText';
 
 /** Maximum number of keys that the confirmation lists. */
 const maxNamed = 10;

@@ -5,8 +5,8 @@
  */
 import { win32 } from 'node:path';
 import { textFromBytes } from '../../core/base/bytes';
-import { etcdctlStart, type ReachedBy } from '../../host/connections/etcdctlCommand';
-import { visible } from '../../host/dialogs/markdownText';
+import { etcdctlStart, type ReachedBy } from '../../report/etcdctlCommand';
+import { visible } from '../../report/writers/markdownText';
 
 /** `bash` includes zsh. `posix` is any other shell with `printf`, such as fish. */
 export type Shell = 'bash' | 'posix' | 'powershell' | 'other';

@@ -4,21 +4,21 @@ import { emptyBytes } from '../../core/base/bytes';
 import { replacePrivateFile } from '../../core/base/partialFiles';
 import type { ExportFormat, ExportOptions } from '../../core/inspection';
 import { keyText } from '../../core/keyspace/keyText';
+import { loadInspection } from '../../core/lazy';
 import { decrypting } from '../../host/atRest/decrypting';
 import { shownKeyspace } from '../../host/connections/shownKeyspace';
 import { chooseConnection } from '../../host/dialogs/chooseConnection';
 import { showErrorMessage, showInformationMessage, showQuickPick } from '../../host/dialogs/dialogs';
-import { shortened } from '../../host/dialogs/messageText';
-import { notWrittenSentence } from '../../host/dialogs/notWrittenSentence';
 import { withCancellableProgress } from '../../host/dialogs/progress';
 import { askForFile } from '../../host/dialogs/saveText';
-import { errorAbout } from '../../host/errors/errorSubject';
+import { errorAbout } from '../../host/keys/errorAbout';
 import { lastSegment } from '../../host/keys/keyInput';
 import { keysText } from '../../host/keys/objectDetailTexts';
 import { connectionIdOf, givenRows, type KeysRow, keyRowsOf, readerOfRows } from '../../host/keys/selectedRows';
-import { loadInspection } from '../../host/lazy';
-import { numberText } from '../../host/numberText';
 import type { Services } from '../../host/services';
+import { shortened } from '../../report/messageText';
+import { notWrittenSentence } from '../../report/notWrittenSentence';
+import { numberText } from '../../report/numberText';
 
 interface FormatItem extends vscode.QuickPickItem {
   /** Absent for a folder of files. */

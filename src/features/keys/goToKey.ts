@@ -6,11 +6,11 @@ import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { keyText } from '../../core/keyspace/keyText';
 import { shownKeyspace } from '../../host/connections/shownKeyspace';
 import { chooseConnection } from '../../host/dialogs/chooseConnection';
-import { shortened } from '../../host/dialogs/messageText';
-import { errorAbout } from '../../host/errors/errorSubject';
 import { commands } from '../../host/ids';
+import { errorAbout } from '../../host/keys/errorAbout';
 import { isKeyTarget, isPrefixTarget, type KeyTarget, type PrefixTarget } from '../../host/keys/keyTarget';
 import type { Services } from '../../host/services';
+import { shortened } from '../../report/messageText';
 import { KeyPathPick } from './keyPathPick';
 
 /**

@@ -5,11 +5,11 @@ import type { PlannedChange } from '../../core/changes';
 import { hostNamesIn } from '../../core/keyspace/compare/hostNames';
 import type { MessageType } from '../../core/kubernetes/messages/messageType';
 import { registryOfKey } from '../../core/kubernetes/registryPath';
-import { shortened } from '../../host/dialogs/messageText';
+import { loadKubernetes, loadKubernetesThread } from '../../core/lazy';
 import { namesOf } from '../../host/keys/namesOf';
-import { loadKubernetes, loadKubernetesThread } from '../../host/lazy';
-import { numberText } from '../../host/numberText';
 import { loadMessageTypes } from '../../host/values/messageTypes';
+import { shortened } from '../../report/messageText';
+import { numberText } from '../../report/numberText';
 
 /** The maximum number of changes whose values are read. */
 const maxRead = 5000;

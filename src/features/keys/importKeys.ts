@@ -8,8 +8,8 @@ import type { DesiredKey } from '../../core/changes';
 import { readKeyRecord } from '../../core/keyspace/keyRecord';
 import { writerOf } from '../../host/connections/writePermissions';
 import { connectionOfRow, pickWritableConnection } from '../../host/dialogs/chooseConnection';
-import { shortened } from '../../host/dialogs/messageText';
 import type { Services } from '../../host/services';
+import { shortened } from '../../report/messageText';
 import { offeringRetry } from './tryAgain';
 import { maxWrittenBytes, writeKeys } from './writeKeys';
 

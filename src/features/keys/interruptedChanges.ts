@@ -5,16 +5,16 @@ import type { InterruptedChange } from '../../core/changes';
 import type { EtcdStore } from '../../core/etcd';
 import { countKeys } from '../../core/keyspace/countKeys';
 import { keyText } from '../../core/keyspace/keyText';
+import { loadChanges } from '../../core/lazy';
 import { showError } from '../../host/commandRegistry';
 import { liveStore } from '../../host/connections/liveStore';
 import { showWarningMessage } from '../../host/dialogs/dialogs';
-import { shortened } from '../../host/dialogs/messageText';
 import { showPreview } from '../../host/dialogs/showPreview';
 import { keysText } from '../../host/keys/objectDetailTexts';
-import { loadChanges } from '../../host/lazy';
-import { numberText, textLanguage } from '../../host/numberText';
 import type { Services } from '../../host/services';
-import { dateTimeText } from '../../protocol/timeText';
+import { shortened } from '../../report/messageText';
+import { numberText, textLanguage } from '../../report/numberText';
+import { dateTimeText } from '../../report/timeText';
 import { askAndMove } from './renameKey';
 
 /** The maximum number of keys to list. */

@@ -7,16 +7,16 @@ import { delimiterAtEnd, delimitersFrom, parentOf } from '../../core/keyspace/de
 import { keyText } from '../../core/keyspace/keyText';
 import type { LevelChild } from '../../core/keyspace/level';
 import { listLevel } from '../../core/keyspace/listLevel';
-import type { ConnectionConfiguration } from '../../host/connections/connection';
 import { shownKeyspace } from '../../host/connections/shownKeyspace';
 import { createQuickPick } from '../../host/dialogs/dialogs';
-import { shortened } from '../../host/dialogs/messageText';
-import { errorSentence, errorSummary } from '../../host/errors/errorSentences';
 import { appearanceOfDirectory, appearanceOfKey } from '../../host/keys/keyAppearance';
 import { keyFromInput, prefixFromInput, prefixProblem } from '../../host/keys/keyInput';
 import { keysText } from '../../host/keys/objectDetailTexts';
 import type { Services } from '../../host/services';
 import { delimiterOf } from '../../host/settings';
+import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+import { errorSentence, errorSummary } from '../../report/errors/errorSentences';
+import { shortened } from '../../report/messageText';
 
 /** Maximum number of keys and directories that are offered. To see others, users type more. */
 const maxOffered = 200;

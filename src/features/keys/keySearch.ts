@@ -11,14 +11,14 @@ import { describeRegistryKey, registryOfKey, registryPrefixes } from '../../core
 import { shownKeyspace } from '../../host/connections/shownKeyspace';
 import { chooseConnection } from '../../host/dialogs/chooseConnection';
 import { createQuickPick } from '../../host/dialogs/dialogs';
-import { shortened } from '../../host/dialogs/messageText';
-import { errorSentence, errorSummary } from '../../host/errors/errorSentences';
-import { readableKeysText } from '../../host/errors/errorSubject';
 import { commands } from '../../host/ids';
 import { appearanceOfKey } from '../../host/keys/keyAppearance';
 import { isPrefixTarget, type KeyTarget } from '../../host/keys/keyTarget';
-import { numberText } from '../../host/numberText';
 import type { Services } from '../../host/services';
+import { errorSentence, errorSummary } from '../../report/errors/errorSentences';
+import { readableKeysText } from '../../report/errors/errorSubject';
+import { shortened } from '../../report/messageText';
+import { numberText } from '../../report/numberText';
 
 interface SearchItem extends vscode.QuickPickItem {
   /** Absent for rows that only show information. */

@@ -8,12 +8,12 @@ import { keyText } from '../../core/keyspace/keyText';
 import { writerOf } from '../../host/connections/writePermissions';
 import { pickWritableConnection } from '../../host/dialogs/chooseConnection';
 import { showInputBox } from '../../host/dialogs/dialogs';
-import { shortened } from '../../host/dialogs/messageText';
 import { keyFromInput } from '../../host/keys/keyInput';
 import { isConnectionTarget, isPrefixTarget } from '../../host/keys/keyTarget';
 import { uriFromKey } from '../../host/keys/keyUri';
 import type { Services } from '../../host/services';
 import { delimiterOf } from '../../host/settings';
+import { shortened } from '../../report/messageText';
 import { keyNameValidation, type NameProblem, nameError } from './keyNameInput';
 import { newKeyText } from './newKeyText';
 

@@ -4,8 +4,8 @@ import { prefixRange } from '../../core/base/keyValue';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { objectOfKey } from '../../core/kubernetes/registryObjects';
 import { registryOfKey, resourceNameOf } from '../../core/kubernetes/registryPath';
+import { loadKubernetes } from '../../core/lazy';
 import { settings } from '../../host/ids';
-import { loadKubernetes } from '../../host/lazy';
 
 type Kubernetes = typeof import('../../core/kubernetes');
 

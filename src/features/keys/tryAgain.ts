@@ -2,8 +2,8 @@ import * as l10n from '@vscode/l10n';
 import { isOutage } from '../../core/base/errors';
 import { showError } from '../../host/commandRegistry';
 import { showErrorMessage } from '../../host/dialogs/dialogs';
-import { shortened } from '../../host/dialogs/messageText';
 import type { Services } from '../../host/services';
+import { shortened } from '../../report/messageText';
 
 /**
  * Runs a job that reads, asks and then writes. If a cluster does not answer before anything is written, says so, with a button that runs the

@@ -3,14 +3,13 @@ import { EtcdscopeError, hasCode } from '../../core/base/errors';
 import { prefixRange } from '../../core/base/keyValue';
 import type { JournaledChange, UndoOptions, UndoResult } from '../../core/changes';
 import type { EtcdStore } from '../../core/etcd';
+import { loadChanges } from '../../core/lazy';
 import { valueCodec } from '../../host/atRest/connectionCodec';
 import { liveStore } from '../../host/connections/liveStore';
 import { readableReader } from '../../host/connections/shownKeyspace';
 import { confirmDanger } from '../../host/dialogs/confirmation';
 import { showInformationMessage, showWarningMessage } from '../../host/dialogs/dialogs';
-import { shortened } from '../../host/dialogs/messageText';
 import { withCancellableProgress } from '../../host/dialogs/progress';
-import { errorSentence } from '../../host/errors/errorSentences';
 import { selectedTarget } from '../../host/keys/commandTarget';
 import { confirmChange } from '../../host/keys/confirmChange';
 import { connectionLine } from '../../host/keys/deletionQuestion';
@@ -21,8 +20,9 @@ import type { RecentWrite, RecentWrites } from '../../host/keys/recentWrites';
 import { recoveryNote } from '../../host/keys/recoveryNote';
 import { untilSettled } from '../../host/keys/settleWrites';
 import { unsavedKey } from '../../host/keys/unsavedKey';
-import { loadChanges } from '../../host/lazy';
 import type { Services } from '../../host/services';
+import { errorSentence } from '../../report/errors/errorSentences';
+import { shortened } from '../../report/messageText';
 import { followKeys } from './followEditors';
 
 /**

@@ -5,23 +5,23 @@ import { EtcdscopeError } from '../../core/base/errors';
 import type { KeyValue } from '../../core/base/keyValue';
 import { keyText } from '../../core/keyspace/keyText';
 import { readKey } from '../../core/keyspace/readKey';
+import { loadChanges } from '../../core/lazy';
 import { valueCodec } from '../../host/atRest/connectionCodec';
 import { writerOf } from '../../host/connections/writePermissions';
 import { confirmDanger } from '../../host/dialogs/confirmation';
 import { setStatusBarMessage, showInformationMessage, showQuickPick } from '../../host/dialogs/dialogs';
-import { shortened } from '../../host/dialogs/messageText';
 import { writeChosenFile } from '../../host/dialogs/saveText';
-import { errorAbout } from '../../host/errors/errorSubject';
 import { givenTarget } from '../../host/keys/commandTarget';
 import { confirmChange } from '../../host/keys/confirmChange';
 import { connectionLine, kubernetesLine } from '../../host/keys/deletionQuestion';
+import { errorAbout } from '../../host/keys/errorAbout';
 import { quoted } from '../../host/keys/keyInput';
 import { isPrefixTarget, type KeyTarget, type PrefixTarget } from '../../host/keys/keyTarget';
 import { uriFromKey } from '../../host/keys/keyUri';
 import { singleWrite } from '../../host/keys/recentWrites';
 import { recoveryNote } from '../../host/keys/recoveryNote';
-import { loadChanges } from '../../host/lazy';
 import type { Services } from '../../host/services';
+import { shortened } from '../../report/messageText';
 import { etcdctlForKey, type KeyCommand, shellOf } from './etcdctlForKey';
 
 /** Longer values are passed as a file, because systems limit the length of a command. */

@@ -1,8 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { Connection, ConnectionConfiguration } from '../../host/connections/connection';
-import { nameText } from '../../host/dialogs/messageText';
-import { numberText } from '../../host/numberText';
+import type { Connection } from '../../host/connections/connection';
+import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+import { nameText } from '../../report/messageText';
+import { numberText } from '../../report/numberText';
 import { type ConnectionNode, nodeId } from './treeNode';
 
 /**

@@ -1,9 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { Connection, Connections } from '../../host/connections/connection';
-import { appendPlainText, shortened } from '../../host/dialogs/messageText';
-import { errorSentence, errorSummary, failureSentence } from '../../host/errors/errorSentences';
-import { numberText } from '../../host/numberText';
+import { appendPlainText } from '../../host/dialogs/inertText';
+import { errorSentence, errorSummary, failureSentence } from '../../report/errors/errorSentences';
+import { shortened } from '../../report/messageText';
+import { numberText } from '../../report/numberText';
 import { stateText } from './connectionItem';
 
 /** Returns the tooltip of a connection. Names and endpoints are user input, so they are shown as plain text, never as Markdown. */

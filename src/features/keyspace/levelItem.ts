@@ -3,11 +3,12 @@ import * as vscode from 'vscode';
 import { maxDocumentKey } from '../../core/keyspace/keyPath';
 import { keyText } from '../../core/keyspace/keyText';
 import { describeRegistryKey } from '../../core/kubernetes/registryPath';
-import { shortened, withoutLinks } from '../../host/dialogs/messageText';
+import { withoutLinks } from '../../host/dialogs/inertText';
 import { appearanceOfDirectory, appearanceOfKey, showsPlaintextSecret } from '../../host/keys/keyAppearance';
 import { uriFromKey } from '../../host/keys/keyUri';
 import { detailSentences, detailTexts, keysText } from '../../host/keys/objectDetailTexts';
-import { atRevision, numberText } from '../../host/numberText';
+import { shortened } from '../../report/messageText';
+import { atRevision, numberText } from '../../report/numberText';
 import { decorationUri } from './rowDecorations';
 import { type KeyNode, nodeId, type PrefixNode } from './treeNode';
 

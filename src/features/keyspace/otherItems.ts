@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { Connection, Connections } from '../../host/connections/connection';
-import { nameText } from '../../host/dialogs/messageText';
-import { errorSentence, errorSummary, failureSentence } from '../../host/errors/errorSentences';
 import { commands } from '../../host/ids';
-import { numberText } from '../../host/numberText';
+import { errorSentence, errorSummary, failureSentence } from '../../report/errors/errorSentences';
+import { nameText } from '../../report/messageText';
+import { numberText } from '../../report/numberText';
 import { connectionItem } from './connectionItem';
 import {
   type ActionNode,

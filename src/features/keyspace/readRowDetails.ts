@@ -3,10 +3,10 @@ import { nextKey } from '../../core/base/keyValue';
 import { throwIfAborted } from '../../core/base/limiter';
 import { yieldIfDue } from '../../core/base/yieldIfDue';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
+import { loadKubernetes } from '../../core/lazy';
 import type { AtRestValues } from '../../host/atRest/atRestValues';
 import { appearanceOfKey } from '../../host/keys/keyAppearance';
 import { type ObjectDetails, openDetails } from '../../host/keys/objectDetails';
-import { loadKubernetes } from '../../host/lazy';
 import type { KeyNode, LevelNode } from './treeNode';
 
 /** Number of keys in the first range, when the size of their values is still unknown. */

@@ -6,9 +6,9 @@ import type { Connection, Connections } from '../../host/connections/connection'
 import { problemsOf } from '../../host/connections/logProblems';
 import { revisionIn } from '../../host/connections/revisionIn';
 import type { Corruption, FileChange } from '../../host/connections/snapshot/snapshotFile';
-import { appendPlainText } from '../../host/dialogs/messageText';
-import { failureSentence } from '../../host/errors/errorSentences';
-import { numberText } from '../../host/numberText';
+import { appendPlainText } from '../../host/dialogs/inertText';
+import { failureSentence } from '../../report/errors/errorSentences';
+import { numberText } from '../../report/numberText';
 import { pastMark } from './connectionItem';
 import { pastNote } from './connectionTooltip';
 import { type ConnectionNode, nodeId } from './treeNode';

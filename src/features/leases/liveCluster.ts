@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import type { EtcdStore } from '../../core/etcd';
-import type { ConnectionConfiguration } from '../../host/connections/connection';
 import { liveStore } from '../../host/connections/liveStore';
 import { chooseConnection } from '../../host/dialogs/chooseConnection';
 import type { Services } from '../../host/services';
+import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 
 export interface LiveCluster {
   readonly configuration: ConnectionConfiguration;

@@ -6,8 +6,8 @@ import { Limiter } from '../../core/base/limiter';
 import type { Lease } from '../../core/etcd/leases';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { keyText } from '../../core/keyspace/keyText';
-import { shortened } from '../../host/dialogs/messageText';
-import { loadKubernetes } from '../../host/lazy';
+import { loadKubernetes } from '../../core/lazy';
+import { shortened } from '../../report/messageText';
 import type { LiveCluster } from './liveCluster';
 
 export interface LockClient {

@@ -6,15 +6,15 @@ import type { Lease } from '../../core/etcd/leases';
 import { keyText } from '../../core/keyspace/keyText';
 import { confirmDanger } from '../../host/dialogs/confirmation';
 import { showInformationMessage, showQuickPick } from '../../host/dialogs/dialogs';
-import { shortened } from '../../host/dialogs/messageText';
 import { withCancellableProgress } from '../../host/dialogs/progress';
 import { commands } from '../../host/ids';
 import { confirmChange } from '../../host/keys/confirmChange';
 import { connectionLine, kubernetesLine } from '../../host/keys/deletionQuestion';
 import { quoted } from '../../host/keys/keyInput';
 import { durationText, keysText } from '../../host/keys/objectDetailTexts';
-import { numberText } from '../../host/numberText';
 import type { Services } from '../../host/services';
+import { shortened } from '../../report/messageText';
+import { numberText } from '../../report/numberText';
 import { chooseCluster, type LiveCluster } from './liveCluster';
 
 /** The maximum number of keys of a lease in a list. */

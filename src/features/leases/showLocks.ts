@@ -6,7 +6,6 @@ import { findLocks, isElection, type Lock } from '../../core/keyspace/locks';
 import { readableReader } from '../../host/connections/shownKeyspace';
 import { confirmDanger } from '../../host/dialogs/confirmation';
 import { showInformationMessage, showQuickPick } from '../../host/dialogs/dialogs';
-import { shortened } from '../../host/dialogs/messageText';
 import { withCancellableProgress } from '../../host/dialogs/progress';
 import { commands } from '../../host/ids';
 import { confirmChange } from '../../host/keys/confirmChange';
@@ -14,8 +13,9 @@ import { connectionLine } from '../../host/keys/deletionQuestion';
 import { quoted } from '../../host/keys/keyInput';
 import { isPrefixTarget } from '../../host/keys/keyTarget';
 import { durationText } from '../../host/keys/objectDetailTexts';
-import { numberText } from '../../host/numberText';
 import type { Services } from '../../host/services';
+import { shortened } from '../../report/messageText';
+import { numberText } from '../../report/numberText';
 import { chooseCluster, type LiveCluster } from './liveCluster';
 import { clientText, type LockClient, readClients } from './lockClients';
 

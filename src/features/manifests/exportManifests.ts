@@ -4,14 +4,14 @@ import { emptyBytes } from '../../core/base/bytes';
 import { throwIfAborted } from '../../core/base/limiter';
 import { yieldIfDue } from '../../core/base/yieldIfDue';
 import type { ManifestList } from '../../core/kubernetes';
+import { loadKubernetes } from '../../core/lazy';
 import { knownRegistries } from '../../host/connections/knownRegistries';
 import { shownKeyspace } from '../../host/connections/shownKeyspace';
 import { chooseConnection } from '../../host/dialogs/chooseConnection';
 import { showInformationMessage, showWarningMessage } from '../../host/dialogs/dialogs';
-import { shortened } from '../../host/dialogs/messageText';
 import { withCancellableProgress } from '../../host/dialogs/progress';
 import { askForFile, writeChosenFile } from '../../host/dialogs/saveText';
-import { errorAbout } from '../../host/errors/errorSubject';
+import { errorAbout } from '../../host/keys/errorAbout';
 import { lastSegment } from '../../host/keys/keyInput';
 import {
   type ConnectionTarget,
@@ -21,9 +21,9 @@ import {
   isPrefixTarget,
 } from '../../host/keys/keyTarget';
 import { connectionIdOf, givenRows, keyRowsOf } from '../../host/keys/selectedRows';
-import { loadKubernetes } from '../../host/lazy';
-import { numberText } from '../../host/numberText';
 import type { Services } from '../../host/services';
+import { shortened } from '../../report/messageText';
+import { numberText } from '../../report/numberText';
 import { headerOf, omissionLines } from './manifestHeader';
 import { readTarget } from './manifestSource';
 

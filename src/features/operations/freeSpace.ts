@@ -1,13 +1,13 @@
 import * as l10n from '@vscode/l10n';
 import type * as vscode from 'vscode';
 import type { Disposable } from '../../core/base/disposable';
+import { loadHealth, loadOperations } from '../../core/lazy';
 import type { FreeSpaceOptions, FreeSpacePlan } from '../../core/operations';
 import { liveStore } from '../../host/connections/liveStore';
 import { chooseConnection } from '../../host/dialogs/chooseConnection';
 import { showInputBox } from '../../host/dialogs/dialogs';
-import { shortened } from '../../host/dialogs/messageText';
-import { loadHealth, loadOperations } from '../../host/lazy';
 import type { Services } from '../../host/services';
+import { shortened } from '../../report/messageText';
 import { freeSpaceActions, freeSpaceView } from './freeSpaceView';
 import { askHistoryToKeep } from './historyQuestion';
 import { OperationTabs } from './operationTabs';

@@ -2,10 +2,10 @@ import * as l10n from '@vscode/l10n';
 import { smallestQuota } from '../../core/health/members/memberSpace';
 import type { FreeSpacePlan, PlanObstacle, PlanReport, SpaceForecast, StepReport } from '../../core/operations';
 import { maxQuotaUse } from '../../core/operations/plan';
-import { textLanguage } from '../../host/numberText';
-import { quantityText, shareText } from '../../protocol/quantityText';
-import { prose, type ReportAction, type ReportBar, type ReportSection, type ReportView } from '../../protocol/report';
-import { goodIfSeen } from '../../protocol/verdict';
+import { textLanguage } from '../../report/numberText';
+import { quantityText, shareText } from '../../report/quantityText';
+import { prose, type ReportAction, type ReportBar, type ReportSection, type ReportView } from '../../report/reportView';
+import { goodIfSeen } from '../../report/verdict';
 import { forgottenView, type OperationState, operationActions, operationView, type ViewWords } from './operationView';
 import { differentDataWarnings, durationText, memberName } from './stepTexts';
 

@@ -4,7 +4,7 @@ import { oldestRevision } from '../../core/keyspace/history/oldestRevision';
 import { showInputBox, showQuickPick } from '../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../host/dialogs/progress';
 import { revisionAgo } from '../../host/keys/revisionTimes';
-import { numberText } from '../../host/numberText';
+import { numberText } from '../../report/numberText';
 
 export interface KeptHistory {
   /** The first revision to keep. */

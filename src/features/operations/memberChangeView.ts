@@ -9,9 +9,9 @@ import type {
   StepReport,
 } from '../../core/operations';
 import { votesOf } from '../../core/operations/plan';
-import { nameText } from '../../host/dialogs/messageText';
-import type { ReportSeats, ReportSection, ReportView } from '../../protocol/report';
-import { goodIfSeen } from '../../protocol/verdict';
+import { nameText } from '../../report/messageText';
+import type { ReportSeats, ReportSection, ReportView } from '../../report/reportView';
+import { goodIfSeen } from '../../report/verdict';
 import { changeLabel, obstacleText, votesText } from './memberTexts';
 import { forgottenView, type OperationState, operationActions, operationView, type ViewWords } from './operationView';
 import { startCommand } from './startCommand';

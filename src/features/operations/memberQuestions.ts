@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import type { ClusterFacts, HealthFacts, MemberFacts } from '../../core/health';
 import type { MemberChange } from '../../core/operations';
 import { showInformationMessage, showInputBox, showQuickPick } from '../../host/dialogs/dialogs';
-import { nameText } from '../../host/dialogs/messageText';
+import { nameText } from '../../report/messageText';
 import { changeLabel } from './memberTexts';
 
 export type ChangeFacts = ClusterFacts & Pick<HealthFacts, 'membersWithoutNode'>;

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import type { MemberChange, MemberObstacle, MemberPlan } from '../../core/operations';
 import type { votesOf } from '../../core/operations/plan';
-import { nameText } from '../../host/dialogs/messageText';
-import { numberTexts } from '../../host/numberText';
+import { nameText } from '../../report/messageText';
+import { numberTexts } from '../../report/numberText';
 import { memberName } from './stepTexts';
 
 /** Returns what the change is called in titles and on buttons. */

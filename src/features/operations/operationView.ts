@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import type { JournalEntry, Plan, PlanReport, StepReport } from '../../core/operations';
-import { numberText, numberTexts, textLanguage } from '../../host/numberText';
-import type { ReportAction, ReportSection, ReportView } from '../../protocol/report';
-import { dateTimeText } from '../../protocol/timeText';
+import { numberText, numberTexts, textLanguage } from '../../report/numberText';
+import type { ReportAction, ReportSection, ReportView } from '../../report/reportView';
+import { dateTimeText } from '../../report/timeText';
 import { stepView } from './stepTexts';
 
 /** A plan, from its first display to its result. */

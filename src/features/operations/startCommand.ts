@@ -1,5 +1,5 @@
 import type { MemberStart } from '../../core/operations';
-import { shellWord } from '../../host/connections/etcdctlCommand';
+import { shellWord } from '../../report/etcdctlCommand';
 
 /** Returns the command that starts a new member of an existing cluster. */
 export function startCommand({ name, peerUrls, clientUrl, initialCluster, quota }: MemberStart): string {

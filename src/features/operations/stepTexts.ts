@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import type { FreeSpacePlan, Plan, PlanStep, StepReport } from '../../core/operations';
-import { nameText } from '../../host/dialogs/messageText';
-import { surpriseText } from '../../host/errors/texts/operationTexts';
-import { numberText, textLanguage } from '../../host/numberText';
-import { quantityText } from '../../protocol/quantityText';
-import type { Prose, ReportStep } from '../../protocol/report';
+import { surpriseText } from '../../report/errors/texts/operationTexts';
+import { nameText } from '../../report/messageText';
+import { numberText, textLanguage } from '../../report/numberText';
+import { quantityText } from '../../report/quantityText';
+import type { Prose, ReportStep } from '../../report/reportView';
 
 export interface StepWords {
   readonly plan: Plan & Partial<Pick<FreeSpacePlan, 'space' | 'keptHistory'>>;

@@ -8,8 +8,8 @@ import {
   type Reference,
   referencesAt,
 } from '../../core/kubernetes/references';
+import { loadKubernetesThread } from '../../core/lazy';
 import { type DocumentTarget, targetFromUri } from '../../host/keys/keyUri';
-import { loadKubernetesThread } from '../../host/lazy';
 
 /** The references at a position in a document. */
 export interface PointedReferences {

@@ -2,10 +2,11 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { keyText } from '../../core/keyspace/keyText';
 import type { Reference } from '../../core/kubernetes/references';
-import { appendPlainText, shortened } from '../../host/dialogs/messageText';
+import { appendPlainText } from '../../host/dialogs/inertText';
 import type { ObjectDetails } from '../../host/keys/objectDetails';
 import { detailSentences } from '../../host/keys/objectDetailTexts';
-import { numberText } from '../../host/numberText';
+import { shortened } from '../../report/messageText';
+import { numberText } from '../../report/numberText';
 
 /** A reference, and what is known about the key that it refers to. */
 export interface ReferenceState {

@@ -1,8 +1,8 @@
 import { stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { hasCode } from '../../core/base/errors';
+import { loadSnapshot } from '../../core/lazy';
 import { readFormat } from '../../core/snapshot/archive/unpacking';
-import { loadSnapshot } from '../../host/lazy';
 
 /** What to open, and as what. */
 export interface FileKind {

@@ -1,10 +1,10 @@
 import { basename, dirname } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { loadSnapshot } from '../../core/lazy';
 import { showInformationMessage } from '../../host/dialogs/dialogs';
-import { shortened } from '../../host/dialogs/messageText';
 import { commands } from '../../host/ids';
-import { loadSnapshot } from '../../host/lazy';
+import { shortened } from '../../report/messageText';
 
 /** Says that a full backup is not the newest state if there are incremental ones after it, and offers to open them together. */
 export async function offerLaterChanges(path: string): Promise<void> {

@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
+import { isCutOff } from '../../capabilities/snapshotStatus/statusReport';
 import type { SnapshotDescription } from '../../core/snapshot';
-import { nameText } from '../../host/dialogs/messageText';
-import { againAction } from '../../host/panels/againAction';
 import type { RestoredMember } from '../../host/restoreCommands';
-import { prose, type ReportSection, type ReportView } from '../../protocol/report';
+import { againAction } from '../../report/againAction';
+import { nameText } from '../../report/messageText';
+import { prose, type ReportSection, type ReportView } from '../../report/reportView';
 import { type Compression, type RestoreFacts, type RestoreSystem, restoreSteps } from './restoreSteps';
-import { isCutOff } from './statusReport';
 
 /** The cluster that the snapshot is to replace. */
 export interface DamagedCluster {

@@ -3,9 +3,9 @@
  * "Operating etcd clusters for Kubernetes"; the documentation of k3s, RKE2, OpenShift and Talos.
  */
 import * as l10n from '@vscode/l10n';
-import { shellWord } from '../../host/connections/etcdctlCommand';
-import { nameText } from '../../host/dialogs/messageText';
 import { type RestoredMember, restoreMemberCommands, setMemberAside } from '../../host/restoreCommands';
+import { shellWord } from '../../report/etcdctlCommand';
+import { nameText } from '../../report/messageText';
 
 /** What runs etcd. */
 export type RestoreSystem = 'systemd' | 'kubeadm' | 'k3s' | 'rke2' | 'openshift' | 'talos';

@@ -6,6 +6,7 @@ import type { AuditReport } from '../../core/encryption';
 import type { EtcdStore } from '../../core/etcd';
 import type { ClusterFacts } from '../../core/health';
 import { findRegistries } from '../../core/health/kubernetes/findRegistries';
+import { loadEncryption, loadHealth, loadOperations, loadSnapshot } from '../../core/lazy';
 import type { SavedSnapshot, SaveProgress } from '../../core/operations';
 import { readConfiguration } from '../../host/atRest/readConfiguration';
 import type { Connection } from '../../host/connections/connection';
@@ -17,15 +18,14 @@ import {
   showQuickPick,
   showWarningMessage,
 } from '../../host/dialogs/dialogs';
-import { shortened } from '../../host/dialogs/messageText';
 import { withCancellableProgress } from '../../host/dialogs/progress';
 import { askForFile } from '../../host/dialogs/saveText';
-import { errorSentence } from '../../host/errors/errorSentences';
 import { commands } from '../../host/ids';
-import { loadEncryption, loadHealth, loadOperations, loadSnapshot } from '../../host/lazy';
-import { numberText, textLanguage } from '../../host/numberText';
 import type { Services } from '../../host/services';
-import { quantityText } from '../../protocol/quantityText';
+import { errorSentence } from '../../report/errors/errorSentences';
+import { shortened } from '../../report/messageText';
+import { numberText, textLanguage } from '../../report/numberText';
+import { quantityText } from '../../report/quantityText';
 import { ageText, type SavedResult, savedText } from './savedSnapshotText';
 
 type Source = ReturnType<Awaited<ReturnType<typeof loadOperations>>['snapshotSources']>[number];

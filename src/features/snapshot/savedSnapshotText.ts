@@ -3,9 +3,9 @@ import * as l10n from '@vscode/l10n';
 import type { AuditReport } from '../../core/encryption';
 import type { MemberFacts } from '../../core/health';
 import type { SavedSnapshot } from '../../core/operations';
-import { nameText } from '../../host/dialogs/messageText';
-import { numberText, textLanguage } from '../../host/numberText';
-import { quantityText } from '../../protocol/quantityText';
+import { nameText } from '../../report/messageText';
+import { numberText, textLanguage } from '../../report/numberText';
+import { quantityText } from '../../report/quantityText';
 
 export interface SavedResult {
   readonly saved: SavedSnapshot;

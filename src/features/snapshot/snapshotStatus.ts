@@ -1,20 +1,20 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { type StatusSubject, statusActions, statusReport } from '../../capabilities/snapshotStatus/statusReport';
 import { hasCode } from '../../core/base/errors';
+import { loadSnapshot } from '../../core/lazy';
 import type { SnapshotDescription } from '../../core/snapshot';
 import type { Connection } from '../../host/connections/connection';
-import { shortened } from '../../host/dialogs/messageText';
 import { withCancellableProgress } from '../../host/dialogs/progress';
-import { markdownOfReport } from '../../host/dialogs/reportMarkdown';
 import { saveText } from '../../host/dialogs/saveText';
 import { commands } from '../../host/ids';
 import type { ConnectionTarget } from '../../host/keys/keyTarget';
-import { loadSnapshot } from '../../host/lazy';
 import { type ResultTab, ResultTabs } from '../../host/panels/resultTabs';
-import type { ReportView } from '../../protocol/report';
+import { shortened } from '../../report/messageText';
+import type { ReportView } from '../../report/reportView';
+import { markdownOfReport } from '../../report/writers/reportMarkdown';
 import { chooseSnapshot, open } from './snapshotCommands';
 import { type SnapshotServices, snapshotEntry } from './snapshotEntry';
-import { type StatusSubject, statusActions, statusReport } from './statusReport';
 
 interface Status {
   readonly subject: StatusSubject;

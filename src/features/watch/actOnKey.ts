@@ -4,9 +4,9 @@ import { commands } from '../../host/ids';
 import { lastSegment } from '../../host/keys/keyInput';
 import type { KeyTarget } from '../../host/keys/keyTarget';
 import { missingUri, uriFromKey } from '../../host/keys/keyUri';
-import { numberText } from '../../host/numberText';
 import type { Services } from '../../host/services';
 import type { KeyAction } from '../../protocol/watch';
+import { numberText } from '../../report/numberText';
 import type { EventEntry } from './listEntry';
 
 /**

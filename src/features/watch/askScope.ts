@@ -5,17 +5,17 @@ import { EtcdscopeError, hasCode } from '../../core/base/errors';
 import type { KeyRange } from '../../core/base/keyValue';
 import { keyText } from '../../core/keyspace/keyText';
 import { isReadable, readablePrefixes } from '../../core/keyspace/readableKeyspace';
-import type { ConnectionConfiguration } from '../../host/connections/connection';
 import { chooseConnection } from '../../host/dialogs/chooseConnection';
 import { showInputBox, showQuickPick } from '../../host/dialogs/dialogs';
-import { shortened } from '../../host/dialogs/messageText';
-import { errorAbout } from '../../host/errors/errorSubject';
 import { keyScheme } from '../../host/ids';
 import { selectedTarget } from '../../host/keys/commandTarget';
+import { errorAbout } from '../../host/keys/errorAbout';
 import { prefixFromInput, prefixProblem } from '../../host/keys/keyInput';
 import { isConnectionTarget, isKeyTarget, isPrefixTarget } from '../../host/keys/keyTarget';
 import { targetFromUri } from '../../host/keys/keyUri';
 import type { Services } from '../../host/services';
+import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+import { shortened } from '../../report/messageText';
 import { rangeOfScope, scopeText, type WatchScope } from './watchScope';
 
 /** Returns what to watch: the row that a command was called on, the key of an editor, or the prefix that the user enters. */

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { hasCode } from '../../core/base/errors';
 import type { DescribedChange } from '../../core/kubernetes/changes';
-import { changeWords, unreadText, writerWords } from '../../host/keys/changeWords';
-import { numberText, numberTexts, textLanguage } from '../../host/numberText';
 import type { EventView, RowView } from '../../protocol/watch';
+import { changeWords, unreadText, writerWords } from '../../report/changeWords';
+import { numberText, numberTexts, textLanguage } from '../../report/numberText';
 import {
   type DescribeTools,
   describeEntry,

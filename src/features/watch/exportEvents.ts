@@ -1,7 +1,7 @@
 import { textFromBytes } from '../../core/base/bytes';
 import { keyText } from '../../core/keyspace/keyText';
 import type { DescribedChange, WriteOrigin } from '../../core/kubernetes/changes';
-import { changeWords } from '../../host/keys/changeWords';
+import { changeWords } from '../../report/changeWords';
 import { describeOpened, originOf, withBefore } from './describeEntry';
 import type { RowTools } from './entryRows';
 import { type EventEntry, nameOfKey } from './listEntry';

@@ -1,7 +1,7 @@
 import { hasCode } from '../../core/base/errors';
+import { oneOf, optional, record, type Shape, type ShapeType, text } from '../../core/base/shape';
 import { keyFromPath, pathFromKey } from '../../core/keyspace/keyPath';
 import { isKeyTarget } from '../../host/keys/keyTarget';
-import { oneOf, optional, record, type Shape, type ShapeType, text } from '../../protocol/shape';
 import type { WatchStart } from './watchRun';
 import type { WatchScope } from './watchScope';
 

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { hasCode } from '../../core/base/errors';
-import { numberText, numberTexts } from '../../host/numberText';
 import type { StateView } from '../../protocol/watch';
+import { numberText, numberTexts } from '../../report/numberText';
 import type { RunState } from './watchRun';
 
 interface StateWords {

@@ -1,8 +1,8 @@
-import { shortened } from '../../host/dialogs/messageText';
-import { errorSentence, errorSummary } from '../../host/errors/errorSentences';
-import { errorAbout } from '../../host/errors/errorSubject';
+import { errorAbout } from '../../host/keys/errorAbout';
 import type { Services } from '../../host/services';
 import type { PinView, WatchView } from '../../protocol/watch';
+import { errorSentence, errorSummary } from '../../report/errors/errorSentences';
+import { shortened } from '../../report/messageText';
 import type { EntryRows } from './entryRows';
 import { readable } from './listEntry';
 import { stateView } from './stateView';

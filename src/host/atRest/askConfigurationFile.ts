@@ -2,8 +2,8 @@ import { homedir } from 'node:os';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { isConfigurationError } from '../../core/encryption';
+import { errorSentence } from '../../report/errors/errorSentences';
 import { showErrorMessage, showQuickPick } from '../dialogs/dialogs';
-import { errorSentence } from '../errors/errorSentences';
 import { findConfigurations } from './foundConfigurations';
 import { readConfiguration } from './readConfiguration';
 

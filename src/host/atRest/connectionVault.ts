@@ -3,8 +3,8 @@ import { EtcdscopeError } from '../../core/base/errors';
 import { fullPath } from '../../core/base/regularFile';
 import type { EncryptionConfiguration, KmsDecrypt, KmsEncrypt, KmsKeyId, KmsProvider } from '../../core/encryption';
 import type { KmsPlugin } from '../../core/etcd';
-import type { ConnectionConfiguration } from '../connections/connection';
-import { loadEtcd } from '../lazy';
+import { loadEtcd } from '../../core/lazy';
+import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import type { OpenOptions } from './atRestValues';
 import { type FileVersion, fileVersion, readConfiguration } from './readConfiguration';
 

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { EtcdscopeError, hasCode } from '../../core/base/errors';
 import { readRegularFile, statRegularFile } from '../../core/base/regularFile';
 import type { EncryptionConfiguration } from '../../core/encryption';
-import { loadEncryption } from '../lazy';
+import { loadEncryption } from '../../core/lazy';
 
 /** Maximum size in bytes. A real file has a few thousand. */
 const maxBytes = 1024 * 1024;

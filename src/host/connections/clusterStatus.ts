@@ -1,9 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
+import { shortened } from '../../report/messageText';
+import { numberText, textLanguage } from '../../report/numberText';
 import { StatusBarEntry } from '../dialogs/dialogs';
-import { appendPlainText, shortened } from '../dialogs/messageText';
-import { numberText, textLanguage } from '../numberText';
+import { appendPlainText } from '../dialogs/inertText';
 import type { Connections } from './connection';
 
 /** The last result of one kind of check of a cluster. All texts can come from the cluster. */

@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { connectionColors } from '../../report/connectionConfiguration';
+import { shortened } from '../../report/messageText';
+import { numberText } from '../../report/numberText';
 import { showWarningMessage } from '../dialogs/dialogs';
-import { shortened } from '../dialogs/messageText';
 import { commands } from '../ids';
-import { numberText } from '../numberText';
-import { connectionColors } from './connection';
-import type { ConfigurationProblem, ParsedConnections } from './connectionConfiguration';
+import type { ConfigurationProblem, ParsedConnections } from './parseConnections';
 
 /** Reports problems in the setting when there are new ones, with a button that opens the settings. */
 export class ConfigurationProblemNotice {

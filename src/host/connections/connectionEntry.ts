@@ -1,8 +1,12 @@
 import { isAbsolute } from 'node:path';
 import { isRecord } from '../../core/base/isRecord';
-import { type ConnectionColor, type ConnectionConfiguration, connectionColors } from './connection';
-import type { ConfigurationProblem } from './connectionConfiguration';
+import {
+  type ConnectionColor,
+  type ConnectionConfiguration,
+  connectionColors,
+} from '../../report/connectionConfiguration';
 import { parseEndpoint, type Scheme, schemeOf } from './endpointInput';
+import type { ConfigurationProblem } from './parseConnections';
 
 /** The id is the authority of URIs and part of the names of secrets, so it is limited to characters that are safe in both. */
 const idPattern = /^[a-z0-9][a-z0-9-]{0,62}$/;

@@ -2,14 +2,8 @@ import type { Disposable } from '../../core/base/disposable';
 import { Emitter } from '../../core/base/emitter';
 import { EtcdscopeError, hasCode } from '../../core/base/errors';
 import type { KeyspaceReader, KeyWriter } from '../../core/keyspace/keyspaceReader';
-import {
-  type Connection,
-  type ConnectionConfiguration,
-  type ConnectionIntent,
-  type Connections,
-  type ConnectOptions,
-  placeOf,
-} from './connection';
+import { type ConnectionConfiguration, placeOf } from '../../report/connectionConfiguration';
+import type { Connection, ConnectionIntent, Connections, ConnectOptions } from './connection';
 import { ConnectionChecks } from './connectionChecks';
 import { ConnectionSession, type OpenConnection, type SessionListener } from './connectionSession';
 

@@ -1,5 +1,5 @@
 import type * as vscode from 'vscode';
-import type { ConnectionConfiguration } from './connection';
+import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 
 /**
  * `consent` is the user's permission to send the password without TLS. `neverSave` means that the user does not want to

@@ -6,13 +6,8 @@ import type { ClusterCondition } from '../../core/health';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import type { ReadableKeyspace, WritableKeys } from '../../core/keyspace/readableKeyspace';
 import type { WriteAheadLog } from '../../core/snapshot';
-import type {
-  Connection,
-  ConnectionConfiguration,
-  ConnectionIntent,
-  ConnectionState,
-  ConnectOptions,
-} from './connection';
+import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+import type { Connection, ConnectionIntent, ConnectionState, ConnectOptions } from './connection';
 import type { OpenedSnapshot } from './snapshot/snapshotFile';
 
 /** An open source, and how to close it. */

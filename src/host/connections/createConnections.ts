@@ -1,19 +1,19 @@
 import { hostname } from 'node:os';
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
+import { loadEtcd } from '../../core/lazy';
 import { setContext, showError } from '../commandRegistry';
 import { contextKeys } from '../ids';
-import { loadEtcd } from '../lazy';
 import type { Log } from '../log';
 import { callTimeoutSeconds } from '../settings';
 import type { ConfigurationProblemNotice } from './configurationProblemNotice';
 import type { Connections } from './connection';
-import type { ParsedConnections } from './connectionConfiguration';
 import { storedIntents, storeIntents } from './connectionIntents';
 import { ConnectionManager } from './connectionManager';
 import { ConnectionSecrets } from './connectionSecrets';
 import type { OpenConnection } from './connectionSession';
 import { ConnectionSettings } from './connectionSettings';
+import type { ParsedConnections } from './parseConnections';
 import { OpenSnapshots } from './snapshot/snapshotList';
 
 /** The connections of the window, and what is required to change their configuration. */

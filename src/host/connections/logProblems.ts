@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { WriteAheadLog } from '../../core/snapshot';
+import { numberText } from '../../report/numberText';
 import { quoted } from '../keys/keyInput';
-import { numberText } from '../numberText';
 
 /**
  * Says which writes at the end of a log are missing: those of which it does not say whether they were committed. Somebody may be searching

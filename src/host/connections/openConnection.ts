@@ -5,8 +5,8 @@ import { readRegularFile } from '../../core/base/regularFile';
 import type { EtcdOptions, EtcdStore, Timeouts, TlsOptions } from '../../core/etcd';
 import type { ClusterCondition } from '../../core/health';
 import { ReadableKeyspace, WritableKeys } from '../../core/keyspace/readableKeyspace';
-import { loadHealth } from '../lazy';
-import type { ConnectionConfiguration } from './connection';
+import { loadHealth } from '../../core/lazy';
+import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import type { ConnectionSecrets, SecretKind } from './connectionSecrets';
 import type { OpenConnection, OpenedConnection } from './connectionSession';
 

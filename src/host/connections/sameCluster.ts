@@ -2,8 +2,8 @@ import { bytesFromText } from '../../core/base/bytes';
 import type { EtcdStore } from '../../core/etcd';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { isJsonObject } from '../../core/kubernetes/json';
+import { loadKubernetes } from '../../core/lazy';
 import type { WriteAheadLog } from '../../core/snapshot';
-import { loadKubernetes } from '../lazy';
 import { knownRegistries } from './knownRegistries';
 
 /** Returns true if two keyspaces are known to belong to different clusters. */

@@ -2,9 +2,9 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { Limiter } from '../../core/base/limiter';
 import { isUnencrypted } from '../../core/base/loopback';
+import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { confirmDanger } from '../dialogs/confirmation';
 import { showInformationMessage, showInputBox } from '../dialogs/dialogs';
-import type { ConnectionConfiguration } from './connection';
 import type { ConnectionSecrets, SecretKind } from './connectionSecrets';
 import type { SecretRequest } from './openConnection';
 

@@ -1,13 +1,14 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { EtcdscopeError } from '../../core/base/errors';
-import { type Connection, type Connections, placeOf } from '../connections/connection';
+import { placeOf } from '../../report/connectionConfiguration';
+import { shortened } from '../../report/messageText';
+import type { Connection, Connections } from '../connections/connection';
 import { commands } from '../ids';
 import { selectedTarget } from '../keys/commandTarget';
 import { isConnectionTarget } from '../keys/keyTarget';
 import type { Services } from '../services';
 import { showInformationMessage, showQuickPick } from './dialogs';
-import { shortened } from './messageText';
 
 export interface ConnectionQuestion {
   readonly title: string;

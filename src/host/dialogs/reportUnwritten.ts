@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
+import { shortened } from '../../report/messageText';
 import { showWarningMessage } from './dialogs';
-import { shortened } from './messageText';
 
 /** The maximum number of files to name. */
 const maxNamed = 5;

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import type { ReportView } from '../../protocol/report';
+import type { ReportView } from '../../report/reportView';
+import { htmlOfReport } from '../../report/writers/reportHtml';
+import { markdownOfReport } from '../../report/writers/reportMarkdown';
 import { showQuickPick } from './dialogs';
-import { htmlOfReport } from './reportHtml';
-import { markdownOfReport } from './reportMarkdown';
 import { saveText } from './saveText';
 
 export interface ReportFormat {

@@ -1,13 +1,13 @@
 import * as l10n from '@vscode/l10n';
 import { hasCode } from '../../core/base/errors';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
+import { errorSentence } from '../../report/errors/errorSentences';
+import { shortened } from '../../report/messageText';
+import { numberText } from '../../report/numberText';
 import type { Connections } from '../connections/connection';
 import { readableReader } from '../connections/shownKeyspace';
 import { showInformationMessage, showInputBox } from '../dialogs/dialogs';
-import { shortened } from '../dialogs/messageText';
 import { withCancellableProgress } from '../dialogs/progress';
-import { errorSentence } from '../errors/errorSentences';
-import { numberText } from '../numberText';
 import { historyStart, momentText, withTime } from './historyStart';
 import { type RevisionOfTime, revisionAgo, timesSince } from './revisionTimes';
 import { timeBefore } from './timeBefore';

@@ -2,10 +2,10 @@ import * as l10n from '@vscode/l10n';
 import type { KeyValue } from '../../core/base/keyValue';
 import { keyText } from '../../core/keyspace/keyText';
 import { registryOfKey } from '../../core/kubernetes/registryPath';
-import type { ConnectionConfiguration } from '../connections/connection';
+import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+import { shortened } from '../../report/messageText';
+import { numberText } from '../../report/numberText';
 import { confirmDanger } from '../dialogs/confirmation';
-import { shortened } from '../dialogs/messageText';
-import { numberText } from '../numberText';
 import { confirmChange } from './confirmChange';
 import { quoted } from './keyInput';
 

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import { withoutLinks } from '../dialogs/messageText';
-import { atRevision } from '../numberText';
+import { atRevision } from '../../report/numberText';
+import { withoutLinks } from '../dialogs/inertText';
 import { lastSegment } from './keyInput';
 import type { DocumentTarget } from './keyUri';
 

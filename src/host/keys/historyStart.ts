@@ -3,8 +3,8 @@ import type { CallOptions } from '../../core/base/keyValue';
 import { oldestRevision } from '../../core/keyspace/history/oldestRevision';
 import type { TimeSpan } from '../../core/keyspace/history/revisionClock';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
-import { dateTimeText, timeText } from '../../protocol/timeText';
-import { numberText, textLanguage } from '../numberText';
+import { numberText, textLanguage } from '../../report/numberText';
+import { dateTimeText, timeText } from '../../report/timeText';
 import { timeOfRevision } from './revisionTimes';
 
 const day = 24 * 60 * 60 * 1000;

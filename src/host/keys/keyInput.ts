@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { byteFromHex, bytesFromText, emptyBytes } from '../../core/base/bytes';
 import { EtcdscopeError, hasCode } from '../../core/base/errors';
 import { keyText } from '../../core/keyspace/keyText';
-import { shortened } from '../dialogs/messageText';
+import { shortened } from '../../report/messageText';
 
 const backslash = 0x5c;
 const letterX = 0x78;

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { numberText } from '../numberText';
+import { numberText } from '../../report/numberText';
 import { quoted } from './keyInput';
 
 /** Maximum number of keys that a message names. */

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import { nameText } from '../dialogs/messageText';
-import { numberText, textLanguage } from '../numberText';
+import { nameText } from '../../report/messageText';
+import { numberText, textLanguage } from '../../report/numberText';
 import type { ObjectDetails } from './objectDetails';
 
 const second = 1000;

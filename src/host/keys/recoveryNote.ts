@@ -3,9 +3,9 @@ import type { KeyValue } from '../../core/base/keyValue';
 import { yieldIfDue } from '../../core/base/yieldIfDue';
 import type { AppliedChange } from '../../core/changes';
 import { describeRegistryKey, resourceNameOf } from '../../core/kubernetes/registryPath';
-import { nameText } from '../dialogs/messageText';
-import { loadKubernetes } from '../lazy';
-import { numberText } from '../numberText';
+import { loadKubernetes } from '../../core/lazy';
+import { nameText } from '../../report/messageText';
+import { numberText } from '../../report/numberText';
 import { detailsOfValue } from './objectDetails';
 
 /** Maximum number of resources that the note names. */

@@ -5,7 +5,7 @@
 import type { CallOptions } from '../../core/base/keyValue';
 import type { PastRevision, TimeSpan } from '../../core/keyspace/history/revisionClock';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
-import { loadKubernetes } from '../lazy';
+import { loadKubernetes } from '../../core/lazy';
 import { hasLeases, leaseSpanOf, recentRevision } from './recentRevision';
 
 /** Milliseconds. Somebody who has just connected has no use for the times since then. */

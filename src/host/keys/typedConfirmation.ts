@@ -1,5 +1,5 @@
 import { keyText } from '../../core/keyspace/keyText';
-import type { ConnectionConfiguration } from '../connections/connection';
+import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 
 /** What a change does to a cluster, as far as it decides what the user must type. */
 export interface ChangeExtent {

@@ -6,9 +6,9 @@ import { hasCode } from '../../core/base/errors';
 import type { Contract, EventData, EventName, Handlers } from '../../protocol/contract';
 import type { Failure } from '../../protocol/messages';
 import { Peer } from '../../protocol/peer';
-import { errorSentence } from '../errors/errorSentences';
+import { errorSentence } from '../../report/errors/errorSentences';
+import { textLanguage } from '../../report/numberText';
 import { type PanelName, panels } from '../ids';
-import { textLanguage } from '../numberText';
 import type { Services } from '../services';
 import { panelPage } from './panelPage';
 

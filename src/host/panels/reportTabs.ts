@@ -1,15 +1,16 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { Emitter } from '../../core/base/emitter';
+import { count, record, text } from '../../core/base/shape';
 import type { StartData } from '../../protocol/contract';
-import { type ReportArea, type ReportView, report } from '../../protocol/report';
-import { count, record, text } from '../../protocol/shape';
+import { report } from '../../protocol/report';
+import { shortened } from '../../report/messageText';
+import { textLanguage } from '../../report/numberText';
+import type { ReportArea, ReportView } from '../../report/reportView';
+import { visible } from '../../report/writers/markdownText';
 import { showError } from '../commandRegistry';
-import { visible } from '../dialogs/markdownText';
-import { shortened } from '../dialogs/messageText';
 import type { PanelName } from '../ids';
 import type { ConnectionTarget } from '../keys/keyTarget';
-import { textLanguage } from '../numberText';
 import type { Services } from '../services';
 import { Panel } from './panel';
 

@@ -2,8 +2,8 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { Disposable } from '../../core/base/disposable';
 import { isRecord } from '../../core/base/isRecord';
+import { shortened } from '../../report/messageText';
 import { showInformationMessage } from '../dialogs/dialogs';
-import { shortened } from '../dialogs/messageText';
 import { type PanelName, panels } from '../ids';
 import type { Services } from '../services';
 

@@ -2,15 +2,15 @@ import * as l10n from '@vscode/l10n';
 import type * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { hasCode } from '../../core/base/errors';
-import type { ReportView } from '../../protocol/report';
-import { dateTimeText } from '../../protocol/timeText';
-import type { ConnectionConfiguration } from '../connections/connection';
-import { errorSentence } from '../errors/errorSentences';
+import { againAction } from '../../report/againAction';
+import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+import { errorSentence } from '../../report/errors/errorSentences';
+import { textLanguage } from '../../report/numberText';
+import type { ReportView } from '../../report/reportView';
+import { dateTimeText } from '../../report/timeText';
 import type { PanelName } from '../ids';
 import type { ConnectionTarget } from '../keys/keyTarget';
-import { textLanguage } from '../numberText';
 import type { Services } from '../services';
-import { againAction } from './againAction';
 import { type ReportTab, ReportTabs } from './reportTabs';
 
 export interface ResultTabsOptions {

@@ -5,7 +5,7 @@ import { yieldIfDue } from '../../core/base/yieldIfDue';
 import type { CopyRewrite, RewriteRequest } from '../../core/changes';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import type { MessageTypeOf } from '../../core/kubernetes/messages/messageType';
-import { loadChanges, loadInspection } from '../lazy';
+import { loadChanges, loadInspection } from '../../core/lazy';
 import { type Excerpt, excerptsOf } from './excerpts';
 import { type KeptReason, type TextChange, type ValueReplacer, valueReplacer } from './replaceInValue';
 

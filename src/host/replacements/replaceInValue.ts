@@ -9,7 +9,7 @@ import { isEditError } from '../../core/kubernetes/encode/editError';
 import type { LayerKind } from '../../core/kubernetes/layers/layer';
 import type { MessageTypeOf } from '../../core/kubernetes/messages/messageType';
 import type { Replacement } from '../../core/kubernetes/search/replaceText';
-import { loadKubernetes, loadKubernetesThread } from '../lazy';
+import { loadKubernetes, loadKubernetesThread } from '../../core/lazy';
 import { editModeOf, isKubernetesObject, isSecret, type ObjectForm } from '../values/documentFormat';
 import { encodeDocument, type ValueCodec } from '../values/encodeDocument';
 import { loadRememberingCodec as loadCodec } from './rememberingCodec';

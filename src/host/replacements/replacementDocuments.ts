@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import { DisposableStore } from '../../core/base/disposable';
 import type { KeyValue } from '../../core/base/keyValue';
 import { keyText } from '../../core/keyspace/keyText';
-import { shortened } from '../dialogs/messageText';
+import { shortened } from '../../report/messageText';
 import { keyScheme, replacementScheme } from '../ids';
 import { targetFromUri, uriFromKey } from '../keys/keyUri';
 import type { Services } from '../services';

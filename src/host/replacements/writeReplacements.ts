@@ -1,17 +1,17 @@
 import * as l10n from '@vscode/l10n';
 import { type KeyRange, prefixRange } from '../../core/base/keyValue';
 import type { AppliedChange, Rewrite, RewriteReport, RewriteRequest } from '../../core/changes';
+import { loadChanges } from '../../core/lazy';
+import { errorSentence } from '../../report/errors/errorSentences';
+import { numberText } from '../../report/numberText';
 import { liveStore } from '../connections/liveStore';
 import { readableReader } from '../connections/shownKeyspace';
 import { showInformationMessage } from '../dialogs/dialogs';
 import { withCancellableProgress } from '../dialogs/progress';
-import { errorSentence } from '../errors/errorSentences';
 import { maxUndoBytes, rangeAround } from '../keys/applyAndTell';
 import { kubernetesLine } from '../keys/deletionQuestion';
 import { keysText } from '../keys/objectDetailTexts';
 import { groupSentences, type OutcomeGroup } from '../keys/outcomeSentences';
-import { loadChanges } from '../lazy';
-import { numberText } from '../numberText';
 import type { Services } from '../services';
 import { keptSentences } from './keptSentences';
 

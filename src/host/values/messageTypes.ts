@@ -9,9 +9,9 @@ import type * as kubernetes from '../../core/kubernetes';
 import { type MessageType, type MessageTypeOf, matchesPrefix } from '../../core/kubernetes/messages/messageType';
 import type { SchemaFile } from '../../core/kubernetes/messages/readSchemaFile';
 import { describeRegistryKey } from '../../core/kubernetes/registryPath';
+import { loadKubernetes, loadKubernetesThread } from '../../core/lazy';
 import { showWarningMessage } from '../dialogs/dialogs';
 import { settings } from '../ids';
-import { loadKubernetes, loadKubernetesThread } from '../lazy';
 
 export interface MessageTypeEntry {
   /** See `matchesPrefix`. */
@@ -81,7 +81,7 @@ export async function loadDescribeChange(): Promise<typeof kubernetes.describeCh
   if (messageTypeEntries().length === 0) {
     return describeChange;
   }
-  const { readableChange } = await import('../../core/kubernetes/messages/messageText');
+  const { readableChange } = await import('../../core/kubernetes/messages/messageDocument');
   return (change, options) => {
     const type = typeOf(change.key);
     return describeChange(type ? readableChange(change, type) : change, options);
@@ -119,7 +119,7 @@ async function typeOfEntry({ file, message }: MessageTypeEntry): Promise<Message
 }
 
 async function warn(error: EtcdscopeError): Promise<void> {
-  const { errorSentence } = await import('../errors/errorSentences');
+  const { errorSentence } = await import('../../report/errors/errorSentences');
   const open = l10n.t('Open Settings');
   const sentence = l10n.t('Protobuf values are read without their type. {0}', errorSentence(error, { all: [] }));
   if ((await showWarningMessage(sentence, open)) === open) {

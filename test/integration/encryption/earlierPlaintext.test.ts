@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { expectationOf } from '../../../src/capabilities/encryptionAudit/atRestState';
+import { verdictText } from '../../../src/capabilities/encryptionAudit/auditVerdict';
 import { bytesFromText, concatBytes } from '../../../src/core/base/bytes';
 import {
   type AuditReport,
@@ -11,8 +13,6 @@ import {
 } from '../../../src/core/encryption';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { openSnapshot } from '../../../src/core/snapshot';
-import { expectationOf } from '../../../src/features/encryptionAudit/atRestState';
-import { verdictText } from '../../../src/features/encryptionAudit/auditVerdict';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 
 const password = 'hunter2-of-the-old-days';

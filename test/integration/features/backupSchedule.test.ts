@@ -9,7 +9,7 @@ import { openSnapshot } from '../../../src/core/snapshot';
 import { systemdFiles } from '../../../src/features/backupSchedule/backupFiles';
 import { type BackupPlan, schedules } from '../../../src/features/backupSchedule/backupScript';
 import { cronJobFiles } from '../../../src/features/backupSchedule/cronJob';
-import { shellWord } from '../../../src/host/connections/etcdctlCommand';
+import { shellWord } from '../../../src/report/etcdctlCommand';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { skip } from '../../support/skip';
 

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { delimiter, dirname } from 'node:path';
 import { promisify } from 'node:util';
+import { checkViews } from '../../../src/capabilities/health/healthView';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { collectFacts, evaluateHealth } from '../../../src/core/health';
-import { checkViews } from '../../../src/features/health/healthView';
 import { withEtcd } from '../../support/etcd';
 import { sampleCheck } from '../../unit/features/health/samples';
 

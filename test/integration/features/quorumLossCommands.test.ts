@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
+import type { HealthOutcome } from '../../../src/capabilities/health/healthOutcome';
+import { healthReport } from '../../../src/capabilities/health/healthReportView';
+import { checkViews } from '../../../src/capabilities/health/healthView';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import type { EtcdStore } from '../../../src/core/etcd';
 import { collectMembers } from '../../../src/core/health';
 import { planMemberChange } from '../../../src/core/operations';
 import { examine } from '../../../src/features/health/examine';
-import type { HealthOutcome } from '../../../src/features/health/healthOutcome';
-import { checkViews } from '../../../src/features/health/healthView';
-import { healthReport } from '../../../src/features/health/reportView';
 import type { Connection, Connections } from '../../../src/host/connections/connection';
-import type { ReportFinding } from '../../../src/protocol/report';
+import type { ReportFinding } from '../../../src/report/reportView';
 import { withEtcd } from '../../support/etcd';
 import { freePorts } from '../../support/etcd/freePorts';
 

@@ -4,15 +4,15 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { healthReport } from '../../../src/capabilities/health/healthReportView';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { type EtcdscopeError, hasCode } from '../../../src/core/base/errors';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { collectFacts, evaluateHealth, type HealthFacts } from '../../../src/core/health';
 import { planFreeSpace } from '../../../src/core/operations';
-import { healthReport } from '../../../src/features/health/reportView';
 import { freeSpaceView } from '../../../src/features/operations/freeSpaceView';
-import { markdownOfReport } from '../../../src/host/dialogs/reportMarkdown';
-import { problemText } from '../../../src/host/errors/problemText';
+import { problemText } from '../../../src/report/errors/problemText';
+import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
 import { fillQuota, findEtcd, freePorts, withEtcd } from '../../support/etcd';
 import { startGuarded } from '../../support/etcd/guardedProcess';
 

@@ -16,9 +16,10 @@ import { DocumentSaver } from '../../../src/features/documents/saving/documentSa
 import { digestOfText, stateOf } from '../../../src/features/documents/saving/edition';
 import type { Protection } from '../../../src/host/atRest/atRestValues';
 import { ConnectionVaults } from '../../../src/host/atRest/connectionVaults';
-import type { Connection, ConnectionConfiguration } from '../../../src/host/connections/connection';
+import type { Connection } from '../../../src/host/connections/connection';
 import type { KeyTarget } from '../../../src/host/keys/keyTarget';
 import { loadCodec } from '../../../src/host/values/encodeDocument';
+import type { ConnectionConfiguration } from '../../../src/report/connectionConfiguration';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { startKmsPlugin, type TestKmsPlugin } from '../../support/kmsPlugin';
 import { storedKeys } from '../../support/kubernetesA';

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import type { EtcdStore } from '../../../src/core/etcd';
 import { type ClusterFacts, collectMembers, type MemberFacts } from '../../../src/core/health';
-import { problemText } from '../../../src/host/errors/problemText';
+import { problemText } from '../../../src/report/errors/problemText';
 import { type EtcdMember, type RunningEtcd, startHostileServer, withEtcd } from '../../support/etcd';
 import { freePorts } from '../../support/etcd/freePorts';
 

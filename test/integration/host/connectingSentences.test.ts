@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { isEtcdscopeError } from '../../../src/core/base/errors';
 import { openEtcd, type TlsOptions } from '../../../src/core/etcd';
 import type { Connection } from '../../../src/host/connections/connection';
-import { errorSubject } from '../../../src/host/errors/errorSubject';
-import { errorTexts } from '../../../src/host/errors/errorTexts';
+import { errorSubject } from '../../../src/report/errors/errorSubject';
+import { errorTexts } from '../../../src/report/errors/errorTexts';
 import { type StartEtcdOptions, startEtcd, type TestCertificates } from '../../support/etcd';
 
 interface Mistake {

@@ -8,10 +8,10 @@ import { bytesFromText } from '../../../src/core/base/bytes';
 import { type ErrorCode, hasCode, isEtcdscopeError } from '../../../src/core/base/errors';
 import { prefixRange } from '../../../src/core/base/keyValue';
 import { openEtcd } from '../../../src/core/etcd';
-import type { ConnectionConfiguration } from '../../../src/host/connections/connection';
 import { ConnectionManager } from '../../../src/host/connections/connectionManager';
 import { ConnectionSecrets, type SecretKind } from '../../../src/host/connections/connectionSecrets';
 import { createOpenConnection, type SecretRequest } from '../../../src/host/connections/openConnection';
+import type { ConnectionConfiguration } from '../../../src/report/connectionConfiguration';
 import { freePorts, type RunningEtcd, startEtcd } from '../../support/etcd';
 import { memoryStorage } from '../../support/memoryStorage';
 

@@ -2,9 +2,10 @@
 import assert from 'node:assert/strict';
 import type { EtcdscopeError } from '../../../src/core/base/errors';
 import { openEtcd } from '../../../src/core/etcd';
-import type { Connection, ConnectionConfiguration } from '../../../src/host/connections/connection';
+import type { Connection } from '../../../src/host/connections/connection';
 import { ConnectionManager } from '../../../src/host/connections/connectionManager';
 import { createOpenConnection } from '../../../src/host/connections/openConnection';
+import type { ConnectionConfiguration } from '../../../src/report/connectionConfiguration';
 import { type RunningEtcd, withEtcd } from '../../support/etcd';
 
 const id = 'a';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { csvFromRows } from '../../../src/host/dialogs/dataFormats';
+import { csvFromRows } from '../../../src/report/writers/dataFormats';
 
 const formulaSigns = ['=', '+', '-', '@', '＝', '＋', '－', '＠'];
 

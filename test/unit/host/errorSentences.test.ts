@@ -5,8 +5,8 @@ import { type KeyRange, prefixRange } from '../../../src/core/base/keyValue';
 import { unitedSpans } from '../../../src/core/keyspace/limitedReader';
 import type { ReadableKeyspace, WritableKeys } from '../../../src/core/keyspace/readableKeyspace';
 import type { Connection } from '../../../src/host/connections/connection';
-import { errorSubject } from '../../../src/host/errors/errorSubject';
-import { errorTexts } from '../../../src/host/errors/errorTexts';
+import { errorSubject } from '../../../src/report/errors/errorSubject';
+import { errorTexts } from '../../../src/report/errors/errorTexts';
 
 const endpoint = 'https://10.0.0.1:2379';
 const production: Connection = {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
+import { etcdUpgradeView } from '../../../src/capabilities/etcdUpgrade/etcdUpgradeView';
 import type { MemberFacts } from '../../../src/core/health';
 import { checkEtcdUpgrade, upgradeTargets } from '../../../src/core/operations';
 import type { EtcdUpgradeOptions } from '../../../src/core/operations/etcdUpgrade/checkEtcdUpgrade';
 import { refusedFlags } from '../../../src/core/operations/etcdUpgrade/etcdFlags';
-import { etcdUpgradeView } from '../../../src/features/inspection/etcdUpgrade/etcdUpgradeView';
 import { healthFacts, memberFacts, statusFacts, unreachable } from '../../support/healthFacts';
 
 /** What the view shows in addition to a report. */

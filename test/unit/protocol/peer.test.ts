@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { setImmediate as turn } from 'node:timers/promises';
 import { Emitter } from '../../../src/core/base/emitter';
+import { count, list, nothing, record, text } from '../../../src/core/base/shape';
 import { contract, type Handlers, unchecked } from '../../../src/protocol/contract';
 import { HostClient, RequestError } from '../../../src/protocol/hostClient';
 import type { Failure, Port } from '../../../src/protocol/messages';
 import { Peer } from '../../../src/protocol/peer';
-import { count, list, nothing, record, text } from '../../../src/protocol/shape';
 
 const messages = contract({
   toHost: {

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { EtcdscopeError } from '../../../src/core/base/errors';
 import { openSnapshot } from '../../../src/core/snapshot';
 import { formatOf } from '../../../src/core/snapshot/archive/fileFormat';
-import { snapshotTexts } from '../../../src/host/errors/texts/snapshotTexts';
+import { snapshotTexts } from '../../../src/report/errors/texts/snapshotTexts';
 
 /** The beginning of a file, its format, and a part of what the user reads. */
 const files: readonly (readonly [string, string, RegExp])[] = [

@@ -11,7 +11,7 @@ import type { EditLanguage } from '../encode/readYamlText';
 import { decodeContent, isTooLargeToUnpack } from '../layers/decodeContent';
 import type { PackedText } from '../layers/packedTexts';
 import { isPacked } from '../layers/unpackValue';
-import type { MessageText } from '../messages/messageText';
+import type { MessageText } from '../messages/messageDocument';
 import type { MessageType } from '../messages/messageType';
 import type { SchemaFile } from '../messages/readSchemaFile';
 import { findReferences, type LocatedReferences } from '../references/findReferences';
@@ -95,7 +95,7 @@ export async function renderEntryInThread(key: string, value: Uint8Array): Promi
  */
 export async function textOfMessageInThread(value: Uint8Array, type: MessageType): Promise<MessageText | undefined> {
   await yieldIfDue();
-  const { hasShortText, textOfMessage } = await import('../messages/messageText');
+  const { hasShortText, textOfMessage } = await import('../messages/messageDocument');
   return value.length <= maxAtOnce && !isPacked(value) && hasShortText(value, type)
     ? textOfMessage(value, type)
     : unlessTooLarge(callThread('textOfMessage', copied(value), type));
@@ -107,7 +107,7 @@ export async function encodeMessageTextInThread(
   type: MessageType,
   stored?: Uint8Array,
 ): Promise<Uint8Array> {
-  const { hasShortText, encodeMessageText } = await import('../messages/messageText');
+  const { hasShortText, encodeMessageText } = await import('../messages/messageDocument');
   return Math.max(text.length, stored?.length ?? 0) <= maxAtOnce && (!stored || hasShortText(stored, type))
     ? encodeMessageText(text, type, stored)
     : callThread('encodeMessageText', text, type, stored && copied(stored));

@@ -11,7 +11,7 @@ import { type EditOptions, encodeEdit, encodeNew } from '../encode/encodeEdit';
 import type { EditLanguage } from '../encode/readYamlText';
 import { decodeContent } from '../layers/decodeContent';
 import { packedTextsOf } from '../layers/packedTexts';
-import { encodeMessageText, textOfMessage } from '../messages/messageText';
+import { encodeMessageText, textOfMessage } from '../messages/messageDocument';
 import { readSchemaFile } from '../messages/readSchemaFile';
 import { findReferences } from '../references/findReferences';
 import { renderEntry } from '../render/renderEntry';

@@ -4,7 +4,7 @@ import { equalBytes } from '../../../core/base/bytes';
 import { hasCode } from '../../../core/base/errors';
 import type { KeyTarget } from '../../../host/keys/keyTarget';
 import { type DocumentTarget, targetFromUri } from '../../../host/keys/keyUri';
-import { numberText } from '../../../host/numberText';
+import { numberText } from '../../../report/numberText';
 import type { DocumentStates } from '../documentStates';
 import { findOpenDocument, hasEditor } from '../openDocuments';
 import type { LoadedDocument } from '../opening/loadedDocument';

@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import { hasCode } from '../../../core/base/errors';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import type { Connection, Connections } from '../../../host/connections/connection';
-import { shortened } from '../../../host/dialogs/messageText';
+import { shortened } from '../../../report/messageText';
 
 /**
  * Returns the reader for a file that VS Code reads. VS Code also reads files without any user action, such as documents that it

@@ -4,10 +4,11 @@ import { type EtcdscopeError, hasCode } from '../../../core/base/errors';
 import { type EditError, isEditError } from '../../../core/kubernetes/encode/editError';
 import type { Connections } from '../../../host/connections/connection';
 import { showErrorMessage, showInformationMessage } from '../../../host/dialogs/dialogs';
-import { shortened, withoutLinks } from '../../../host/dialogs/messageText';
-import { errorSentence } from '../../../host/errors/errorSentences';
+import { withoutLinks } from '../../../host/dialogs/inertText';
 import { commands } from '../../../host/ids';
 import { brokenSentence } from '../../../host/values/brokenSentence';
+import { errorSentence } from '../../../report/errors/errorSentences';
+import { shortened } from '../../../report/messageText';
 import { findOpenDocument, hasEditor } from '../openDocuments';
 import { editProblemSentence } from '../problems/editProblemSentence';
 

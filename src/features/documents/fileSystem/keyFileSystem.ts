@@ -5,7 +5,7 @@ import type { Disposable } from '../../../core/base/disposable';
 import { hasCode, isOutage } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';
 import { isEditError } from '../../../core/kubernetes/encode/editError';
-import { errorAbout } from '../../../host/errors/errorSubject';
+import { errorAbout } from '../../../host/keys/errorAbout';
 import type { Services } from '../../../host/services';
 import type { ObjectForm } from '../../../host/values/documentFormat';
 import type { DocumentStates } from '../documentStates';

@@ -1,8 +1,9 @@
 import { X509Certificate } from 'node:crypto';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { appendPlainText, shortened } from '../../../host/dialogs/messageText';
+import { appendPlainText } from '../../../host/dialogs/inertText';
 import { durationText } from '../../../host/keys/objectDetailTexts';
+import { shortened } from '../../../report/messageText';
 
 /** Maximum number of lines of a certificate in PEM. One with 100 names has about 80. */
 const maxLines = 300;

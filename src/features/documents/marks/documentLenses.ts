@@ -7,8 +7,8 @@ import type { Connection, Connections } from '../../../host/connections/connecti
 import { FollowedConnections } from '../../../host/connections/followedConnections';
 import { commands, keyScheme } from '../../../host/ids';
 import { targetFromUri } from '../../../host/keys/keyUri';
-import { numberText } from '../../../host/numberText';
 import { isSecret } from '../../../host/values/documentFormat';
+import { numberText } from '../../../report/numberText';
 import type { DocumentStates, KeyNews } from '../documentStates';
 import { urisOf } from '../openDocuments';
 

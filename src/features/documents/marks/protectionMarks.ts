@@ -4,9 +4,10 @@ import { type Disposable, DisposableStore } from '../../../core/base/disposable'
 import { hasCode } from '../../../core/base/errors';
 import type { Protection } from '../../../host/atRest/atRestValues';
 import { StatusBarEntry } from '../../../host/dialogs/dialogs';
-import { nameText, shortened, withoutIcons } from '../../../host/dialogs/messageText';
+import { withoutIcons } from '../../../host/dialogs/inertText';
 import { commands, keyScheme } from '../../../host/ids';
 import { targetFromUri } from '../../../host/keys/keyUri';
+import { nameText, shortened } from '../../../report/messageText';
 import type { DocumentStates } from '../documentStates';
 import { isKeyDocument } from '../openDocuments';
 import type { EditPermissions } from '../saving/editPermissions';

@@ -5,15 +5,15 @@ import { hasCode } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';
 import { readKey } from '../../../core/keyspace/readKey';
 import { describeRegistryKey } from '../../../core/kubernetes/registryPath';
+import { loadKubernetes, loadKubernetesThread } from '../../../core/lazy';
 import type { AtRestValues } from '../../../host/atRest/atRestValues';
 import type { Connections } from '../../../host/connections/connection';
 import { readWritePermissions } from '../../../host/connections/writePermissions';
-import { shortened } from '../../../host/dialogs/messageText';
 import { type DocumentFormat, targetFromUri } from '../../../host/keys/keyUri';
-import { loadKubernetes, loadKubernetesThread } from '../../../host/lazy';
 import type { Services } from '../../../host/services';
 import { isObjectKey, type ObjectForm } from '../../../host/values/documentFormat';
 import { loadMessageType } from '../../../host/values/messageTypes';
+import { shortened } from '../../../report/messageText';
 import { fileReader } from '../fileSystem/fileReader';
 import { findOpenDocument, hasEditor } from '../openDocuments';
 import type { LoadedDocument, RenderedValue } from './loadedDocument';
@@ -74,7 +74,7 @@ async function whyLocked(error: unknown, connections: Connections): Promise<stri
   if (error === undefined) {
     return l10n.t('To decrypt it, set the EncryptionConfiguration of the API server for this connection.');
   }
-  const { errorSentence } = await import('../../../host/errors/errorSentences');
+  const { errorSentence } = await import('../../../report/errors/errorSentences');
   return errorSentence(error, connections);
 }
 

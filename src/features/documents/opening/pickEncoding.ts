@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { showQuickPick } from '../../../host/dialogs/dialogs';
-import { shortened } from '../../../host/dialogs/messageText';
 import { fromEncoding } from '../../../host/values/textEncoding';
+import { shortened } from '../../../report/messageText';
 import type { ChosenForm } from './objectForms';
 
 /** By their names in VS Code, which knows more of them. Labels are proper names. */

@@ -8,8 +8,8 @@ import { descriptorOf, registryOf } from '../../../core/kubernetes/messages/mess
 import { matchesPrefix } from '../../../core/kubernetes/messages/messageType';
 import type { SchemaFile } from '../../../core/kubernetes/messages/readSchemaFile';
 import { showInformationMessage, showInputBox, showQuickPick } from '../../../host/dialogs/dialogs';
-import { shortened } from '../../../host/dialogs/messageText';
 import { entryOfKey, loadSchemaFile, messageTypeEntries, setMessageType } from '../../../host/values/messageTypes';
+import { shortened } from '../../../report/messageText';
 
 /** Maximum number of `.proto` files of the workspace to offer. */
 const maxOffered = 200;

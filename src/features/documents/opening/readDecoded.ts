@@ -2,8 +2,8 @@ import { EtcdscopeError } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';
 import { readKey } from '../../../core/keyspace/readKey';
 import type { DecodedValue } from '../../../core/kubernetes';
+import { loadKubernetesThread } from '../../../core/lazy';
 import type { KeyTarget } from '../../../host/keys/keyTarget';
-import { loadKubernetesThread } from '../../../host/lazy';
 import type { Services } from '../../../host/services';
 
 export interface DecodedKey {

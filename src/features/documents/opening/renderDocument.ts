@@ -8,9 +8,7 @@ import { layersText } from '../../../core/kubernetes/layers/layer';
 import { describeRegistryKey } from '../../../core/kubernetes/registryPath';
 import { isHelmConfigMap } from '../../../core/kubernetes/secretContent';
 import { mayBeEncodedText } from '../../../core/kubernetes/text/encodedText';
-import { nameText, shortened } from '../../../host/dialogs/messageText';
 import { binaryLanguage } from '../../../host/ids';
-import { numberTexts } from '../../../host/numberText';
 import {
   editModeOf,
   isEditableAsBytes,
@@ -18,6 +16,8 @@ import {
   maxShown,
   type ObjectForm,
 } from '../../../host/values/documentFormat';
+import { nameText, shortened } from '../../../report/messageText';
+import { numberTexts } from '../../../report/numberText';
 import { identityMismatches } from '../problems/identityMismatches';
 import type { RenderedValue } from './loadedDocument';
 import { hasTooManyBrackets } from './manyBrackets';

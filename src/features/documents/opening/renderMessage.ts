@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { bytesFromText } from '../../../core/base/bytes';
-import type { MessageText } from '../../../core/kubernetes/messages/messageText';
+import type { MessageText } from '../../../core/kubernetes/messages/messageDocument';
 import type { MessageType } from '../../../core/kubernetes/messages/messageType';
-import { shortened } from '../../../host/dialogs/messageText';
 import type { ObjectForm } from '../../../host/values/documentFormat';
+import { shortened } from '../../../report/messageText';
 import type { RenderedValue } from './loadedDocument';
 
 /** Renders a protobuf message whose type is known. The comment has one line, because searches count the lines of the text. */

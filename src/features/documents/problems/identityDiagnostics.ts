@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { shortened } from '../../../host/dialogs/messageText';
 import { keyScheme } from '../../../host/ids';
+import { shortened } from '../../../report/messageText';
 import { findEntry, type OutlineEntry, outlineOfText } from '../opening/outlineOfText';
 import type { IdentityMismatch } from './identityMismatches';
 

@@ -3,9 +3,9 @@ import * as vscode from 'vscode';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { Connection, Connections } from '../../../host/connections/connection';
 import { showWarningMessage } from '../../../host/dialogs/dialogs';
-import { shortened } from '../../../host/dialogs/messageText';
 import { uriFromKey } from '../../../host/keys/keyUri';
-import { numberText } from '../../../host/numberText';
+import { shortened } from '../../../report/messageText';
+import { numberText } from '../../../report/numberText';
 import { findOpenDocument } from '../openDocuments';
 import type { AskToReplace, SaveConflict } from './documentSaver';
 

@@ -7,8 +7,8 @@ import { describeStoredKey } from '../../../core/kubernetes/registryObjects';
 import type { Encryption } from '../../../host/atRest/atRestValues';
 import type { Connections } from '../../../host/connections/connection';
 import { showWarningMessage } from '../../../host/dialogs/dialogs';
-import { shortened } from '../../../host/dialogs/messageText';
 import type { KeyTarget } from '../../../host/keys/keyTarget';
+import { shortened } from '../../../report/messageText';
 
 /** How a save would change the encryption of a value. */
 export interface EncryptionChange {

@@ -3,10 +3,10 @@ import type { EtcdscopeError } from '../../../core/base/errors';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { Connections } from '../../../host/connections/connection';
 import { showWarningMessage } from '../../../host/dialogs/dialogs';
-import { shortened } from '../../../host/dialogs/messageText';
 import { connectionLine } from '../../../host/keys/deletionQuestion';
 import type { KeyTarget } from '../../../host/keys/keyTarget';
 import { brokenSentence } from '../../../host/values/brokenSentence';
+import { shortened } from '../../../report/messageText';
 
 /** Asks before a configuration file is written that was valid and no longer is. Throws the error unless the user insists. */
 export async function confirmBrokenText(

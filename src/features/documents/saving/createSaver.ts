@@ -1,4 +1,4 @@
-import { loadKubernetes } from '../../../host/lazy';
+import { loadKubernetes } from '../../../core/lazy';
 import type { Services } from '../../../host/services';
 import { isKubernetesObject, isListedByApiServer, isObjectKey } from '../../../host/values/documentFormat';
 import { loadCodec } from '../../../host/values/encodeDocument';

@@ -4,8 +4,8 @@ import * as vscode from 'vscode';
 import type { Disposable } from '../../../core/base/disposable';
 import type { Connections } from '../../../host/connections/connection';
 import { canWriteKey } from '../../../host/connections/writePermissions';
-import { shortened } from '../../../host/dialogs/messageText';
 import { keyScheme } from '../../../host/ids';
+import { shortened } from '../../../report/messageText';
 import type { DocumentStates } from '../documentStates';
 import { findTarget } from '../fileSystem/fileOfKey';
 

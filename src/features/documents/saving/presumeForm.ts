@@ -1,4 +1,4 @@
-import { loadKubernetes, loadKubernetesThread } from '../../../host/lazy';
+import { loadKubernetes, loadKubernetesThread } from '../../../core/lazy';
 import type { DocumentText } from '../../../host/values/encodeDocument';
 import { loadMessageType } from '../../../host/values/messageTypes';
 

@@ -5,8 +5,8 @@ import { keyText } from '../../../core/keyspace/keyText';
 import { describeRegistryKey } from '../../../core/kubernetes/registryPath';
 import type { Connections } from '../../../host/connections/connection';
 import { showWarningMessage } from '../../../host/dialogs/dialogs';
-import { shortened } from '../../../host/dialogs/messageText';
 import type { KeyTarget } from '../../../host/keys/keyTarget';
+import { shortened } from '../../../report/messageText';
 
 /** The storage of an extension that VS Code keeps across windows. */
 export type Memory = Pick<vscode.Memento, 'get' | 'update'>;

@@ -8,20 +8,20 @@ import type { NamespaceContent } from '../../../core/inspection';
 import { countKeys } from '../../../core/keyspace/countKeys';
 import { finalizeCommand, objectCommands } from '../../../core/kubernetes/kubectlCommands';
 import { describeStoredKey } from '../../../core/kubernetes/registryObjects';
+import { loadInspection, loadKubernetes } from '../../../core/lazy';
 import { showError } from '../../../host/commandRegistry';
 import { isPartlyReadable } from '../../../host/connections/partlyReadable';
 import { showInformationMessage, showWarningMessage } from '../../../host/dialogs/dialogs';
-import { nameText } from '../../../host/dialogs/messageText';
 import { withCancellableProgress } from '../../../host/dialogs/progress';
-import { errorAbout } from '../../../host/errors/errorSubject';
 import { commands } from '../../../host/ids';
 import { askAndDelete } from '../../../host/keys/askAndDelete';
+import { errorAbout } from '../../../host/keys/errorAbout';
 import { quoted } from '../../../host/keys/keyInput';
 import { keysText } from '../../../host/keys/objectDetailTexts';
 import type { RecentWrite } from '../../../host/keys/recentWrites';
-import { loadInspection, loadKubernetes } from '../../../host/lazy';
-import { numberText } from '../../../host/numberText';
 import type { Services } from '../../../host/services';
+import { nameText } from '../../../report/messageText';
+import { numberText } from '../../../report/numberText';
 
 export interface SavedObject {
   readonly before: KeyValue;

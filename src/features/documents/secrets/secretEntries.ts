@@ -1,7 +1,7 @@
 import { textFromBytes } from '../../../core/base/bytes';
 import type { DecodedValue } from '../../../core/kubernetes';
 import { secretDataOf } from '../../../core/kubernetes/secretContent';
-import { loadKubernetesThread } from '../../../host/lazy';
+import { loadKubernetesThread } from '../../../core/lazy';
 import { isSecret } from '../../../host/values/documentFormat';
 
 /** A value in the data of a Secret. */

@@ -1,24 +1,29 @@
 import { basename, join } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import {
+  type EtcdUpgradeCheck,
+  etcdUpgradeActions,
+  etcdUpgradeView,
+} from '../../../capabilities/etcdUpgrade/etcdUpgradeView';
+import { memberPods } from '../../../capabilities/etcdUpgrade/memberPods';
 import { EtcdscopeError, hasCode } from '../../../core/base/errors';
 import { readRegularFile } from '../../../core/base/regularFile';
 import type { ClusterFacts } from '../../../core/health';
 import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
+import { loadHealth, loadOperations } from '../../../core/lazy';
 import type { MemberConfiguration, MemberRecords } from '../../../core/operations';
 import { liveStore } from '../../../host/connections/liveStore';
 import { temporaryFolder } from '../../../host/connections/snapshot/temporaryFolder';
 import { showInformationMessage, showQuickPick } from '../../../host/dialogs/dialogs';
-import { shortened } from '../../../host/dialogs/messageText';
 import { withCancellableProgress } from '../../../host/dialogs/progress';
 import { saveReport } from '../../../host/dialogs/saveReport';
-import { loadHealth, loadOperations } from '../../../host/lazy';
-import { textLanguage } from '../../../host/numberText';
+import { commandOfAction } from '../../../host/ids';
 import type { Services } from '../../../host/services';
-import { dateTimeText } from '../../../protocol/timeText';
+import { shortened } from '../../../report/messageText';
+import { textLanguage } from '../../../report/numberText';
+import { dateTimeText } from '../../../report/timeText';
 import type { InspectionKind } from '../inspectionTabs';
-import { type EtcdUpgradeCheck, etcdUpgradeActions, etcdUpgradeView } from './etcdUpgradeView';
-import { memberPods } from './memberPods';
 
 /** A check with everything that it was made from, so that more can be added. */
 interface Check extends EtcdUpgradeCheck {
@@ -65,7 +70,7 @@ export function etcdUpgradeInspection(services: Services): InspectionKind<Check>
       } else if (action === etcdUpgradeActions.records) {
         return checked({ ...known, records: await recordsOf(services, configuration.id, configuration.name) });
       } else {
-        await vscode.commands.executeCommand(action, { connectionId: configuration.id });
+        await vscode.commands.executeCommand(commandOfAction(action), { connectionId: configuration.id });
       }
       return undefined;
     },

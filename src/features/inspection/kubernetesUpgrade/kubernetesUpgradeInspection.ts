@@ -1,21 +1,21 @@
 import * as l10n from '@vscode/l10n';
+import { nodeRelease } from '../../../capabilities/kubernetesUpgrade/nodeRelease';
+import { objectsOf, type UpgradeCheck } from '../../../capabilities/kubernetesUpgrade/upgradeConcerns';
+import { upgradeActions, upgradeView } from '../../../capabilities/kubernetesUpgrade/upgradeView';
 import { bytesFromText } from '../../../core/base/bytes';
 import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
+import { loadInspection } from '../../../core/lazy';
 import { isPartlyReadable } from '../../../host/connections/partlyReadable';
-import { csvFromRows, jsonText } from '../../../host/dialogs/dataFormats';
 import { showQuickPick } from '../../../host/dialogs/dialogs';
-import { shortened } from '../../../host/dialogs/messageText';
 import { saveReport } from '../../../host/dialogs/saveReport';
-import { loadInspection } from '../../../host/lazy';
-import { textLanguage } from '../../../host/numberText';
 import type { Services } from '../../../host/services';
-import { dateTimeText } from '../../../protocol/timeText';
+import { shortened } from '../../../report/messageText';
+import { textLanguage } from '../../../report/numberText';
+import { dateTimeText } from '../../../report/timeText';
+import { csvFromRows, jsonText } from '../../../report/writers/dataFormats';
 import { readWithProgress } from '../inspectedKeyspace';
 import type { InspectionKind } from '../inspectionTabs';
 import { pickObject } from '../pickObject';
-import { nodeRelease } from './nodeRelease';
-import { objectsOf, type UpgradeCheck } from './upgradeConcerns';
-import { upgradeActions, upgradeView } from './upgradeView';
 
 /** Asks for a release of Kubernetes, and shows which stored objects it cannot read. */
 export function kubernetesUpgradeInspection(services: Services): InspectionKind<UpgradeCheck> {

@@ -1,19 +1,24 @@
 import * as l10n from '@vscode/l10n';
+import {
+  isCorrupted,
+  type LeftoverCheck,
+  leftoverView,
+  shownEntries,
+} from '../../../capabilities/leftovers/leftoverView';
 import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
 import { keyText } from '../../../core/keyspace/keyText';
+import { loadInspection } from '../../../core/lazy';
 import { isPartlyReadable } from '../../../host/connections/partlyReadable';
-import { csvFromRows, jsonText } from '../../../host/dialogs/dataFormats';
-import { shortened } from '../../../host/dialogs/messageText';
 import { saveReport } from '../../../host/dialogs/saveReport';
 import { commands } from '../../../host/ids';
-import { loadInspection } from '../../../host/lazy';
-import { textLanguage } from '../../../host/numberText';
 import type { Services } from '../../../host/services';
-import { dateTimeText } from '../../../protocol/timeText';
+import { shortened } from '../../../report/messageText';
+import { textLanguage } from '../../../report/numberText';
+import { dateTimeText } from '../../../report/timeText';
+import { csvFromRows, jsonText } from '../../../report/writers/dataFormats';
 import { readWithProgress } from '../inspectedKeyspace';
 import type { InspectionKind } from '../inspectionTabs';
 import { pickObject } from '../pickObject';
-import { isCorrupted, type LeftoverCheck, leftoverView, shownEntries } from './leftoverView';
 
 /** Shows the objects that nobody will clean up. It deletes nothing. */
 export function leftoverInspection(services: Services): InspectionKind<LeftoverCheck> {

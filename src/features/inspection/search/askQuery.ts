@@ -2,9 +2,9 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { DisposableStore } from '../../../core/base/disposable';
 import type { ValueQuery } from '../../../core/inspection';
+import { loadInspection } from '../../../core/lazy';
 import { createQuickPick } from '../../../host/dialogs/dialogs';
 import { keysText } from '../../../host/keys/objectDetailTexts';
-import { loadInspection } from '../../../host/lazy';
 
 interface QueryItem extends vscode.QuickPickItem {
   readonly query: ValueQuery;

@@ -7,7 +7,6 @@ import { readableReader } from '../../../host/connections/shownKeyspace';
 import { canWriteKey, readWritePermissions } from '../../../host/connections/writePermissions';
 import { confirmDanger } from '../../../host/dialogs/confirmation';
 import { showInformationMessage, showInputBox } from '../../../host/dialogs/dialogs';
-import { shortened } from '../../../host/dialogs/messageText';
 import { withCancellableProgress } from '../../../host/dialogs/progress';
 import { confirmChange } from '../../../host/keys/confirmChange';
 import { connectionLine, kubernetesLine } from '../../../host/keys/deletionQuestion';
@@ -29,6 +28,7 @@ import { reviewReplacements } from '../../../host/replacements/reviewReplacement
 import { undoReplacementsText, writeReplacements } from '../../../host/replacements/writeReplacements';
 import type { Services } from '../../../host/services';
 import { loadMessageTypes } from '../../../host/values/messageTypes';
+import { shortened } from '../../../report/messageText';
 import type { ValueSearch } from './valueSearch';
 
 /**

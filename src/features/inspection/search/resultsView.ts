@@ -7,9 +7,6 @@ import { keyText } from '../../../core/keyspace/keyText';
 import { setContext } from '../../../host/commandRegistry';
 import type { Connections } from '../../../host/connections/connection';
 import { isPartlyReadable } from '../../../host/connections/partlyReadable';
-import { visible } from '../../../host/dialogs/markdownText';
-import { shortened } from '../../../host/dialogs/messageText';
-import { errorSentence } from '../../../host/errors/errorSentences';
 import { contextKeys, views } from '../../../host/ids';
 import { titleOfDocument } from '../../../host/keys/documentTitle';
 import type { Selection } from '../../../host/keys/focusedRow';
@@ -18,7 +15,10 @@ import { quoted } from '../../../host/keys/keyInput';
 import type { KeyTarget } from '../../../host/keys/keyTarget';
 import { uriFromKey } from '../../../host/keys/keyUri';
 import { keysText } from '../../../host/keys/objectDetailTexts';
-import { numberText } from '../../../host/numberText';
+import { errorSentence } from '../../../report/errors/errorSentences';
+import { shortened } from '../../../report/messageText';
+import { numberText } from '../../../report/numberText';
+import { visible } from '../../../report/writers/markdownText';
 import { maxFound, type ValueSearch } from './valueSearch';
 
 /** The maximum number of keys that the message names. */

@@ -1,25 +1,30 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import {
+  type DatabaseSpace,
+  type EarlierAnalysis,
+  minInterval,
+  type SpaceAnalysis,
+} from '../../../capabilities/space/spaceAnalysis';
+import { spaceActions, spaceView, targetOf } from '../../../capabilities/space/spaceView';
 import { RecentMap } from '../../../core/base/collections';
 import { spaceOf } from '../../../core/health/members/memberSpace';
 import type { Area, SpaceReport, Totals } from '../../../core/inspection';
 import { keyText } from '../../../core/keyspace/keyText';
+import { loadHealth, loadInspection } from '../../../core/lazy';
 import { isPartlyReadable } from '../../../host/connections/partlyReadable';
 import { pickConnection } from '../../../host/dialogs/chooseConnection';
-import { csvFromRows, jsonText } from '../../../host/dialogs/dataFormats';
-import { shortened } from '../../../host/dialogs/messageText';
 import { saveReport } from '../../../host/dialogs/saveReport';
 import { commands } from '../../../host/ids';
-import { loadHealth, loadInspection } from '../../../host/lazy';
-import { textLanguage } from '../../../host/numberText';
 import type { Services } from '../../../host/services';
 import { delimiterOf } from '../../../host/settings';
-import { dateTimeText } from '../../../protocol/timeText';
+import { shortened } from '../../../report/messageText';
+import { textLanguage } from '../../../report/numberText';
+import { dateTimeText } from '../../../report/timeText';
+import { csvFromRows, jsonText } from '../../../report/writers/dataFormats';
 import { type InspectedKeyspace, inspectedKeyspace, readWithProgress } from '../inspectedKeyspace';
 import type { InspectionKind } from '../inspectionTabs';
 import { offerActions } from '../keyMenu';
-import { type DatabaseSpace, type EarlierAnalysis, minInterval, type SpaceAnalysis } from './spaceAnalysis';
-import { spaceActions, spaceView, targetOf } from './spaceView';
 
 /** The number of connections whose last analysis is kept to compare the next one with. */
 const maxKept = 20;

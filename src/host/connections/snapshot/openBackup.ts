@@ -1,7 +1,7 @@
 import { makeOwnFolder } from '../../../core/base/ownNames';
+import { loadSnapshot } from '../../../core/lazy';
 import type { IncrementalBackup, JobOptions, WriteAheadLog } from '../../../core/snapshot';
 import { readFormat } from '../../../core/snapshot/archive/unpacking';
-import { loadSnapshot } from '../../lazy';
 import { type UnpackedSnapshot, unpackedAt, unpackSnapshot } from './unpackSnapshot';
 
 /** The share of the progress for unpacking the full backup. */

@@ -2,7 +2,7 @@ import type * as vscode from 'vscode';
 import type { Disposable } from '../../../core/base/disposable';
 import { Emitter } from '../../../core/base/emitter';
 import { isRecord } from '../../../core/base/isRecord';
-import type { ConnectionConfiguration, LogSources } from '../connection';
+import type { ConnectionConfiguration, LogSources } from '../../../report/connectionConfiguration';
 
 /** How to decrypt values that are encrypted at rest. Only the path of a configuration is stored, never its keys. */
 export interface SnapshotKeys {

@@ -2,8 +2,8 @@ import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { EtcdscopeError } from '../../../core/base/errors';
 import { makeOwnFolder } from '../../../core/base/ownNames';
+import { loadSnapshot } from '../../../core/lazy';
 import type { JobOptions } from '../../../core/snapshot';
-import { loadSnapshot } from '../../lazy';
 import { type UnpackedSnapshot, unpackedAt } from './unpackSnapshot';
 
 /**

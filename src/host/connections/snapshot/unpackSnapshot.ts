@@ -7,8 +7,8 @@ import { EtcdscopeError } from '../../../core/base/errors';
 import { throwIfAborted } from '../../../core/base/limiter';
 import { makeOwnFolder } from '../../../core/base/ownNames';
 import { createPrivateFile } from '../../../core/base/regularFile';
+import { loadSnapshot } from '../../../core/lazy';
 import { maxUnpackedBytes, requireSpace, tooLarge, unpackError } from '../../../core/snapshot/archive/unpacking';
-import { loadSnapshot } from '../../lazy';
 
 export interface UnpackOptions {
   readonly signal?: AbortSignal;

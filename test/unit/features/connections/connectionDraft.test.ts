@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { fieldsOf, suggestedName, usualKeyFiles } from '../../../../src/features/connections/connectionDraft';
-import { parseConnections } from '../../../../src/host/connections/connectionConfiguration';
+import { parseConnections } from '../../../../src/host/connections/parseConnections';
 
 describe('fieldsOf', () => {
   it('leaves out what is off or empty', () => {

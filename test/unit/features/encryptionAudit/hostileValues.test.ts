@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
+import { AuditRun } from '../../../../src/capabilities/encryptionAudit/auditRun';
+import { viewOfReport } from '../../../../src/capabilities/encryptionAudit/viewOfReport';
 import { bytesFromText, concatBytes } from '../../../../src/core/base/bytes';
 import {
   type EncryptionConfiguration,
   encryptAtRest,
   parseEncryptionConfiguration,
 } from '../../../../src/core/encryption';
-import { AuditRun } from '../../../../src/features/encryptionAudit/auditRun';
-import { viewOfReport } from '../../../../src/features/encryptionAudit/auditView';
 import { type KeyChange, MemoryReader } from '../../../support/memoryReader';
 import { assertBounded } from '../../protocol/assertBounded';
 

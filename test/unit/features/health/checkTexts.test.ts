@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
+import { statusSymbols } from '../../../../src/capabilities/health/healthVerdict';
+import { checkViews } from '../../../../src/capabilities/health/healthView';
+import { advisoryTexts } from '../../../../src/capabilities/health/texts/consistencyTexts';
 import { advisories, advisoriesCheckedOn } from '../../../../src/core/health/checks/advisories';
 import { evaluateHealth } from '../../../../src/core/health/evaluateHealth';
 import { type HealthFacts, known, type MemberFacts } from '../../../../src/core/health/healthFacts';
 import type { CheckMeasures } from '../../../../src/core/health/healthReport';
-import { statusSymbols } from '../../../../src/features/health/healthVerdict';
-import { checkViews } from '../../../../src/features/health/healthView';
-import { advisoryTexts } from '../../../../src/features/health/texts/consistencyTexts';
 import { healthFacts, memberFacts, statusFacts, three, timeout, unreachable } from '../../../support/healthFacts';
 import { reportText, wording } from './reportText';
 import { checkIds, sampleCheck, sampleResult } from './samples';

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
+import { healthSummary } from '../../../../src/capabilities/health/healthSummary';
 import { known } from '../../../../src/core/health/healthFacts';
 import type { HealthCheck } from '../../../../src/core/health/healthReport';
-import { healthSummary } from '../../../../src/features/health/healthSummary';
-import { etcdctlCommand, shellWord } from '../../../../src/host/connections/etcdctlCommand';
+import { etcdctlCommand, shellWord } from '../../../../src/report/etcdctlCommand';
 import {
   markdownCode,
   markdownCodeBlock,
   markdownTable,
   markdownText,
-} from '../../../../src/host/dialogs/markdownText';
+} from '../../../../src/report/writers/markdownText';
 import { reportText, wording } from './reportText';
 import { sampleCheck, sampleMember, sampleResult, sampleStatus } from './samples';
 

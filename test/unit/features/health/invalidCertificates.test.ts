@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
+import { healthReport } from '../../../../src/capabilities/health/healthReportView';
 import type { ErrorCode } from '../../../../src/core/base/errors';
 import { evaluateHealth } from '../../../../src/core/health';
-import { healthReport } from '../../../../src/features/health/reportView';
-import { markdownOfReport } from '../../../../src/host/dialogs/reportMarkdown';
+import { markdownOfReport } from '../../../../src/report/writers/reportMarkdown';
 import { healthFacts, memberFacts, timeout, unreachable } from '../../../support/healthFacts';
 
 function reportWith(code: ErrorCode, first = memberFacts(1n, { linearizableRead: { problem: timeout } })): string {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
+import type { HealthOutcome } from '../../../../src/capabilities/health/healthOutcome';
+import { verdictReason } from '../../../../src/capabilities/health/healthVerdict';
+import { checkViews } from '../../../../src/capabilities/health/healthView';
 import { EtcdscopeError } from '../../../../src/core/base/errors';
-import type { HealthOutcome } from '../../../../src/features/health/healthOutcome';
-import { verdictReason } from '../../../../src/features/health/healthVerdict';
-import { checkViews } from '../../../../src/features/health/healthView';
 import { KnownProblems } from '../../../../src/features/health/knownProblems';
 import { sampleCheck, sampleResult } from './samples';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
+import { healthSummary } from '../../../../src/capabilities/health/healthSummary';
+import { checkViews } from '../../../../src/capabilities/health/healthView';
 import { EtcdscopeError } from '../../../../src/core/base/errors';
 import { evaluateHealth, type HealthFacts, type MemberFacts } from '../../../../src/core/health';
-import { healthSummary } from '../../../../src/features/health/healthSummary';
-import { checkViews } from '../../../../src/features/health/healthView';
 import { healthFacts, memberFacts, metricsFacts, three, timeout, unreachable } from '../../../support/healthFacts';
 import { reportText, wording } from './reportText';
 

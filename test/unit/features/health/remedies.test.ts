@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
+import { healthReport } from '../../../../src/capabilities/health/healthReportView';
 import type { HealthFacts } from '../../../../src/core/health';
 import { evaluateHealth } from '../../../../src/core/health/evaluateHealth';
-import { healthReport } from '../../../../src/features/health/reportView';
-import type { ReportFinding } from '../../../../src/protocol/report';
+import type { ReportFinding } from '../../../../src/report/reportView';
 import { allTook, memberFacts, metricsFacts, three, unreachable } from '../../../support/healthFacts';
 import { wording } from './reportText';
 import { sampleResult } from './samples';

@@ -1,6 +1,6 @@
-import type { HealthOutcome } from '../../../../src/features/health/healthOutcome';
-import { healthReport, type ReportOptions } from '../../../../src/features/health/reportView';
-import { markdownOfReport } from '../../../../src/host/dialogs/reportMarkdown';
+import type { HealthOutcome } from '../../../../src/capabilities/health/healthOutcome';
+import { healthReport, type ReportOptions } from '../../../../src/capabilities/health/healthReportView';
+import { markdownOfReport } from '../../../../src/report/writers/reportMarkdown';
 
 export const wording = { connections: { all: [] } };
 

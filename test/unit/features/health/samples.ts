@@ -1,3 +1,4 @@
+import type { HealthResult } from '../../../../src/capabilities/health/healthOutcome';
 import type { MemberStatus } from '../../../../src/core/etcd';
 import { type HealthFacts, known, type MemberFacts, notAsked } from '../../../../src/core/health/healthFacts';
 import type {
@@ -10,7 +11,6 @@ import type {
   MemberFinding,
 } from '../../../../src/core/health/healthReport';
 import { defaultThresholds } from '../../../../src/core/health/thresholds';
-import type { HealthResult } from '../../../../src/features/health/healthOutcome';
 
 /** What each check may have measured: a new check has no text to be tested until it stands here. */
 export const sampleMeasures: CheckMeasures = {

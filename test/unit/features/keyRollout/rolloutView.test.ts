@@ -3,7 +3,7 @@ import type { KeyUseReport } from '../../../../src/core/encryption';
 import type { KeyUse } from '../../../../src/core/encryption/rollout/keyUseTally';
 import type { RolloutFacts, RolloutFile } from '../../../../src/features/keyRollout/rolloutSteps';
 import { canCreateNextFile, isComplete, rolloutView } from '../../../../src/features/keyRollout/rolloutView';
-import { markdownOfReport } from '../../../../src/host/dialogs/reportMarkdown';
+import { markdownOfReport } from '../../../../src/report/writers/reportMarkdown';
 
 const file: RolloutFile = {
   path: '/home/me/encryption.step-2.yaml',

@@ -3,7 +3,7 @@ import { EtcdscopeError } from '../../../../src/core/base/errors';
 import type { HealthFacts } from '../../../../src/core/health';
 import { planFreeSpace, type StepReport } from '../../../../src/core/operations';
 import { type FreeSpaceState, freeSpaceView } from '../../../../src/features/operations/freeSpaceView';
-import { markdownOfReport } from '../../../../src/host/dialogs/reportMarkdown';
+import { markdownOfReport } from '../../../../src/report/writers/reportMarkdown';
 import {
   healthFacts,
   memberFacts,

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { type MemberChange, planMemberChange } from '../../../../src/core/operations';
 import { memberChangeView } from '../../../../src/features/operations/memberChangeView';
 import { startCommand } from '../../../../src/features/operations/startCommand';
-import { markdownOfReport } from '../../../../src/host/dialogs/reportMarkdown';
+import { markdownOfReport } from '../../../../src/report/writers/reportMarkdown';
 import { healthFacts, memberFacts, metricsFacts, unreachable } from '../../../support/healthFacts';
 
 const peerUrls = ['https://10.0.0.9:2380'];

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { describeSnapshot, type SnapshotDescription } from '../../../../src/core/snapshot';
 import { type RestorePlan, restorePlanView } from '../../../../src/features/snapshot/restorePlanView';
-import { markdownOfReport } from '../../../../src/host/dialogs/reportMarkdown';
+import { markdownOfReport } from '../../../../src/report/writers/reportMarkdown';
 import { repositoryRoot } from '../../../support/repositoryRoot';
 
 const packed = join(repositoryRoot, 'test/fixtures/kubernetes-a/snapshot.db.gz');

@@ -1,11 +1,12 @@
 /** Verdicts about a live cluster, from the answers of its members. */
+
+import { etcdUpgradeView } from '../../../../src/capabilities/etcdUpgrade/etcdUpgradeView';
+import { healthReport } from '../../../../src/capabilities/health/healthReportView';
 import { evaluateHealth, type HealthFacts, type MemberFacts } from '../../../../src/core/health';
 import { quorumOf } from '../../../../src/core/health/members/quorum';
 import { defaultThresholds } from '../../../../src/core/health/thresholds';
 import { checkEtcdUpgrade, planFreeSpace } from '../../../../src/core/operations';
 import { quorumView } from '../../../../src/features/dashboard/quorumView';
-import { healthReport } from '../../../../src/features/health/reportView';
-import { etcdUpgradeView } from '../../../../src/features/inspection/etcdUpgrade/etcdUpgradeView';
 import { freeSpaceView } from '../../../../src/features/operations/freeSpaceView';
 import {
   denied,

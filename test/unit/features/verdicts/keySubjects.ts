@@ -1,4 +1,10 @@
 /** Verdicts about keys: of a cluster, of a file, and of what was deleted or restored. */
+
+import { viewOfReport } from '../../../../src/capabilities/encryptionAudit/viewOfReport';
+import { upgradeView } from '../../../../src/capabilities/kubernetesUpgrade/upgradeView';
+import { leftoverView } from '../../../../src/capabilities/leftovers/leftoverView';
+import { statusReport } from '../../../../src/capabilities/snapshotStatus/statusReport';
+import { spaceView } from '../../../../src/capabilities/space/spaceView';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { EtcdscopeError } from '../../../../src/core/base/errors';
 import type { RestorationCheck } from '../../../../src/core/changes';
@@ -12,13 +18,8 @@ import {
 import { findLeftovers, measureSpace, storedVersions } from '../../../../src/core/inspection';
 import type { SnapshotDescription } from '../../../../src/core/snapshot';
 import { verdictText as restoreVerdict } from '../../../../src/features/compare/restoreCheckTexts';
-import { viewOfReport } from '../../../../src/features/encryptionAudit/auditView';
-import { upgradeView } from '../../../../src/features/inspection/kubernetesUpgrade/upgradeView';
-import { leftoverView } from '../../../../src/features/inspection/leftovers/leftoverView';
-import { spaceView } from '../../../../src/features/inspection/space/spaceView';
-import { type RecoveryContent, recoveryView } from '../../../../src/features/recorder/recoveryView';
-import type { SearchedSource } from '../../../../src/features/recorder/searchDeleted';
-import { statusReport } from '../../../../src/features/snapshot/statusReport';
+import { type RecoveryContent, recoveryView } from '../../../../src/features/writeAheadLog/recoveryView';
+import type { SearchedSource } from '../../../../src/features/writeAheadLog/searchDeleted';
 import { MemoryReader } from '../../../support/memoryReader';
 import { changed, type Subject } from './subject';
 

@@ -1,4 +1,4 @@
-import type { Level } from '../../../../src/protocol/report';
+import type { Level } from '../../../../src/report/reportView';
 
 export interface Verdict {
   readonly level: Level;

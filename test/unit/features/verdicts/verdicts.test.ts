@@ -5,8 +5,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ReportView } from '../../../../src/protocol/report';
-import { goodIfSeen } from '../../../../src/protocol/verdict';
+import type { ReportView } from '../../../../src/report/reportView';
+import { goodIfSeen } from '../../../../src/report/verdict';
 import { repositoryRoot } from '../../../support/repositoryRoot';
 import * as clusterSubjects from './clusterSubjects';
 import * as keySubjects from './keySubjects';

@@ -1,0 +1,80 @@
+import * as l10n from '@vscode/l10n';
+import type { Limit, Unit } from '../../../core/health/healthReport';
+import { numberText } from '../../../report/numberText';
+import * as quantity from '../../../report/quantityText';
+
+const minute = 60;
+const hour = 60 * minute;
+const day = 24 * hour;
+
+/** Returns a value with its unit, rounded for readability: `12.4 ms`, `1.9 GiB`, `37 %`. */
+export function quantityText(value: number, unit: Unit): string {
+  switch (unit) {
+    case 'milliseconds':
+      return millisecondsText(value);
+    case 'seconds':
+      return durationText(value);
+    case 'days':
+      return Math.floor(value) === 1
+        ? l10n.t('1 day')
+        : l10n.t('{count} days', { count: numberText(Math.floor(value)) });
+    case 'bytes':
+      return bytesText(value);
+    case 'share':
+      return shareText(value);
+    case 'count':
+      return decimals(value, 0);
+    case 'perHour':
+      return l10n.t('{count} per hour', { count: decimals(value, value < 10 && !Number.isInteger(value) ? 1 : 0) });
+  }
+}
+
+/**
+ * Returns a text such as `warning above 50 %, critical above 75 %, ignored up to 100 MiB`.
+ * @param allowance The amount up to which the limits do not apply.
+ */
+export function limitText({ unit, bad, warning, critical }: Limit, allowance: string | undefined): string {
+  const side = (value: number) => {
+    const limit = quantityText(value, unit);
+    return bad === 'above' ? l10n.t('above {limit}', { limit }) : l10n.t('below {limit}', { limit });
+  };
+  return [
+    ...(warning === undefined ? [] : [l10n.t('warning {limit}', { limit: side(warning) })]),
+    ...(critical === undefined ? [] : [l10n.t('critical {limit}', { limit: side(critical) })]),
+    ...(allowance === undefined ? [] : [l10n.t('ignored up to {allowance}', { allowance })]),
+  ].join(', ');
+}
+
+export function bytesText(bytes: number): string {
+  return quantity.quantityText(bytes, 'bytes', 'en');
+}
+
+/** Returns a share in percent. A partial share is never rounded to 0% or 100%. */
+export function shareText(share: number): string {
+  return quantity.shareText(share, 'en');
+}
+
+/** Returns a duration in milliseconds if it is below one second, otherwise in seconds. */
+export function millisecondsText(milliseconds: number): string {
+  return Math.abs(milliseconds) >= 1000
+    ? l10n.t('{count} s', { count: decimals(milliseconds / 1000, 1) })
+    : l10n.t('{count} ms', { count: decimals(milliseconds, Math.abs(milliseconds) < 10 ? 1 : 0) });
+}
+
+/** Returns a duration in the largest unit that gives a value of at least two. */
+export function durationText(seconds: number): string {
+  if (seconds >= 2 * day) {
+    return l10n.t('{count} days', { count: decimals(seconds / day, 0) });
+  }
+  if (seconds >= 2 * hour) {
+    return l10n.t('{count} hours', { count: decimals(seconds / hour, 0) });
+  }
+  return seconds >= 2 * minute
+    ? l10n.t('{count} min', { count: decimals(seconds / minute, 0) })
+    : l10n.t('{count} s', { count: decimals(seconds, 0) });
+}
+
+/** Returns a number with thousands separators. Always in English, like the output of etcd. */
+function decimals(value: number, places: number): string {
+  return value.toLocaleString('en-US', { maximumFractionDigits: places });
+}

@@ -1,0 +1,35 @@
+import * as l10n from '@vscode/l10n';
+import { isEtcdscopeError, isOutage } from '../../core/base/errors';
+import { errorSubject } from './errorSubject';
+import { errorTexts } from './errorTexts';
+import type { KnownConnections } from './knownConnections';
+
+/** Returns the message for a notification: what happened, to which cluster and key, and what can be done. */
+export function errorSentence(error: unknown, connections: KnownConnections): string {
+  if (!isEtcdscopeError(error)) {
+    return l10n.t('An internal error occurred in etcdscope. See the log for details.');
+  }
+  const subject = errorSubject(error, connections);
+  const sentence = errorTexts()[error.code].sentence(subject);
+  return subject.fact('outcome') === 'unknown'
+    ? `${sentence} ${l10n.t('The write may or may not have gone through. Check the key before you retry.')}`
+    : sentence;
+}
+
+/**
+ * Like {@link errorSentence}, for a connection that could not be opened. If its only endpoint is down, suggests adding
+ * the endpoints of other members, which may be running.
+ */
+export function failureSentence(error: unknown, connections: KnownConnections): string {
+  const sentence = errorSentence(error, connections);
+  const id = isOutage(error) && error.code !== 'cluster.noLeader' ? error.facts.connectionId : undefined;
+  const configuration = connections.all.find(({ configuration }) => configuration.id === id)?.configuration;
+  return configuration?.endpoints.length === 1
+    ? `${sentence} ${l10n.t('If the cluster has more members, add their endpoints to the connection.')}`
+    : sentence;
+}
+
+/** Returns a few words for a tree item. */
+export function errorSummary(error: unknown): string {
+  return isEtcdscopeError(error) ? errorTexts()[error.code].summary : l10n.t('internal error');
+}

@@ -1,0 +1,108 @@
+import * as l10n from '@vscode/l10n';
+import { equalBytes } from '../../core/base/bytes';
+import type { ErrorFacts, EtcdscopeError } from '../../core/base/errors';
+import { nextKey, prefixEnd } from '../../core/base/keyValue';
+import { keyText } from '../../core/keyspace/keyText';
+import type { Span } from '../../core/keyspace/partition';
+import { placeOf } from '../connectionConfiguration';
+import { shortened } from '../messageText';
+import { numberText, textLanguage } from '../numberText';
+import type { ErrorSubject } from './errorTexts';
+import type { KnownConnection, KnownConnections } from './knownConnections';
+
+/** Returns the subject of an error, from its facts and from the connection that they refer to. */
+export function errorSubject(error: EtcdscopeError, connections: KnownConnections): ErrorSubject {
+  const connection = connectionOf(error, connections);
+  // VS Code shows equal messages once: that about a replaced cluster, and those of commands that fail because of it.
+  const replacement = error.code === 'cluster.replaced' ? connection?.replacement : undefined;
+  const facts: ErrorFacts = {
+    username: connection?.configuration.username,
+    ...permittedTexts(error, connection),
+    ...(replacement ?? error).facts,
+  };
+  const fact = (...names: readonly string[]): string | undefined => {
+    for (const name of names) {
+      const value = facts[name];
+      if (value !== undefined && value !== '') {
+        // A fact that is a `bigint` is a revision.
+        return typeof value === 'bigint' ? value.toLocaleString(textLanguage) : shortened(String(value));
+      }
+    }
+    return undefined;
+  };
+  const key = fact('key', 'prefix');
+  return {
+    cluster: clusterText(fact, connection),
+    key: key ? `'${key}'` : l10n.t('The key'),
+    caFile: connection?.configuration.tls?.caFile,
+    fact,
+  };
+}
+
+function connectionOf(error: EtcdscopeError, { all }: KnownConnections): KnownConnection | undefined {
+  const { connectionId, endpoint } = error.facts;
+  return (
+    all.find(({ replacement }) => replacement === error) ??
+    all.find(({ configuration }) => configuration.id === connectionId) ??
+    all.find(({ configuration }) => endpoint !== undefined && configuration.endpoints.includes(String(endpoint)))
+  );
+}
+
+function clusterText(fact: ErrorSubject['fact'], connection: KnownConnection | undefined): string {
+  const endpoint = fact('endpoint');
+  const name = connection && shortened(connection.configuration.name);
+  const where = endpoint ?? (connection && placeOf(connection.configuration));
+  if (name !== undefined && where !== undefined) {
+    return l10n.t("'{name}' ({endpoint})", { name, endpoint: shortened(where) });
+  }
+  return where ?? l10n.t('The cluster');
+}
+
+/**
+ * Returns the keys that the user can write if a write was refused, otherwise the keys that the user can read, as far as
+ * they are known.
+ */
+function permittedTexts(
+  { facts }: EtcdscopeError,
+  connection: KnownConnection | undefined,
+): { readonly readable?: string | undefined; readonly writable?: string | undefined } {
+  const state = connection?.state;
+  if (state?.kind !== 'connected') {
+    return {};
+  }
+  return facts.access === 'write'
+    ? { writable: partsText(state.writable?.knownParts) }
+    : { readable: readableKeysText(connection) };
+}
+
+const maxPartsNamed = 3;
+
+/**
+ * Returns the parts of the keyspace that the user can read; undefined if they are unknown, or if the user can read
+ * everything.
+ */
+export function readableKeysText(connection: KnownConnection | undefined): string | undefined {
+  const state = connection?.state;
+  return partsText(state?.kind === 'connected' ? state.readable?.knownParts : undefined);
+}
+
+/** Returns a text such as `/team/*, /shared/a and 2 more`; undefined for undefined. */
+function partsText(parts: readonly Span[] | undefined): string | undefined {
+  if (!parts) {
+    return undefined;
+  }
+  if (parts.length === 0) {
+    return l10n.t('none');
+  }
+  const named = parts.slice(0, maxPartsNamed).map(part => shortened(partText(part)));
+  const others = parts.length - named.length;
+  const text = named.join(', ');
+  return others > 0 ? l10n.t('{keys} and {count} more', { keys: text, count: numberText(others) }) : text;
+}
+
+function partText({ key, rangeEnd }: Span): string {
+  if (equalBytes(rangeEnd, nextKey(key))) {
+    return keyText(key);
+  }
+  return equalBytes(rangeEnd, prefixEnd(key)) ? `${keyText(key)}*` : `${keyText(key)} … ${keyText(rangeEnd)}`;
+}

@@ -1,0 +1,17 @@
+import type { EtcdscopeError } from '../../core/base/errors';
+import type { ReadableKeyspace, WritableKeys } from '../../core/keyspace/readableKeyspace';
+import type { ConnectionConfiguration } from '../connectionConfiguration';
+
+/** What the sentence about an error can say of its connection. */
+export interface KnownConnection {
+  readonly configuration: ConnectionConfiguration;
+  /** The keys that the user can read and write are known while it is open. */
+  readonly state?: { readonly kind: string; readonly readable?: ReadableKeyspace; readonly writable?: WritableKeys };
+  /** The last `cluster.replaced`. */
+  readonly replacement?: EtcdscopeError | undefined;
+}
+
+/** The connections of a front end. Errors name one by its id or by an endpoint. */
+export interface KnownConnections {
+  readonly all: readonly KnownConnection[];
+}

@@ -1,0 +1,80 @@
+import * as l10n from '@vscode/l10n';
+import type { Surprise } from '../../../core/operations';
+import { nameText } from '../../messageText';
+import { type ErrorTexts, ending, sentences } from './errorText';
+
+/** Returns why a guided operation waits or has stopped, and what to do. */
+export function surpriseText(reason: string, member: string | undefined): string | undefined {
+  const name = member === undefined ? l10n.t('A member') : nameText(member);
+  const texts: Readonly<Record<Surprise['reason'], string>> = {
+    clusterReplaced: l10n.t('The cluster was restored from a backup or replaced by a different one.'),
+    membersChanged: l10n.t('A member was added or removed.'),
+    memberUnreachable: l10n.t('{name} does not answer. Start it to continue.', { name }),
+    memberNotAsked: l10n.t(
+      '{name} cannot be checked: its address is not safe to contact, or unknown. Add its endpoint to the connection, then check again to continue.',
+      { name },
+    ),
+    notPermitted: l10n.t('The user of the connection may not read the status of {name}. Connect as root.', { name }),
+    memberBehind: l10n.t('{name} is far behind the others. Wait until it has caught up.', { name }),
+    noQuorum:
+      member === undefined
+        ? l10n.t('The cluster has no quorum: writes are blocked. Start the members that are down.')
+        : l10n.t('The cluster has no quorum: writes are blocked. Start {name}.', { name }),
+    leaderChanged: l10n.t('{name} is the leader now, and is still to be defragmented. Check again for a new plan.', {
+      name,
+    }),
+    corrupt: l10n.t('The members disagree about the data (CORRUPT alarm).'),
+    aboveQuota: l10n.t(
+      'The database of {name} takes more than 90% of its quota. Run Free Space. If that was just done, keep less history, delete keys that are not needed, or raise the quota, then run it again.',
+      { name },
+    ),
+    quotaUnknown: l10n.t(
+      '{name} does not report its quota, so the alarm was not disarmed. Run Free Space to enter it.',
+      {
+        name,
+      },
+    ),
+    endpointShared: l10n.t(
+      'The endpoint of {name} leads to different members, as behind a load balancer. Add the endpoint of each member to the connection.',
+      { name },
+    ),
+    snapshotInProgress: l10n.t(
+      'A snapshot is being saved from {name}. A defragmentation would block all requests to it until then. Wait for the snapshot or cancel it, then check again to continue.',
+      { name },
+    ),
+    notFreed: l10n.t('The defragmentation of {name} freed nothing. See the log of the member.', { name }),
+    memberNotStarted: l10n.t('{name} has not started yet.', { name }),
+    memberReturned: l10n.t(
+      '{name} answers again, so it was not removed. If it still has to go, check again for a new plan.',
+      { name },
+    ),
+    quorumAtRisk: l10n.t('The cluster would lose its quorum. Start the members that are down first.'),
+    notConnected: l10n.t(
+      'etcd changes its members only if all of them have been connected to each other for a few seconds. If one is down for good, remove it first.',
+    ),
+    takenOver: l10n.t('A different window works on the cluster now.'),
+  };
+  return texts[reason as Surprise['reason']];
+}
+
+/** Returns the texts of errors of guided operations. Their steps say what was done before. */
+export function operationTexts(): ErrorTexts<'operation'> {
+  return {
+    'operation.stopped': {
+      summary: l10n.t('stopped'),
+      sentence: ({ cluster, fact }) =>
+        sentences(
+          l10n.t('The operation on {cluster} was stopped.', { cluster }),
+          ending(fact('reason'), reason => surpriseText(reason, fact('member')) ?? reason),
+          l10n.t('No further step was carried out.'),
+        ),
+    },
+    'operation.running': {
+      summary: l10n.t('operation in progress'),
+      sentence: ({ cluster }) =>
+        l10n.t('Nothing was changed: a different window is already working on {cluster}. Wait until it has finished.', {
+          cluster,
+        }),
+    },
+  };
+}

@@ -1,0 +1,57 @@
+import type { ConnectionConfiguration } from './connectionConfiguration';
+import { visible } from './writers/markdownText';
+
+/**
+ * For commands that rewrite or compact a database: by default, etcdctl gives up after five seconds while the member continues, and the
+ * next command then finds it busy.
+ */
+export const patient = '--command-timeout=10m';
+
+/** The number of characters that fit on a line beside the sidebar. */
+const maxLineLength = 90;
+
+/** Ends single quotes in PowerShell, or is an operator of cmd, which only knows double quotes. */
+const unsafeInSingleQuotes = /(['‘’‚‛&|<>^]+)/;
+
+/**
+ * Returns a value quoted as a single argument for a POSIX shell, on one line. Nothing in it is run either if the command is pasted into
+ * PowerShell or cmd. Double quotes are replaced: PowerShell before 7.3 does not escape them for programs, so that a name could add options.
+ */
+export function shellWord(given: string): string {
+  const text = visible(given).replaceAll('"', '\uFFFD');
+  if (/^[\w@+=:,./-]+$/.test(text)) {
+    return text;
+  }
+  const parts = text.split(unsafeInSingleQuotes);
+  return parts.map((part, index) => (index % 2 === 1 ? `"${part}"` : `'${part}'`)).join('');
+}
+
+export type ReachedBy = Pick<ConnectionConfiguration, 'endpoints' | 'tls' | 'username'>;
+
+/**
+ * Returns an etcdctl command that connects to the cluster in the same way as the connection. It never contains a password:
+ * etcdctl asks for it.
+ * @param endpoints Replace the endpoints of the connection.
+ */
+export function etcdctlCommand(
+  args: readonly string[],
+  connection: ReachedBy,
+  endpoints: readonly string[] = connection.endpoints,
+): string {
+  const [reach, ask] = [etcdctlStart({ ...connection, endpoints }), args.map(shellWord).join(' ')];
+  return reach.length + ask.length < maxLineLength ? `${reach} ${ask}` : `${reach} \\\n  ${ask}`;
+}
+
+/** Returns the beginning of each etcdctl command for a connection: the program, and how it reaches the cluster. */
+export function etcdctlStart({ endpoints, tls, username }: ReachedBy): string {
+  // Backslashes would need quotes, which cmd does not remove. Programs on Windows accept both.
+  const file = (path = '') => (/^[a-z]:\\/i.test(path) ? path.replaceAll('\\', '/') : path);
+  const flags = [
+    ['endpoints', endpoints.join(',')],
+    ['cacert', file(tls?.caFile)],
+    ['cert', file(tls?.certificateFile)],
+    ['key', file(tls?.keyFile)],
+    ['user', username],
+  ] as const;
+  return ['etcdctl', ...flags.flatMap(([name, value]) => (value ? [`--${name}=${shellWord(value)}`] : []))].join(' ');
+}

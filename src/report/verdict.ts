@@ -1,0 +1,28 @@
+/** The headline of a report. It is good only as far as everything was examined. */
+import type { Level } from './reportView';
+
+interface Wording {
+  readonly sentence: string;
+  readonly detail: string;
+}
+
+/** Exists only in types. */
+declare const examined: unique symbol;
+
+export type NotGoodVerdict = Wording & { readonly level: Exclude<Level, 'good'> };
+
+/** Only {@link goodIfSeen} returns a good one, so no report can forget what it says about incomplete facts. */
+export type Verdict = NotGoodVerdict | (Wording & { readonly level: 'good'; readonly [examined]: true });
+
+/**
+ * Returns the verdict for facts that show no problem.
+ * @param isAllSeen true if everything that the good sentence speaks of was examined. A constant does not compile.
+ * @param otherwise what to say if something was not.
+ */
+export function goodIfSeen<Seen extends boolean>(
+  isAllSeen: Seen & (boolean extends Seen ? unknown : never),
+  good: Wording,
+  otherwise: Verdict,
+): Verdict {
+  return isAllSeen ? ({ ...good, level: 'good' } as Verdict) : otherwise;
+}

@@ -1,0 +1,128 @@
+import { quantityText } from '../quantityText';
+import type {
+  Prose,
+  ReportArea,
+  ReportFinding,
+  ReportSection,
+  ReportStep,
+  ReportTable,
+  ReportTreemap,
+  ReportView,
+} from '../reportView';
+import { markdownCode, markdownCodeBlock, markdownTable, markdownText } from './markdownText';
+
+/** One symbol per level, for readers who cannot rely on color. All systems have a font for them, and none shows them as emoji. */
+const symbols: Readonly<Record<ReportView['verdict']['level'], string>> = {
+  good: '✓',
+  information: '•',
+  warning: '▲',
+  bad: '✕',
+};
+
+/** Returns a report as Markdown, for files, tickets and chats. Text from a cluster stays text. */
+export function markdownOfReport({ title, facts, notice, verdict, sections }: ReportView): string {
+  const { level, sentence, detail } = verdict;
+  return [
+    `# ${markdownText(title)}`,
+    facts.map(markdownText).join(' · '),
+    ...(notice ? [proseMarkdown(notice)] : []),
+    `**${symbols[level]} ${markdownText(sentence)}**`,
+    ...(detail === '' ? [] : [markdownText(detail)]),
+    ...sections.flatMap(sectionMarkdown),
+    '',
+  ].join('\n\n');
+}
+
+function sectionMarkdown(section: ReportSection): string[] {
+  const { title, text, bars = [], seats = [], steps = [], findings = [], items = [], table, commands = [] } = section;
+  const { treemap } = section;
+  return [
+    `## ${markdownText(title)}`,
+    ...(text ? [proseMarkdown(text)] : []),
+    ...itemsMarkdown(bars.map(({ name, detail }) => [...name, `: ${detail}`])),
+    ...itemsMarkdown(seats.map(({ name, detail }) => [`${name}: ${detail}`])),
+    ...(steps.length === 0 ? [] : [steps.map(stepMarkdown).join('\n')]),
+    ...findings.flatMap(findingMarkdown),
+    ...itemsMarkdown(items),
+    ...(treemap ? [tableMarkdown(treemapTable(treemap))] : []),
+    ...(table ? [tableMarkdown(table)] : []),
+    ...commandsMarkdown(commands),
+  ];
+}
+
+/** The largest areas of a map, with those in them. */
+const maxAreas = 40;
+
+/** Returns a treemap as a table, for reports that have no canvas. */
+export function treemapTable({ measures, root }: ReportTreemap): ReportTable {
+  const listed = (area: ReportArea, path: string): readonly (readonly [string, ReportArea])[] =>
+    (area.parts ?? []).flatMap(part => [
+      [`${path}${part.name}`, part] as const,
+      ...listed(part, `${path}${part.name} › `),
+    ]);
+  const areas = listed(root, '')
+    .filter(([, { isRest }]) => isRest !== true)
+    .sort(([, a], [, b]) => (b.values[0] ?? 0) - (a.values[0] ?? 0))
+    .slice(0, maxAreas);
+  return {
+    head: [['Name'], ...measures.map(({ name }) => [name])],
+    rows: areas.map(([name, { values }]) => [
+      [{ code: name }],
+      ...measures.map(({ unit }, index) => [quantityText(values[index] ?? 0, unit, 'en')]),
+    ]),
+    numbers: measures.map((_, index) => index + 1),
+  };
+}
+
+export const stepSymbols: Readonly<Record<ReportStep['state'], string>> = {
+  planned: '○',
+  running: '…',
+  done: '✓',
+  failed: '✕',
+};
+
+function tableMarkdown({ head, rows, numbers }: ReportTable): string {
+  return markdownTable(
+    (head ?? (rows[0] ?? []).map(() => [])).map(proseMarkdown),
+    rows.map(row => row.map(proseMarkdown)),
+    numbers,
+  ).join('\n');
+}
+
+function stepMarkdown({ state, title, detail }: ReportStep, index: number): string {
+  return `${index + 1}. ${stepSymbols[state]} ${proseMarkdown(title)}${detail.length > 0 ? ` (${proseMarkdown(detail)})` : ''}`;
+}
+
+function findingMarkdown({ level, title, items, paragraphs, commands }: ReportFinding): string[] {
+  return [
+    `### ${symbols[level]} ${markdownText(title)}`,
+    ...itemsMarkdown(items),
+    ...paragraphs.map(
+      ({ label, text }) => `${label === undefined ? '' : `**${markdownText(label)}:** `}${proseMarkdown(text)}`,
+    ),
+    ...commandsMarkdown(commands),
+  ];
+}
+
+function itemsMarkdown(items: readonly Prose[]): string[] {
+  return items.length === 0 ? [] : [items.map(item => `- ${proseMarkdown(item)}`).join('\n')];
+}
+
+function commandsMarkdown(commands: readonly string[]): string[] {
+  return commands.length === 0 ? [] : [markdownCodeBlock(commands)];
+}
+
+function proseMarkdown(prose: Prose): string {
+  const parts = prose
+    .map(part => {
+      if (typeof part === 'string') {
+        return markdownText(part);
+      }
+      return 'code' in part ? markdownCode(part.code) : `**${markdownText(part.strong)}**`;
+    })
+    .filter(part => part !== '');
+  // Adjacent backticks are a single, longer delimiter. Without a space, the code would end elsewhere, and what follows could be a link.
+  return parts
+    .map((part, index) => (part.startsWith('`') && parts[index - 1]?.endsWith('`') ? ` ${part}` : part))
+    .join('');
+}
