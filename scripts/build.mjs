@@ -1,6 +1,6 @@
 /**
- * Builds everything that runs: the extension with the parts it loads on first use, the bundle of `core` alone, the
- * panels, and (with --tests) the transpiled tests.
+ * Builds everything that runs: the extension with the parts it loads on first use, the bundles of `core` and of the
+ * capabilities alone, the panels, and (with --tests) the transpiled tests.
  *
  *   node scripts/build.mjs [--watch] [--tests] [--production]
  */
@@ -82,7 +82,7 @@ const extension = {
 /** Only `node:` may stay outside: a stray import of `vscode` fails the build here. @type {import('esbuild').BuildOptions} */
 const core = {
   ...bundle,
-  entryPoints: { core: 'src/core/index.ts' },
+  entryPoints: { core: 'src/core/index.ts', capabilities: 'src/capabilities/index.ts' },
   format: 'cjs',
   outdir: 'dist',
   outExtension: { '.js': '.cjs' },

@@ -2,35 +2,37 @@
  * The audit of encryption at rest without VS Code, so that a pipeline can act on it. `dist/auditCommand.mjs` of the extension needs Node.js
  * 20 and nothing else.
  */
+
 import { setMaxListeners } from 'node:events';
 import { access, constants } from 'node:fs/promises';
-import { dirname, extname, posix } from 'node:path';
+import { dirname, extname } from 'node:path';
 import { parseArgs } from 'node:util';
+import type { KeyspaceSource } from './capabilities/capability';
+import {
+  auditCapability,
+  configurationIn,
+  isPolicy,
+  maxConfiguration,
+} from './capabilities/encryptionAudit/auditCapability';
 import type { AuditedCluster } from './capabilities/encryptionAudit/auditDocument';
-import { type AuditMeans, AuditRun } from './capabilities/encryptionAudit/auditRun';
 import {
   csvOfExport,
   htmlOfExport,
   jsonOfExport,
   markdownOfExport,
 } from './capabilities/encryptionAudit/exportFormats';
-import { viewOfReport } from './capabilities/encryptionAudit/viewOfReport';
-import { describeError, EtcdscopeError, hasCode, isEtcdscopeError } from './core/base/errors';
+import { describeError, type EtcdscopeError, hasCode, isEtcdscopeError } from './core/base/errors';
 import { replacePrivateFile } from './core/base/partialFiles';
 import { readRegularFile } from './core/base/regularFile';
 import type { AuditReport, EncryptionPolicy } from './core/encryption';
 import { policyRuleFor } from './core/encryption/audit/policy';
-import { policyPrefixes } from './core/encryption/audit/policyPrefixes';
 import { openEtcd } from './core/etcd';
-import { findRegistries } from './core/health/kubernetes/findRegistries';
-import type { Registries } from './core/kubernetes/registryPath';
 import { openSnapshot } from './core/snapshot';
 import { type Corruption, findCorruption } from './host/connections/snapshot/snapshotFile';
 import { errorSubject } from './report/errors/errorSubject';
 import { errorTexts } from './report/errors/errorTexts';
 import { shortened } from './report/messageText';
 import { notWrittenSentence } from './report/notWrittenSentence';
-import { authorOfReport } from './report/writers/reportAuthor';
 
 const usage = `Checks which objects of Kubernetes are encrypted at rest in etcd.
 
@@ -59,8 +61,8 @@ const writers: Readonly<Record<string, (audit: AuditedCluster) => string>> = {
   '.csv': csvOfExport,
 };
 
-/** In bytes, for certificates and configurations. */
-const maxFile = 4 * 1024 * 1024;
+/** In bytes, for certificates as for configurations. */
+const maxFile = maxConfiguration;
 
 const exitCodes = { met: 0, violated: 1, violatedEarlier: 1, failed: 2, unproven: 3 } as const;
 
@@ -103,59 +105,30 @@ async function run(): Promise<number> {
   if (values.report !== undefined) {
     await checkFolder(values.report);
   }
-  const configuration = values.configuration === undefined ? undefined : await configurationIn(values.configuration);
-  const source = values.snapshot === undefined ? await openCluster() : await openFile(values.snapshot);
-  const given = values['etcd-prefix'];
-  const candidates = given ? registriesFrom(given) : await findRegistries(source.reader);
-  const { prefixes, registries } = await policyPrefixes(source.reader, policy, candidates);
-  const audit = new AuditRun(async () => ({
-    reader: source.reader,
-    ...(configuration && { configuration }),
-    options: { policy, registries },
-    close: source.close,
-  }));
-  const state = await audit.run({ connectionId: '', prefixes, registries });
-  if (state.phase !== 'done') {
-    throw state.phase === 'failed' ? state.error : new EtcdscopeError('cancelled');
+  if (values.configuration !== undefined) {
+    // A wrong file is reported before a cluster is contacted.
+    await configurationIn(values.configuration);
   }
-  const { report, isExpected, startedAt, configurationDigest: digest } = state;
-  const hasConfiguration = configuration !== undefined;
-  const drawn = viewOfReport(report, { isExpected, hasConfiguration });
-  const { corruption } = source;
-  const outcome = outcomeOf(report, policy, corruption);
-  process.stdout.write(`${outcomeTexts[outcome]} ${drawn.verdict?.sentence ?? ''}\n`);
+  const { corruption, close, ...source } =
+    values.snapshot === undefined ? await openCluster() : await openFile(values.snapshot);
+  const input = { policy, configurationFile: values.configuration, etcdPrefixes: values['etcd-prefix'] };
+  const audit = await auditCapability.run(source, input, {}).finally(close);
+  const { view } = audit;
+  const outcome = outcomeOf(audit.report, policy, corruption);
+  process.stdout.write(`${outcomeTexts[outcome]} ${view.verdict?.sentence ?? ''}\n`);
   if (corruption) {
     process.stdout.write(
       '- The snapshot is corrupted, or was changed after it was saved. Objects can be missing or different.\n',
     );
   }
-  for (const { level, title, explanation } of drawn.findings) {
+  for (const { level, title, explanation } of view.findings) {
     if (level === 'bad' || level === 'warning') {
       process.stdout.write(`- ${title}. ${explanation}\n`);
     }
   }
   if (write && values.report !== undefined) {
-    const { rows } = audit;
-    const cluster: AuditedCluster = {
-      record: {
-        connection: source.name,
-        source: source.places,
-        isSnapshot: values.snapshot !== undefined,
-        prefixes,
-        startedAt,
-        endedAt: new Date(),
-        author: authorOfReport(),
-        tool: 'etcdscope',
-        ...(values.configuration !== undefined &&
-          digest !== undefined && { configuration: { path: values.configuration, digest } }),
-      },
-      view: { ...drawn, phase: 'done', name: source.name, facts: [], objects: rows },
-      report,
-      rows: rows.all(),
-      omitted: rows.omitted,
-    };
     try {
-      await replacePrivateFile(values.report, Buffer.from(write(cluster)));
+      await replacePrivateFile(values.report, Buffer.from(write(audit)));
     } catch (error) {
       process.stderr.write(`${notWrittenSentence(values.report, error)}\n`);
       // A pipeline can ignore or repeat what ends with an error, and would miss the violation.
@@ -189,13 +162,6 @@ function outcomeOf(
   return result?.isMet && !earlier?.problem && !corruption ? 'met' : 'unproven';
 }
 
-/** Cleans the prefixes as API servers do (k8s.io/apiserver, pkg/storage/etcd3/store.go). */
-function registriesFrom(prefixes: readonly string[]): Registries {
-  const found = prefixes.map(prefix => posix.join('/', prefix).replace(/\/$/, ''));
-  // A key belongs to the first prefix that it has, and one prefix can be inside a different one.
-  return { found: found.sort((a, b) => b.length - a.length), isComplete: true };
-}
-
 function policyFrom(text: string | undefined): EncryptionPolicy {
   let policy: unknown;
   try {
@@ -203,24 +169,26 @@ function policyFrom(text: string | undefined): EncryptionPolicy {
   } catch {
     throw new UsageError('--policy is missing, or is not JSON.');
   }
-  const rules = Object.entries(policy ?? {});
-  const isSound = rules.every(([, names]) => Array.isArray(names) && names.every(name => typeof name === 'string'));
-  if (typeof policy !== 'object' || Array.isArray(policy) || rules.length === 0 || !isSound) {
+  if (!isPolicy(policy)) {
     throw new UsageError('--policy must be an object with a list of providers for each resource.');
   }
-  return policy as EncryptionPolicy;
+  return policy;
 }
 
-interface Source extends Required<Pick<AuditMeans, 'reader' | 'close'>> {
-  readonly name: string;
-  readonly places: readonly string[];
+interface Source extends KeyspaceSource {
+  readonly close: () => Promise<void>;
   readonly corruption?: Corruption | undefined;
 }
 
 async function openFile(path: string): Promise<Source> {
   const reader = await openSnapshot(path);
   const corruption = await findCorruption(reader, new AbortController().signal);
-  return { reader, close: () => reader.close(), name: path, places: [path], corruption };
+  return {
+    reader,
+    close: () => reader.close(),
+    configuration: { id: '', name: path, endpoints: [], snapshot: { path } },
+    corruption,
+  };
 }
 
 async function openCluster(): Promise<Source> {
@@ -236,12 +204,11 @@ async function openCluster(): Promise<Source> {
     tls: { ...(ca && { ca }), ...(certificate && { certificate }), ...(key && { key }) },
     ...(username && { auth: { username, password } }),
   });
-  return { reader, close: async () => reader.close(), name: places.join(', '), places };
-}
-
-async function configurationIn(path: string) {
-  const { parseEncryptionConfiguration } = await import('./core/encryption');
-  return parseEncryptionConfiguration((await readRegularFile(path, maxFile)).toString());
+  return {
+    reader,
+    close: async () => reader.close(),
+    configuration: { id: '', name: places.join(', '), endpoints: places },
+  };
 }
 
 /** The messages of `parseArgs` quote nothing but the arguments of this command. */

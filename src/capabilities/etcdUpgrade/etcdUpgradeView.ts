@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import type { EtcdUpgradeReport } from '../../core/operations';
-import { againAction } from '../../report/againAction';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { etcdctlCommand } from '../../report/etcdctlCommand';
 import { counted } from '../../report/foundObjects';
 import { nameText } from '../../report/messageText';
 import { numberText } from '../../report/numberText';
+import { againAction, exportAction } from '../../report/reportActions';
 import {
   type Level,
   type Prose,
@@ -27,7 +27,7 @@ export interface EtcdUpgradeCheck {
   readonly checkedOn: string;
 }
 
-export const etcdUpgradeActions = { export: 'export', flags: 'flags', records: 'records' } as const;
+export const etcdUpgradeActions = { flags: 'flags', records: 'records' } as const;
 
 const levelOrder: readonly Level[] = ['bad', 'warning', 'information', 'good'];
 
@@ -61,7 +61,7 @@ export function etcdUpgradeView(check: EtcdUpgradeCheck): ReportView {
       ...(isDowngrade ? [commandSection(check)] : []),
     ],
     actions: [
-      { id: etcdUpgradeActions.export, label: l10n.t('Export…') },
+      { id: exportAction, label: l10n.t('Export…') },
       // Otherwise, it is below what is still to be checked.
       ...(uncheckedOf(check).includes('flags')
         ? []

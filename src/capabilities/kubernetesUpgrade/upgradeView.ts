@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import type { StoredResource } from '../../core/inspection';
-import { againAction } from '../../report/againAction';
 import { counted, otherRegistriesText } from '../../report/foundObjects';
 import { numberText, numberTexts } from '../../report/numberText';
+import { againAction, exportAction } from '../../report/reportActions';
 import { prose, type ReportView } from '../../report/reportView';
 import { goodIfSeen } from '../../report/verdict';
 import { type Parts, partsOf, type UpgradeCheck } from './upgradeConcerns';
@@ -16,7 +16,6 @@ import {
 } from './upgradeFindings';
 
 /** The buttons of a report. Those of findings are the position of their objects in `objectsOf`. */
-export const upgradeActions = { export: 'export' } as const;
 
 /** A cluster can have thousands of resources, and a page with a card for each would take seconds to draw. */
 const maxFindings = 50;
@@ -76,7 +75,7 @@ export function upgradeView(check: UpgradeCheck): ReportView {
       ...(stored.resources.length > 0 ? [versionTable(check)] : []),
     ],
     actions: [
-      { id: upgradeActions.export, label: l10n.t('Export…') },
+      { id: exportAction, label: l10n.t('Export…') },
       { id: againAction, label: l10n.t('Check Again…'), isPrimary: true },
     ],
   };

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import type { Leftover, LeftoverReason, LeftoverReport, TerminatingNamespace } from '../../core/inspection';
 import { isResourceName } from '../../core/kubernetes/registryObjects';
-import { againAction } from '../../report/againAction';
 import { counted, otherRegistriesText } from '../../report/foundObjects';
 import { numberText, numberTexts } from '../../report/numberText';
+import { againAction, exportAction } from '../../report/reportActions';
 import type { ReportView } from '../../report/reportView';
 import { goodIfSeen, type NotGoodVerdict } from '../../report/verdict';
 import { leftoverFinding, levelOf, terminatingFinding } from './leftoverFindings';
@@ -97,7 +97,7 @@ export function leftoverView(check: LeftoverCheck): ReportView {
             },
           ],
     actions: [
-      { id: 'export', label: l10n.t('Export…') },
+      { id: exportAction, label: l10n.t('Export…') },
       { id: againAction, label: l10n.t('Search Again'), isPrimary: true },
     ],
   };

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import type { DamageReason, SnapshotDescription } from '../../core/snapshot';
-import { againAction } from '../../report/againAction';
 import { shortened } from '../../report/messageText';
 import { numberText } from '../../report/numberText';
 import { quantityText, shareText } from '../../report/quantityText';
+import { againAction } from '../../report/reportActions';
 import { type Prose, prose, type ReportSection, type ReportView } from '../../report/reportView';
 import { goodIfSeen } from '../../report/verdict';
 

@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import type { Area, RankedKey, SpaceCause, SpaceReport, Totals } from '../../core/inspection';
 import { registryDirectoryName } from '../../core/kubernetes/registryPath';
-import { againAction } from '../../report/againAction';
 import { counted } from '../../report/foundObjects';
 import { nameText } from '../../report/messageText';
 import { numberText, numberTexts, textLanguage } from '../../report/numberText';
 import { quantityText, shareText } from '../../report/quantityText';
+import { againAction, exportAction } from '../../report/reportActions';
 import type { ReportArea, ReportSection, ReportTable, ReportView } from '../../report/reportView';
 import { shownKey } from '../../report/shownKey';
 import type { SpaceAnalysis } from './spaceAnalysis';
@@ -14,7 +14,6 @@ import { spaceVerdict } from './spaceVerdict';
 
 /** Actions of a report. An area has the positions of its ancestors, and what is in a ranking its position there. */
 export const spaceActions = {
-  export: 'export',
   compare: 'compare',
   freeSpace: 'freeSpace',
   area: 'area',
@@ -89,7 +88,7 @@ export function spaceView(analysis: SpaceAnalysis): ReportView {
               : []),
           ],
     actions: [
-      { id: spaceActions.export, label: l10n.t('Export…') },
+      { id: exportAction, label: l10n.t('Export…') },
       { id: spaceActions.compare, label: l10n.t('Compare With…') },
       ...(analysis.database ? [{ id: spaceActions.freeSpace, label: l10n.t('Free Space…') }] : []),
       { id: againAction, label: l10n.t('Analyze Again'), isPrimary: true },

@@ -1,8 +1,8 @@
+import { healthCapability } from '../../capabilities/health/healthCapability';
 import { type HealthOutcome, storesKubernetes } from '../../capabilities/health/healthOutcome';
 import { EtcdscopeError, isOutage } from '../../core/base/errors';
 import type { EtcdStore } from '../../core/etcd';
 import type { ThresholdChanges } from '../../core/health';
-import { loadHealth } from '../../core/lazy';
 import type { Connections } from '../../host/connections/connection';
 import { liveStore } from '../../host/connections/liveStore';
 
@@ -39,7 +39,5 @@ export async function examine(
   if (!configuration) {
     throw new EtcdscopeError('connection.closed', { connectionId });
   }
-  const { collectFacts, evaluateHealth } = await loadHealth();
-  const facts = await collectFacts(store, { signal });
-  return { kind: 'examined', configuration, facts, report: evaluateHealth(facts, changes), ...known };
+  return { ...(await healthCapability.run({ configuration, store }, { thresholds: changes }, { signal })), ...known };
 }

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { healthCapability } from '../../capabilities/health/healthCapability';
 import {
   type HealthOutcome,
   hasSameProblems,
-  healthExport,
   isAnyMemberDown,
   type OutdatedReason,
   takenAtOf,
@@ -22,7 +22,7 @@ import { Poller } from '../../host/connections/poller';
 import { chooseConnection, pickConnection } from '../../host/dialogs/chooseConnection';
 import { setStatusBarMessage } from '../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../host/dialogs/progress';
-import { saveReport } from '../../host/dialogs/saveReport';
+import { saveResult } from '../../host/dialogs/saveReport';
 import { commandOfAction } from '../../host/ids';
 import { selectedTarget } from '../../host/keys/commandTarget';
 import { isConnectionTarget } from '../../host/keys/keyTarget';
@@ -142,19 +142,7 @@ export class Health implements Disposable {
 
   private async exportOutcome(outcome: HealthOutcome): Promise<void> {
     const title = l10n.t('Export the Health Report');
-    const options = { wording: this.wording };
-    await saveReport(
-      { title, name: `etcd-health-${outcome.configuration.name}` },
-      () => healthReport(outcome, options),
-      [
-        {
-          label: 'JSON',
-          description: l10n.t('all facts and the result of each check'),
-          ending: 'json',
-          write: () => healthExport(outcome),
-        },
-      ],
-    );
+    await saveResult({ title, name: `etcd-health-${outcome.configuration.name}` }, healthCapability, outcome);
   }
 
   /** Restores a tab of an earlier window. Returns false if its connection no longer exists. */

@@ -1,31 +1,22 @@
 import * as l10n from '@vscode/l10n';
-import type { ReadOptions } from '../../core/inspection';
-import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
+import type { Capability, KeyspaceSource } from '../../capabilities/capability';
 import { decrypting } from '../../host/atRest/decrypting';
 import type { Connection } from '../../host/connections/connection';
+import { isPartlyReadable } from '../../host/connections/partlyReadable';
 import { shownKeyspace } from '../../host/connections/shownKeyspace';
 import { chooseConnection } from '../../host/dialogs/chooseConnection';
 import { withCancellableProgress } from '../../host/dialogs/progress';
 import type { Services } from '../../host/services';
-import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
-
-/** The keys of a connection, as the tree shows them, to be read as a whole. */
-export interface InspectedKeyspace {
-  readonly configuration: ConnectionConfiguration;
-  readonly reader: KeyspaceReader;
-  /** True if the tree shows the current revision of a live cluster. */
-  readonly isCurrent: boolean;
-}
 
 /** Returns the keyspace that a command is about. Connects if necessary. Undefined if the user closes the list of connections. */
 export async function chooseKeyspace(
   services: Services,
   target: unknown,
-  { title, isLiveOnly = false }: { readonly title: string; readonly isLiveOnly?: boolean },
-): Promise<InspectedKeyspace | undefined> {
+  { title, needs }: Pick<Capability, 'title' | 'needs'>,
+): Promise<KeyspaceSource | undefined> {
   const connection = await chooseConnection(services, target, {
     title,
-    ...(isLiveOnly && {
+    ...(needs === 'cluster' && {
       applies: ({ configuration }) => configuration.snapshot === undefined,
       none: l10n.t('There is no connection to a cluster. Add one first.'),
     }),
@@ -37,23 +28,25 @@ export async function chooseKeyspace(
 export async function inspectedKeyspace(
   services: Pick<Services, 'connections'>,
   { configuration }: Connection,
-): Promise<InspectedKeyspace> {
+): Promise<KeyspaceSource> {
   const { reader, revision } = await shownKeyspace(services.connections, configuration.id);
-  return { configuration, reader, isCurrent: revision === undefined && configuration.snapshot === undefined };
+  const state = services.connections.find(configuration.id)?.state;
+  const store = revision === undefined && state?.kind === 'connected' ? state.store : undefined;
+  return { configuration, reader, store, isPartlyReadable: () => isPartlyReadable(services, configuration.id) };
 }
 
-/** Reads a keyspace with progress and a button that cancels it. Values are decrypted as the connection permits. */
-export async function readWithProgress<T>(
+/** Runs a capability with progress and a button that cancels it. Values are decrypted as the connection permits. */
+export async function runWithProgress<Input, Result>(
   services: Services,
-  connectionId: string,
-  title: string,
-  read: (options: ReadOptions) => Promise<T>,
-): Promise<T> {
+  capability: Capability<'keyspace', Input, Result>,
+  source: KeyspaceSource,
+  { input, title }: { readonly input: Input; readonly title: string },
+): Promise<Result> {
   return withCancellableProgress(title, undefined, (report, signal) =>
-    read({
+    capability.run(source, input, {
       signal,
-      onProgress: ({ inspected, total }) => report({ share: inspected / Math.max(1, total) }),
-      decrypt: decrypting(services, connectionId, signal),
+      progress: share => report({ share }),
+      decrypt: decrypting(services, source.configuration.id, signal),
     }),
   );
 }

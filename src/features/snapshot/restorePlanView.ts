@@ -2,8 +2,8 @@ import * as l10n from '@vscode/l10n';
 import { isCutOff } from '../../capabilities/snapshotStatus/statusReport';
 import type { SnapshotDescription } from '../../core/snapshot';
 import type { RestoredMember } from '../../host/restoreCommands';
-import { againAction } from '../../report/againAction';
 import { nameText } from '../../report/messageText';
+import { againAction } from '../../report/reportActions';
 import { prose, type ReportSection, type ReportView } from '../../report/reportView';
 import { type Compression, type RestoreFacts, type RestoreSystem, restoreSteps } from './restoreSteps';
 

@@ -22,7 +22,7 @@ import { type DamagedCluster, type RestorePlan, restoreActions, restorePlanView 
 import { type RestoreSystem, usualDataDirectory } from './restoreSteps';
 import { chooseSnapshot } from './snapshotCommands';
 import type { SnapshotServices } from './snapshotEntry';
-import { readDescription } from './snapshotStatus';
+import { readStatus } from './snapshotStatus';
 
 /** Makes checklists for restoring a cluster from a snapshot, one tab per file. Restores nothing itself. */
 export class RestorePlans extends ResultTabs<RestorePlan> {
@@ -60,7 +60,7 @@ export class RestorePlans extends ResultTabs<RestorePlan> {
       folder: dirname(file?.path ?? ''),
       fileName: basename(file?.path ?? ''),
       ...(compression && { compression, isOfMember: /snap[\\/]db$/.test(database ?? '') }),
-      description: await readDescription(this.entries, snapshot),
+      description: (await readStatus(this.entries, snapshot)).description,
       hasKubernetes: (await storesKubernetes(reader)) === true,
       ...(cluster && { cluster }),
       token: `restore-${randomUUID().slice(0, 8)}`,

@@ -1,9 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { type StatusSubject, statusActions, statusReport } from '../../capabilities/snapshotStatus/statusReport';
+import { type Status, snapshotStatusCapability } from '../../capabilities/snapshotStatus/snapshotStatusCapability';
+import { statusActions } from '../../capabilities/snapshotStatus/statusReport';
 import { hasCode } from '../../core/base/errors';
-import { loadSnapshot } from '../../core/lazy';
-import type { SnapshotDescription } from '../../core/snapshot';
 import type { Connection } from '../../host/connections/connection';
 import { withCancellableProgress } from '../../host/dialogs/progress';
 import { saveText } from '../../host/dialogs/saveText';
@@ -16,18 +15,13 @@ import { markdownOfReport } from '../../report/writers/reportMarkdown';
 import { chooseSnapshot, open } from './snapshotCommands';
 import { type SnapshotServices, snapshotEntry } from './snapshotEntry';
 
-interface Status {
-  readonly subject: StatusSubject;
-  readonly description: SnapshotDescription;
-}
-
 /** The status of snapshot files, one tab per file. */
 export class SnapshotStatus extends ResultTabs<Status> {
   constructor(private readonly entries: SnapshotServices) {
     super(entries, {
       panel: 'snapshotStatus',
       icon: 'archive',
-      title: l10n.t('Snapshot Status'),
+      title: snapshotStatusCapability.title,
       tabTitle: name => l10n.t('Status: {0}', name),
     });
   }
@@ -39,11 +33,11 @@ export class SnapshotStatus extends ResultTabs<Status> {
   async show(target: unknown): Promise<ReportView | undefined> {
     const { entries } = this;
     const snapshot = await chosen(entries, target);
-    return snapshot && this.showResult(snapshot.configuration, await read(entries, snapshot));
+    return snapshot && this.showResult(snapshot.configuration, await readStatus(entries, snapshot));
   }
 
-  protected viewOf({ subject, description }: Status): ReportView {
-    return statusReport(subject, description);
+  protected viewOf(status: Status): ReportView {
+    return snapshotStatusCapability.report(status);
   }
 
   protected again(target: ConnectionTarget): Promise<unknown> {
@@ -66,27 +60,22 @@ async function chosen(services: SnapshotServices, target: unknown): Promise<Conn
     await open(services, target, undefined);
     return services.connections.find(snapshotEntry(target.fsPath, []).id);
   }
-  return chooseSnapshot(services, target, l10n.t('Snapshot Status'));
-}
-
-async function read(services: SnapshotServices, snapshot: Connection): Promise<Status> {
-  const { name } = snapshot.configuration;
-  const path = snapshot.configuration.snapshot?.path ?? '';
-  const description = await readDescription(services, snapshot);
-  const { state } = snapshot;
-  const isChanged = state.kind === 'connected' && state.snapshot?.change !== undefined;
-  return { subject: { name, path, isChanged }, description };
+  return chooseSnapshot(services, target, snapshotStatusCapability.title);
 }
 
 /** Reads a complete snapshot file, with progress. */
-export async function readDescription(services: SnapshotServices, snapshot: Connection): Promise<SnapshotDescription> {
-  const databasePath = await databaseOf(services, snapshot);
-  const title = l10n.t("Reading all of '{0}'", shortened(snapshot.configuration.name));
-  return withCancellableProgress(title, undefined, async (report, signal): Promise<SnapshotDescription> => {
-    const { describeSnapshot } = await loadSnapshot();
-    const onProgress = (share: number) => report({ share, step: l10n.t('Checking…') });
-    return describeSnapshot(databasePath, { signal, onProgress });
-  });
+export async function readStatus(services: SnapshotServices, snapshot: Connection): Promise<Status> {
+  const { configuration, state } = snapshot;
+  const isChanged = state.kind === 'connected' && state.snapshot?.change !== undefined;
+  const source = { configuration, databasePath: await databaseOf(services, snapshot), isChanged };
+  const title = l10n.t("Reading all of '{0}'", shortened(configuration.name));
+  return withCancellableProgress(title, undefined, (report, signal) =>
+    snapshotStatusCapability.run(
+      source,
+      {},
+      { signal, progress: share => report({ share, step: l10n.t('Checking…') }) },
+    ),
+  );
 }
 
 /**

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { keyText } from '../../core/keyspace/keyText';
-import { againAction } from '../../report/againAction';
 import { nameText, shortened } from '../../report/messageText';
 import { textLanguage } from '../../report/numberText';
+import { againAction } from '../../report/reportActions';
 import { prose, type ReportFinding, type ReportView } from '../../report/reportView';
 import { dateTimeText } from '../../report/timeText';
 import type { LogCopy } from './logCopy';

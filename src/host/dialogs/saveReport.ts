@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import type { Capability } from '../../capabilities/capability';
 import type { ReportView } from '../../report/reportView';
 import { htmlOfReport } from '../../report/writers/reportHtml';
 import { markdownOfReport } from '../../report/writers/reportMarkdown';
@@ -39,4 +40,19 @@ export async function saveReport(
   ];
   const chosen = await showQuickPick(formats, { title, placeHolder: l10n.t('Choose a format') });
   return chosen !== undefined && saveText({ title, name, ending: chosen.ending, format: chosen.label }, chosen.write);
+}
+
+/** Like {@link saveReport}, for the result of a capability, in all of its formats. */
+export function saveResult<Result>(
+  question: { readonly title: string; readonly name: string },
+  { report, formats = [] }: Pick<Capability<never, never, Result>, 'report' | 'formats'>,
+  result: Result,
+): Promise<boolean> {
+  const others = formats.map(({ ending, description, write }) => ({
+    label: ending.toUpperCase(),
+    description,
+    ending,
+    write: () => write(result),
+  }));
+  return saveReport(question, () => report(result), others);
 }

@@ -6,6 +6,13 @@ import { repositoryRoot } from '../../support/repositoryRoot';
 const base = ['src/core/base'];
 const sources = [...base, 'src/core/keyspace', 'src/core/kubernetes'];
 const judges = [...sources, 'src/core/etcd', 'src/core/snapshot'];
+const belowHost = ['src/core', 'src/report', 'src/capabilities', 'src/protocol'];
+/** A page has neither Node nor the translations of `@vscode/l10n`. */
+const forPages = [
+  'src/protocol',
+  'src/core/base/shape',
+  ...['auditView', 'quantityText', 'reportView', 'timeText', 'verdict'].map(name => `src/report/${name}`),
+];
 
 /** What the files of a folder may import besides those of the same folder. Of several that match, the longest counts. */
 const mayImport: Readonly<Record<string, readonly string[]>> = {
@@ -19,15 +26,17 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   'src/core/health': judges,
   'src/core/inspection': [...judges, 'src/core/encryption', 'src/core/health'],
   'src/core/operations': [...judges, 'src/core/encryption', 'src/core/health'],
-  // Only index.ts, the public API, is here.
+  // Only index.ts, the public API, and lazy.ts are here.
   'src/core': ['src/core'],
-  'src/protocol': ['src/core'],
-  'src/host': ['src/core', 'src/protocol'],
+  'src/report': ['src/core'],
+  'src/capabilities': ['src/core', 'src/report'],
+  'src/protocol': ['src/core', 'src/report'],
+  'src/host': belowHost,
   // Features do not import each other; they share through host.
-  'src/features/*': ['src/core', 'src/protocol', 'src/host'],
+  'src/features/*': [...belowHost, 'src/host'],
   src: ['src'],
-  'media/ui': ['src/protocol'],
-  'media/*': ['src/protocol', 'media/ui'],
+  'media/ui': forPages,
+  'media/*': [...forPages, 'media/ui'],
 };
 
 /** Packages that have one place in the code, so that one folder changes when they do. */
@@ -87,6 +96,14 @@ describe('the imports', () => {
       return to !== undefined && ![folder, ...rulesFor(folder)].some(permitted => isIn(to, permitted));
     });
     assert.deepEqual(wrong.map(described), []);
+  });
+
+  it('reach features only from the files that put the extension together', () => {
+    const importers = imports.filter(({ from, to = '' }) => isIn(to, 'src/features') && !isIn(from, 'src/features'));
+    assert.deepEqual([...new Set(importers.map(({ from }) => from))].sort(), [
+      'src/earlierWindows.ts',
+      'src/extension.ts',
+    ]);
   });
 
   it('keep each package in its place', () => {

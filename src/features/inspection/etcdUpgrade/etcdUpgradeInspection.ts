@@ -2,91 +2,55 @@ import { basename, join } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import {
-  type EtcdUpgradeCheck,
-  etcdUpgradeActions,
-  etcdUpgradeView,
-} from '../../../capabilities/etcdUpgrade/etcdUpgradeView';
-import { memberPods } from '../../../capabilities/etcdUpgrade/memberPods';
+  type Check,
+  checked,
+  checkMembers,
+  etcdUpgradeCapability,
+} from '../../../capabilities/etcdUpgrade/etcdUpgradeCapability';
+import { etcdUpgradeActions } from '../../../capabilities/etcdUpgrade/etcdUpgradeView';
 import { EtcdscopeError, hasCode } from '../../../core/base/errors';
 import { readRegularFile } from '../../../core/base/regularFile';
 import type { ClusterFacts } from '../../../core/health';
-import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
 import { loadHealth, loadOperations } from '../../../core/lazy';
 import type { MemberConfiguration, MemberRecords } from '../../../core/operations';
 import { liveStore } from '../../../host/connections/liveStore';
 import { temporaryFolder } from '../../../host/connections/snapshot/temporaryFolder';
 import { showInformationMessage, showQuickPick } from '../../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../../host/dialogs/progress';
-import { saveReport } from '../../../host/dialogs/saveReport';
 import { commandOfAction } from '../../../host/ids';
 import type { Services } from '../../../host/services';
 import { shortened } from '../../../report/messageText';
-import { textLanguage } from '../../../report/numberText';
-import { dateTimeText } from '../../../report/timeText';
 import type { InspectionKind } from '../inspectionTabs';
-
-/** A check with everything that it was made from, so that more can be added. */
-interface Check extends EtcdUpgradeCheck {
-  readonly facts: ClusterFacts;
-  readonly configurations: readonly MemberConfiguration[];
-  readonly records: readonly MemberRecords[];
-}
 
 /** Bytes. A manifest has a few thousand. */
 const maxFile = 1024 * 1024;
 
 /** Asks for a release of etcd, and shows what would go wrong if the members changed to it. */
 export function etcdUpgradeInspection(services: Services): InspectionKind<Check> {
-  const title = l10n.t('Check etcd Upgrade');
   return {
     panel: 'etcdUpgrade',
     icon: 'versions',
-    title,
+    capability: etcdUpgradeCapability,
     tabTitle: name => l10n.t('etcd Upgrade: {0}', name),
-    isLiveOnly: true,
+    exported: { title: l10n.t('Export the Upgrade Check'), suffix: 'etcd-upgrade' },
     inspect: async ({ configuration, reader }) => {
       const facts = await membersOf(services, configuration.id, configuration.name);
-      const to = await chooseTarget(`${title}: ${shortened(configuration.name)}`, facts);
-      if (to === undefined) {
-        return undefined;
-      }
-      const { conditionOf } = await loadHealth();
-      // Without a quorum, the keys cannot be read.
-      const configurations = conditionOf(facts).outage
-        ? []
-        : await memberPods(reader, (await findRegistries(reader)).found);
-      return checked({ configuration, facts, to, configurations, records: [] });
+      const to = await chooseTarget(`${etcdUpgradeCapability.title}: ${shortened(configuration.name)}`, facts);
+      return to === undefined ? undefined : checkMembers(reader, { configuration, facts, to });
     },
-    view: check => etcdUpgradeView(check),
     act: async (action, { content }) => {
       const { facts, report, configuration, configurations, records } = content;
       const known = { configuration, facts, to: report.to, configurations, records };
-      if (action === etcdUpgradeActions.export) {
-        const question = { title: l10n.t('Export the Upgrade Check'), name: `${configuration.name}-etcd-upgrade` };
-        await saveReport(question, () => etcdUpgradeView(content));
-      } else if (action === etcdUpgradeActions.flags) {
+      if (action === etcdUpgradeActions.flags) {
         const files = await chosenFiles();
         return files.length > 0 ? checked({ ...known, configurations: [...configurations, ...files] }) : undefined;
-      } else if (action === etcdUpgradeActions.records) {
-        return checked({ ...known, records: await recordsOf(services, configuration.id, configuration.name) });
-      } else {
-        await vscode.commands.executeCommand(commandOfAction(action), { connectionId: configuration.id });
       }
+      if (action === etcdUpgradeActions.records) {
+        return checked({ ...known, records: await recordsOf(services, configuration.id, configuration.name) });
+      }
+      await vscode.commands.executeCommand(commandOfAction(action), { connectionId: configuration.id });
       return undefined;
     },
-  };
-}
-
-type Known = Pick<Check, 'configuration' | 'facts' | 'configurations' | 'records'> & { readonly to: string };
-
-async function checked({ to, ...known }: Known): Promise<Check> {
-  const [{ checkEtcdUpgrade }, { advisoriesCheckedOn }] = await Promise.all([loadOperations(), loadHealth()]);
-  const { facts, configurations, records } = known;
-  return {
-    ...known,
-    report: checkEtcdUpgrade(facts, { to, configurations, records }),
-    time: dateTimeText(Date.now(), textLanguage),
-    checkedOn: advisoriesCheckedOn,
   };
 }
 

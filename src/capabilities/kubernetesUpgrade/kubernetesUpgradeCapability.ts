@@ -1,0 +1,64 @@
+import * as l10n from '@vscode/l10n';
+import { bytesFromText } from '../../core/base/bytes';
+import { record, type Shape } from '../../core/base/shape';
+import { findRegistries } from '../../core/health/kubernetes/findRegistries';
+import { loadInspection } from '../../core/lazy';
+import { textLanguage } from '../../report/numberText';
+import { dateTimeText } from '../../report/timeText';
+import { csvFromRows, jsonText } from '../../report/writers/dataFormats';
+import { type Capability, readOptions } from '../capability';
+import { nodeRelease } from './nodeRelease';
+import type { UpgradeCheck } from './upgradeConcerns';
+import { upgradeView } from './upgradeView';
+
+/** Such as `1.37`. */
+const minorRelease: Shape<string> = (value): value is string => typeof value === 'string' && /^1\.\d{1,3}$/.test(value);
+
+export const kubernetesUpgradeCapability: Capability<'keyspace', { readonly release: string }, UpgradeCheck> = {
+  name: 'check-kubernetes-upgrade',
+  title: l10n.t('Check Kubernetes Upgrade'),
+  description: l10n.t('Finds the objects that are stored in an API version which a release of Kubernetes cannot read.'),
+  needs: 'keyspace',
+  effect: 'reads',
+  input: record({ release: minorRelease }),
+  run: async ({ configuration: { name }, reader, store, isPartlyReadable }, { release }, context) => {
+    const { found: registries, isComplete } = await findRegistries(reader);
+    const current = await nodeRelease(reader, registries);
+    const { checkedOn, storedVersions } = await loadInspection();
+    const prefixes = registries.map(registry => bytesFromText(`${registry}/`));
+    return {
+      name,
+      stored: await storedVersions(reader, { ...readOptions(context), release, prefixes }),
+      checkedOn,
+      time: dateTimeText(Date.now(), textLanguage),
+      isPartial: isPartlyReadable?.() === true,
+      hasOtherRegistries: !isComplete,
+      isCurrent: store !== undefined,
+      ...(current !== undefined && { current }),
+    };
+  },
+  report: upgradeView,
+  formats: [
+    {
+      ending: 'csv',
+      description: l10n.t('a line for each resource and API version'),
+      write: check => csvFromRows(versionRows(check)),
+    },
+    { ending: 'json', description: l10n.t('all API versions, with the first keys of each'), write: jsonText },
+  ],
+};
+
+/** Returns the lines of the CSV file. */
+function versionRows({ stored }: UpgradeCheck): readonly (readonly string[])[] {
+  const rows = stored.resources.flatMap(({ resource, versions, unknown }) => [
+    ...versions.map(({ apiVersion, count, removedIn = '', unreadableIn = '' }) => [
+      resource,
+      apiVersion,
+      String(count),
+      removedIn,
+      unreadableIn,
+    ]),
+    ...(unknown.count > 0 ? [[resource, '', String(unknown.count), '', '']] : []),
+  ]);
+  return [['resource', 'stored as', 'objects', 'no longer served in', 'no longer readable in'], ...rows];
+}
