@@ -118,7 +118,7 @@ describe('a directory that is opened as a folder', function () {
     await page.route(/workspace=.*Untitled/, route => route.fulfill({ status: 302, headers }));
     await openFolder(async () => prepared);
     const row = treeRow(page, 'build output');
-    const unreadable = row.locator('[class*="monaco-decoration-itemBadge"]');
+    const unreadable = row.getByLabel('Unable to resolve');
     await unreadable.or(treeRow(page, 'web')).waitFor();
     await openViewContainer(page, 'etcd');
     assert.match((await treeRow(page, 'Laboratory').textContent()) ?? '', /disconnected/);
