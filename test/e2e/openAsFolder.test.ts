@@ -67,7 +67,7 @@ describe('a directory that is opened as a folder', function () {
     await enterText(page, '');
     await panelPage(page).getByRole('button', { name: 'Show Deleted Keys' }).waitFor();
     await expandRow(treeRow(page, 'Laboratory'));
-    await treeRow(page, 'No keys yet').waitFor();
+    await treeRow(page, 'No keys').waitFor();
     assert.ok((await contextMenuTitles(treeRow(page, 'Laboratory'))).includes('Recover Deleted Keys…'));
   });
 
