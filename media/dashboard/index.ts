@@ -26,9 +26,9 @@ class Heading {
         element(
           'div',
           { class: 'toolbar' },
-          button({ label: l10n.t('Run Health Check'), onClick: () => host.tell('checkHealth') }),
-          button({ label: l10n.t('Status as JSON'), onClick: () => host.tell('openStatus') }),
-          button({ label: l10n.t('Refresh Now'), isPrimary: true, onClick: () => host.tell('refresh') }),
+          button({ label: l10n.t('Run Health Check'), onClick: () => host.post('checkHealth') }),
+          button({ label: l10n.t('Status as JSON'), onClick: () => host.post('openStatus') }),
+          button({ label: l10n.t('Refresh Now'), isPrimary: true, onClick: () => host.post('refresh') }),
         ),
       ),
       this.notes.element,
@@ -68,10 +68,10 @@ const page = openPage<typeof dashboard, ChartLayout>({
 const { host } = page;
 
 const heading = new Heading();
-const quorum = new Quorum(remedy => host.tell(remedy));
+const quorum = new Quorum(remedy => host.post(remedy));
 const tiles = new Tiles();
 const members = new Members(key => {
-  host.tell('copyMember', { key });
+  host.post('copyMember', { key });
   spoken.textContent = l10n.t('Copied');
 });
 /** Takes the place of what will appear, so that nothing moves when it does. */
@@ -96,7 +96,7 @@ document
     problem.element,
     spoken,
   );
-host.tell('ready');
+host.post('ready');
 
 function draw(): void {
   try {

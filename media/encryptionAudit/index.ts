@@ -17,8 +17,8 @@ const page = openPage<typeof encryptionAudit, TableLayout>({
 const { host } = page;
 
 const actions: AuditActions = {
-  copy: command => host.tell('copy', { text: command }),
-  act: action => host.tell('act', { action }),
+  copy: command => host.post('copy', { text: command }),
+  act: action => host.post('act', { action }),
   showInTable: state => objects.showOnly(state),
 };
 const progress = progressLine(l10n.t('Encryption at Rest'));
@@ -26,7 +26,7 @@ const running = element(
   'div',
   { class: 'running' },
   progress.element,
-  button({ label: l10n.t('Stop'), onClick: () => host.tell('stop') }),
+  button({ label: l10n.t('Stop'), onClick: () => host.post('stop') }),
 );
 const header = element('header', { class: 'heading' });
 const report = element('div');
@@ -35,13 +35,13 @@ const objects = createObjects({
   layout: page.state,
   load: (query, signal) => host.request('rows', query, signal),
   keep: page.keep,
-  openKey: id => host.tell('openKey', { id }),
-  showRawBytes: id => host.tell('showRawBytes', { id }),
+  openKey: id => host.post('openKey', { id }),
+  showRawBytes: id => host.post('showRawBytes', { id }),
   onError: problem.show,
 });
 running.hidden = true;
 document.getElementById('root')?.append(header, running, report, objects.element, problem.element, news);
-host.tell('ready');
+host.post('ready');
 
 function show(view: AuditView): void {
   header.replaceChildren(...drawHeading(view));
@@ -58,10 +58,10 @@ function show(view: AuditView): void {
 /** The scope of the audit, and the next actions. */
 function drawHeading(view: AuditView): readonly HTMLElement[] {
   const actions = [
-    { label: l10n.t('Resources…'), onClick: () => host.tell('chooseResources') },
-    { label: l10n.t('Configuration…'), onClick: () => host.tell('chooseConfiguration') },
+    { label: l10n.t('Resources…'), onClick: () => host.post('chooseResources') },
+    { label: l10n.t('Configuration…'), onClick: () => host.post('chooseConfiguration') },
     ...(view.phase === 'done' ? [{ label: l10n.t('Export…'), onClick: exportReport }] : []),
-    { label: l10n.t('Audit Again'), isPrimary: true, onClick: () => host.tell('runAgain') },
+    { label: l10n.t('Audit Again'), isPrimary: true, onClick: () => host.post('runAgain') },
   ];
   return heading({
     title: l10n.t('Encryption at Rest'),

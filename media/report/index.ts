@@ -42,9 +42,9 @@ const header = element('header', { class: 'heading' });
 const content = element('div');
 const news = announcement();
 document.getElementById('root')?.append(header, content, problem.element, news);
-host.tell('ready');
+host.post('ready');
 
-const copy = (text: string) => host.tell('copy', { text });
+const copy = (text: string) => host.post('copy', { text });
 
 function show({ title, facts, notice, verdict, sections, actions }: ReportView): void {
   header.replaceChildren(...heading({ title, facts, buttons: actions.map(actionButton) }));
@@ -58,7 +58,7 @@ function show({ title, facts, notice, verdict, sections, actions }: ReportView):
 }
 
 function actionButton({ id, ...rest }: ReportAction): HTMLElement {
-  return button({ ...rest, onClick: () => host.tell('act', { id }) });
+  return button({ ...rest, onClick: () => host.post('act', { id }) });
 }
 
 function drawSection(view: ReportSection): HTMLElement {
@@ -71,8 +71,8 @@ function drawSection(view: ReportSection): HTMLElement {
     ...(steps ? [element('ol', { class: 'steps' }, ...steps.map(drawStep))] : []),
     ...(findings ? [findingList(findings.map(drawFinding))] : []),
     ...(items ? [drawItems(items)] : []),
-    ...(timeline ? [drawTimeline(timeline, (from, to) => host.tell('select', { from, to }))] : []),
-    ...(treemap ? [new Treemap(treemap, id => host.tell('act', { id })).element] : []),
+    ...(timeline ? [drawTimeline(timeline, (from, to) => host.post('select', { from, to }))] : []),
+    ...(treemap ? [new Treemap(treemap, id => host.post('act', { id })).element] : []),
     ...(table ? [drawTable(table, title)] : []),
     ...commandLines(commands, copy),
   ];
@@ -190,7 +190,7 @@ function drawTable({ head, rows, numbers = [], rowActions = [] }: ReportTable, t
       cell('th', 'row')(name, 0),
       ...values.map((value, index) => cell('td', undefined)(value, index + 1)),
       ...rowActions.slice(row, row + 1).map(({ id, label }) => {
-        const open = iconButton({ label, icon: icon(icons.more), onClick: () => host.tell('act', { id }) });
+        const open = iconButton({ label, icon: icon(icons.more), onClick: () => host.post('act', { id }) });
         return element('td', {}, open);
       }),
     ),

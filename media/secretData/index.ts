@@ -23,7 +23,7 @@ const list = element('ul', { class: 'entries', attributes: { 'aria-label': l10n.
 const rest = element('p', { class: 'muted' });
 const news = announcement();
 document.getElementById('root')?.append(header, problem.element, list, rest, news);
-host.tell('ready');
+host.post('ready');
 
 function show(view: SecretView): void {
   header.replaceChildren(...heading({ title: view.title, facts: view.facts, buttons: [] }));
@@ -48,7 +48,7 @@ function drawEntry(entry: SecretEntryView): HTMLElement {
     label: l10n.t('Copy {0}', name),
     icon: icon(icons.copy),
     onClick: () => {
-      host.tell('copy', { id });
+      host.post('copy', { id });
       news.textContent = l10n.t('{0} copied', name);
     },
   });

@@ -6,7 +6,7 @@ import { type Column, displayOf, menuAttribute, type RowOptions, RowPool } from 
 export type { Column } from './rowPool';
 
 /** The rows on screen: the newest ones, or those starting at a number. */
-export interface Look {
+export interface Viewport {
   readonly from: number;
   readonly limit: number;
   readonly isFollowing: boolean;
@@ -27,7 +27,7 @@ export interface GridOptions<Row, Id extends string> extends RowOptions<Row, Id>
   /** Returns true for a note about the list itself. A list that has only notes counts as empty. */
   readonly isNote?: (row: Row) => boolean;
   /** Requests the rows on screen. */
-  readonly onView: (look: Look) => void;
+  readonly onView: (viewport: Viewport) => void;
   /** Called when a different row becomes the active one, or when none is active. Without it, one row is always active. */
   readonly onSelect?: (row: Row | undefined) => void;
   /** Without it, the grid does not follow new rows. */
@@ -235,7 +235,7 @@ export class Grid<Row extends { readonly id: number }, Id extends string = strin
     return Math.max(1, Math.floor(this.scroller.clientHeight / rowHeight) - 1);
   }
 
-  private get look(): Look {
+  private get viewport(): Viewport {
     const { first, end } = this.known;
     const limit = this.visibleRows + 2 * margin;
     const top = first + Math.floor(this.scroller.scrollTop / rowHeight) - margin;
@@ -261,12 +261,12 @@ export class Grid<Row extends { readonly id: number }, Id extends string = strin
   }
 
   private ask(): void {
-    const { look } = this;
+    const { viewport } = this;
     // While the list follows, the extension knows which rows are on screen.
-    const text = look.isFollowing ? `end ${look.limit}` : `${look.from} ${look.limit}`;
+    const text = viewport.isFollowing ? `end ${viewport.limit}` : `${viewport.from} ${viewport.limit}`;
     if (text !== this.asked) {
       this.asked = text;
-      this.options.onView(look);
+      this.options.onView(viewport);
     }
   }
 
@@ -337,7 +337,7 @@ export class Grid<Row extends { readonly id: number }, Id extends string = strin
 
   private draw(): void {
     const { first, end } = this.known;
-    const { from, limit } = this.look;
+    const { from, limit } = this.viewport;
     const last = Math.min(end, from + limit);
     this.pool.keep(from, last);
     for (let number = from; number < last; number++) {

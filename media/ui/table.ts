@@ -1,4 +1,4 @@
-import { type Column, Grid, type Look } from './grid';
+import { type Column, Grid, type Viewport } from './grid';
 import type { RowAction } from './rowPool';
 
 export interface Sort<Id extends string> {
@@ -47,7 +47,7 @@ export class Table<Row extends { readonly id: number }, Id extends string> {
     this.sort = options.sort;
     this.grid = new Grid<Row, Id>({
       ...options,
-      onView: look => this.request(look),
+      onView: viewport => this.request(viewport),
       onSort: column => this.sortBy(column),
     });
     this.grid.showSort(this.sort.column, this.sort.descending);
@@ -69,7 +69,7 @@ export class Table<Row extends { readonly id: number }, Id extends string> {
     this.reload();
   }
 
-  private request({ from, limit }: Look): void {
+  private request({ from, limit }: Viewport): void {
     if (this.generation > 0 && (from < this.requested.from || from + limit > this.requested.end)) {
       this.load(Math.max(0, from - reserve), limit + 2 * reserve);
     }

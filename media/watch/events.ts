@@ -2,13 +2,13 @@ import type { EventContext, EventView, KeyAction, RowView } from '../../src/prot
 import { quantityText } from '../../src/report/quantityText';
 import { dateTimeText } from '../../src/report/timeText';
 import { element, setCutText, setText } from '../ui/element';
-import { type Column, Grid, type Look } from '../ui/grid';
+import { type Column, Grid, type Viewport } from '../ui/grid';
 import { icons } from '../ui/icons';
 import { l10n, language } from '../ui/l10n';
 import { actionLabels, changeLabels, eventTimeText } from './labels';
 
 export interface EventsOptions {
-  readonly onView: (look: Look) => void;
+  readonly onView: (viewport: Viewport) => void;
   readonly onSelect: (row: RowView | undefined) => void;
   readonly onFollow: (isFollowing: boolean) => void;
   readonly act: (id: number, action: KeyAction) => void;

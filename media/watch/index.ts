@@ -37,25 +37,25 @@ const {
 });
 
 const heading = createHeading({
-  continue: () => host.tell('continue'),
+  continue: () => host.post('continue'),
 });
 const toolbar = createToolbar({
-  filter: filter => host.tell('filter', filter),
-  pause: () => host.tell('pause'),
-  resume: () => host.tell('resume'),
-  clear: () => host.tell('clear'),
-  putKey: () => host.tell('putKey'),
-  exportEvents: () => host.tell('exportEvents'),
+  filter: filter => host.post('filter', filter),
+  pause: () => host.post('pause'),
+  resume: () => host.post('resume'),
+  clear: () => host.post('clear'),
+  putKey: () => host.post('putKey'),
+  exportEvents: () => host.post('exportEvents'),
   follow: () => events.setFollowing(true),
 });
 const events = createEvents({
-  onView: look => {
-    host.tell('look', look);
-    keep({ watch: number, isFollowing: look.isFollowing, from: look.from });
+  onView: viewport => {
+    host.post('viewport', viewport);
+    keep({ watch: number, isFollowing: viewport.isFollowing, from: viewport.from });
   },
   onSelect: row => void select(row),
   onFollow: isFollowing => toolbar.setFollowing(isFollowing),
-  act: (id, action) => host.tell('key', { id, action }),
+  act: (id, action) => host.post('key', { id, action }),
 });
 const pins = element('ul', { class: 'pins', attributes: { 'aria-label': l10n.t('Pinned keys') } });
 const details = element('section', { class: 'details', attributes: { 'aria-label': l10n.t('Event details') } });
@@ -77,7 +77,7 @@ const root = document.getElementById('root');
 root?.append(heading.element, toolbar.element, pins, events.element, details, problem.element, footer);
 toolbar.setFollowing(true);
 showEmptyText();
-host.tell('ready');
+host.post('ready');
 // The list of an earlier window no longer exists, so its row numbers are invalid.
 if (kept?.watch === number && !kept.isFollowing) {
   events.stayAt(kept.from);
@@ -124,20 +124,20 @@ function drawPin({ id, key, count, latest }: PinView): HTMLElement {
       ? iconButton({
           label: l10n.t('Before and After'),
           icon: icon(icons.compare),
-          onClick: () => host.tell('key', { id: latest.id, action: 'compare' }),
+          onClick: () => host.post('key', { id: latest.id, action: 'compare' }),
         })
       : element('span'),
     iconButton({
       label: l10n.t('Unpin'),
       icon: icon(icons.close),
-      onClick: () => host.tell('key', { id, action: 'unpin' }),
+      onClick: () => host.post('key', { id, action: 'unpin' }),
     }),
   );
 }
 
 function take(rows: RowsView): void {
   // Acknowledged first, so that the next rows arrive while these are drawn.
-  host.tell('taken');
+  host.post('taken');
   events.show(rows);
 }
 
@@ -207,7 +207,7 @@ function showDetails(id: number, next: DetailsView | undefined): void {
     return;
   }
   shownDetails = text;
-  const act = (action: KeyAction) => host.tell('key', { id, action });
+  const act = (action: KeyAction) => host.post('key', { id, action });
   const close = () => {
     events.deselect();
     events.focus();

@@ -50,7 +50,7 @@ export class HostClient<C extends Contract> {
     return new Promise((resolve, reject) => {
       const cancel = () => {
         this.pending.delete(id);
-        this.post({ type: 'cancel', id });
+        this.send({ type: 'cancel', id });
         reject(cancelled());
       };
       this.pending.set(id, answer => {
@@ -63,19 +63,19 @@ export class HostClient<C extends Contract> {
         }
       });
       signal?.addEventListener('abort', cancel, { once: true });
-      this.post({ type: 'request', id, name, params });
+      this.send({ type: 'request', id, name, params });
     });
   }
 
   /** Sends an event. Many events have no data. */
-  tell<N extends EventName<C['toHost']>>(
+  post<N extends EventName<C['toHost']>>(
     name: N,
     ...[data]: undefined extends EventData<C['toHost'], N> ? [] : [data: EventData<C['toHost'], N>]
   ): void {
-    this.post({ type: 'event', name, data });
+    this.send({ type: 'event', name, data });
   }
 
-  private post(message: MessageToHost): void {
+  private send(message: MessageToHost): void {
     this.options.port.post(message);
   }
 

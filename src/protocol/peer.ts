@@ -4,7 +4,7 @@ import { type Failure, isMessageToHost, type MessageToHost, type MessageToPanel,
 
 export interface PeerOptions<Out extends ToPanel, In extends ToHost> {
   readonly port: Port;
-  /** Determines the types of {@link Peer.tell}. */
+  /** Determines the types of {@link Peer.post}. */
   readonly sends: Out;
   /** The shapes that messages from the page must have. */
   readonly receives: In;
@@ -30,9 +30,9 @@ export class Peer<Out extends ToPanel, In extends ToHost> implements Disposable 
     this.subscription = options.port.onMessage(message => this.receive(message));
   }
 
-  tell<N extends EventName<Out>>(name: N, data: EventData<Out, N>): void {
+  post<N extends EventName<Out>>(name: N, data: EventData<Out, N>): void {
     if (!this.isDisposed) {
-      this.post({ type: 'event', name, data });
+      this.send({ type: 'event', name, data });
     }
   }
 
@@ -50,7 +50,7 @@ export class Peer<Out extends ToPanel, In extends ToHost> implements Disposable 
     this.reset();
   }
 
-  private post(message: MessageToPanel): void {
+  private send(message: MessageToPanel): void {
     this.options.port.post(message);
   }
 
@@ -67,7 +67,7 @@ export class Peer<Out extends ToPanel, In extends ToHost> implements Disposable 
   }
 
   private async answer({ id, name, params }: Extract<MessageToHost, { type: 'request' }>): Promise<void> {
-    const refuse = (failure: Failure) => this.post({ type: 'failure', id, failure });
+    const refuse = (failure: Failure) => this.send({ type: 'failure', id, failure });
     const { receives, handlers, describe, onDropped } = this.options;
     const request = Object.hasOwn(receives.requests, name) ? receives.requests[name] : undefined;
     if (!request?.params(params)) {
@@ -87,7 +87,7 @@ export class Peer<Out extends ToPanel, In extends ToHost> implements Disposable 
       const handler = handlers.requests[name as RequestName<In>] as (params: unknown, signal: AbortSignal) => unknown;
       const result = await handler(params, controller.signal);
       if (isAwaited()) {
-        this.post({ type: 'result', id, result });
+        this.send({ type: 'result', id, result });
       }
     } catch (error) {
       if (isAwaited()) {

@@ -172,7 +172,7 @@ export const watch = contract({
     events: {
       ready: nothing,
       /** The visible rows: the newest ones, or those from a number on. */
-      look: record({ from: count, limit: count, isFollowing: flag }),
+      viewport: record({ from: count, limit: count, isFollowing: flag }),
       /** The page has received the last rows. The next ones can be sent. */
       taken: nothing,
       filter,

@@ -105,7 +105,7 @@ describe('watching keys', () => {
     await grid().waitFor();
   });
 
-  it('keeps the event in its place that is looked at, and offers a menu on it', async () => {
+  it('keeps the selected event in place, and opens its menu', async () => {
     const { page, screenshot } = workbench();
     const follow = panel().getByRole('button', { name: 'Follow new events' });
     await follow.click();

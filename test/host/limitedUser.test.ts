@@ -111,7 +111,11 @@ describe('a user with limited permissions', function () {
       );
       assert.deepEqual(
         clients.map(({ label, description = '' }) => `${label} ${description}`.trim()),
-        ['worker-7@10.0.3.12 is the leader', '/team/addresses/10.0.3.13 waits, number 1', 'End Its Leadership…'],
+        [
+          'worker-7@10.0.3.12 is the leader',
+          '/team/addresses/10.0.3.13 position 1 in the queue',
+          'End Its Leadership…',
+        ],
       );
       assert.match(dialogs[0]?.message ?? '', /^End the leadership of worker-7@10\.0\.3\.12 in '\/team\/mailer'\?$/);
       assert.equal(await root.get(bytesFromText(leaderKey)), undefined);

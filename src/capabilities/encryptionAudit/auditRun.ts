@@ -49,7 +49,7 @@ export type AuditState =
   | { readonly phase: 'failed'; readonly error: unknown };
 
 /** What an audit requires. Loaded when it starts. */
-export interface AuditMeans {
+export interface AuditInputs {
   readonly reader: KeyspaceReader;
   readonly configuration?: EncryptionConfiguration;
   readonly options: Pick<
@@ -74,7 +74,7 @@ export class AuditRun {
 
   readonly onDidChange = this.changes.event;
 
-  constructor(private readonly fetchMeans: (signal: AbortSignal) => Promise<AuditMeans>) {}
+  constructor(private readonly openInputs: (signal: AbortSignal) => Promise<AuditInputs>) {}
 
   get state(): AuditState {
     return this.current;
@@ -89,10 +89,10 @@ export class AuditRun {
     const { signal } = this.controller;
     const startedAt = new Date();
     const start = performance.now();
-    let means: AuditMeans | undefined;
+    let inputs: AuditInputs | undefined;
     try {
-      means = await this.fetchMeans(signal);
-      const { reader, configuration, options } = means;
+      inputs = await this.openInputs(signal);
+      const { reader, configuration, options } = inputs;
       const { auditEncryption, configurationDigest } = await import('../../core/encryption');
       const isExpected = expectationOf(configuration);
       let plaintextSecrets = prefixes.some(isOfSecrets) ? 0 : undefined;
@@ -115,7 +115,7 @@ export class AuditRun {
       const seconds = (performance.now() - start) / 1000;
       // Only the commands of this finding name the members.
       const isNamed = report.findings.some(({ code }) => code === 'earlierPlaintext');
-      const members = (isNamed && (await means.members?.().catch(() => []))) || [];
+      const members = (isNamed && (await inputs.members?.().catch(() => []))) || [];
       this.rows.markLabelled(unprovenIn(report));
       this.set({
         phase: 'done',
@@ -130,7 +130,7 @@ export class AuditRun {
     } catch (error) {
       this.set(signal.aborted || hasCode(error, 'cancelled') ? { phase: 'cancelled' } : { phase: 'failed', error });
     } finally {
-      await means?.close?.();
+      await inputs?.close?.();
     }
     return this.current;
   }

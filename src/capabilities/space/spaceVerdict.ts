@@ -89,7 +89,7 @@ function durationText(milliseconds: number): string {
     : l10n.t('{count} days', { count: numberText(Math.round(milliseconds / day)) });
 }
 
-/** The share of its parent from which a part stands for all of it. */
+/** If a part has at least this share of its parent, the part is named instead. */
 const nearlyAll = 0.9;
 const most = 0.75;
 /** The share of everything from which a part is worth a headline. */

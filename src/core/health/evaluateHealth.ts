@@ -30,7 +30,7 @@ import type { HealthFacts } from './healthFacts';
 import type { CheckId, HealthCheck, HealthReport } from './healthReport';
 import { type ThresholdChanges, thresholdsWith } from './thresholds';
 
-/** In the order of the report: the most disruptive problems first. */
+/** By group. `checkViews` sorts them for display. */
 const checks: readonly Check[] = [
   quorum,
   endpointHealth,

@@ -132,15 +132,15 @@ class PlanRun {
 
   private async carryOut(planned: PlanStep, index: number): Promise<void> {
     let report: StepReport = { step: planned, startedAt: Date.now() };
-    const tell = (state: PlanEvent['state'], more: Partial<StepReport> = {}) => {
+    const emit = (state: PlanEvent['state'], more: Partial<StepReport> = {}) => {
       const { waitingFor: _over, ...known } = report;
       report = { ...known, ...more };
       this.reports[index] = report;
       this.options.onEvent?.({ index, state, report });
     };
     try {
-      tell('checking');
-      const onWait = (waitingFor: Surprise) => tell('waiting', { waitingFor });
+      emit('checking');
+      const onWait = (waitingFor: Surprise) => emit('waiting', { waitingFor });
       const step = this.withAdded(planned);
       let { facts, condition } = await this.untilReady(step, onWait);
       if (index === 0 && this.options.confirm) {
@@ -152,18 +152,18 @@ class PlanRun {
       }
       if (condition === 'fulfilled') {
         this.expected = { ...this.expected, members: membersAfter(this.expected.members, step, this.added) };
-        tell('ended', { outcome: 'fulfilled', endedAt: Date.now() });
+        emit('ended', { outcome: 'fulfilled', endedAt: Date.now() });
         return;
       }
       await this.checkHistory();
       throwIfAborted(this.options.signal);
       const before = step.kind === 'defragment' ? spaceIn(facts, step.member) : undefined;
-      tell('running', { ...(before?.size !== undefined && { sizeBefore: before.size }) });
+      emit('running', { ...(before?.size !== undefined && { sizeBefore: before.size }) });
       const result = await changeCluster(step, this.progress, { ...this.options, facts, onWait });
       this.added = result.added ?? this.added;
       this.expected = { ...this.expected, members: membersAfter(this.expected.members, step, this.added) };
       const sizeAfter = step.kind === 'defragment' ? await this.sizeOf(step.member, facts) : undefined;
-      tell('waiting', {
+      emit('waiting', {
         outcome: 'done',
         ...(sizeAfter !== undefined && { sizeAfter }),
         ...(step.kind === 'addMember' && this.added !== undefined && { added: this.added }),
@@ -175,14 +175,14 @@ class PlanRun {
         // It is back. Before it is defragmented, it has to remove the revisions, too.
         const late = after.members.filter(({ id }) => result.unconfirmed?.includes(id));
         await compact(step.revision, this.progress, late);
-        tell('waiting', { unconfirmed: [] });
+        emit('waiting', { unconfirmed: [] });
       }
-      tell('ended', { endedAt: Date.now() });
+      emit('ended', { endedAt: Date.now() });
       this.checkResult(step, before, after);
     } catch (error) {
       const isUnknown = isEtcdscopeError(error) && error.facts.outcome === 'unknown';
       const { waitingFor } = report;
-      tell('ended', {
+      emit('ended', {
         outcome: report.outcome ?? (isUnknown ? 'unknown' : 'failed'),
         endedAt: Date.now(),
         ...(waitingFor && { waitingFor }),

@@ -11,7 +11,7 @@ import type { Side } from './comparison';
 import { differenceKinds, type ListedDifference } from './differenceList';
 import type { DifferenceNode, DifferenceTreeNode, DirectoryNode, KindCounts, MoreNode } from './differenceTree';
 
-interface Look {
+interface Appearance {
   /** The letter that git uses. */
   readonly letter: string;
   readonly icon: string;
@@ -21,7 +21,7 @@ interface Look {
 }
 
 /** Differences use the letters, icons and colors that VS Code uses for file changes, which users already know. */
-export const differenceLooks: Readonly<Record<DifferenceKind, Look>> = {
+export const differenceAppearances: Readonly<Record<DifferenceKind, Appearance>> = {
   created: {
     letter: 'A',
     icon: 'diff-added',
@@ -49,7 +49,7 @@ export interface Places {
 }
 
 /** The looks of the differences between two places, of which neither is the older one. */
-const placeLooks: Readonly<Record<DifferenceKind, Look>> = {
+const placeLooks: Readonly<Record<DifferenceKind, Appearance>> = {
   created: {
     letter: 'R',
     // An arrow would look like the buttons that copy.
@@ -57,7 +57,7 @@ const placeLooks: Readonly<Record<DifferenceKind, Look>> = {
     color: 'charts.purple',
     word: () => l10n.t('only on the right side'),
   },
-  changed: { ...differenceLooks.changed, letter: '≠', word: () => l10n.t('different') },
+  changed: { ...differenceAppearances.changed, letter: '≠', word: () => l10n.t('different') },
   deleted: {
     letter: 'L',
     icon: 'layout-sidebar-left',
@@ -69,7 +69,7 @@ const placeLooks: Readonly<Record<DifferenceKind, Look>> = {
 /** Returns what distinguishes the sides of a key, such as "deleted", or "only in staging" for two places. */
 export function kindText(kind: DifferenceKind, places: Places | undefined): string {
   return !places
-    ? differenceLooks[kind].word()
+    ? differenceAppearances[kind].word()
     : kind === 'changed'
       ? placeLooks.changed.word()
       : l10n.t('only in {0}', kind === 'created' ? places.right : places.left);
@@ -110,7 +110,7 @@ export const differenceDecorations: vscode.FileDecorationProvider = {
     if (!kind) {
       return undefined;
     }
-    const { letter, color, word } = (uri.fragment === placesFragment ? placeLooks : differenceLooks)[kind];
+    const { letter, color, word } = (uri.fragment === placesFragment ? placeLooks : differenceAppearances)[kind];
     return new vscode.FileDecoration(letter, word(), new vscode.ThemeColor(color));
   },
 };
@@ -174,7 +174,7 @@ function writingTokens(
 function keyItem(node: DifferenceNode, context: ItemContext): vscode.TreeItem {
   const { isWritable, places, showsDeletion, revisionOn } = context;
   const { kind } = node.difference;
-  const { icon, color } = (places ? placeLooks : differenceLooks)[kind];
+  const { icon, color } = (places ? placeLooks : differenceAppearances)[kind];
   const item = new vscode.TreeItem(shortened(node.name), vscode.TreeItemCollapsibleState.None);
   item.id = `key ${hexFromBytes(node.difference.key)}`;
   item.iconPath = new vscode.ThemeIcon(icon, new vscode.ThemeColor(color));

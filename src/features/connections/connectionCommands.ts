@@ -15,7 +15,7 @@ import { quoted } from '../../host/keys/keyInput';
 import { targetFromUri } from '../../host/keys/keyUri';
 import type { Services } from '../../host/services';
 import { numberText } from '../../report/numberText';
-import { connectAndTell } from './connectAndTell';
+import { connectAndReport } from './connectAndReport';
 import { fieldsOf } from './connectionDraft';
 import { acceptedValue } from './stepSequence';
 
@@ -36,7 +36,7 @@ export async function addConnection(services: ConnectionFeatureServices, given?:
   if (draft !== undefined) {
     const id = await services.connectionSettings.add(draft);
     await vscode.commands.executeCommand(`${views.keyspace}.focus`);
-    await connectAndTell(services, id);
+    await connectAndReport(services, id);
   }
 }
 
@@ -89,7 +89,7 @@ export async function connect(services: Services, target: unknown): Promise<bool
     applies: ({ state }) => state.kind === 'disconnected' || state.kind === 'failed',
     none: l10n.t('Every connection is connected already.'),
   });
-  return connection !== undefined && connectAndTell(services, connection.configuration.id);
+  return connection !== undefined && connectAndReport(services, connection.configuration.id);
 }
 
 /**
@@ -102,7 +102,7 @@ export async function retryConnection(services: Services, target: unknown): Prom
     applies: ({ state }) => state.kind === 'failed',
     none: l10n.t('No connection has failed.'),
   });
-  return connection !== undefined && connectAndTell(services, connection.configuration.id);
+  return connection !== undefined && connectAndReport(services, connection.configuration.id);
 }
 
 export async function disconnect({ connections }: Services, target: unknown): Promise<void> {

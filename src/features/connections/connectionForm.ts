@@ -8,7 +8,7 @@ import { showWarningMessage } from '../../host/dialogs/dialogs';
 import { askEndpoints } from './askEndpoints';
 import { askPolicy } from './askPolicy';
 import { askCertificates, describeTls, isHalfPair } from './certificatesForm';
-import { connectAndTell } from './connectAndTell';
+import { connectAndReport } from './connectAndReport';
 import type { ConnectionFeatureServices } from './connectionCommands';
 import { type ConnectionDraft, fieldsOf } from './connectionDraft';
 import { askColor, askDelimiter, askLabel, askName, askUsername } from './connectionFields';
@@ -249,6 +249,6 @@ export async function editConnection(
   const wasIdle = services.connections.find(id)?.state.kind === 'disconnected';
   await services.connectionSettings.update(id, { ...emptyDraft, ...after });
   if (!wasIdle) {
-    await connectAndTell(services, id);
+    await connectAndReport(services, id);
   }
 }

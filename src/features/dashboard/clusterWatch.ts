@@ -13,7 +13,7 @@ export interface ClusterWatchOptions {
   /**
    * Checks all members, and calls `onMember` for each as soon as it has answered. A brief check omits what takes the most time.
    */
-  readonly collect: (look: Look) => Promise<ClusterFacts>;
+  readonly collect: (sample: Sample) => Promise<ClusterFacts>;
   readonly intervalMilliseconds: () => number;
   /** Returns the generation of the connection, see `Connection.generation`. */
   readonly generation?: () => number | undefined;
@@ -21,7 +21,7 @@ export interface ClusterWatchOptions {
   readonly memory?: ClusterMemory;
 }
 
-export interface Look {
+export interface Sample {
   readonly isBrief: boolean;
   readonly signal: AbortSignal;
   readonly onMember: (member: MemberFacts) => void;

@@ -20,7 +20,7 @@ import { errorSentence } from '../../report/errors/errorSentences';
 import { shortened } from '../../report/messageText';
 import { textLanguage } from '../../report/numberText';
 import type { ClusterMemory } from './clusterMemory';
-import { ClusterWatch, type Look } from './clusterWatch';
+import { ClusterWatch, type Sample } from './clusterWatch';
 import { type ClusterView, clusterView } from './dashboardView';
 import type { StatusDocuments } from './statusDocuments';
 import { memberText, statusJson } from './statusJson';
@@ -62,7 +62,7 @@ export class DashboardPanel implements Disposable {
     this.mayConnect = restoredTab === undefined;
     this.watch = this.disposables.add(
       new ClusterWatch({
-        collect: look => this.collect(look),
+        collect: sample => this.collect(sample),
         intervalMilliseconds: () => dashboardIntervalSeconds() * 1000,
         generation: () => this.generation,
         memory: lasting.memory,
@@ -128,9 +128,9 @@ export class DashboardPanel implements Disposable {
     return this.services.connections.find(this.connectionId)?.generation;
   }
 
-  private async collect(look: Look): Promise<ClusterFacts> {
+  private async collect(sample: Sample): Promise<ClusterFacts> {
     const [{ collectMembers }, store] = await Promise.all([loadHealth(), this.store()]);
-    return collectMembers(store, { ...look, isLinearizableEnough: true, isCompared: true, deadlineMilliseconds });
+    return collectMembers(store, { ...sample, isLinearizableEnough: true, isCompared: true, deadlineMilliseconds });
   }
 
   /**
@@ -172,7 +172,7 @@ export class DashboardPanel implements Disposable {
     // The history that is sent below contains them.
     this.unsent = [];
     this.show();
-    this.panel.tell('history', this.watch.history.view);
+    this.panel.post('history', this.watch.history.view);
   }
 
   private planSample(sample: SampleView): void {
@@ -195,9 +195,9 @@ export class DashboardPanel implements Disposable {
       isWritable: this.services.connections.find(this.connectionId)?.configuration.readOnly !== true,
       ...this.clusterView(),
     };
-    this.panel.tell('view', this.lastView);
+    this.panel.post('view', this.lastView);
     for (const sample of this.unsent) {
-      this.panel.tell('sample', sample);
+      this.panel.post('sample', sample);
     }
     this.unsent = [];
   }

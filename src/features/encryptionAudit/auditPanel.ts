@@ -19,7 +19,7 @@ import { etcdctlCommand } from '../../report/etcdctlCommand';
 import { numberText, textLanguage } from '../../report/numberText';
 import { dateTimeText } from '../../report/timeText';
 import { authorOfReport } from '../../report/writers/reportAuthor';
-import { auditMeans, chooseConfiguration } from './chooseConfiguration';
+import { auditInputs, chooseConfiguration } from './chooseConfiguration';
 import { chooseResources } from './chooseResources';
 import { exportReport } from './exportReport';
 import { earlierVerdict, keptAudit } from './keptAudit';
@@ -98,14 +98,14 @@ export class AuditPanel implements Disposable {
     this.run?.stop();
     this.request = request;
     this.previous = this.lastVerdict();
-    const run = new AuditRun(signal => auditMeans(this.services, request, signal));
+    const run = new AuditRun(signal => auditInputs(this.services, request, signal));
     this.run = run;
     run.onDidChange(state => {
       if (run !== this.run) {
         return;
       }
       if (state.phase === 'running') {
-        this.panel.tell('progress', state.progress ?? noProgress);
+        this.panel.post('progress', state.progress ?? noProgress);
       } else {
         this.end();
       }
@@ -145,7 +145,7 @@ export class AuditPanel implements Disposable {
 
   private showAll(): void {
     this.panel.keep();
-    this.panel.tell('view', this.view());
+    this.panel.post('view', this.view());
   }
 
   private view(): AuditView {
@@ -216,7 +216,7 @@ export class AuditPanel implements Disposable {
         await this.start(request);
       }
     };
-    run().catch((error: unknown) => this.tell(error));
+    run().catch((error: unknown) => this.showFailure(error));
   }
 
   private act(action: FindingAction): void {
@@ -292,7 +292,7 @@ export class AuditPanel implements Disposable {
     };
   }
 
-  private tell(error: unknown): void {
+  private showFailure(error: unknown): void {
     this.services.log.error('The encryption audit', error);
     void showErrorMessage(errorSentence(error, this.services.connections));
   }

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { AuditMeans, AuditRequest } from '../../capabilities/encryptionAudit/auditRun';
+import type { AuditInputs, AuditRequest } from '../../capabilities/encryptionAudit/auditRun';
 import { type KeyspaceReader, readerAtRevision } from '../../core/keyspace/keyspaceReader';
 import { askConfigurationFile } from '../../host/atRest/askConfigurationFile';
 import { readConfiguration } from '../../host/atRest/readConfiguration';
@@ -41,11 +41,11 @@ export async function auditedReader(connections: Connections, connectionId: stri
 }
 
 /** Returns what an audit reads: the connection's keys, and the configuration file if one was chosen. */
-export async function auditMeans(
+export async function auditInputs(
   { atRest, connections }: Pick<Services, 'atRest' | 'connections'>,
   { connectionId, configurationFile, registries, includesFiles, logFolder }: AuditRequest,
   signal: AbortSignal,
-): Promise<AuditMeans> {
+): Promise<AuditInputs> {
   const configuration = configurationFile === undefined ? undefined : await readConfiguration(configurationFile);
   const policy = connections.find(connectionId)?.configuration.encryptionPolicy;
   return {

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { AuditMeans } from '../../capabilities/encryptionAudit/auditRun';
+import type { AuditInputs } from '../../capabilities/encryptionAudit/auditRun';
 import { loadOperations, loadSnapshot } from '../../core/lazy';
 import type { Connections } from '../../host/connections/connection';
 import { liveStore } from '../../host/connections/liveStore';
@@ -13,7 +13,7 @@ export async function temporarySnapshot(
   connections: Connections,
   connectionId: string,
   signal: AbortSignal,
-): Promise<Required<Pick<AuditMeans, 'reader' | 'close'>>> {
+): Promise<Required<Pick<AuditInputs, 'reader' | 'close'>>> {
   const store = await liveStore(connections, connectionId);
   const folder = await temporaryFolder();
   try {

@@ -188,7 +188,7 @@ export class HistoryView implements Disposable, vscode.TreeDataProvider<Revision
       await readTimes(await readableReader(connections, connectionId), this.rows, signal);
     } catch (error) {
       if (!hasCode(error, 'cancelled')) {
-        this.services.log.error('Reading what revisions tell', error);
+        this.services.log.error('Reading the details of revisions', error);
       }
     }
     if (!signal.aborted && this.rows.length > 0) {

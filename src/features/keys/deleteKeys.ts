@@ -7,7 +7,7 @@ import { confirmDanger } from '../../host/dialogs/confirmation';
 import { showInformationMessage } from '../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../host/dialogs/progress';
 import { commands } from '../../host/ids';
-import { applyAndTell, maxUndoBytes, undoText } from '../../host/keys/applyAndTell';
+import { applyAndReport, maxUndoBytes, undoText } from '../../host/keys/applyAndReport';
 import { confirmChange } from '../../host/keys/confirmChange';
 import { connectionLine, deleteLabel, kubernetesLine } from '../../host/keys/deletionQuestion';
 import { errorAbout } from '../../host/keys/errorAbout';
@@ -88,7 +88,7 @@ export async function deleteKeys(services: Services, row: unknown, selected: unk
     if (connections.find(connectionId)?.generation !== generation) {
       throw new EtcdscopeError('cluster.replaced', { connectionId });
     }
-    await applyAndTell(services, connectionId, plan, {
+    await applyAndReport(services, connectionId, plan, {
       progress: l10n.t('Deleting keys'),
       done: (keys, all) => l10n.t('Deleted {0} of {1}, such as {2}.', keys, all, quoted(first.key)),
     });

@@ -15,7 +15,7 @@ import { kubernetesLine } from '../../host/keys/deletionQuestion';
 import { errorAbout } from '../../host/keys/errorAbout';
 import { keyFromInput, quoted } from '../../host/keys/keyInput';
 import { isPrefixTarget, type KeyTarget, type PrefixTarget } from '../../host/keys/keyTarget';
-import { type ChangedCopies, confirmMove, moveAndTell } from '../../host/keys/moving';
+import { type ChangedCopies, confirmMove, moveAndReport } from '../../host/keys/moving';
 import { rangeOfRow } from '../../host/keys/selectedRows';
 import { unsavedKey } from '../../host/keys/unsavedKey';
 import type { Services } from '../../host/services';
@@ -117,7 +117,7 @@ export async function askAndMove(
     throw new EtcdscopeError('cluster.replaced', { connectionId });
   }
   const { moved } = await followKeys(connectionId, request, () =>
-    moveAndTell(services, connectionId, request, count, changed),
+    moveAndReport(services, connectionId, request, count, changed),
   );
   if (moved > 0) {
     const renamed = isPrefix ? { connectionId, prefix: to } : { connectionId, key: to };

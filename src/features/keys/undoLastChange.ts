@@ -118,11 +118,11 @@ export async function undoLastChange(services: Services, given: unknown): Promis
     }
   }
   log.info(`Undid revision ${revision} on ${connectionId}: ${result.restored} keys, ${result.conflicts} conflicts`);
-  const tell = isWhole ? showInformationMessage : showWarningMessage;
+  const show = isWhole ? showInformationMessage : showWarningMessage;
   const reason = result.reason && errorSentence(result.reason, connections);
   const replaced = (write.applied ?? []).flatMap(({ change: { key, value } }) => (value ? [{ key, value }] : []));
   const note = result.restored > 0 ? await recoveryNote(replaced) : undefined;
-  void tell([...sentencesOf(result, write, isWhole), note, reason].filter(Boolean).join(' '));
+  void show([...sentencesOf(result, write, isWhole), note, reason].filter(Boolean).join(' '));
 }
 
 /**

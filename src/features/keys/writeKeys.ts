@@ -12,7 +12,7 @@ import { requireWritable } from '../../host/connections/writePermissions';
 import { showInformationMessage, showWarningMessage } from '../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../host/dialogs/progress';
 import { showPreview } from '../../host/dialogs/showPreview';
-import { applyAndTell, undoText } from '../../host/keys/applyAndTell';
+import { applyAndReport, undoText } from '../../host/keys/applyAndReport';
 import { confirmChange } from '../../host/keys/confirmChange';
 import { connectionLine, kubernetesLine } from '../../host/keys/deletionQuestion';
 import { errorAbout } from '../../host/keys/errorAbout';
@@ -104,7 +104,7 @@ async function askAndWrite(
   if (connections.find(connectionId)?.generation !== generation) {
     throw new EtcdscopeError('cluster.replaced', { connectionId });
   }
-  await applyAndTell(services, connectionId, plan, texts);
+  await applyAndReport(services, connectionId, plan, texts);
 }
 
 function omittedNotes({ recreated, ownerless, emptied }: ReturningChanges<unknown>) {

@@ -177,7 +177,7 @@ export class KeyspaceView implements Disposable {
   }
 
   /** Reveals a target as {@link reveal} does, and informs the user if it was not found. */
-  async revealAndTell(target: ConnectionTarget, options?: RevealOptions): Promise<void> {
+  async revealAndReport(target: ConnectionTarget, options?: RevealOptions): Promise<void> {
     const outcome = await this.reveal(target, options);
     const row = rowTargetOf(target);
     const text = row && shortened(keyText(row.bytes));

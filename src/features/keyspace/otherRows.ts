@@ -6,7 +6,7 @@ import type { ConnectionTree, LoadedLevel } from './connectionTree';
 import type { ActionNode, ParentNode, TreeNode } from './treeNode';
 
 /** Actions for a cluster that cannot be reached, and for a file that cannot be read. */
-const waysOut = {
+const recoveryActions = {
   cluster: ['retry', 'showLog', 'edit'],
   snapshot: ['retry', 'openAnother', 'close'],
 } as const satisfies Record<string, readonly ActionNode['action'][]>;
@@ -61,7 +61,7 @@ function failureRows(
   { configuration }: Connection,
 ): readonly TreeNode[] {
   const { connectionId } = parent;
-  const actions = configuration.snapshot ? waysOut.snapshot : waysOut.cluster;
+  const actions = configuration.snapshot ? recoveryActions.snapshot : recoveryActions.cluster;
   return [
     { kind: 'problem', connectionId, parent, error },
     ...actions.map((action): ActionNode => ({ kind: 'action', connectionId, parent, action })),

@@ -23,14 +23,14 @@ export class PlainKeyspaces implements Disposable {
     private readonly options: PlainKeyspacesOptions,
   ) {
     this.disposables.add(connections.onDidChangeState(connection => void this.look(connection)));
-    this.disposables.add(connections.onDidChangeList(() => this.tell()));
+    this.disposables.add(connections.onDidChangeList(() => this.publish()));
   }
 
   dispose(): void {
     this.disposables.dispose();
   }
 
-  private tell(): void {
+  private publish(): void {
     const { all } = this.connections;
     this.options.changed(all.length > 0 && all.every(connection => this.isPlain(connection)));
   }
@@ -55,7 +55,7 @@ export class PlainKeyspaces implements Disposable {
         this.options.logProblem(error);
       }
     }
-    this.tell();
+    this.publish();
     if (wasFound !== this.found.has(id)) {
       this.options.changedOne(id);
     }

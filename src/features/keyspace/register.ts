@@ -87,7 +87,7 @@ export function register(services: Services): Disposable {
   add(commands.revealInTree, (target, options) => {
     const key = revealTargetOf(target);
     return key
-      ? view.revealAndTell(key, { preserveFocus: isRecord(options) && options.preserveFocus === true })
+      ? view.revealAndReport(key, { preserveFocus: isRecord(options) && options.preserveFocus === true })
       : void showInformationMessage(l10n.t('Open a key to reveal it in the etcd view.'));
   });
   add(commands.deleteSelected, async () => (await rowKeys()).deleteFocusedRow(view, services));

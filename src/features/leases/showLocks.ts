@@ -130,7 +130,7 @@ async function showClients(services: Services, cluster: LiveCluster, held: HeldL
     const detail = clientDetail(client);
     return {
       label: clientText(client),
-      description: index === 0 ? holds : l10n.t('waits, number {0}', numberText(index)),
+      description: index === 0 ? holds : l10n.t('position {0} in the queue', numberText(index)),
       ...(detail !== '' && { detail }),
       key: client.keyValue.key,
     };

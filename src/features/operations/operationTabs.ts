@@ -237,10 +237,10 @@ export class OperationTabs<P extends Plan> implements Disposable {
       return;
     }
     const { title, verdict } = this.operation.view(this.states.get(connectionId), wordsFor(name));
-    const tell = verdict.level === 'good' ? showInformationMessage : showWarningMessage;
+    const showMessage = verdict.level === 'good' ? showInformationMessage : showWarningMessage;
     const show = l10n.t('Show Result');
     const text = l10n.t("{0} in '{1}': {2}", title, shortened(name), verdict.sentence);
-    if ((await tell(text, show)) === show) {
+    if ((await showMessage(text, show)) === show) {
       this.show({ id: connectionId, name });
     }
   }

@@ -38,7 +38,7 @@ const figuresInterval = 1000;
 const maxValueBytes = 64 * 1024 * 1024;
 
 /** The part of the list that is visible on the page. */
-interface Look {
+interface Viewport {
   readonly from: number;
   readonly limit: number;
   readonly isFollowing: boolean;
@@ -54,7 +54,7 @@ export class WatchPanel implements Disposable {
   private ticks: NodeJS.Timeout | undefined;
   private tools: RowTools | undefined;
   private entryRows: EntryRows | undefined;
-  private look: Look = { from: 0, limit: 0, isFollowing: true };
+  private viewport: Viewport = { from: 0, limit: 0, isFollowing: true };
   private shownKind: RunState['kind'] = 'starting';
   private shownView = '';
   /** False until the user asks a restored watch to continue. */
@@ -95,8 +95,8 @@ export class WatchPanel implements Disposable {
           },
           events: {
             ready: () => this.begin(),
-            look: look => {
-              this.look = { ...look, limit: Math.min(look.limit, maxRows) };
+            viewport: viewport => {
+              this.viewport = { ...viewport, limit: Math.min(viewport.limit, maxRows) };
               this.askForRows();
             },
             taken: () => this.batches.taken(),
@@ -274,14 +274,16 @@ export class WatchPanel implements Disposable {
 
   /** Sends the rows on screen. Returns false if there is no page. */
   private showRows(): boolean {
-    const { model, look } = this;
+    const { model, viewport } = this;
     if (this.ticks === undefined || !this.entryRows) {
       return false;
     }
     const { first, end, generation } = model;
-    const from = look.isFollowing ? Math.max(first, end - look.limit) : Math.max(first, Math.min(look.from, end));
-    const { rows, isComplete } = this.entryRows.rows(model.rows(from, from + look.limit));
-    this.panel.tell('rows', { generation, first, end, from, rows });
+    const from = viewport.isFollowing
+      ? Math.max(first, end - viewport.limit)
+      : Math.max(first, Math.min(viewport.from, end));
+    const { rows, isComplete } = this.entryRows.rows(model.rows(from, from + viewport.limit));
+    this.panel.post('rows', { generation, first, end, from, rows });
     if (!isComplete) {
       this.batches.ask();
     }
@@ -295,7 +297,7 @@ export class WatchPanel implements Disposable {
   }
 
   private showFigures(): void {
-    this.panel.tell('figures', this.model.figures(Date.now()));
+    this.panel.post('figures', this.model.figures(Date.now()));
   }
 
   /** Sends the view. With `isNeeded: false`, only if it has changed. */
@@ -305,7 +307,7 @@ export class WatchPanel implements Disposable {
     const text = JSON.stringify(view);
     if (isNeeded || text !== this.shownView) {
       this.shownView = text;
-      this.panel.tell('view', view);
+      this.panel.post('view', view);
     }
   }
 

@@ -46,7 +46,7 @@ export async function deleteObjects(
   }
   const title = l10n.t('Deleting {0}…', keysText(sample.count));
   let { revision } = sample;
-  const report = await withCancellableProgress(title, undefined, async (tell, signal) => {
+  const report = await withCancellableProgress(title, undefined, async (progress, signal) => {
     await checkSample(store, prefix, sample);
     const plan = await planDeletion(store, [prefix], { maxKeys, maxValueBytes: 0 }, { signal });
     const keys = plan?.changes.flatMap(({ before }) => before ?? []);
@@ -55,7 +55,7 @@ export async function deleteObjects(
     }
     // What other clients have deleted until now must not return with Undo.
     revision = store.history.known?.revision ?? revision;
-    const onProgress = (done: number) => tell({ share: done / Math.max(1, keys?.length ?? 0) });
+    const onProgress = (done: number) => progress({ share: done / Math.max(1, keys?.length ?? 0) });
     return (
       plan &&
       journaled(store, { connectionId, task: title, keys: keys ?? [] }, () =>

@@ -100,7 +100,7 @@ export async function confirmMove(
  * @param count the number of keys that the user has confirmed.
  * @throws {EtcdscopeError} whatever the store throws before anything is written. Later errors are in the report.
  */
-export async function moveAndTell(
+export async function moveAndReport(
   services: Services,
   connectionId: string,
   request: MoveRequest,

@@ -83,9 +83,9 @@ export class Panel<C extends Contract> implements Disposable {
   }
 
   /** Sends an event to the page if it is ready. A new page receives the complete state instead. */
-  tell<N extends EventName<C['toPanel']>>(name: N, data: EventData<C['toPanel'], N>): void {
+  post<N extends EventName<C['toPanel']>>(name: N, data: EventData<C['toPanel'], N>): void {
     if (this.isReady) {
-      this.peer.tell(name, data);
+      this.peer.post(name, data);
     }
   }
 
@@ -93,7 +93,7 @@ export class Panel<C extends Contract> implements Disposable {
   keep(): void {
     if (this.isReady) {
       // Every contract has this event, but TypeScript does not recognize it in a generic one.
-      (this.peer as unknown as Peer<Contract['toPanel'], Contract['toHost']>).tell('keep', this.options.kept());
+      (this.peer as unknown as Peer<Contract['toPanel'], Contract['toHost']>).post('keep', this.options.kept());
     }
   }
 

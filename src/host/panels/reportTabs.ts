@@ -161,7 +161,7 @@ export class ReportTabs<T> implements Disposable {
   private send(entry: OpenTab<T>): void {
     const view = this.options.view(entry.tab);
     entry.shown = JSON.stringify(view);
-    entry.panel.tell('view', readable(view));
+    entry.panel.post('view', readable(view));
   }
 
   private async act(id: string, tab: ReportTab<T>): Promise<void> {

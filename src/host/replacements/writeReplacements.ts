@@ -8,7 +8,7 @@ import { liveStore } from '../connections/liveStore';
 import { readableReader } from '../connections/shownKeyspace';
 import { showInformationMessage } from '../dialogs/dialogs';
 import { withCancellableProgress } from '../dialogs/progress';
-import { maxUndoBytes, rangeAround } from '../keys/applyAndTell';
+import { maxUndoBytes, rangeAround } from '../keys/applyAndReport';
 import { kubernetesLine } from '../keys/deletionQuestion';
 import { keysText } from '../keys/objectDetailTexts';
 import { groupSentences, type OutcomeGroup } from '../keys/outcomeSentences';

@@ -169,7 +169,7 @@ describe('snapshot files of a real etcd', function () {
     }
   });
 
-  it('tells what a watch from there tells', async () => {
+  it('returns the events that a watch from that revision returns', async () => {
     await writeAwkwardThings(3);
     const path = await saved();
     await withSnapshot(path, async store => {

@@ -103,9 +103,9 @@ describe('the conversation of a panel and its host', () => {
 
   it('carries events both ways, those without content among them', async () => {
     const { panel, host, events } = connect();
-    panel.tell('ready');
-    panel.tell('picked', { names: ['a'] });
-    host.tell('keep', 'b');
+    panel.post('ready');
+    panel.post('picked', { names: ['a'] });
+    host.post('keep', 'b');
     await turn();
     assert.deepEqual(events, ['ready', { names: ['a'] }, 'b']);
   });
@@ -177,10 +177,10 @@ describe('the conversation of a panel and its host', () => {
         throw new Error('broken');
       }
     });
-    panel.tell('ready');
+    panel.post('ready');
     await turn();
     isBroken = false;
-    panel.tell('ready');
+    panel.post('ready');
     await turn();
     assert.equal(errors.length, 1);
     assert.deepEqual(events, ['ready']);

@@ -5,7 +5,7 @@ import { repositoryRoot } from '../../support/repositoryRoot';
 
 /** How code outside `core` changes a cluster, or makes sure that it may. */
 const writer =
-  /\b(connections\.writer|writerOf|leases\.revoke|runPlan|applyAndTell|applyChanges|deleteObjects|carryOutRestoration|moveAndTell)\(/;
+  /\b(connections\.writer|writerOf|leases\.revoke|runPlan|applyAndReport|applyChanges|deleteObjects|carryOutRestoration|moveAndReport)\(/;
 /** `confirmChange`, and what calls it. */
 const question =
   /\b(askAndDelete|askAndMove|askWhatToRestore|confirmChange|confirmKeyDeletion|confirmMove|writeKeys)\(/;

@@ -53,7 +53,7 @@ export async function* watchCluster(
       if (signal?.aborted) {
         return;
       }
-      if (session.goesOnAtOnce(error)) {
+      if (session.canContinueImmediately(error)) {
         continue;
       }
       if (isLearnerRefusal(error) && ++learners < cluster.endpoints.length) {

@@ -112,7 +112,7 @@ export class WatchSession {
   }
 
   /** Processes the error that ended a stream. Returns true if the next stream can start without a delay. */
-  goesOnAtOnce(error: unknown): boolean {
+  canContinueImmediately(error: unknown): boolean {
     const isTooLarge = hasCode(error, 'message.tooLarge') && !this.isFragmented;
     // A connection that breaks before its first large response is complete may break there every time.
     this.isFragmented ||= isTooLarge || this.isBehind;

@@ -192,7 +192,7 @@ class Comparison {
         }
         const isDecided = trusted.before === undefined || compareBytes(keyOf(pair), trusted.before) < 0;
         if (!isDecided || (left && right && hasEqualRevisions(left, right))) {
-          yield* this.tell(pair);
+          yield* this.differencesOf(pair);
         }
       }
     }
@@ -247,11 +247,11 @@ class Comparison {
       ),
     ]);
     for (const index of pairs.keys()) {
-      yield* this.tell([lefts[index], rights[index]]);
+      yield* this.differencesOf([lefts[index], rights[index]]);
     }
   }
 
-  private *tell([left, right]: Pair): Generator<KeyDifference, void> {
+  private *differencesOf([left, right]: Pair): Generator<KeyDifference, void> {
     const difference = differenceOf(left, right);
     if (difference) {
       this.found[difference.kind]++;

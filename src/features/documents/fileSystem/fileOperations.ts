@@ -9,7 +9,7 @@ import { readKey } from '../../../core/keyspace/readKey';
 import { confirmChange } from '../../../host/keys/confirmChange';
 import { confirmKeyDeletion } from '../../../host/keys/deletionQuestion';
 import { quoted } from '../../../host/keys/keyInput';
-import { confirmMove, moveAndTell } from '../../../host/keys/moving';
+import { confirmMove, moveAndReport } from '../../../host/keys/moving';
 import type { Services } from '../../../host/services';
 import { shortened } from '../../../report/messageText';
 import { numberText } from '../../../report/numberText';
@@ -188,7 +188,7 @@ export async function renameFile(services: Services, from: vscode.Uri, to: vscod
   const request = { from: oldKey, to: newKey, isPrefix: !isFile, isCopy: false };
   const isProduction = connections.find(connectionId)?.configuration.production === true;
   const count = isFile && !isProduction ? 1 : await confirmMove(services, connectionId, request);
-  if (count === undefined || (await moveAndTell(services, connectionId, request, count)).moved === 0) {
+  if (count === undefined || (await moveAndReport(services, connectionId, request, count)).moved === 0) {
     throw vscode.FileSystemError.Unavailable(l10n.t('Nothing was moved.'));
   }
 }

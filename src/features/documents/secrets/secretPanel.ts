@@ -172,7 +172,7 @@ export class SecretPanel implements Disposable {
     const view = this.view();
     if (!isDeepStrictEqual(view, this.shown)) {
       this.shown = view;
-      this.panel.tell('view', view);
+      this.panel.post('view', view);
     }
   }
 

@@ -3,17 +3,17 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { EtcdscopeError } from '../../../../src/core/base/errors';
 import type { ClusterFacts, MemberFacts } from '../../../../src/core/health';
 import { ClusterMemory } from '../../../../src/features/dashboard/clusterMemory';
-import { ClusterWatch, type Look } from '../../../../src/features/dashboard/clusterWatch';
+import { ClusterWatch, type Sample } from '../../../../src/features/dashboard/clusterWatch';
 import type { SampleView } from '../../../../src/protocol/dashboard';
 import { answering, clusterOf, metricsAt, statusOf, takenAt, unreachable } from './clusterFacts';
 
 /** A cluster that answers when it is told to. */
 class Rounds {
-  readonly begun: Look[] = [];
+  readonly begun: Sample[] = [];
   private readonly settling: { resolve(facts: ClusterFacts): void; reject(error: unknown): void }[] = [];
 
-  readonly collect = (look: Look): Promise<ClusterFacts> => {
-    this.begun.push(look);
+  readonly collect = (sample: Sample): Promise<ClusterFacts> => {
+    this.begun.push(sample);
     return new Promise((resolve, reject) => this.settling.push({ resolve, reject }));
   };
 

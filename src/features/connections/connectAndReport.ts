@@ -10,7 +10,10 @@ import type { Services } from '../../host/services';
  * Connects, and returns true if the connection is established. An error message offers to correct the connection; the function
  * does not wait for the user's answer. Cancelling shows no message.
  */
-export async function connectAndTell(services: Pick<Services, 'connections'>, connectionId: string): Promise<boolean> {
+export async function connectAndReport(
+  services: Pick<Services, 'connections'>,
+  connectionId: string,
+): Promise<boolean> {
   try {
     await services.connections.connect(connectionId);
     void warnOfOutage(services, { connectionId });
@@ -19,7 +22,7 @@ export async function connectAndTell(services: Pick<Services, 'connections'>, co
     if (!hasCode(error, 'cancelled')) {
       const { failureSentence } = await import('../../report/errors/errorSentences');
       const isSnapshot = services.connections.find(connectionId)?.configuration.snapshot !== undefined;
-      void tell(failureSentence(error, services.connections), { connectionId }, isSnapshot);
+      void showFailure(failureSentence(error, services.connections), { connectionId }, isSnapshot);
     }
     return false;
   }
@@ -40,7 +43,7 @@ async function warnOfOutage({ connections }: Pick<Services, 'connections'>, targ
   }
 }
 
-async function tell(sentence: string, target: ConnectionTarget, isSnapshot: boolean): Promise<void> {
+async function showFailure(sentence: string, target: ConnectionTarget, isSnapshot: boolean): Promise<void> {
   const correct = isSnapshot ? l10n.t('Close File') : l10n.t('Edit Connection…');
   const showLog = l10n.t('Show Log');
   const answer = await showErrorMessage(sentence, correct, showLog);

@@ -28,7 +28,7 @@ export interface ApplyTexts {
  * Carries out a plan that the user has confirmed. Reports what happened to which keys, with a button that undoes it. If the cluster stops
  * answering, a second button continues with the rest of the plan, and one Undo then takes back everything.
  */
-export async function applyAndTell(
+export async function applyAndReport(
   services: Services,
   connectionId: string,
   plan: ChangePlan,
