@@ -1,10 +1,11 @@
 /**
  * Runs every check and suite, or those named, and ends with one line of numbers over all:
  *
- *   npm test [-- [suite…] [--grep pattern] [--pictures] [--times]]
+ *   npm test [-- [suite…] [--grep pattern] [--pictures] [--times] [--update]]
  *
  * A name also stands for all suites that begin with it: `integration`, `host`. With `--pictures`, the suite e2e replaces those in
- * docs/. With `--times`, test/fileSeconds.json is renewed, by which the files are divided among processes.
+ * docs/. With `--times`, test/fileSeconds.json is renewed, by which the files are divided among processes. With `--update`, the
+ * lists that tests compare with are written anew (test/support/goldenFile.ts).
  */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, cpus, tmpdir } from 'node:os';
@@ -143,6 +144,8 @@ function parseArguments(args) {
       grep = args[++index];
     } else if (args[index] === '--pictures') {
       process.env.ETCDSCOPE_PICTURES = '1';
+    } else if (args[index] === '--update') {
+      process.env.ETCDSCOPE_UPDATE = '1';
     } else if (args[index] === '--times') {
       renewsTimes = true;
     } else {

@@ -1,19 +1,16 @@
 /**
  * A verdict covers only what was examined. The functions behind the reports run over every situation with everything that can be missing
- * from their facts. `verdicts.md` lists what they say: `ETCDSCOPE_UPDATE=1` writes it anew.
+ * from their facts. `verdicts.md` lists what they say: `npm test -- unit --update` renews it.
  */
 import assert from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import type { ReportView } from '../../../../src/report/reportView';
 import { goodIfSeen } from '../../../../src/report/verdict';
-import { repositoryRoot } from '../../../support/repositoryRoot';
+import { assertGolden } from '../../../support/goldenFile';
 import * as clusterSubjects from './clusterSubjects';
 import * as keySubjects from './keySubjects';
 import type { Subject } from './subject';
 
 const subjects: readonly Subject[] = [...Object.values(clusterSubjects), ...Object.values(keySubjects)];
-const table = join(repositoryRoot, 'test/unit/features/verdicts/verdicts.md');
 
 const everythingSeen: ReadonlySet<string> = new Set();
 
@@ -81,9 +78,6 @@ describe('a verdict', function () {
       parts.push(await rowsOf(subject));
     }
     const text = `# What each verdict has seen\n\nMade by \`verdicts.test.ts\`.\n\n${parts.join('\n\n')}\n`;
-    if (process.env.ETCDSCOPE_UPDATE) {
-      writeFileSync(table, text);
-    }
-    assert.equal(text, readFileSync(table, 'utf8'));
+    assertGolden('test/unit/features/verdicts/verdicts.md', text);
   });
 });
