@@ -9,7 +9,7 @@ import type { RunningEtcd } from '../support/etcd';
 import { repositoryRoot } from '../support/repositoryRoot';
 import { waitForEditorText } from './support/editor';
 import { acceptInput, enterText, quickInput, runCommand } from './support/quickInput';
-import { expandRow, openViewContainer, treeRow } from './support/tree';
+import { expandRow, openRow, openViewContainer, treeRow } from './support/tree';
 import { useWorkbench } from './support/workbench';
 
 const compressed = join(repositoryRoot, 'test/fixtures/kubernetes-a/encryption.yaml.gz');
@@ -49,7 +49,7 @@ describe('reading an encrypted Secret', () => {
     await runCommand(page, 'etcd: Go to Key…');
     await enterText(page, '/registry/secrets/');
     await expandRow(treeRow(page, 'shop'));
-    await treeRow(page, 'cbc2-opaque').click();
+    await openRow(treeRow(page, 'cbc2-opaque'));
     await waitForEditorText(page, 'A value encrypted at rest by aescbc v1');
     await lens('Choose EncryptionConfiguration…').waitFor();
     await status('Encrypted: cbc.key-b').waitFor();
@@ -77,7 +77,7 @@ describe('reading an encrypted Secret', () => {
 
   it('says that a plugin is not there', async () => {
     const { page, screenshot } = workbench();
-    await treeRow(page, 'kms-opaque').click();
+    await openRow(treeRow(page, 'kms-opaque'));
     await waitForEditorText(page, 'The socket /run/kms/lab.sock');
     await lens("Set KMS Plugin 'lab-kms'…").waitFor();
     await screenshot('kms plugin missing');

@@ -6,7 +6,7 @@ import { type RunningEtcd, startEtcd } from '../support/etcd';
 import { editorText, save, typeOver, waitForActiveTab, waitForDirty, waitForEditorText } from './support/editor';
 import { dialog, dialogText, notificationTexts, pressDialogButton, pressNotificationButton } from './support/messages';
 import { acceptInput, enterText, quickInput, runCommand } from './support/quickInput';
-import { chooseFromContextMenu, expandRow, openViewContainer, revealRow, treeRow } from './support/tree';
+import { chooseFromContextMenu, expandRow, openRow, openViewContainer, revealRow, treeRow } from './support/tree';
 import { useWorkbench } from './support/workbench';
 
 const failedSave = (page: Page) =>
@@ -27,7 +27,7 @@ describe('editing keys by hand', function () {
     }
   };
   const openKey = async (name: string) => {
-    await treeRow(workbench().page, name).click();
+    await openRow(treeRow(workbench().page, name));
     await waitForEditorText(workbench().page, /mine/);
   };
 
@@ -189,7 +189,7 @@ describe('editing keys by hand', function () {
 
   it('copies and deletes the selected row by the keyboard, after asking', async () => {
     const { page } = workbench();
-    await treeRow(page, 'longer').click();
+    await openRow(treeRow(page, 'longer'));
     await waitForEditorText(page, /edited/);
     await runCommand(page, 'Focus on Keyspace View');
     await page.keyboard.press('ControlOrMeta+C');
@@ -211,12 +211,12 @@ describe('editing keys by hand', function () {
     // The message about the last deletion can be later than its row.
     await until(async () => (await notificationTexts(page))[0] === "Deleted '/shop/longer'.");
     const messages = await notificationTexts(page);
-    await treeRow(page, 'same').click();
+    await openRow(treeRow(page, 'same'));
     await waitForActiveTab(page, 'same');
     await store.delete(bytesFromText('/shop/same'));
     await chooseFromContextMenu(treeRow(page, 'same'), 'Delete Key…');
     await treeRow(page, 'same').waitFor({ state: 'detached' });
-    await treeRow(page, 'reload').click();
+    await openRow(treeRow(page, 'reload'));
     await waitForEditorText(page, 'them reload');
     await typeOver(page, 'unsaved');
     await store.delete(bytesFromText('/shop/reload'));

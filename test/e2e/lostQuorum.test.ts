@@ -3,7 +3,7 @@ import { openEtcd } from '../../src/core/etcd';
 import { type RunningEtcd, startEtcd } from '../support/etcd';
 import { save, typeOver, waitForEditorText } from './support/editor';
 import { notificationTexts } from './support/messages';
-import { expandRow, openViewContainer, revealRow, treeRow } from './support/tree';
+import { expandRow, openRow, openViewContainer, revealRow, treeRow } from './support/tree';
 import { useWorkbench } from './support/workbench';
 
 describe('a key of a cluster that lost its quorum', function () {
@@ -48,7 +48,7 @@ describe('a key of a cluster that lost its quorum', function () {
 
   it('shows the value of a member, which may be outdated', async () => {
     const { page, screenshot } = workbench();
-    await treeRow(page, 'price').click();
+    await openRow(treeRow(page, 'price'));
     await waitForEditorText(page, '5000');
     await page.locator('.codelens-decoration').getByText('value may be outdated').waitFor();
     await screenshot('value of one member');

@@ -2,7 +2,7 @@ import { bytesFromText } from '../../src/core/base/bytes';
 import { openEtcd } from '../../src/core/etcd';
 import { type RunningEtcd, startEtcd } from '../support/etcd';
 import { waitForEditorText } from './support/editor';
-import { expandRow, openViewContainer, revealRow, treeRow } from './support/tree';
+import { expandRow, openRow, openViewContainer, revealRow, treeRow } from './support/tree';
 import { useWorkbench } from './support/workbench';
 
 describe('an open document whose cluster loses its quorum', function () {
@@ -29,7 +29,7 @@ describe('an open document whose cluster loses its quorum', function () {
     await openViewContainer(page, 'etcd');
     await expandRow(await revealRow(page, ['Shop']));
     await expandRow(treeRow(page, '/shop'));
-    await treeRow(page, 'price').click();
+    await openRow(treeRow(page, 'price'));
     await waitForEditorText(page, '5000');
     await Promise.all(stopped.map(member => member.kill()));
     await lens.waitFor();

@@ -6,7 +6,7 @@ import { startDemoEtcd } from '../support/demo/demoEtcd';
 import type { RunningEtcd } from '../support/etcd';
 import { waitForActiveTab, waitForEditorText } from './support/editor';
 import { enterText, pick, quickInput, runCommand } from './support/quickInput';
-import { expandRow, openViewContainer, treeRow, treeTexts } from './support/tree';
+import { expandRow, openRow, openViewContainer, treeRow, treeTexts } from './support/tree';
 import { useWorkbench } from './support/workbench';
 
 describe('from an empty window to an opened Secret', () => {
@@ -56,7 +56,7 @@ describe('from an empty window to an opened Secret', () => {
     await runCommand(page, 'etcd: Go to Key…');
     await enterText(page, '/registry/secrets/');
     await expandRow(treeRow(page, 'shop'));
-    await treeRow(page, 'plain-opaque').click();
+    await openRow(treeRow(page, 'plain-opaque'));
     await waitForEditorText(page, 'kind: Secret');
     await waitForActiveTab(page, 'plain-opaque');
     await waitForEditorText(page, 'password: UzNjcjN0LXBsYWluIQ==');

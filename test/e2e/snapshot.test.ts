@@ -12,6 +12,7 @@ import { enterText, pick, runCommand } from './support/quickInput';
 import {
   chooseFromContextMenu,
   expandRow,
+  openRow,
   openViewContainer,
   treeRow,
   treeRows,
@@ -97,7 +98,7 @@ describe('a snapshot file without a cluster', () => {
     await runCommand(page, 'etcd: Go to Key…');
     await enterText(page, '/registry/secrets/');
     await expandRow(treeRow(page, 'shop'));
-    await treeRow(page, 'plain-opaque').click();
+    await openRow(treeRow(page, 'plain-opaque'));
     await waitForEditorText(page, 'password: UzNjcjN0LXBsYWluIQ==');
     await pictures('snapshot');
   });

@@ -37,6 +37,29 @@ export async function expandRow(row: Locator): Promise<void> {
   await row.locator('.monaco-tl-twistie:not(.codicon-tree-item-loading)').waitFor();
 }
 
+/** How long a row can take to be selected after a click, and how often a click can miss it. */
+const selectionMilliseconds = 5000;
+const maxClicks = 3;
+
+/**
+ * Opens the key of a row with a click. If the tree is drawn again at that moment, as when the details of its rows arrive, the click can reach
+ * a different row. Then it is repeated, as a person would.
+ */
+export async function openRow(row: Locator): Promise<void> {
+  const selected = row.and(row.page().locator('.selected'));
+  for (let clicks = 1; ; clicks++) {
+    await row.click();
+    try {
+      await selected.waitFor({ timeout: selectionMilliseconds });
+      return;
+    } catch (error) {
+      if (clicks === maxClicks) {
+        throw error;
+      }
+    }
+  }
+}
+
 /** Walks down from a row of the first level, opening each, and gives the last one, which stays as it is. */
 export async function revealRow(page: Page, labels: readonly string[]): Promise<Locator> {
   let row: Locator | undefined;
