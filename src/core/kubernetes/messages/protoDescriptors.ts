@@ -1,6 +1,6 @@
 /**
- * Converts what protobufjs has parsed to descriptors. protobufjs is the only maintained parser of `.proto` files in JavaScript, but it
- * has neither the standard JSON format nor strict checks of values, and its own conversion to descriptors omits the keys of maps.
+ * Converts what protobufjs has parsed to descriptors. @bufbuild/protobuf has the standard JSON format, but no parser of `.proto` files.
+ * It refuses the descriptors that protobufjs 7.6 makes itself, because they name the entry type of a map without its full path.
  */
 import { create, type MessageInitShape, toBinary } from '@bufbuild/protobuf';
 import {

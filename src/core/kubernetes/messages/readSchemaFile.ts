@@ -6,7 +6,7 @@ import { fullPath, readRegularFile, statRegularFile } from '../../base/regularFi
 import { registryOf } from './messageRegistry';
 import type { MessageSchema } from './messageType';
 
-/** Maximum size in bytes of a file with all its imports. Those of Vitess have 0.3 MB together. */
+/** Maximum size in bytes of a file with all its imports. */
 const maxBytes = 8 * 1024 * 1024;
 const maxFiles = 500;
 
