@@ -1,13 +1,14 @@
 /**
  * Measures one part of the product beside its rival in the same run, and prints JSON lines:
  *
- *   npm run bench -- NAME [arguments]
+ *   npm run bench -- NAME [arguments] [--beside FOLDER]
  *
- * NAME is a folder of test/bench, whose index.ts exports `run(arguments)`.
+ * NAME is a folder of test/bench, whose index.ts exports `run(arguments)`. FOLDER is another checkout, after
+ * `npm run build -- --production` in it: benchmarks that use test/support/sideBySide.ts measure it in the same run.
  */
 import { readdirSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { node, runToEnd } from './commands.mjs';
 import { installDependencies, requireNode } from './install.mjs';
@@ -18,6 +19,10 @@ const names = readdirSync(join(root, 'test/bench'), { withFileTypes: true })
   .map(entry => entry.name);
 
 const [name, ...args] = process.argv.slice(2);
+const beside = args.indexOf('--beside');
+if (beside >= 0) {
+  process.env.ETCDSCOPE_BESIDE = resolve(args.splice(beside, 2)[1] ?? '');
+}
 if (!names.includes(name)) {
   console.error(`Name one of these: ${names.join(', ')}.`);
   process.exit(2);

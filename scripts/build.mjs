@@ -32,15 +32,27 @@ const forNode = {
 const unusedByClients =
   /^(@grpc\/proto-loader|\.\/(server|server-credentials|server-interceptors|orca|load-balancer-(outlier-detection|weighted-round-robin)))$/;
 
+/**
+ * gRPC asks of every address whether it is IPv6. Node answers with a regular expression that takes 5 ms to compile (measured with Node 20
+ * and 24), which an address without a colon does not require.
+ */
+const netForGrpc = `
+  const net = require('net');
+  module.exports = { __proto__: net, isIPv6: host => host.includes(':') && net.isIPv6(host) };`;
+
 /** @type {import('esbuild').Plugin} */
 const grpcForClients = {
   name: 'grpc-for-clients',
   setup(build) {
-    build.onResolve({ filter: unusedByClients }, ({ path, importer }) =>
-      /[\\/]@grpc[\\/]grpc-js[\\/]/.test(importer) ? { path, namespace: 'unused' } : undefined,
-    );
+    const replace = (namespace, filter, contents) => {
+      build.onResolve({ filter }, ({ path, importer }) =>
+        /[\\/]@grpc[\\/]grpc-js[\\/]/.test(importer) ? { path, namespace } : undefined,
+      );
+      build.onLoad({ filter: /.*/, namespace }, () => ({ contents }));
+    };
     // gRPC's index calls `setup` of each kind of load balancing.
-    build.onLoad({ filter: /.*/, namespace: 'unused' }, () => ({ contents: 'exports.setup = () => {};' }));
+    replace('unused', unusedByClients, 'exports.setup = () => {};');
+    replace('for-grpc', /^net$/, netForGrpc);
   },
 };
 
@@ -52,6 +64,8 @@ const bundle = {
   // etcd3 and gRPC find their own classes by name.
   keepNames: true,
   plugins: [grpcForClients],
+  // Its main file is a UMD module, which loads its parts in a way that no bundler can follow.
+  alias: { 'jsonc-parser': 'jsonc-parser/lib/esm/main.js' },
 };
 
 const commonJsNames =
@@ -66,6 +80,7 @@ const extension = {
   ...bundle,
   entryPoints: {
     extension: 'src/extension.ts',
+    etcdscope: 'src/etcdscope.ts',
     auditCommand: 'src/auditCommand.ts',
     folderGuard: 'src/folderGuard.ts',
   },
@@ -186,9 +201,9 @@ function writeTabIcons() {
     'dashboard',
     'eye',
     'history',
+    'home',
     'key',
     'pie-chart',
-    'pulse',
     'server',
     'shield',
     'trash',
@@ -214,6 +229,10 @@ for (const name of readdirSync(join(root, 'dist'))) {
 // etcd3 reads its .proto files from `../proto`, seen from the file that holds its code.
 mkdirSync(join(root, 'proto'), { recursive: true });
 cpSync(join(root, 'node_modules/etcd3/proto'), join(root, 'proto'), { recursive: true });
+
+// What Explore a Sample Cluster opens.
+cpSync(join(root, 'test/fixtures/kubernetes-a/snapshot.db.gz'), join(root, 'dist/sample-cluster.db.gz'));
+cpSync(join(root, 'test/fixtures/incidents/bad-rollout.tar.gz'), join(root, 'dist/sample-incident.tar.gz'));
 
 const bundled = new Set();
 for (const options of [

@@ -121,6 +121,8 @@ async function aptConfiguration(apt) {
     'Dir::Etc::sourcelist': join(apt, 'sources.list'),
     'Dir::Etc::sourceparts': '-',
     'Dir::State::lists': join(apt, 'lists'),
+    // Otherwise an installed package of the same name with a higher version hides that of the suite.
+    'Dir::State::status': '/dev/null',
     'Dir::Cache': join(apt, 'cache'),
     'Acquire::Languages': 'none',
     // Root may lack the right to hand a cache folder in its home to apt's sandbox user.

@@ -1,6 +1,7 @@
 import * as vscode from 'vscode';
 import { RecentMap } from './core/base/collections';
 import { type Disposable, DisposableStore } from './core/base/disposable';
+import { register as registerAgents } from './features/agents/register';
 import { register as registerBackupSchedule } from './features/backupSchedule/register';
 import { register as registerCompare } from './features/compare/register';
 import { register as registerConnections } from './features/connections/register';
@@ -18,6 +19,8 @@ import { register as registerManifests } from './features/manifests/register';
 import { register as registerOperations } from './features/operations/register';
 import { register as registerReferences } from './features/references/register';
 import { register as registerSnapshot } from './features/snapshot/register';
+import { register as registerStory } from './features/story/register';
+import { register as registerTasks } from './features/tasks/register';
 import { register as registerWatch } from './features/watch/register';
 import { register as registerWriteAheadLog } from './features/writeAheadLog/register';
 import { createAtRestValues } from './host/atRest/createAtRestValues';
@@ -27,6 +30,7 @@ import { HeldValues } from './host/keys/heldValues';
 import { createKeyChanges } from './host/keys/keyChanges';
 import { registerMissingDocuments } from './host/keys/keyUri';
 import { Log } from './host/log';
+import { restoreTabs } from './host/panels/registerTabs';
 import type { Services } from './host/services';
 import { setLanguage } from './report/numberText';
 
@@ -50,16 +54,20 @@ export function activate(context: vscode.ExtensionContext): void {
   own(registerMissingDocuments());
   let recentWrites: ReturnType<Services['recentWrites']> | undefined;
   let clusterStatus: ReturnType<Services['clusterStatus']> | undefined;
+  const incidents = import('./host/incidentJournal').then(part =>
+    own(new part.IncidentJournal(connections, context.globalState)),
+  );
   const services: Services = {
     extensionUri: context.extensionUri,
     log,
     connections,
     clusterStatus: () => {
       clusterStatus ??= import('./host/connections/clusterStatus').then(part =>
-        own(new part.ClusterStatus(connections)),
+        own(new part.ClusterStatus(connections, context.globalState)),
       );
       return clusterStatus;
     },
+    incidents: () => incidents,
     keyChanges,
     atRest,
     plaintextSecrets: new PlaintextSecrets(),
@@ -72,18 +80,22 @@ export function activate(context: vscode.ExtensionContext): void {
     selection: { targets: () => [] },
   };
 
-  own(registerConnections({ ...connectionServices, ...services }));
+  own(registerConnections({ ...connectionServices, ...services, memory: context.globalState }));
   own(registerKeyspace(services));
   own(registerDocuments({ ...services, memory: context.globalState, storageUri: context.globalStorageUri }));
   own(registerReferences(services));
+  own(registerTasks(services, context.extension.packageJSON.contributes.commands));
   own(registerKeys(services));
   own(registerLeases(services));
   own(registerEncryptionAudit({ ...services, memory: context.globalState }));
   own(registerKeyRollout({ ...services, memory: context.globalState }));
   own(registerHistory(services));
   own(registerWatch(services));
+  own(registerStory(services));
   own(registerOperations(services));
-  own(registerSnapshot({ ...services, openSnapshots, memory: context.globalState }));
+  own(
+    registerSnapshot({ ...services, openSnapshots, memory: context.globalState, storageUri: context.globalStorageUri }),
+  );
   own(registerWriteAheadLog(services));
   own(registerBackupSchedule(services));
   own(registerManifests(services));
@@ -91,5 +103,10 @@ export function activate(context: vscode.ExtensionContext): void {
   own(registerInspection(services));
   own(registerDashboard(services));
   own(registerHealth(services));
-  void import('./earlierWindows').then(part => own(part.cleanUp(services, context.globalStorageUri.fsPath)));
+  own(registerAgents({ ...services, storageUri: context.globalStorageUri }));
+  own(restoreTabs(services));
+  void import('./host/earlierWindows')
+    .then(part => part.cleanUp(log, context.globalStorageUri.fsPath, context.extensionPath))
+    .catch(error => log.error('Cleaning up after earlier windows', error));
+  void import('./features/keys/unfinishedChanges').then(part => own(part.followUnfinishedChanges(services)));
 }

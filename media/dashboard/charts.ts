@@ -1,6 +1,6 @@
 import { oneOf, record, type ShapeType } from '../../src/core/base/shape';
-import type { HistoryView, NoteView, SampleView, SeriesName } from '../../src/protocol/dashboard';
 import { SampleHistory } from '../../src/protocol/sampleHistory';
+import type { HistoryView, NoteView, SampleView, SeriesName } from '../../src/report/membersView';
 import type { Unit } from '../../src/report/quantityText';
 import { dropdown } from '../ui/controls';
 import { element } from '../ui/element';

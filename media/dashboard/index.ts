@@ -1,6 +1,8 @@
-import type { DashboardView, dashboard } from '../../src/protocol/dashboard';
-import { announcement, button, errorLine } from '../ui/controls';
-import { element, setText } from '../ui/element';
+import type { dashboard } from '../../src/protocol/dashboard';
+import type { DashboardView } from '../../src/report/membersView';
+import { announcement, button, errorLine, iconButton } from '../ui/controls';
+import { element, icon, setText } from '../ui/element';
+import { icons } from '../ui/icons';
 import { l10n } from '../ui/l10n';
 import { onNextFrame } from '../ui/nextFrame';
 import { openPage } from '../ui/page';
@@ -28,7 +30,7 @@ class Heading {
           { class: 'toolbar' },
           button({ label: l10n.t('Run Health Check'), onClick: () => host.post('checkHealth') }),
           button({ label: l10n.t('Status as JSON'), onClick: () => host.post('openStatus') }),
-          button({ label: l10n.t('Refresh Now'), isPrimary: true, onClick: () => host.post('refresh') }),
+          iconButton({ label: l10n.t('Refresh Now'), icon: icon(icons.refresh), onClick: () => host.post('refresh') }),
         ),
       ),
       this.notes.element,
@@ -37,7 +39,9 @@ class Heading {
 
   show({ name, facts, phase, problem }: DashboardView): void {
     const known = phase === 'connecting' ? [l10n.t('Checking the members…')] : facts;
-    setText(this.facts, [name, ...known].join(' · '));
+    // The last fact is the time of the figures.
+    setText(this.facts, [name, ...known.slice(-1)].join(' · '));
+    this.facts.title = [name, ...known].join(' · ');
     this.notes.show(problem === undefined ? [] : [{ level: phase === 'failed' ? 'bad' : 'warning', text: problem }]);
   }
 }

@@ -4,8 +4,8 @@ import {
   type FactView,
   factLabels,
   type MemberView,
-} from '../../src/protocol/dashboard';
-import { iconButton } from '../ui/controls';
+} from '../../src/report/membersView';
+import { iconButton, setPressed } from '../ui/controls';
 import { element, icon, setAttributes, setText } from '../ui/element';
 import { icons } from '../ui/icons';
 import { l10n } from '../ui/l10n';
@@ -24,14 +24,6 @@ const columns: readonly MemberColumn[] = [
   { id: 'version', label: l10n.t('Version'), lines: [['version'], ['storage']], bare: 'version' },
   { id: 'state', label: l10n.t('State'), lines: [[], ['latency']] },
   {
-    id: 'raft',
-    label: l10n.t('Raft'),
-    lines: [
-      ['index', 'lag'],
-      ['term', 'applied'],
-    ],
-  },
-  {
     id: 'database',
     label: l10n.t('Database'),
     lines: [
@@ -42,6 +34,9 @@ const columns: readonly MemberColumn[] = [
   },
   { id: 'certificate', label: l10n.t('Certificate'), lines: [['certificate']], bare: 'certificate' },
 ];
+
+/** With the ID, the details of a row. They are also displayed while one of them needs attention. */
+const raftFacts: readonly FactName[] = ['term', 'index', 'applied', 'lag'];
 
 const labels = factLabels(l10n);
 
@@ -105,6 +100,8 @@ class MemberRow {
   private readonly reach = element('div', { class: 'reach' });
   private readonly bar = element('div', { class: 'usage', attributes: { 'aria-hidden': true } });
   private readonly notes = new Notes();
+  private readonly id = element('span');
+  private readonly detailsButton: HTMLElement;
   private readonly copyButton: HTMLElement;
   private readonly menuButton: HTMLElement;
   private readonly facts = new Map<FactName, FactControl>();
@@ -119,6 +116,18 @@ class MemberRow {
       onClick: () => openMenu(this.menuButton),
     });
     this.copyButton = iconButton({ label: l10n.t('Copy Details of {0}', ''), icon: icon(icons.copy), onClick: copy });
+    this.detailsButton = iconButton({
+      label: l10n.t('ID and Raft Figures of {0}', ''),
+      icon: icon(icons.details),
+      onClick: () => setPressed(this.detailsButton, this.element.classList.toggle('expanded')),
+    });
+    setPressed(this.detailsButton, false);
+    const details = element(
+      'div',
+      { class: 'member-line member-details' },
+      this.id,
+      ...raftFacts.map(name => this.drawFact(name, false)),
+    );
     const cells = columns.map(column => this.drawCell(column));
     this.element = element(
       'div',
@@ -130,8 +139,14 @@ class MemberRow {
         this.address,
       ),
       ...cells,
-      element('div', { class: 'member-cell member-actions', role: 'cell' }, this.copyButton, this.menuButton),
-      element('div', { class: 'member-notes', role: 'cell' }, this.notes.element),
+      element(
+        'div',
+        { class: 'member-cell member-actions', role: 'cell' },
+        this.detailsButton,
+        this.copyButton,
+        this.menuButton,
+      ),
+      element('div', { class: 'member-notes', role: 'cell' }, details, this.notes.element),
     );
   }
 
@@ -148,6 +163,10 @@ class MemberRow {
         names.every(fact => member.facts[fact].text === ''),
       );
     }
+    this.element.classList.toggle(
+      'lagging',
+      raftFacts.some(fact => member.facts[fact].level !== undefined),
+    );
     this.notes.show(notes);
   }
 
@@ -165,13 +184,15 @@ class MemberRow {
     setAttributes(this.name, { title: name });
     const copyLabel = l10n.t('Copy Details of {0}', name);
     setAttributes(this.copyButton, { title: copyLabel, 'aria-label': copyLabel });
+    const detailsLabel = l10n.t('ID and Raft Figures of {0}', name);
+    setAttributes(this.detailsButton, { title: detailsLabel, 'aria-label': detailsLabel });
     const menuLabel = l10n.t('Actions for {0}', name);
     setAttributes(this.menuButton, { title: menuLabel, 'aria-label': menuLabel });
     setAttributes(this.element, { 'data-vscode-context': menuContext(id, role) });
     setText(this.role, roleText);
-    const address = [id, ...endpoints].filter(text => text !== '');
-    this.address.replaceChildren(...address.map(text => element('span', { text })));
-    setAttributes(this.address, { title: address.join('\n') });
+    setText(this.id, id === '' ? '' : l10n.t('ID {0}', id));
+    this.address.replaceChildren(...endpoints.map(text => element('span', { text })));
+    setAttributes(this.address, { title: endpoints.join('\n') });
     this.reach.className = `reach ${reachLevel}`;
     this.reach.replaceChildren(icon(icons[reachLevel]), element('span', { text: reachText }));
   }

@@ -1,4 +1,4 @@
-import type { NoteView } from '../../src/protocol/dashboard';
+import type { NoteView } from '../../src/report/membersView';
 import type { Level } from '../../src/report/reportView';
 import { element } from '../ui/element';
 import { levelMark } from '../ui/levelNames';

@@ -1,4 +1,4 @@
-import type { QuorumView, SeatView, TileView } from '../../src/protocol/dashboard';
+import type { QuorumView, SeatView, TileView } from '../../src/report/membersView';
 import { button } from '../ui/controls';
 import { element, icon, setAttributes, setText } from '../ui/element';
 import { icons } from '../ui/icons';
@@ -23,7 +23,7 @@ export class Quorum {
 
   constructor(run: (remedy: Remedy) => void) {
     this.remedies = {
-      freeSpace: button({ label: l10n.t('Free Space…'), onClick: () => run('freeSpace') }),
+      freeSpace: button({ label: l10n.t('Free Space…'), isPrimary: true, onClick: () => run('freeSpace') }),
       moveLeader: button({ label: l10n.t('Move Leader…'), onClick: () => run('moveLeader') }),
     };
     this.actions = element('div', { class: 'actions' }, ...Object.values(this.remedies));

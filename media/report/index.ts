@@ -1,18 +1,19 @@
-import { list, text } from '../../src/core/base/shape';
+import { list, optional, record, type ShapeType, text } from '../../src/core/base/shape';
 import type { report } from '../../src/protocol/report';
 import type {
   Prose,
   ReportAction,
   ReportBar,
   ReportFinding,
+  ReportList,
   ReportSeats,
   ReportSection,
   ReportStep,
   ReportTable,
   ReportView,
 } from '../../src/report/reportView';
-import { announcement, button, errorLine, iconButton } from '../ui/controls';
-import { element, icon } from '../ui/element';
+import { announcement, button, errorLine, iconButton, progressLine } from '../ui/controls';
+import { element, icon, setText } from '../ui/element';
 import { icons } from '../ui/icons';
 import { l10n } from '../ui/l10n';
 import { openPage } from '../ui/page';
@@ -26,60 +27,119 @@ import {
   section,
   verdictCard,
 } from '../ui/reportParts';
+import { drawList, type LongList, listLayout } from './longList';
+import { DrawnParts, drawFinder, drawLines, drawTasks, drawTiles, keepChildren } from './overviewParts';
+import { drawShares } from './shares';
+import { drawStages } from './stages';
 import { drawTimeline } from './timelineBars';
 import { Treemap } from './treemap';
 
+const pageState = record({
+  unfolded: list(text(200), 50),
+  ticked: optional(list(text(200), 50)),
+  list: optional(listLayout),
+});
 const problem = errorLine();
-const page = openPage<typeof report, readonly string[]>({
-  state: list(text(200), 50),
+const page = openPage<typeof report, ShapeType<typeof pageState>>({
+  state: pageState,
   handlers: { view: show },
   onError: problem.show,
 });
 const { host } = page;
 /** The titles of the sections that the user has unfolded. They stay open when the report changes. */
-const unfolded = new Set(page.state);
+const unfolded = new Set(page.state?.unfolded);
+/** The ids of the tasks that the user has ticked. */
+const ticked = new Set(page.state?.ticked);
+let layout = page.state?.list;
+let longList: LongList | undefined;
+let shownHeading = '';
 const header = element('header', { class: 'heading' });
 const content = element('div');
 const news = announcement();
 document.getElementById('root')?.append(header, content, problem.element, news);
 host.post('ready');
 
+const drawn = new DrawnParts();
+const act = (id: string) => host.post('act', { id });
 const copy = (text: string) => host.post('copy', { text });
+const keep = () => page.keep({ unfolded: [...unfolded].slice(-50), ticked: [...ticked].slice(-50), list: layout });
 
-function show({ title, facts, notice, verdict, sections, actions }: ReportView): void {
-  header.replaceChildren(...heading({ title, facts, buttons: actions.map(actionButton) }));
-  content.replaceChildren(
+function show(view: ReportView): void {
+  const { title, facts, takenAt, notice, progress, stages, verdict, verdictActions = [], sections, actions } = view;
+  // While only the progress changes, a button keeps the focus, and a click on it is not lost.
+  const headingNow = JSON.stringify([title, facts, takenAt, actions]);
+  if (headingNow !== shownHeading) {
+    shownHeading = headingNow;
+    header.replaceChildren(...heading({ title, facts, takenAt, buttons: actions.map(actionButton) }));
+  }
+  const { finder } = view;
+  keepChildren(content, [
+    ...(finder ? [drawn.of(['finder', finder], () => drawFinder(finder, act))] : []),
     ...(notice ? [element('div', { class: 'notice' }, icon(icons.information), paragraph(notice))] : []),
-    verdictCard(verdict),
-    ...sections.map(drawSection),
-  );
+    ...(stages ? [drawStages(stages)] : []),
+    progress ? progressLine(title, progress) : drawVerdict(verdict, verdictActions),
+    ...sections.map(keptSection),
+  ]);
+  drawn.finish();
   problem.element.hidden = true;
-  news.textContent = verdict.sentence;
+  setText(news, verdict.sentence);
 }
 
-function actionButton({ id, ...rest }: ReportAction): HTMLElement {
-  return button({ ...rest, onClick: () => host.post('act', { id }) });
+function drawVerdict(verdict: ReportView['verdict'], actions: readonly ReportAction[]): HTMLElement {
+  return drawn.of([verdict, actions], () => verdictCard({ ...verdict, buttons: actions.map(actionButton) }));
+}
+
+/** Leaves a section in place if it has not changed. Not those with a state of their own, such as the rows of a list. */
+function keptSection(view: ReportSection): HTMLElement {
+  if (view.tiles) {
+    return drawTiles(view.title, view.tiles, drawn, act);
+  }
+  if (view.list || view.timeline || view.treemap) {
+    return drawSection(view);
+  }
+  return drawn.of(view, () => {
+    const made = drawSection(view);
+    made.classList.toggle('half', view.isHalf === true);
+    made.classList.toggle('dimmed', view.isDimmed === true);
+    return made;
+  });
+}
+
+function actionButton({ id, isRefresh, ...rest }: ReportAction): HTMLElement {
+  const options = { ...rest, onClick: () => host.post('act', { id }) };
+  return isRefresh ? iconButton({ ...options, icon: icon(icons.refresh) }) : button(options);
 }
 
 function drawSection(view: ReportSection): HTMLElement {
   const { title, isFolded, text: words, bars, seats, steps, findings, items, timeline, treemap, table } = view;
-  const { commands = [] } = view;
+  const { shares, list, commands = [] } = view;
   const parts = [
     ...(words ? [paragraph(words)] : []),
     ...(bars ? [element('div', { class: 'meters' }, ...bars.flatMap(drawBar))] : []),
+    ...(shares ? drawShares(shares, title) : []),
     ...(seats ? [element('div', { class: 'seats-rows' }, ...seats.flatMap(drawSeats))] : []),
     ...(steps ? [element('ol', { class: 'steps' }, ...steps.map(drawStep))] : []),
-    ...(findings ? [findingList(findings.map(drawFinding))] : []),
+    ...(findings ? [findingList(findings.map(view.isBrief ? drawBriefFinding : drawFinding))] : []),
+    ...(view.tasks ? [drawTasks(view.tasks, act)] : []),
+    ...(view.lines ? [drawLines(view.lines, act)] : []),
     ...(items ? [drawItems(items)] : []),
     ...(timeline ? [drawTimeline(timeline, (from, to) => host.post('select', { from, to }))] : []),
     ...(treemap ? [new Treemap(treemap, id => host.post('act', { id })).element] : []),
     ...(table ? [drawTable(table, title)] : []),
+    ...(list ? [drawLongList(list, title)] : []),
     ...commandLines(commands, copy),
   ];
+  if (view.taskId !== undefined) {
+    return asTask(section(title, ...parts), view.taskId, title);
+  }
   if (!isFolded) {
     return section(title, ...parts);
   }
-  const made = folded(title, ...parts);
+  return remembered(folded(title, ...parts), title);
+}
+
+/** Keeps something folded or unfolded when the report changes. */
+function remembered(made: HTMLDetailsElement, title: string): HTMLElement {
   made.open = unfolded.has(title);
   made.addEventListener('toggle', () => {
     if (made.open) {
@@ -87,9 +147,37 @@ function drawSection(view: ReportSection): HTMLElement {
     } else {
       unfolded.delete(title);
     }
-    page.keep([...unfolded]);
+    keep();
   });
   return made;
+}
+
+/** Adds a box to tick to a section. */
+function asTask(made: HTMLElement, id: string, title: string): HTMLElement {
+  const box = element('input', { attributes: { type: 'checkbox', 'aria-label': l10n.t('Done: {0}', title) } });
+  box.checked = ticked.has(id);
+  box.addEventListener('change', () => {
+    ticked[box.checked ? 'add' : 'delete'](id);
+    keep();
+  });
+  made.classList.add('task');
+  made.prepend(box);
+  return made;
+}
+
+function drawLongList(view: ReportList, title: string): HTMLElement {
+  longList = drawList(view, {
+    title,
+    layout,
+    keep: changed => {
+      layout = changed;
+      keep();
+    },
+    load: (query, signal) => host.request('rows', query, signal),
+    act: (id, row) => host.post('act', { id, row }),
+    onError: problem.show,
+  });
+  return longList.element;
 }
 
 function drawBar({ name, detail, parts }: ReportBar): readonly HTMLElement[] {
@@ -155,7 +243,8 @@ function drawStep({ state, title, detail }: ReportStep): HTMLElement {
   );
 }
 
-function drawFinding({ level, title, items, paragraphs, commands, action, nextAction }: ReportFinding): HTMLElement {
+function drawFinding(finding: ReportFinding): HTMLElement {
+  const { level, title, items, paragraphs, commands, action, nextAction, listedState } = finding;
   return findingCard({
     level,
     title,
@@ -167,8 +256,22 @@ function drawFinding({ level, title, items, paragraphs, commands, action, nextAc
     ],
     commands,
     copy,
-    buttons: [action, nextAction].flatMap(each => (each ? [actionButton(each)] : [])),
+    buttons: [
+      ...[action, nextAction].flatMap(each => (each ? [actionButton(each)] : [])),
+      ...(listedState
+        ? [button({ label: l10n.t('Show in Table'), onClick: () => longList?.showOnly(listedState) })]
+        : []),
+    ],
   });
+}
+
+/** Returns a finding that shows only its title until that is clicked. */
+function drawBriefFinding(finding: ReportFinding): HTMLElement {
+  const [mark = '', words] = drawFinding(finding).children;
+  const summary = element('summary', {}, mark, words?.firstElementChild ?? '', icon(icons.unfold));
+  // The figures in a title change with each check.
+  const name = finding.title.replace(/[\d.,]+/g, '').slice(0, 200);
+  return remembered(element('details', { class: `brief ${finding.level}` }, summary, words ?? ''), name);
 }
 
 function drawItems(items: readonly Prose[]): HTMLElement {

@@ -60,7 +60,7 @@ export function drawTimeline(view: ReportTimeline, select: (from: number, to: nu
       index => select(Math.min(from, index), index),
     ),
   );
-  return element('div', { class: 'timeline' }, bars, axis(view), hint, choices);
+  return element('div', { class: 'timeline' }, bars, ...marks(view), axis(view), hint, choices);
 }
 
 function row(label: string, layer: SparklineLayer): HTMLElement {
@@ -70,9 +70,20 @@ function row(label: string, layer: SparklineLayer): HTMLElement {
   return element(
     'div',
     { class: 'timeline-row' },
-    element('span', { class: 'timeline-label', text: `${label} · ${max}` }),
+    element('span', { class: 'timeline-label', text: l10n.t('{0}: up to {1}', label, max) }),
     line.element,
   );
+}
+
+/** Returns a line for each mark, so that none covers another. It points at its bar, and its text extends to the side with more room. */
+function marks({ periods, marks: all = [] }: ReportTimeline): readonly HTMLElement[] {
+  return all.map(({ period, label }) => {
+    const place = ((period + 0.5) / periods.length) * 100;
+    const isLeft = place < 50;
+    const line = element('div', { class: `timeline-mark ${isLeft ? 'from-left' : 'from-right'}`, text: label });
+    line.style[isLeft ? 'marginLeft' : 'marginRight'] = `${isLeft ? place : 100 - place}%`;
+    return line;
+  });
 }
 
 /** Names the first, the middle and the last moment. */

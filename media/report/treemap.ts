@@ -1,10 +1,13 @@
 import { quantityText, shareText } from '../../src/report/quantityText';
 import type { ReportArea, ReportTreemap } from '../../src/report/reportView';
-import { iconButton, setPressed } from '../ui/controls';
+import { button, iconButton, setPressed } from '../ui/controls';
 import { element, icon } from '../ui/element';
 import { icons } from '../ui/icons';
 import { l10n, language } from '../ui/l10n';
 import { TreemapPicture } from './treemapPicture';
+
+/** The number of rows until the user asks for all, so that what follows the table is in reach. */
+const firstRows = 10;
 
 /**
  * A picture of areas within areas, with a table of what the current one has. The picture is for the pointer; everything can be done in
@@ -16,10 +19,12 @@ export class Treemap {
   private readonly hint = element('div', { class: 'treemap-hint', attributes: { 'aria-hidden': 'true' } });
   private readonly path = element('nav', { class: 'treemap-path', attributes: { 'aria-label': l10n.t('Position') } });
   private readonly table = element('tbody');
+  private readonly more = element('div', { class: 'actions' });
   private readonly measures: readonly HTMLElement[];
   /** From the whole to the current area. */
   private trail: readonly ReportArea[];
   private measure = 0;
+  private showsAll = false;
 
   constructor(
     private readonly map: ReportTreemap,
@@ -39,7 +44,15 @@ export class Treemap {
     const choices = element('div', { role: 'group', attributes: { 'aria-label': l10n.t('Compare by') } });
     choices.append(...this.measures);
     const bar = element('div', { class: 'treemap-bar' }, this.path, choices);
-    this.element = element('div', { class: 'treemap' }, bar, this.picture.element, this.hint, this.tableFrame());
+    this.element = element(
+      'div',
+      { class: 'treemap' },
+      bar,
+      this.picture.element,
+      this.hint,
+      this.tableFrame(),
+      this.more,
+    );
     this.element.addEventListener('keydown', ({ key }) => {
       if (key === 'Backspace' && this.trail.length > 1) {
         this.enter(this.trail.slice(0, -1));
@@ -86,6 +99,7 @@ export class Treemap {
   private enter(trail: readonly ReportArea[]): void {
     const hadFocus = this.element.contains(document.activeElement);
     this.trail = trail;
+    this.showsAll = false;
     this.show();
     if (hadFocus) {
       // What had the focus is gone.
@@ -111,17 +125,33 @@ export class Treemap {
       ),
     );
     const parts = (this.current.parts ?? []).toSorted((a, b) => this.valueOf(b) - this.valueOf(a));
-    this.table.replaceChildren(...parts.map(part => this.row(part)));
+    const listed = this.showsAll ? parts : parts.slice(0, firstRows);
+    this.table.replaceChildren(...listed.map(part => this.row(part)));
+    const showAll = { label: l10n.t('Show All {0}', parts.length), onClick: () => this.showAll() };
+    this.more.replaceChildren(...(listed.length < parts.length ? [button(showAll)] : []));
     this.describe([]);
     this.picture.show(this.current);
+  }
+
+  private showAll(): void {
+    this.showsAll = true;
+    this.show();
+    // The button is gone, so the focus continues with the first new row.
+    const first = this.table.rows[firstRows];
+    first?.setAttribute('tabindex', '-1');
+    first?.focus();
   }
 
   private describe(path: readonly ReportArea[]): void {
     const area = path.at(-1);
     const names = path.map(({ name }) => name).join(' › ');
-    this.hint.textContent = area
-      ? `${names} · ${this.text(area)} · ${this.share(area)}`
-      : l10n.t('Click an area to see what is in it. Right-click it for its menu.');
+    const help = [
+      l10n.t('Click an area to see what is in it. Right-click it for its menu.'),
+      ...(this.current.parts?.some(({ hasGrown }) => hasGrown)
+        ? [l10n.t('Areas with a stronger color have grown.')]
+        : []),
+    ];
+    this.hint.textContent = area ? `${names} · ${this.text(area)} · ${this.share(area)}` : help.join(' ');
   }
 
   private row(part: ReportArea): HTMLElement {

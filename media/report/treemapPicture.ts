@@ -13,8 +13,6 @@ const titleHeight = 18;
 const minTitled = { width: 56, height: 40 };
 /** Levels that are drawn at once. */
 const maxLevels = 3;
-/** Without orange, because it is translucent in the built-in themes of VS Code. */
-const colors = ['charts-blue', 'charts-green', 'charts-purple', 'charts-yellow', 'charts-red'];
 
 export interface TreemapPictureOptions {
   /** Returns the size of an area in the current measure. */
@@ -90,8 +88,9 @@ export class TreemapPicture {
     const pointed = this.root && this.root.x1 === width && this.root.data === this.area ? this.pointed : undefined;
     this.root = pointed ? this.root : this.layout(this.area, width);
     const background = themeColor('editor-background', 'background');
-    for (const [index, part] of (this.root?.children ?? []).entries()) {
-      const color = part.data.isRest ? themeColor('foreground') : themeColor(colors[index % colors.length] ?? '');
+    for (const part of this.root?.children ?? []) {
+      // One hue: red and yellow mean problems everywhere else.
+      const color = themeColor(part.data.isRest ? 'foreground' : 'charts-blue');
       part.eachBefore(rectangle => this.drawRectangle(context, rectangle, { color, background }));
     }
   }
@@ -123,7 +122,7 @@ export class TreemapPicture {
     if (width < 1 || tall < 1 || (parent && parent.depth > 0 && !isTitled(parent))) {
       return;
     }
-    const strength = 14 + depth * 10 + (rectangle === this.pointed ? 20 : 0);
+    const strength = 10 + depth * 7 + (data.hasGrown ? 22 : 0) + (rectangle === this.pointed ? 12 : 0);
     context.fillStyle = `color-mix(in srgb, ${color} ${strength}%, ${background})`;
     context.fillRect(x0, y0, width, tall);
     context.strokeStyle = background;

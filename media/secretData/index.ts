@@ -41,7 +41,7 @@ function show(view: SecretView): void {
 }
 
 function drawEntry(entry: SecretEntryView): HTMLElement {
-  const { id, name, note } = entry;
+  const { id, name, note, canEdit } = entry;
   const masked = element('div', { class: 'value muted', text: note ?? mask });
   const place = element('div', {}, masked);
   const copy = iconButton({
@@ -52,6 +52,11 @@ function drawEntry(entry: SecretEntryView): HTMLElement {
       news.textContent = l10n.t('{0} copied', name);
     },
   });
+  const edit = iconButton({
+    label: l10n.t('Edit {0}', name),
+    icon: icon(icons.edit),
+    onClick: () => host.post('edit', { id }),
+  });
   return element(
     'li',
     { class: 'entry' },
@@ -61,6 +66,7 @@ function drawEntry(entry: SecretEntryView): HTMLElement {
       element('h2', { text: name }),
       ...(note === undefined ? [revealButton(entry, place, masked)] : []),
       copy,
+      ...(canEdit ? [edit] : []),
     ),
     place,
   );

@@ -111,35 +111,17 @@ export function dropdown<T extends string>({
   return box;
 }
 
-export interface ProgressControl {
-  readonly element: HTMLElement;
-  /** Sets the progress as a fraction from 0 to 1, or undefined while the total is unknown. */
-  set(part: number | undefined, text: string): void;
-}
-
-/** A progress bar with a text below it. */
-export function progressLine(label: string): ProgressControl {
+/** A progress bar with a text below it. `share` is from 0 to 1, or undefined while the total is unknown. */
+export function progressLine(
+  label: string,
+  { share, text }: { readonly share?: number; readonly text: string },
+): HTMLElement {
+  const percent = share === undefined ? undefined : Math.round(share * 100);
   const fill = element('div', { class: 'progress-fill' });
-  const track = element(
-    'div',
-    { class: 'progress-track', role: 'progressbar', attributes: { 'aria-label': label } },
-    fill,
-  );
-  const text = element('div', { class: 'progress-text' });
-  return {
-    element: element('div', { class: 'progress' }, track, text),
-    set: (part, words) => {
-      const percent = part === undefined ? undefined : Math.round(part * 100);
-      fill.style.width = `${percent ?? 0}%`;
-      setAttributes(track, {
-        'aria-valuemin': 0,
-        'aria-valuemax': 100,
-        'aria-valuenow': percent,
-        'aria-valuetext': words,
-      });
-      text.textContent = words;
-    },
-  };
+  fill.style.width = `${percent ?? 0}%`;
+  const attributes = { 'aria-label': label, 'aria-valuenow': percent, 'aria-valuetext': text };
+  const track = element('div', { class: 'progress-track', role: 'progressbar', attributes }, fill);
+  return element('div', { class: 'progress' }, track, element('div', { class: 'progress-text', text }));
 }
 
 /** A text that only screen readers announce, whenever it changes. */

@@ -26,6 +26,8 @@ export interface GridOptions<Row, Id extends string> extends RowOptions<Row, Id>
   readonly label: string;
   /** Returns true for a note about the list itself. A list that has only notes counts as empty. */
   readonly isNote?: (row: Row) => boolean;
+  /** Returns true if rows have two lines in a window of this width, in pixels. */
+  readonly hasTwoLines?: (windowWidth: number) => boolean;
   /** Requests the rows on screen. */
   readonly onView: (viewport: Viewport) => void;
   /** Called when a different row becomes the active one, or when none is active. Without it, one row is always active. */
@@ -36,8 +38,8 @@ export interface GridOptions<Row, Id extends string> extends RowOptions<Row, Id>
   readonly onSort?: (column: Id) => void;
 }
 
-/** Pixels. The style sheet of this folder has the same value. */
-const rowHeight = 26;
+/** The heights of rows in pixels. */
+const [oneLine, twoLines] = [26, 44];
 /** Rows drawn above and below those on screen. */
 const margin = 6;
 
@@ -56,6 +58,7 @@ export class Grid<Row extends { readonly id: number }, Id extends string = strin
   private known: GridRows<Row> = { generation: -1, first: 0, end: 0, from: 0, rows: [] };
   private active: { readonly number: number; readonly id: number | undefined } | undefined;
   private follows: boolean;
+  private rowHeight = oneLine;
   private asked = '';
   private wantedFrom: number | undefined;
   private readonly filledColumns = new Set<Id>();
@@ -88,8 +91,13 @@ export class Grid<Row extends { readonly id: number }, Id extends string = strin
     new ResizeObserver(() => {
       const wasInView = this.isActiveInView(height);
       height = this.scroller.clientHeight;
+      const top = this.scroller.scrollTop / this.rowHeight;
+      const isResized = this.sizeRows();
       this.placeColumns();
       this.place();
+      if (isResized && !this.follows) {
+        this.scroller.scrollTop = top * this.rowHeight;
+      }
       if (wasInView) {
         this.revealActive();
       }
@@ -136,11 +144,11 @@ export class Grid<Row extends { readonly id: number }, Id extends string = strin
       this.pool.forget();
     } else if (!this.follows && rows.first > before.first) {
       // Otherwise, rows that were removed at the beginning would shift the others.
-      this.scroller.scrollTop -= (rows.first - before.first) * rowHeight;
+      this.scroller.scrollTop -= (rows.first - before.first) * this.rowHeight;
     }
     this.place();
     if (this.wantedFrom !== undefined && rows.end > rows.first) {
-      this.scroller.scrollTop = (this.wantedFrom + margin - rows.first) * rowHeight;
+      this.scroller.scrollTop = (this.wantedFrom + margin - rows.first) * this.rowHeight;
       this.wantedFrom = undefined;
     }
   }
@@ -198,6 +206,14 @@ export class Grid<Row extends { readonly id: number }, Id extends string = strin
     style.setProperty('--columns', widths.join(' '));
   }
 
+  /** Returns true if the height of the rows has changed. */
+  private sizeRows(): boolean {
+    const before = this.rowHeight;
+    this.rowHeight = this.options.hasTwoLines?.(window.innerWidth) ? twoLines : oneLine;
+    this.scroller.style.setProperty('--row-height', `${this.rowHeight}px`);
+    return this.rowHeight !== before;
+  }
+
   private header(): HTMLElement {
     const actions = element('span', { class: 'announcement', text: l10n.t('Actions') });
     return element(
@@ -227,18 +243,18 @@ export class Grid<Row extends { readonly id: number }, Id extends string = strin
 
   private get isAtEnd(): boolean {
     const { scrollTop, scrollHeight, clientHeight } = this.scroller;
-    return scrollTop + clientHeight >= scrollHeight - rowHeight / 2;
+    return scrollTop + clientHeight >= scrollHeight - this.rowHeight / 2;
   }
 
   /** The number of rows that fit below the header. */
   private get visibleRows(): number {
-    return Math.max(1, Math.floor(this.scroller.clientHeight / rowHeight) - 1);
+    return Math.max(1, Math.floor(this.scroller.clientHeight / this.rowHeight) - 1);
   }
 
   private get viewport(): Viewport {
     const { first, end } = this.known;
     const limit = this.visibleRows + 2 * margin;
-    const top = first + Math.floor(this.scroller.scrollTop / rowHeight) - margin;
+    const top = first + Math.floor(this.scroller.scrollTop / this.rowHeight) - margin;
     return { from: Math.max(first, Math.min(top, end)), limit, isFollowing: this.follows };
   }
 
@@ -250,7 +266,7 @@ export class Grid<Row extends { readonly id: number }, Id extends string = strin
   /** Scrolls to the end if the list follows it, draws, and requests missing rows. */
   private place(): void {
     const { first, end } = this.known;
-    this.body.style.height = `${(end - first) * rowHeight}px`;
+    this.body.style.height = `${(end - first) * this.rowHeight}px`;
     this.empty.hidden = !this.isEmpty;
     setAttributes(this.scroller, { 'aria-rowcount': end - first + 1 });
     if (this.follows) {
@@ -310,20 +326,20 @@ export class Grid<Row extends { readonly id: number }, Id extends string = strin
 
   /** @param height Pixels of the list, including its header. */
   private isActiveInView(height: number): boolean {
-    const top = this.active && (this.active.number - this.known.first) * rowHeight - this.scroller.scrollTop;
-    return top !== undefined && top >= 0 && top + 2 * rowHeight <= height;
+    const top = this.active && (this.active.number - this.known.first) * this.rowHeight - this.scroller.scrollTop;
+    return top !== undefined && top >= 0 && top + 2 * this.rowHeight <= height;
   }
 
   private revealActive(): void {
     if (!this.active || this.active.number < this.known.first) {
       return;
     }
-    const top = (this.active.number - this.known.first) * rowHeight;
-    const visible = this.visibleRows * rowHeight;
+    const top = (this.active.number - this.known.first) * this.rowHeight;
+    const visible = this.visibleRows * this.rowHeight;
     if (top < this.scroller.scrollTop) {
       this.scroller.scrollTop = top;
-    } else if (top + rowHeight > this.scroller.scrollTop + visible) {
-      this.scroller.scrollTop = top + rowHeight - visible;
+    } else if (top + this.rowHeight > this.scroller.scrollTop + visible) {
+      this.scroller.scrollTop = top + this.rowHeight - visible;
     }
   }
 
@@ -341,7 +357,7 @@ export class Grid<Row extends { readonly id: number }, Id extends string = strin
     const last = Math.min(end, from + limit);
     this.pool.keep(from, last);
     for (let number = from; number < last; number++) {
-      const top = (number - first) * rowHeight;
+      const top = (number - first) * this.rowHeight;
       const isActive = number === this.active?.number;
       this.pool.place({ number, row: this.rowAt(number), top, index: number - first + 2, isActive });
     }

@@ -1,5 +1,5 @@
 import type { StartData } from '../../src/protocol/contract';
-import { readStartData } from './page';
+import { readStartData } from './startData';
 
 const start = readStartData<StartData>();
 const numbers = new Intl.NumberFormat(start.language);

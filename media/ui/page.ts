@@ -1,6 +1,9 @@
 import { anything, optional, record, type Shape } from '../../src/core/base/shape';
-import { type Contract, type EventHandlers, startDataId } from '../../src/protocol/contract';
+import type { Contract, EventHandlers } from '../../src/protocol/contract';
 import { HostClient } from '../../src/protocol/hostClient';
+import type { PagePlace } from '../../src/protocol/navigation';
+import { navigationBar } from './navigationBar';
+import { readStartData } from './startData';
 
 /** The API that VS Code provides to a page, once (its `WebviewApi`). */
 interface PageApi {
@@ -20,7 +23,7 @@ export interface Page<C extends Contract, S> {
 }
 
 /** The state that VS Code keeps while the tab is hidden, and when the window is reloaded. */
-const savedState = record({ layout: optional(anything), kept: optional(anything) });
+const savedState = record({ page: optional(anything), layout: optional(anything), kept: optional(anything) });
 
 export interface PageOptions<C extends Contract, S> {
   readonly handlers: Omit<EventHandlers<C['toPanel']>, 'keep'>;
@@ -35,8 +38,14 @@ export function openPage<C extends Contract, S>(options: PageOptions<C, S>): Pag
   const api = acquireVsCodeApi();
   keepFocus();
   const saved = api.getState();
-  let { layout, kept } = savedState(saved) ? saved : {};
-  const save = () => api.setState({ layout, kept });
+  const { page, navigation } = readStartData<PagePlace>();
+  // The state belongs to the tab, which may have shown a different page.
+  let { layout, kept } = savedState(saved) && saved.page === page ? saved : {};
+  const save = () => api.setState({ page, layout, kept });
+  if (navigation) {
+    const bar = navigationBar(navigation, page, name => api.postMessage({ type: 'navigate', page: name }));
+    document.getElementById('root')?.prepend(bar);
+  }
   const host = new HostClient<C>({
     port: {
       post: message => api.postMessage(message),
@@ -80,9 +89,4 @@ function keepFocus(): void {
       }
     });
   });
-}
-
-/** Returns the start-up data, which the extension writes into the page. */
-export function readStartData<T>(): T {
-  return JSON.parse(document.getElementById(startDataId)?.textContent ?? 'null') as T;
 }

@@ -1,27 +1,54 @@
 /** The parts of which the pages with a verdict consist, so that all of them look alike. Their styles are in report.css. */
 import type { Level, Prose } from '../../src/report/reportView';
+import { sentencesOf, withoutPeriod } from '../../src/report/sentences';
 import { iconButton } from './controls';
-import { element, icon } from './element';
+import { element, icon, setText } from './element';
 import { icons } from './icons';
-import { l10n } from './l10n';
+import { l10n, language } from './l10n';
 import { levelNames } from './levelNames';
 
 export interface HeadingParts {
   readonly title: string;
   /** The subject, then short facts about it. */
   readonly facts: readonly string[];
+  /** Replaces all facts but the subject with the age. In milliseconds since 1970. */
+  readonly takenAt?: number | undefined;
   readonly buttons: readonly HTMLElement[];
 }
 
 /** Returns what each page begins with: the title, its subject below, and the buttons at the end of the line. */
-export function heading({ title, facts, buttons }: HeadingParts): readonly HTMLElement[] {
+export function heading({ title, facts, takenAt, buttons }: HeadingParts): readonly HTMLElement[] {
+  const spans = facts.map(text => element('span', { text }));
   const words = element(
     'div',
     {},
     element('h1', { text: title }),
-    element('div', { class: 'facts' }, ...facts.map(text => element('span', { text }))),
+    takenAt === undefined
+      ? element('div', { class: 'facts' }, ...spans)
+      : element('div', { class: 'facts', title: facts.join(' · ') }, ...spans.slice(0, 1), age(takenAt)),
   );
   return buttons.length === 0 ? [words] : [words, element('div', { class: 'toolbar' }, ...buttons)];
+}
+
+/** In minutes. */
+const ageUnits = [
+  ['day', 24 * 60],
+  ['hour', 60],
+  ['minute', 1],
+] as const;
+
+/** Returns a text such as "5 minutes ago", which stays true while it is in the page. */
+function age(time: number): HTMLElement {
+  const made = element('span');
+  const update = () => {
+    const minutes = (Date.now() - time) / 60_000;
+    const [unit, length = 1] = ageUnits.find(([, size]) => minutes >= size) ?? [];
+    const format = new Intl.RelativeTimeFormat(language);
+    setText(made, unit ? format.format(-Math.floor(minutes / length), unit) : l10n.t('just now'));
+    setTimeout(() => made.isConnected && update(), 20_000);
+  };
+  update();
+  return made;
 }
 
 export interface VerdictParts {
@@ -50,7 +77,7 @@ export function verdictCard({ level, sentence, detail, buttons = [] }: VerdictPa
 
 /** Returns a sentence without its period, unless there are several. */
 export function headline(text: string): string {
-  return text.includes('. ') ? text : text.replace(/\.$/, '');
+  return sentencesOf(text).length > 1 ? text : withoutPeriod(text);
 }
 
 export interface FindingParts {

@@ -1,5 +1,4 @@
 import type { EventContext, EventView, KeyAction, RowView } from '../../src/protocol/watch';
-import { quantityText } from '../../src/report/quantityText';
 import { dateTimeText } from '../../src/report/timeText';
 import { element, setCutText, setText } from '../ui/element';
 import { type Column, Grid, type Viewport } from '../ui/grid';
@@ -20,93 +19,70 @@ const ofEvent =
     setText(cell, event ? text(event) : '');
   };
 
+/** Pixels. In a narrower page, what changed is on a second line. The style sheet has the same value. */
+const maxTwoLines = 560;
+
 /** The columns from left to right. To add a column to the list, add it here. */
 const columns: readonly Column<RowView>[] = [
   {
     id: 'time',
-    label: l10n.t('Received'),
+    label: l10n.t('Time'),
     // In a side bar, without the fraction of a second.
-    width: window => (window > 680 ? '114px' : window > 480 ? '108px' : '62px'),
+    width: window => (window > 680 ? '128px' : window > 480 ? '108px' : '62px'),
     // A mark has only this cell, across the full width.
     fill: (cell, { time, event, mark }) => {
-      setText(cell, mark ? mark.text : event?.isEarlier ? l10n.t('earlier') : eventTimeText(time));
+      setText(cell, mark ? mark.text : event?.isEarlier ? earlierText(event) : eventTimeText(time));
     },
     hint: ({ time, event, mark }) =>
       event?.isEarlier
-        ? l10n.t('Read from history. etcd does not store the time of a change')
+        ? `${earlierText(event)}  ${l10n.t('Read from history. etcd does not store the time of a change')}`
         : [dateTimeText(time, language), mark?.text].join('  ').trim(),
   },
   {
     id: 'revision',
     label: l10n.t('Revision'),
-    width: window => (window > 680 ? '86px' : undefined),
+    width: window => (window > 860 ? '86px' : undefined),
     fill: ofEvent(({ revision }) => revision),
   },
   {
     id: 'change',
     label: l10n.t('Change'),
-    width: window => (window > 680 ? '98px' : '28px'),
+    width: window => (window > 1000 ? '98px' : '28px'),
     fill: ofEvent(({ change }) => changeLabels[change]),
-  },
-  {
-    id: 'resource',
-    label: l10n.t('Resource'),
-    width: window => (window > 1200 ? 'minmax(90px, 140px)' : undefined),
-    fill: ofEvent(({ resource }) => resource),
-    isFilled: ({ event }) => Boolean(event?.resource),
   },
   {
     id: 'key',
     label: l10n.t('Key'),
-    width: window =>
-      window > 1200
-        ? 'minmax(280px, 2fr)'
-        : window > 1000
-          ? 'minmax(280px, 3fr)'
-          : window > 680
-            ? 'minmax(min(280px, 35vw), 5fr)'
-            : window > 480
-              ? 'minmax(min(280px, 100vw - 250px), 4fr)'
-              : 'minmax(60px, 3fr)',
+    width: window => (window > maxTwoLines ? 'minmax(min(280px, 38vw), 2fr)' : 'minmax(0, 1fr)'),
     fill: fillKey,
     hint: ({ event }) => (event ? `${event.resource} ${keyOfEvent(event)}`.trim() : ''),
   },
   {
     id: 'words',
     label: l10n.t('What Changed'),
-    width: window =>
-      window > 1200
-        ? 'minmax(180px, 4fr)'
-        : window > 1000
-          ? 'minmax(200px, 5fr)'
-          : window > 680
-            ? 'minmax(120px, 6fr)'
-            : window > 480
-              ? 'minmax(80px, 3fr)'
-              : 'minmax(80px, 4fr)',
+    // On the second line, it spans the other columns.
+    width: window => (window > maxTwoLines ? 'minmax(0, 3fr)' : '0'),
     fill: ofEvent(event => event.words),
   },
   {
     id: 'by',
     label: l10n.t('Written By'),
-    width: window => (window > 1000 ? 'minmax(100px, 176px)' : undefined),
+    width: window => (window > 1100 ? '140px' : undefined),
     fill: ofEvent(({ by }) => by),
     isFilled: ({ event }) => Boolean(event?.by),
   },
-  {
-    id: 'size',
-    label: l10n.t('Size'),
-    width: window => (window > 1200 ? '86px' : undefined),
-    fill: ofEvent(({ change, size }) => (change === 'deleted' ? '' : quantityText(size, 'bytes', language))),
-    hint: ({ event }) => (event && event.change !== 'deleted' ? l10n.t('{0} bytes', event.size) : ''),
-  },
 ];
+
+function earlierText({ estimate }: EventView): string {
+  return estimate === undefined ? l10n.t('earlier') : `≈ ${estimate}`;
+}
 
 /** The list of events. */
 export function createEvents({ onView, onSelect, onFollow, act }: EventsOptions): Grid<RowView> {
   return new Grid<RowView>({
     label: l10n.t('Events'),
     columns,
+    hasTwoLines: window => window <= maxTwoLines,
     isNote: ({ event }) => event === undefined,
     appearanceOf: ({ event, mark }) => (event ? `change-${event.change}` : mark?.isGap ? 'is-mark is-gap' : 'is-mark'),
     actions: (['compare', 'pin'] as const).map(action => ({
@@ -126,7 +102,7 @@ export function createEvents({ onView, onSelect, onFollow, act }: EventsOptions)
   });
 }
 
-/** Fills the key cell. The resource precedes the key; the style sheet shows it if the column of resources does not fit. */
+/** Fills the key cell. The resource precedes the key. */
 function fillKey(cell: HTMLElement, { event }: RowView): void {
   if (cell.childElementCount === 0) {
     cell.append(

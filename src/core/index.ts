@@ -37,6 +37,8 @@ export {
   type MemberFacts,
 } from './health';
 export {
+  type ChangeStory,
+  differenceHistory,
   exportKeys,
   findLeftovers,
   type Inspection,
@@ -45,12 +47,14 @@ export {
   parseFieldQuery,
   searchValues,
   storedVersions,
+  whatChanged,
 } from './inspection';
 export type { DifferenceKind, KeyDifference, KeyNumbers } from './keyspace/compare/compareKeyspaces';
 export { type CompareOptions, type CompareProgress, compareKeyspaces } from './keyspace/compare/compareKeyspaces';
 export { countKeys, sampleKeys } from './keyspace/countKeys';
 export type { HistoryEnd, HistoryReader, KeyHistory } from './keyspace/history/liveHistory';
 export { type LiveHistoryOptions, liveHistory } from './keyspace/history/liveHistory';
+export { KeptReadings } from './keyspace/kept/keptReadings';
 export { keyFromPath, pathFromKey } from './keyspace/keyPath';
 export type { KeyspaceReader, KeyWriter } from './keyspace/keyspaceReader';
 export { keyText } from './keyspace/keyText';

@@ -21,6 +21,10 @@ export function loadKubernetesThread(): Promise<typeof import('./kubernetes/thre
   return import('./kubernetes/thread');
 }
 
+export function loadBlame(): Promise<typeof import('./kubernetes/blame')> {
+  return import('./kubernetes/blame');
+}
+
 export function loadHealth(): Promise<typeof import('./health')> {
   return import('./health');
 }

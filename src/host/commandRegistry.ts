@@ -55,8 +55,12 @@ export function registerCommands<Name extends CommandName>(
   return disposables;
 }
 
+/** What {@link setContext} has set. VS Code does not return it. */
+export const contextValues = new Map<string, unknown>();
+
 /** Sets a value for the `when` clauses of package.json, which decide where commands and views are shown. */
 export function setContext(key: ContextKey, value: boolean | readonly string[]): Thenable<void> {
+  contextValues.set(key, value);
   return vscode.commands.executeCommand('setContext', key, value);
 }
 

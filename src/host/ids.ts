@@ -1,9 +1,14 @@
 /** The names that package.json and the code must agree on, defined only here. A test compares this file with package.json. */
+import type { commandList } from '../manifest/commandList';
+import type { PageName } from './panels/pageList';
 
 export const extensionId = 'etcdscope.etcdscope';
 
 /** Scheme of the file system in which every key is a file. */
 export const keyScheme = 'etcd';
+
+/** The source of the problems that Kubernetes would have with an object. Those that prevent a save have {@link keyScheme}. */
+export const kubernetesSource = 'Kubernetes';
 
 /** Scheme of the read-only documents that show what replacements in values change. */
 export const replacementScheme = 'etcd-replacement';
@@ -17,142 +22,16 @@ export const binaryLanguage = 'etcd-binary';
 /** Scheme of the read-only documents that explain how to roll out a new EncryptionConfiguration. */
 export const rolloutScheme = 'etcd-rollout';
 
-const commandNames = [
-  'addConnection',
-  'editConnection',
-  'renameConnection',
-  'removeConnection',
-  'connect',
-  'disconnect',
-  'retryConnection',
-  'setEncryptionConfiguration',
-  'setKmsPlugin',
-  'showLog',
-  'openSettings',
-  'refresh',
-  'refreshAll',
-  'startAutoRefresh',
-  'stopAutoRefresh',
-  'loadMore',
-  'openKey',
-  'goToKey',
-  'searchKeys',
-  'revealInTree',
-  'copyKey',
-  'copyName',
-  'newKey',
-  'renameKey',
-  'duplicateKey',
-  'copyValue',
-  'copyAsCommand',
-  'saveValue',
-  'loadValue',
-  'importKeys',
-  'showLeases',
-  'setTimeToLive',
-  'showLocks',
-  'exportKeys',
-  'copyToConnection',
-  'deleteKey',
-  'deletePrefix',
-  'deleteKeys',
-  'undoLastChange',
-  'deleteSelected',
-  'renameSelected',
-  'openAs',
-  'openAsFolder',
-  'showManagedFields',
-  'hideManagedFields',
-  'showDecodedData',
-  'editDecryptedValue',
-  'auditEncryption',
-  'showEncryptionAudit',
-  'showRawBytes',
-  'createEncryptionConfiguration',
-  'rotateEncryptionKey',
-  'analyzeSpace',
-  'checkKubernetesUpgrade',
-  'checkEtcdUpgrade',
-  'findLeftovers',
-  'searchValues',
-  'replaceValues',
-  'applyReplacements',
-  'discardReplacements',
-  'dismissResult',
-  'repeatSearch',
-  'stopSearch',
-  'clearSearch',
-  'watch',
-  'watchedCompare',
-  'watchedCompareWithNow',
-  'watchedOpen',
-  'watchedReveal',
-  'watchedHistory',
-  'watchedCopyKey',
-  'watchedPin',
-  'watchedDelete',
-  'openSnapshot',
-  'closeSnapshot',
-  'reopenSnapshot',
-  'saveSnapshot',
-  'openLog',
-  'showTimeline',
-  'recoverDeletedKeys',
-  'compareWith',
-  'compareSelected',
-  'openDifference',
-  'restoreKey',
-  'restoreKeys',
-  'copyToLeft',
-  'copyToRight',
-  'restoreRevision',
-  'refreshComparison',
-  'swapComparison',
-  'filterDifferences',
-  'filterDifferenceKinds',
-  'clearDifferenceFilter',
-  'exportDifferences',
-  'clearComparison',
-  'showDashboard',
-  'showSnapshotStatus',
-  'scheduleBackups',
-  'exportManifests',
-  'restoreFrom',
-  'showDeletedKeys',
-  'exportDifferenceManifests',
-  'planRestore',
-  'startLocalMember',
-  'freeSpace',
-  'compact',
-  'defragment',
-  'moveLeader',
-  'disarmAlarm',
-  'addMember',
-  'replaceMember',
-  'removeMember',
-  'promoteMember',
-  'editPeerUrls',
-  'showHistory',
-  'refreshHistory',
-  'closeHistory',
-  'openRevision',
-  'compareWithPrevious',
-  'compareWithCurrent',
-  'browseAtRevision',
-  'browseNow',
-  'runHealthCheck',
-  'showHealthReport',
-  'copyHealthSummary',
-  'exportHealthReport',
-] as const;
-
 /** The name of a command in the code: `openKey` for `etcdscope.openKey`. */
-export type CommandName = (typeof commandNames)[number];
+export type CommandName = keyof typeof commandList;
 
-/** The ids of the commands by name, such as `etcdscope.openKey` for `openKey`. */
-export const commands = Object.fromEntries(commandNames.map(name => [name, `etcdscope.${name}`])) as {
+/** The ids of the commands by name, such as `etcdscope.openKey` for `openKey`. Only its type knows the names, so it cannot be enumerated. */
+export const commands = new Proxy({}, { get: (_, name) => `etcdscope.${String(name)}` }) as {
   readonly [Name in CommandName]: `etcdscope.${Name}`;
 };
+
+/** Ends the id of a command that only runs the one without this ending, under a longer title. */
+export const twinSuffix = '.inPalette';
 
 export type CommandId = (typeof commands)[keyof typeof commands];
 
@@ -160,6 +39,11 @@ export type CommandId = (typeof commands)[keyof typeof commands];
 export function commandOfAction(action: string): CommandId {
   return commands[action as keyof typeof commands];
 }
+
+/** The names of the tools in src/agents/toolList.ts, which activation does not load. */
+export const agentTools = ['connections', 'read', 'find', 'changes', 'check', 'prepare_change'].map(
+  name => `etcd_${name}`,
+);
 
 export const views = {
   keyspace: 'etcdscope.keyspace',
@@ -171,26 +55,14 @@ export const views = {
 
 /** Types of webview panels, which VS Code restores after a reload. */
 export const panels = {
-  dashboard: 'etcdscope.dashboard',
-  encryptionAudit: 'etcdscope.encryptionAudit',
-  freeSpace: 'etcdscope.freeSpace',
-  etcdUpgrade: 'etcdscope.etcdUpgrade',
-  health: 'etcdscope.health',
-  keyRollout: 'etcdscope.keyRollout',
-  kubernetesUpgrade: 'etcdscope.kubernetesUpgrade',
-  leftovers: 'etcdscope.leftovers',
-  memberChange: 'etcdscope.memberChange',
-  recovery: 'etcdscope.recovery',
-  restorePlan: 'etcdscope.restorePlan',
+  /** All pages of src/host/panels/pageList.ts: a tab can show any of them, and cannot change its type. */
+  pages: 'etcdscope.pages',
   secretData: 'etcdscope.secretData',
-  snapshotStatus: 'etcdscope.snapshotStatus',
-  space: 'etcdscope.space',
-  timeline: 'etcdscope.timeline',
   watch: 'etcdscope.watch',
 } as const;
 
 /** Also the names of the panels' bundles in dist/media, except for reports, which share one. */
-export type PanelName = keyof typeof panels;
+export type PanelName = PageName | 'secretData' | 'watch';
 
 export const contextKeys = {
   /**
@@ -227,15 +99,18 @@ export type ContextKey = (typeof contextKeys)[keyof typeof contextKeys];
 export const settings = {
   section: 'etcdscope',
   connections: 'connections',
+  agentConnections: 'agents.connections',
   delimiter: 'delimiter',
   pageSize: 'pageSize',
   rowDetails: 'keyspace.rowDetails',
   autoRefresh: 'keyspace.autoRefresh',
+  byNamespace: 'keyspace.byNamespace',
   callTimeoutSeconds: 'callTimeoutSeconds',
   dashboardIntervalSeconds: 'dashboard.intervalSeconds',
   watchEvents: 'watch.events',
   kubernetesLanguage: 'kubernetes.language',
   kubernetesHideManagedFields: 'kubernetes.hideManagedFields',
+  blame: 'blame',
   protobufTypes: 'protobufTypes',
   healthIntervalMinutes: 'health.intervalMinutes',
   healthThresholds: 'health.thresholds',

@@ -1,7 +1,8 @@
-import type { AtRestValues } from './atRest/atRestValues';
+import type { AtRestValues } from '../capabilities/atRest/atRestValues';
 import type { PlaintextSecrets } from './atRest/plaintextSecrets';
 import type { ClusterStatus } from './connections/clusterStatus';
 import type { Connections } from './connections/connection';
+import type { IncidentJournal } from './incidentJournal';
 import type { HeldValues } from './keys/heldValues';
 import type { KeyChanges } from './keys/keyChanges';
 import type { ConnectionTarget } from './keys/keyTarget';
@@ -13,8 +14,10 @@ export interface Services {
   readonly extensionUri: import('vscode').Uri;
   readonly log: Log;
   readonly connections: Connections;
-  /** The status bar entries of the clusters, loaded with the first result. */
+  /** What checks have found out about the clusters, with its status bar entry. Loaded with the first result. */
   readonly clusterStatus: () => Promise<ClusterStatus>;
+  /** The incident timelines. Loaded right after activation, because it observes the connections. */
+  readonly incidents: () => Promise<IncidentJournal>;
   readonly keyChanges: KeyChanges;
   readonly atRest: AtRestValues;
   readonly plaintextSecrets: PlaintextSecrets;

@@ -31,6 +31,16 @@ export function refreshesItself(): boolean {
   return value(settings.autoRefresh) === true;
 }
 
+/** Returns true if the tree shows the objects of Kubernetes by namespace. */
+export function groupsByNamespace(): boolean {
+  return value(settings.byNamespace) === true;
+}
+
+/** Returns true if documents show who changed them without being asked. */
+export function showsBlame(): boolean {
+  return value(settings.blame) !== false;
+}
+
 export function callTimeoutSeconds(): number {
   return wholeNumber(value(settings.callTimeoutSeconds), { least: 1, most: 300, fallback: 10 });
 }

@@ -1,16 +1,25 @@
 /** The messages of the page that shows a report. */
 
-import { count, nothing, record, text } from '../core/base/shape';
-import type { ReportView } from '../report/reportView';
+import { count, flag, nothing, optional, record, text } from '../core/base/shape';
+import type { ListPage, ReportView } from '../report/reportView';
 import { contract, unchecked } from './contract';
+
+const listQuery = record({
+  from: count,
+  limit: count,
+  sort: text(100),
+  descending: flag,
+  text: text(500),
+  state: optional(text(100)),
+});
 
 export const report = contract({
   toHost: {
-    requests: {},
+    requests: { rows: { params: listQuery, result: unchecked<ListPage>() } },
     events: {
       ready: nothing,
       copy: record({ text: text(20_000) }),
-      act: record({ id: text(100) }),
+      act: record({ id: text(100), row: optional(count) }),
       select: record({ from: count, to: count }),
     },
   },

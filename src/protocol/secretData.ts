@@ -9,6 +9,8 @@ export interface SecretEntryView {
   readonly name: string;
   /** Why the value can only be copied. Absent for one that can be revealed: the size of a password is a hint. */
   readonly note?: string;
+  /** True if the value can be opened in a text editor. */
+  readonly canEdit: boolean;
 }
 
 export interface SecretView {
@@ -34,6 +36,8 @@ export const secretData = contract({
       ready: nothing,
       /** Copies a value: text as it is, a binary value as base64. */
       copy: entry,
+      /** Opens a value in a text editor. */
+      edit: entry,
     },
   },
   toPanel: unchecked<{ readonly keep: unknown; readonly view: SecretView }>(),

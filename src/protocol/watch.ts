@@ -43,14 +43,14 @@ export interface EventView {
   readonly namespace: string;
   /** The name of the object, or the key. */
   readonly name: string;
-  /** The size of the value, in bytes. */
-  readonly size: number;
   /** A description of the change. Empty until it is known. */
   readonly words: string;
   /** The client that wrote the object, according to the object. */
   readonly by: string;
   /** True if the event was read from history. The time of the change is unknown then, because etcd does not store it. */
   readonly isEarlier: boolean;
+  /** About when an earlier event happened, if that is known. */
+  readonly estimate?: string;
 }
 
 export interface RowView {
@@ -146,7 +146,7 @@ export interface DetailsView {
 }
 
 /** The actions for the key of an event, the same as in the tree. */
-export const keyActions = ['compare', 'compareWithNow', 'open', 'reveal', 'copyKey', 'delete', 'pin', 'unpin'] as const;
+const keyActions = ['compare', 'compareWithNow', 'open', 'reveal', 'copyKey', 'delete', 'pin', 'unpin'] as const;
 export type KeyAction = (typeof keyActions)[number];
 
 /**

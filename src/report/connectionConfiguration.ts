@@ -3,6 +3,17 @@ import type { EncryptionPolicy } from '../core/encryption';
 export const connectionColors = ['red', 'orange', 'yellow', 'green', 'blue', 'purple'] as const;
 export type ConnectionColor = (typeof connectionColors)[number];
 
+export const certificateSources = ['ssh', 'kubectl', 'talosctl'] as const;
+
+export interface EtcdPods {
+  readonly context: string;
+  readonly namespace: string;
+  /** A label selector. */
+  readonly selector: string;
+  /** `secret/NAME/KEY` with the password of the connection's user. */
+  readonly passwordFrom?: string;
+}
+
 /** An entry of the setting `etcdscope.connections`, or an open snapshot file. Does not contain secrets. */
 export interface ConnectionConfiguration {
   /** Lowercase letters, digits and hyphens, because it is the authority of the URIs of this connection's keys. */
@@ -10,15 +21,19 @@ export interface ConnectionConfiguration {
   readonly name: string;
   /** `http(s)://host:port`, at least one; empty for a snapshot. */
   readonly endpoints: readonly string[];
-  /** The snapshot file, or the copy of a write-ahead log, that is read instead of a cluster. Never part of the setting. */
-  readonly snapshot?: {
-    /** On the machine where the extension runs. What is compressed is unpacked before it is read. */
-    readonly path: string;
-    /** Present for a write-ahead log, whose path is a folder or an archive. */
-    readonly log?: LogSources;
-  };
-  /** Paths of PEM files on the machine where the extension runs. */
+  /** What is read instead of a cluster. Never part of the setting. */
+  readonly file?: ConnectionFile;
+  /** `[user@]host[:port]`. The endpoints are dialed from there. */
+  readonly ssh?: string;
+  /** The pods that `kubectl port-forward` leads to. */
+  readonly kubectl?: EtcdPods;
+  /** Paths of PEM files, by default on the machine where the extension runs. */
   readonly tls?: {
+    /**
+     * The program that reads the certificates. For `ssh`, the paths are those of the host. For `kubectl`, they are
+     * `secret/NAME/KEY` or `configmap/NAME/KEY`. `talosctl` requires none.
+     */
+    readonly source?: (typeof certificateSources)[number];
     readonly caFile?: string;
     readonly certificateFile?: string;
     readonly keyFile?: string;
@@ -27,11 +42,15 @@ export interface ConnectionConfiguration {
   };
   readonly username?: string;
   readonly readOnly?: boolean;
+  /** If the cluster stores Kubernetes, VS Code asks once whether to allow changes. New connections have it. */
+  readonly askBeforeFirstChange?: boolean;
   /** Requires stronger confirmations, such as typing a prefix to delete it, and is visible to the user. */
   readonly production?: boolean;
   /** A short text next to the name, such as "staging". */
   readonly label?: string;
   readonly color?: ConnectionColor;
+  /** The name of the row that contains it in the tree. */
+  readonly group?: string;
   /** Overrides the setting `etcdscope.delimiter`. */
   readonly delimiter?: string;
   /** The API server's EncryptionConfiguration, on the machine where the extension runs. Used to decrypt and encrypt values. */
@@ -44,6 +63,12 @@ export interface ConnectionConfiguration {
   readonly connectOnStart?: boolean;
 }
 
+/** A key of a connection. */
+export interface ConnectionKey {
+  readonly connectionId: string;
+  readonly key: Uint8Array;
+}
+
 /** What is read together with a write-ahead log. */
 export interface LogSources {
   /** Paths of snapshots with values from before the log begins. */
@@ -52,7 +77,34 @@ export interface LogSources {
   readonly logs: readonly string[];
 }
 
-/** Returns the source of a connection's keys as text: the endpoints, or the path of the snapshot file. */
-export function placeOf({ endpoints, snapshot }: ConnectionConfiguration): string {
-  return snapshot?.path ?? endpoints.join(', ');
+/** Paths are on the machine where the extension runs. What is compressed is unpacked before it is read. */
+export type ConnectionFile = { readonly kind: 'snapshot'; readonly path: string } | LogFile;
+
+/** The copy of a write-ahead log, or incremental backups. Its path is a folder or an archive. */
+export interface LogFile extends LogSources {
+  readonly kind: 'log';
+  readonly path: string;
+}
+
+/** Anything that has a configuration, such as a connection. */
+interface Configured {
+  readonly configuration: ConnectionConfiguration;
+}
+
+export function sourceKind({ configuration }: Configured): 'cluster' | ConnectionFile['kind'] {
+  return configuration.file?.kind ?? 'cluster';
+}
+
+export const isCluster = (connection: Configured): boolean => sourceKind(connection) === 'cluster';
+export const isFile = (connection: Configured): boolean => !isCluster(connection);
+
+/** Returns the source of a connection's keys as text: the endpoints, or the path of the file. */
+export function placeOf(configuration: ConnectionConfiguration): string {
+  const way = wayText(configuration);
+  return configuration.file?.path ?? `${way ? `${way}: ` : ''}${configuration.endpoints.join(', ')}`;
+}
+
+/** Returns the program that leads to the members and its destination, such as `ssh bastion`; undefined without tunnels. */
+export function wayText({ ssh, kubectl }: Pick<ConnectionConfiguration, 'ssh' | 'kubectl'>): string | undefined {
+  return ssh === undefined ? kubectl && `kubectl ${kubectl.context}` : `ssh ${ssh}`;
 }

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { numberText } from './numberText';
+import { andMore } from './firstTexts';
 import type { Prose } from './reportView';
 import { shownKey } from './shownKey';
 
@@ -17,8 +17,7 @@ export const maxNamed = 10;
 /** Returns the list of a finding: the first keys, and how many more there are. */
 export function keyItems({ keys, count }: FoundObjects): readonly Prose[] {
   const named = keys.slice(0, maxNamed).map((key): Prose => [{ code: shownKey(key) }]);
-  const rest = count - named.length;
-  return rest > 0 ? [...named, [l10n.t('and {count} more', { count: numberText(rest) })]] : named;
+  return [...named, ...andMore(count - named.length).map(text => [text])];
 }
 
 /** Returns the text for a number of things. */
@@ -31,4 +30,16 @@ export function otherRegistriesText(): string {
   return l10n.t(
     'There can be objects of other API servers: this etcd has too many keys outside their known prefixes to search all of them.',
   );
+}
+
+/** Returns the note of a report that could read only a part of its source. */
+export function gapText(gap: 'file' | 'permissions'): string {
+  return gap === 'file'
+    ? l10n.t('Keys can be missing: this file is corrupted, or is a log that lacks its beginning.')
+    : l10n.t('Keys can be missing: the user can read only a part of the keyspace.');
+}
+
+/** Returns the note of a report that is not about the current keys of a cluster. */
+export function notCurrentText(): string {
+  return l10n.t('This is a snapshot or an earlier revision. Check the cluster itself before you change anything.');
 }

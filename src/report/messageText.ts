@@ -8,10 +8,15 @@ const maxShown = 200;
  * characters and for those that change the writing direction, which could reorder the text around it.
  */
 export function shortened(text: string): string {
-  const characters = [...text.slice(0, 2 * maxShown).replaceAll(/[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu, '\uFFFD')];
+  const characters = [...withoutControls(text.slice(0, 2 * maxShown))];
   return characters.length > maxShown || text.length > 2 * maxShown
     ? `${characters.slice(0, maxShown).join('')}…`
     : characters.join('');
+}
+
+/** Replaces what could break a line or reorder it. */
+export function withoutControls(text: string): string {
+  return text.replaceAll(/[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu, '\uFFFD');
 }
 
 /**

@@ -28,3 +28,8 @@ export function numberTexts<Name extends string>(values: Readonly<Record<Name, n
 export function atRevision(name: string, revision: bigint): string {
   return `${name} @ ${numberText(revision)}`;
 }
+
+/** Returns a text such as "1 key" or "1,234 keys". */
+export function keysText(count: number): string {
+  return count === 1 ? l10n.t('1 key') : l10n.t('{0} keys', numberText(count));
+}

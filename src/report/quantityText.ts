@@ -11,8 +11,7 @@ export function quantityText(value: number, unit: Unit, language: string): strin
     case 'bytes':
       return bytesText(value, language);
     case 'milliseconds':
-      // From ten seconds on, seconds are easier to read.
-      return value >= 10_000 ? `${rounded(value / 1000, language)} s` : `${rounded(value, language)} ms`;
+      return value >= 1000 ? `${rounded(value / 1000, language)} s` : `${rounded(value, language)} ms`;
     case 'count':
       return rounded(value, language);
     case 'perSecond':

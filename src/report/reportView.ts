@@ -11,7 +11,10 @@ export type Prose = readonly (string | { readonly code: string } | { readonly st
 export interface ReportAction {
   readonly id: string;
   readonly label: string;
+  /** Only for the next useful step, and for none if nothing is wrong. */
   readonly isPrimary?: boolean;
+  /** True if it only reads the same again. A tab shows it as an icon. */
+  readonly isRefresh?: boolean;
 }
 
 export interface ReportFinding {
@@ -26,6 +29,8 @@ export interface ReportFinding {
   readonly action?: ReportAction;
   /** The step after {@link action}. */
   readonly nextAction?: ReportAction;
+  /** The state of its objects in the list of the report, which a button filters by. */
+  readonly listedState?: string;
 }
 
 export interface ReportTable {
@@ -48,6 +53,8 @@ export interface ReportArea {
   readonly action?: string;
   /** True for everything that is too small to be listed. */
   readonly isRest?: boolean;
+  /** True if it is larger than in an earlier analysis. */
+  readonly hasGrown?: boolean;
 }
 
 /** Areas within areas, as large as their values. */
@@ -67,6 +74,8 @@ export interface ReportTimeline {
   }[];
   /** The indexes of the first and the last selected period. */
   readonly selected: readonly [from: number, to: number];
+  /** What is written at the bars of some periods, by their index. */
+  readonly marks?: readonly { readonly period: number; readonly label: string }[];
 }
 
 /** Parts of a whole as a bar, such as a database in its quota. The rest of the bar stays empty. */
@@ -85,6 +94,66 @@ export interface ReportSeats {
   readonly seats: readonly { readonly name: string; readonly look: 'voter' | 'learner' | 'starting' | 'absent' }[];
 }
 
+/** The name of a state, and the color that is always shown beside it. */
+export interface ReportState {
+  readonly label: string;
+  readonly tone: Level | 'broken' | 'neutral';
+}
+
+/** A group as a bar, divided by the states of what it contains. */
+export interface ReportShare {
+  readonly name: string;
+  /** If there is a `detail`, the parts are listed below the bar. */
+  readonly parts: readonly (ReportState & { readonly count: number; readonly detail?: string })[];
+}
+
+/** A list of any length that can be filtered and sorted. A tab requests the rows on screen, and a file omits the list. At most one in a report. */
+export interface ReportList {
+  readonly count: number;
+  readonly filterLabel: string;
+  /** The heading of the first column, which shows the state of a row. */
+  readonly stateLabel: string;
+  readonly states: Readonly<Record<string, ReportState>>;
+  readonly columns: readonly ListColumn[];
+  /** The id of the action for the Enter key and a double click. */
+  readonly openAction: string;
+  readonly rowActions: readonly (ReportAction & { readonly icon: 'bytes' | 'more' })[];
+}
+
+/** Widths are in pixels. */
+export interface ListColumn {
+  /** The field of a row. */
+  readonly id: string;
+  readonly label: string;
+  readonly minWidth: number;
+  /** Its share of the remaining width. */
+  readonly weight: number;
+  /** The width of the page from which it is displayed. */
+  readonly from?: number;
+  /** A second field that it shows in a page narrower than 720 pixels. */
+  readonly beside?: string;
+}
+
+export interface ListQuery {
+  readonly from: number;
+  readonly limit: number;
+  /** `state`, or the id of a column. It comes from a page, unchecked. */
+  readonly sort: string;
+  readonly descending: boolean;
+  /** The string that a row must contain. */
+  readonly text: string;
+  readonly state?: string;
+}
+
+/** `id` identifies the row in actions. */
+export type ListRow = { readonly id: number; readonly state: string; readonly [column: string]: string | number };
+
+export interface ListPage {
+  /** The number of rows that match the query. */
+  readonly total: number;
+  readonly rows: readonly ListRow[];
+}
+
 /** A step of a guided operation. */
 export interface ReportStep {
   readonly state: 'planned' | 'running' | 'done' | 'failed';
@@ -92,13 +161,58 @@ export interface ReportStep {
   readonly detail: Prose;
 }
 
+/** One subject of an Overview. */
+export interface ReportTile {
+  readonly title: string;
+  /** `unknown` if nobody has checked; `none` for a fact that is neither good nor bad. */
+  readonly level: Level | 'unknown' | 'none';
+  /** How old its knowledge is. */
+  readonly age: string;
+  /** The answer in a few words. */
+  readonly figure: string;
+  readonly detail: string;
+  /** How full something is, between 0 and 1. */
+  readonly share?: number;
+  /** One for each member. */
+  readonly dots?: readonly (Level | 'unknown')[];
+  /** A click on the tile runs the first. */
+  readonly actions: readonly ReportAction[];
+  /** True if it steps back for something more urgent. */
+  readonly isDimmed?: boolean;
+}
+
+/** A row of a short list. */
+export interface ReportLine {
+  readonly text: string;
+  readonly detail: string;
+  /** The length of a bar, between 0 and 1. */
+  readonly share?: number;
+  readonly action?: ReportAction;
+}
+
 /** A part of a report. What it has is displayed in this order. */
 export interface ReportSection {
+  /** In Title Case. */
   readonly title: string;
   /** True if only its title is displayed at first. */
   readonly isFolded?: boolean;
+  /** Gives it a box to tick in a tab. A section with a different id is not ticked. */
+  readonly taskId?: string;
+  /** True if only the titles of its findings are displayed at first. */
+  readonly isBrief?: boolean;
+  /** True if it shares a row with the next section, in a tab that is wide enough. */
+  readonly isHalf?: boolean;
+  readonly isDimmed?: boolean;
   readonly text?: Prose;
+  /** Only in a tab, and instead of all else. */
+  readonly tiles?: readonly ReportTile[];
+  /** Only in a tab. */
+  readonly tasks?: readonly ReportAction[];
+  /** Only in a tab. */
+  readonly lines?: readonly ReportLine[];
   readonly bars?: readonly ReportBar[];
+  /** Only in a tab. */
+  readonly shares?: readonly ReportShare[];
   readonly seats?: readonly ReportSeats[];
   readonly steps?: readonly ReportStep[];
   readonly findings?: readonly ReportFinding[];
@@ -106,6 +220,7 @@ export interface ReportSection {
   readonly treemap?: ReportTreemap;
   readonly timeline?: ReportTimeline;
   readonly table?: ReportTable;
+  readonly list?: ReportList;
   readonly commands?: readonly string[];
 }
 
@@ -113,9 +228,18 @@ export interface ReportView {
   readonly title: string;
   /** The subject, then short facts about what was read and when. */
   readonly facts: readonly string[];
+  /** When it was read, in milliseconds since 1970. With this, a tab shows the subject and the age, and all facts in a tooltip. */
+  readonly takenAt?: number;
   /** The reason why the report may be outdated. */
   readonly notice?: Prose;
+  /** A tab shows it instead of the verdict. `share` is between 0 and 1, and absent while the total is unknown. */
+  readonly progress?: { readonly share?: number; readonly text: string };
+  /** The steps of a long procedure, which a tab shows as a bar above the verdict. */
+  readonly stages?: readonly { readonly title: string; readonly state: 'planned' | 'current' | 'done' }[];
+  /** A field above the verdict, with its placeholder as the label. */
+  readonly finder?: ReportAction;
   readonly verdict: Verdict;
+  readonly verdictActions?: readonly ReportAction[];
   readonly sections: readonly ReportSection[];
   readonly actions: readonly ReportAction[];
 }

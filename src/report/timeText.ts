@@ -25,11 +25,11 @@ export function timeText(
   return format.format(time);
 }
 
-/** Formats a date with its time of day, such as `Dec 20, 2026, 6:31:20 AM`. */
+/** Formats a date with its time of day, such as `Dec 20, 2026, 06:31:20`. */
 export function dateTimeText(time: number | Date, language: string): string {
   let format = formats.get(language);
   if (!format) {
-    format = new Intl.DateTimeFormat(language, { dateStyle: 'medium', timeStyle: 'medium' });
+    format = new Intl.DateTimeFormat(language, { dateStyle: 'medium', timeStyle: 'medium', hourCycle: 'h23' });
     formats.set(language, format);
   }
   return format.format(time);

@@ -90,16 +90,21 @@ describe('the form of a connection', function () {
     await screenshot('test connection');
     assert.deepEqual((await closeDialog(page)).split('\n'), [
       "'lab' accepts the connection.",
+      '✓ Network: a member answers',
+      `✓ TLS: on, ${join(folder, 'ca.crt')} signed the server certificate`,
+      '✓ Names in the certificate: include the endpoint',
+      '✓ User: root',
+      '✓ First read: answered',
+      '',
       'Reachable members: 3 of 3',
       `Version: ${etcd.binaries.version}`,
-      `TLS: on, ${join(folder, 'ca.crt')} signed the server certificate`,
-      'User: root',
     ]);
 
     await etcd.members[2]?.kill();
     await untilSelected(page, 'Save');
     await pick(page, 'Test Connection');
-    const [headline, members, problem] = (await closeDialog(page)).split('\n');
+    const [headline, ...lines] = (await closeDialog(page)).split('\n');
+    const [members, problem] = lines.slice(lines.indexOf('') + 1);
     assert.equal(headline, "'lab' accepts the connection, but has problems.");
     assert.equal(members, 'Reachable members: 2 of 3');
     assert.equal(problem, '– member3: connection refused');
@@ -118,7 +123,9 @@ describe('the form of a connection', function () {
     await pick(page, 'Test Connection');
     await quickInput(page).getByText('Password of user root').waitFor();
     await enterText(page, password);
-    const [headline, reason = ''] = (await closeDialog(page)).split('\n');
+    const [headline, , step, ...lines] = (await closeDialog(page)).split('\n');
+    const reason = lines.at(-1) ?? '';
+    assert.equal(step, '✗ TLS: unknown certificate authority');
     assert.equal(headline, "Could not connect to 'mistaken'.");
     assert.ok(reason.startsWith(`${join(folder, 'other.crt')} did not sign this server's certificate.`), reason);
     await untilSelected(page, 'Test Connection');

@@ -48,8 +48,13 @@ describe('watching the members of a cluster', function () {
     await treeRow(page, 'production').waitFor();
     await runCommand(page, 'etcd: Show Member Dashboard');
     await rows('reachable').nth(2).waitFor();
-    await sentence('All 3 voting members are reachable. One can fail.').waitFor();
+    await sentence('All 3 voting members reachable; one can fail').waitFor();
     await members().filter({ hasText: 'Leader' }).waitFor();
+    await panel().getByRole('button', { name: 'ID and Raft Figures of member1' }).click();
+    await members()
+      .filter({ hasText: 'member1' })
+      .getByText(/^ID [\da-f]+$/)
+      .waitFor();
     await page.keyboard.press('ControlOrMeta+B');
     await panel().locator('.line-chart canvas').first().waitFor();
     await sleep(chartTime);
@@ -96,7 +101,7 @@ describe('watching the members of a cluster', function () {
       () => rows('unreachable').waitFor(),
     );
     console.log(`      a member that hangs is seen after ${seconds} s`);
-    await sentence('2 of 3 voting members reachable.').waitFor();
+    await sentence('2 of 3 voting members reachable;').waitFor();
     await screenshot('dashboard member hangs');
     const secondsToTwo = await secondsUntil(
       () => second.kill(),

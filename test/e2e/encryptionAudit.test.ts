@@ -10,6 +10,7 @@ import type { RunningEtcd } from '../support/etcd';
 import { storedKeys } from '../support/kubernetesA';
 import { putTogether } from '../support/putTogether';
 import { repositoryRoot } from '../support/repositoryRoot';
+import { startTcpProxy, type TcpProxy } from '../support/tcpProxy';
 import { assertAccessible } from './support/accessibility';
 import { waitForEditorText } from './support/editor';
 import { panelPage, waitForFit } from './support/panel';
@@ -23,13 +24,16 @@ const narrow = { width: 700, height: 800 };
 describe('proving encryption at rest', () => {
   let directory: string;
   let etcd: RunningEtcd;
+  let proxy: TcpProxy;
 
   before(async function () {
     this.timeout(120_000);
     directory = await mkdtemp(join(tmpdir(), 'etcdscope-audit-'));
     etcd = await startDemoEtcd(directory);
+    proxy = await startTcpProxy(etcd.members[0]?.port ?? 0);
   });
   after(async () => {
+    await proxy?.close();
     await etcd?.stop();
     await rm(directory, { recursive: true, force: true });
   });
@@ -37,8 +41,9 @@ describe('proving encryption at rest', () => {
   const workbench = useWorkbench(() => ({
     settings: {
       'etcdscope.connections': [
-        { id: 'cluster', name: 'kubernetes-a', endpoints: etcd.endpoints, connectOnStart: true },
+        { id: 'cluster', name: 'kubernetes-a', endpoints: [`http://127.0.0.1:${proxy.port}`], connectOnStart: true },
       ],
+      'etcdscope.callTimeoutSeconds': 300,
       'files.simpleDialog.enable': true,
     },
     workspaceFiles: { 'encryption.yaml': gunzipSync(readFileSync(configurationFile)).toString() },
@@ -72,6 +77,19 @@ describe('proving encryption at rest', () => {
     await pictures('encryption audit');
   });
 
+  it('shows progress, and can be stopped', async () => {
+    const again = panel().getByRole('button', { name: 'Audit Again' });
+    proxy.stall();
+    await again.click();
+    await panel().getByRole('progressbar').waitFor({ state: 'attached' });
+    await workbench().screenshot('encryption audit running');
+    await panel().getByRole('button', { name: 'Stop' }).click();
+    await verdict().filter({ hasText: 'The audit was stopped' }).waitFor();
+    proxy.resume();
+    await again.click();
+    await verdict().filter({ hasText: '9 of 25 Secrets' }).waitFor();
+  });
+
   it('marks the directory of Secrets in the tree', async () => {
     const { page, screenshot } = workbench();
     await runCommand(page, 'etcd: Go to Key…');
@@ -98,6 +116,14 @@ describe('proving encryption at rest', () => {
     assert.deepEqual(names, [...names].sort());
   });
 
+  it('shows the objects of a finding in the list', async () => {
+    await filter().fill('');
+    await rowCount(25).waitFor();
+    await panel().locator('.finding.bad').getByRole('button', { name: 'Show in Table' }).first().click();
+    await rowCount(9).waitFor();
+    assert.deepEqual([...new Set(await cells(1))], ['Plaintext']);
+  });
+
   it('fits a narrow window', async () => {
     const { page, screenshot } = workbench();
     const size = page.viewportSize();
@@ -122,7 +148,7 @@ describe('proving encryption at rest', () => {
       await pick(page, 'encryption.yaml');
       await verdict().waitFor();
       await screenshot('encryption audit configuration');
-      const resources = await panel().locator('.resource').getByRole('heading').allTextContents();
+      const resources = await panel().locator('.share').getByRole('heading').allTextContents();
       assert.deepEqual(resources, ['configmaps', 'widgets.lab.example.com', 'secrets']);
     });
 

@@ -5,7 +5,14 @@ import { type RunningEtcd, startEtcd } from '../support/etcd';
 import { waitForActiveTab, waitForEditorText } from './support/editor';
 import { dialogText, notificationTexts, pressDialogButton } from './support/messages';
 import { enterText, pick, runCommand } from './support/quickInput';
-import { chooseFromContextMenu, contextMenuTitles, expandRow, openViewContainer, treeRow } from './support/tree';
+import {
+  chooseFromContextMenu,
+  contextMenuTitles,
+  expandRow,
+  historyRow,
+  openViewContainer,
+  treeRow,
+} from './support/tree';
 import { useWorkbench } from './support/workbench';
 
 const values = (environment: string) => ({
@@ -105,7 +112,7 @@ describe('environments of an application', () => {
     await row('wishlist').first().click();
     await waitForActiveTab(page, /^wishlist/);
     await chooseFromContextMenu(row('wishlist').first(), 'Show History…');
-    await chooseFromContextMenu(row('Revision 7'), 'Restore This Revision…');
+    await chooseFromContextMenu(historyRow(page, '7'), 'Restore This Revision…');
     await pressDialogButton(page, 'Restore Key');
     // The diff behind the question has replaced the editor of the key, which was a preview.
     await waitForActiveTab(page, 'wishlist');
@@ -118,6 +125,6 @@ describe('environments of an application', () => {
       bytesFromText('/features/wishlist'),
       bytesFromText('again'),
     );
-    await row(`Revision ${revision}`).waitFor();
+    await historyRow(workbench().page, String(revision)).waitFor();
   });
 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { type RunningEtcd, startEtcd } from '../support/etcd';
 import { assertAccessible } from './support/accessibility';
 import { notificationTexts } from './support/messages';
-import { panelPage } from './support/panel';
+import { activeFrame, panelPage } from './support/panel';
 import { runCommand } from './support/quickInput';
 import { openViewContainer, treeRow } from './support/tree';
 import { useWorkbench } from './support/workbench';
@@ -44,9 +44,9 @@ describe('checking the health of a cluster', () => {
     await runCommand(page, 'etcd: Run Health Check');
     await report().getByRole('heading', { name: '1 of 3 members is unhealthy' }).waitFor();
     assert.match((await report().locator('.verdict').textContent()) ?? '', /^Warning.*quorum is lost/);
-    assert.equal(await page.locator('.tab', { hasText: 'Health: production' }).count(), 1);
+    assert.equal(await page.locator('.tab', { hasText: 'Overview: production' }).count(), 1);
     await pictures('health report', () => assertAccessible(page));
-    await report().getByRole('heading', { name: 'Members', exact: true }).scrollIntoViewIfNeeded();
+    await report().locator('.folded > summary').getByText('Members', { exact: true }).click();
     await report().getByRole('table').first().scrollIntoViewIfNeeded();
     const roles = await report().getByRole('table').first().getByRole('row').filter({ hasText: 'Role' }).textContent();
     assert.match(roles ?? '', /leader/);
@@ -76,23 +76,25 @@ describe('checking the health of a cluster', () => {
     await etcd.members[2]?.kill();
     await runCommand(page, 'etcd: Run Health Check');
     await unhealthy.waitFor();
-    assert.deepEqual(await page.locator('.tab').allTextContents(), ['Health: production']);
+    assert.deepEqual(await page.locator('.tab').allTextContents(), ['Overview: production']);
   });
 
-  it('says in a tab that was open when the window was loaded again how to get a new report', async () => {
+  it('checks the cluster again in a tab that was open when the window was loaded again', async () => {
     const { page, screenshot } = workbench();
+    const before = await activeFrame(page);
     // Not the page's own reload, which may come before VS Code has stored what is open.
     await runCommand(page, 'Developer: Reload Window');
-    await report().getByText('was not kept when the window reloaded').waitFor();
-    await report().getByRole('button', { name: 'Check Now' }).waitFor();
+    while (!before.isDetached()) {
+      await page.waitForTimeout(100);
+    }
+    await report().getByRole('heading', { name: '1 of 3 members is unhealthy' }).waitFor();
     await screenshot('health report reloaded');
   });
 
-  it('leads from a lost quorum to a restore plan, with the second button of the finding', async () => {
+  it('leads from a lost quorum to a restore plan, with the second button of the headline', async () => {
     const { page } = workbench();
     await etcd.members[1]?.kill();
-    await report().getByRole('button', { name: 'Check Now' }).click();
-    await report().getByRole('button', { name: 'Restore Plan…' }).click();
+    await report().locator('.verdict').getByRole('button', { name: 'Restore Plan…' }).click();
     while (!(await notificationTexts(page)).includes('No snapshot is open.')) {
       await page.waitForTimeout(100);
     }

@@ -109,7 +109,7 @@ describe('what a keyspace contains', () => {
 
   it('names the objects that the next release of Kubernetes cannot read', async () => {
     const { page, pictures } = workbench();
-    await chooseFromContextMenu(treeRow(page, 'production'), 'Inspect', 'Check Kubernetes Upgrade…');
+    await chooseFromContextMenu(treeRow(page, 'production'), 'Check Kubernetes Upgrade…');
     assert.equal((await pickLabels(page))[0], '1.37');
     await pick(page, '1.37');
     await panel().locator('.verdict-sentence', { hasText: 'Kubernetes 1.37 cannot read 2 objects' }).waitFor();
@@ -119,12 +119,13 @@ describe('what a keyspace contains', () => {
   it('opens one of them', async () => {
     const { page } = workbench();
     await panel().getByRole('button', { name: 'Show Objects…' }).first().click();
+    await pick(page, /podgroups/);
     await waitForEditorText(page, 'apiVersion: scheduling.k8s.io/v1alpha2');
   });
 
   it('finds what nobody cleans up', async () => {
     const { page, pictures } = workbench();
-    await chooseFromContextMenu(treeRow(page, 'production'), 'Inspect', 'Find Leftovers…');
+    await chooseFromContextMenu(treeRow(page, 'production'), 'Find Leftovers…');
     await panel().locator('.verdict-sentence', { hasText: '1 namespace cannot be deleted' }).waitFor();
     await pictures('leftovers', () => assertAccessible(page));
     const oldShop = panel().getByRole('article').filter({ hasText: 'the namespace old-shop, which does not exist' });
@@ -134,9 +135,9 @@ describe('what a keyspace contains', () => {
 
   it('shows what has to be done before an upgrade of etcd', async () => {
     const { page, pictures } = workbench();
-    await chooseFromContextMenu(treeRow(page, 'production'), 'Inspect', 'Check etcd Upgrade…');
+    await chooseFromContextMenu(treeRow(page, 'production'), 'Check etcd Upgrade…');
     await pick(page, '3.6');
-    await panel().locator('.verdict-sentence', { hasText: 'Do not upgrade to etcd 3.6 yet' }).waitFor();
+    await panel().locator('.verdict-detail', { hasText: 'Do not upgrade to etcd 3.6 yet' }).waitFor();
     await panel().getByRole('button', { name: 'Check Databases' }).click();
     // The other check remains.
     await panel().getByRole('button', { name: 'Check Databases' }).waitFor({ state: 'detached' });
@@ -157,7 +158,7 @@ describe('what a keyspace contains', () => {
 
   it('shows what takes the space', async () => {
     const { page, pictures, screenshot } = workbench();
-    await chooseFromContextMenu(treeRow(page, 'production'), 'Inspect', 'Analyze Space…');
+    await chooseFromContextMenu(treeRow(page, 'production'), 'Analyze Space…');
     await panel().locator('.treemap canvas').waitFor();
     await pictures('space', () => assertAccessible(page));
     // By mouse: the largest area is at the top left, and its title says what it is.

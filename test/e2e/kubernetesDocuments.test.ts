@@ -18,10 +18,10 @@ describe('editing objects of Kubernetes by hand', function () {
   let etcd: RunningEtcd;
   let store: EtcdStore;
 
-  const replicas = async () => {
+  const deadline = async () => {
     const found = await store.get(bytesFromText(deployment));
     const object = found && (decodeValue(found.key, found.value).object as JsonObject);
-    return (object?.spec as JsonObject | undefined)?.replicas;
+    return (object?.spec as JsonObject | undefined)?.progressDeadlineSeconds;
   };
   const openKey = async (key: string) => {
     const { page } = workbench();
@@ -67,7 +67,7 @@ describe('editing objects of Kubernetes by hand', function () {
 
   it('shows what is wrong while it is typed', async () => {
     const { page, pictures } = workbench();
-    await replaceLine(page, 'progressDeadlineSeconds', 'replica: 4');
+    await replaceLine(page, 'progressDeadlineSeconds: 300', 'replica: 4');
     await activeEditor(page).locator('.squiggly-error').first().waitFor();
     await runCommand(page, 'View: Toggle Problems');
     await page.locator('.markers-panel').getByText("Unknown field 'spec.replica'").waitFor();
@@ -79,8 +79,9 @@ describe('editing objects of Kubernetes by hand', function () {
 
   it('saves an edit once the user has read what that means', async () => {
     const { page, screenshot } = workbench();
-    const before = await replicas();
-    await replaceLine(page, '  replicas: 3', 'replicas: 4');
+    const before = await deadline();
+    // The only line with this text: which of several a search finds depends on where the cursor is.
+    await replaceLine(page, 'progressDeadlineSeconds: 300', 'progressDeadlineSeconds: 777');
     await waitForDirty(page, true);
     await save(page);
     assert.match(
@@ -88,11 +89,14 @@ describe('editing objects of Kubernetes by hand', function () {
       /bypassing the Kubernetes API server[\s\S]*Admission and validation are skipped/,
     );
     await screenshot('save warning');
-    assert.equal(await replicas(), before);
+    assert.equal(await deadline(), before);
     await pressDialogButton(page, 'Save');
+    // A tab that is drawn again during a save, such as for a new problem, has no mark for unsaved changes either.
+    while ((await deadline()) !== 777) {
+      await page.waitForTimeout(50);
+    }
     await waitForDirty(page, false);
-    assert.equal(await replicas(), 4);
-    await waitForEditorText(page, '  replicas: 4');
+    await waitForEditorText(page, '  progressDeadlineSeconds: 777');
   });
 
   it('shows managedFields by the eye in the title', async () => {

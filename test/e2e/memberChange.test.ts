@@ -57,7 +57,7 @@ describe('replacing a dead member', () => {
     const command = await panel().locator('code', { hasText: '--initial-cluster-state' }).innerText();
     const dataDirectory = join(etcd.members[2]?.dataDirectory ?? '', '..', 'replacement');
     replacement = await startWithCommand(command, { etcd: etcd.binaries.etcd, dataDirectory });
-    await verdict('Done. 3 of 3 voting members answer: 1 can fail').waitFor();
+    await verdict('Done. All 3 voting members reachable; one can fail').waitFor();
     await screenshot('replace member done');
     await assertAccessible(page);
   });

@@ -7,7 +7,14 @@ import { type RunningEtcd, startEtcd } from '../support/etcd';
 import { dialogText, notificationTexts, pressDialogButton } from './support/messages';
 import { panelPage } from './support/panel';
 import { enterText, quickInput } from './support/quickInput';
-import { chooseFromContextMenu, contextMenuTitles, expandRow, openViewContainer, treeRow } from './support/tree';
+import {
+  chooseFromContextMenu,
+  contextMenuTitles,
+  expandRow,
+  openViewContainer,
+  treeRow,
+  treeRows,
+} from './support/tree';
 import { useWorkbench } from './support/workbench';
 
 describe('a directory that is opened as a folder', function () {
@@ -44,15 +51,26 @@ describe('a directory that is opened as a folder', function () {
   const openFolder = async (workspaceFile: () => Promise<string>) => {
     const { page } = workbench();
     await Promise.all([page.waitForEvent('load'), pressDialogButton(page, 'Open Folder')]);
+    // Until then the server may still carry out writes of the window before.
+    await untilRestored();
     const file = await workspaceFile();
     const isWritten = (await readFile(file, 'utf8')).includes('etcd://lab/shop');
+    if (isWritten && page.url().includes(basename(file))) {
+      await openViewContainer(page, 'Explorer');
+      const empty = page.getByText('You have not yet added a folder');
+      await empty.or(treeRows(page)).first().waitFor();
+      if (!(await empty.isVisible())) {
+        return;
+      }
+    }
+    const address = url('workspace', file);
+    // This window must not see the file change.
+    await page.goto('about:blank');
     if (!isWritten) {
       const folders = [{ path: workbench().folder }, { uri: 'etcd://lab/shop', name: '/shop/ · Laboratory' }];
       await writeFile(file, JSON.stringify({ folders }));
     }
-    if (!isWritten || !page.url().includes(basename(file))) {
-      await page.goto(url('workspace', file));
-    }
+    await page.goto(address);
     await untilRestored();
     await openViewContainer(page, 'Explorer');
   };

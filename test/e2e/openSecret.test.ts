@@ -49,6 +49,7 @@ describe('from an empty window to an opened Secret', () => {
     const rows = await treeTexts(page);
     assert.deepEqual(rows[0], { label: 'kubernetes-a', description: `etcd ${etcd.binaries.version}` });
     assert.equal(rows[1]?.label, '/registry');
+    await waitForActiveTab(page, 'Overview: kubernetes-a');
   });
 
   it('opens a Secret as YAML with one click', async () => {

@@ -95,6 +95,31 @@ describe('a reload of the window', function () {
     await screenshot('reload dashboard');
   });
 
+  it('opens other pages in the tab of the dashboard, goes back, and brings back the last page', async () => {
+    const { page, screenshot } = workbench();
+    const link = (name: string) =>
+      panel().getByRole('navigation', { name: 'Pages' }).getByRole('link', { name, exact: true });
+    const member = panel().locator('.member[data-reach="reachable"]');
+    const count = await page.locator('.tab').count();
+    await link('Access').click();
+    await page.locator('.tab', { hasText: 'Access: kubernetes-a' }).waitFor();
+    await link('Back to Members').waitFor();
+    await screenshot('reload pages');
+    await link('Back to Members').press('Alt+ArrowLeft');
+    await member.waitFor();
+    await link('kubernetes-a').press('Enter');
+    await link('Back to Members').click();
+    await member.waitFor();
+    await link('Access').click();
+    await panel().locator('h1', { hasText: 'Access' }).waitFor();
+    assert.equal(await page.locator('.tab').count(), count);
+    await reload();
+    await panel().locator('.verdict', { hasText: 'was not kept' }).waitFor();
+    await link('Members').click();
+    await member.waitFor();
+    assert.equal(await page.locator('.tab').count(), count);
+  });
+
   it('continues a watch after the last event that it has shown', async () => {
     const { page, screenshot } = workbench();
     const event = (hasText: string | RegExp) => panel().locator('.table-body [role="row"]:not([hidden])', { hasText });

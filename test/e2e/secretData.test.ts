@@ -4,7 +4,7 @@ import { type RunningEtcd, startEtcd } from '../support/etcd';
 import { storedKeys } from '../support/kubernetesA';
 import { assertAccessible } from './support/accessibility';
 import { activeEditor, waitForActiveTab, waitForEditorText } from './support/editor';
-import { notificationTexts, pressNotificationButton } from './support/messages';
+import { dialogText, notificationTexts, pressDialogButton, pressNotificationButton } from './support/messages';
 import { panelPage, waitForFit } from './support/panel';
 import { enterText, runCommand } from './support/quickInput';
 import { openViewContainer, revealRow } from './support/tree';
@@ -26,7 +26,11 @@ describe('the data of a Secret beside the chat', function () {
   });
   after(() => etcd?.stop());
   const workbench = useWorkbench(() => ({
-    settings: { 'etcdscope.connections': [{ id: 'lab', name: 'lab', endpoints: etcd.endpoints }] },
+    settings: {
+      'etcdscope.connections': [{ id: 'lab', name: 'lab', endpoints: etcd.endpoints }],
+      // The default of VS Code. Other windows hide the chat when pictures are taken.
+      'workbench.secondarySideBar.defaultVisibility': 'visibleInWorkspace',
+    },
   }));
   /** What the chat adds to the next prompt. Without a selection, it only suggests the active file. */
   const attached = () => workbench().page.locator('.chat-attached-context-attachment:not(.disabled)');
@@ -138,5 +142,15 @@ describe('the data of a Secret beside the chat', function () {
     await panelPage(page).getByRole('region', { name: 'password' }).waitFor();
     await pictures('secret data', () => assertAccessible(page));
     assert.deepEqual(await chatNotices(), []);
+  });
+
+  it('opens one value in an editor when it is asked to, after a notice', async () => {
+    const { page, screenshot } = workbench();
+    await panelPage(page).getByRole('button', { name: 'Edit password' }).click();
+    assert.match(await dialogText(page), /chat and other extensions can read/);
+    await pressDialogButton(page, 'Open in Editor');
+    await waitForActiveTab(page, 'plain-opaque › password');
+    await waitForEditorText(page, password);
+    await screenshot('entry of a secret');
   });
 });

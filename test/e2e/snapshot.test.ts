@@ -12,6 +12,7 @@ import { enterText, pick, runCommand } from './support/quickInput';
 import {
   chooseFromContextMenu,
   expandRow,
+  historyRow,
   openRow,
   openViewContainer,
   treeRow,
@@ -109,7 +110,7 @@ describe('a snapshot file without a cluster', () => {
     await enterText(page, '/registry/deployments/shop/');
     await chooseFromContextMenu(treeRow(page, 'web'), 'Show History…');
     // Written within the second of the write before it, so that nothing proves when, and by whom.
-    const newest = treeRow(page, 'Revision 1,314');
+    const newest = historyRow(page, '1,314');
     await newest.filter({ hasText: /status\.availableReplicas \d → 3/ }).waitFor();
     const times = treeRows(page).filter({ hasText: /Nov 2\d, \d\d:13:16.+ by kube-controller-manager/ });
     await times.first().waitFor();
@@ -120,7 +121,7 @@ describe('a snapshot file without a cluster', () => {
 
   it('shows the tree at that revision, and comes back', async () => {
     const { page, screenshot } = workbench();
-    await chooseFromContextMenu(treeRow(page, 'Revision 1,314'), 'Browse at Revision…');
+    await chooseFromContextMenu(historyRow(page, '1,314'), 'Browse at Revision…');
     await treeRow(page, 'web').and(page.locator('.selected')).waitFor();
     await page.keyboard.press('Home');
     await treeRow(page, 'snapshot.db').filter({ hasText: 'at revision 1,314' }).waitFor();
@@ -143,6 +144,9 @@ describe('a snapshot file without a cluster', () => {
     await pick(page, 'kubeadm');
     await pick(page, 'No Member Is Reachable');
     await panelPage(page).locator('.verdict-sentence', { hasText: 'Restore only if' }).waitFor();
+    await panelPage(page)
+      .getByRole('checkbox', { name: /^Done: 1\. / })
+      .check();
     await pictures('restore plan', () => assertAccessible(page));
   });
 });

@@ -76,6 +76,7 @@ describe('a namespace that was deleted, after its history was compacted', () => 
     await quickInput(page).getByText('Parts of what was deleted').waitFor();
     await enterText(page, namespace);
     await panel().getByRole('paragraph').getByText('can be in the write-ahead log of a member').waitFor();
+    await panel().locator('summary', { hasText: 'Copy the Write-Ahead Log' }).click();
     await panel()
       .getByText(/tar -C .* member\/snap member\/wal/)
       .waitFor();

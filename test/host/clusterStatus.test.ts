@@ -13,7 +13,7 @@ const healthy: ClusterVerdict = {
   isOutage: false,
   icon: 'pass',
   checkedAt: Date.now(),
-  command: { command: 'etcdscope.showHealthReport', title: 'Show Health Report', arguments: [{ connectionId: 'a)b' }] },
+  command: { command: 'etcdscope.showOverview', title: 'Open Overview', arguments: [{ connectionId: 'a)b' }] },
 };
 const plaintext: ClusterVerdict = {
   ...healthy,
@@ -64,7 +64,7 @@ describe('the status of a cluster', () => {
       const tooltip = String((items[0]?.tooltip as vscode.MarkdownString | undefined)?.value);
       assert.deepEqual(
         [...tooltip.matchAll(/(?<!\\)\]\((?<address>[^)]*)\)/g)].map(({ groups }) => groups?.address),
-        Array(2).fill('command:etcdscope.showHealthReport?%5B%7B%22connectionId%22%3A%22a%29b%22%7D%5D'),
+        Array(2).fill('command:etcdscope.showOverview?%5B%7B%22connectionId%22%3A%22a%29b%22%7D%5D'),
       );
       assert.equal(items.length, 1);
     } finally {

@@ -80,7 +80,7 @@ describe('connections', () => {
     await setConnections([
       7,
       { name: 'no endpoints' },
-      { name: 'Bad', endpoints: ['unix:///nowhere'] },
+      { name: 'Bad', endpoints: ['ftp://nowhere'] },
       { id: 'good', name: 'Good', endpoints: etcd.endpoints },
     ]);
     assert.equal(await connectSoon('good'), true);
@@ -153,14 +153,15 @@ describe('connections', () => {
     await setConnections([other, 'not a connection']);
     process.env.ETCDCTL_ENDPOINTS = etcd.endpoints.join(',').replaceAll('http://', '');
     try {
-      await acceptUntilEnd(vscode.commands.executeCommand(commands.addConnection));
+      // The button in the title of the view passes the focused row.
+      await acceptUntilEnd(vscode.commands.executeCommand(commands.addConnection, { kind: 'key', name: 'web' }));
     } finally {
       delete process.env.ETCDCTL_ENDPOINTS;
     }
     assert.deepEqual(setting(), [
       other,
       'not a connection',
-      { id: 'localhost', name: 'localhost', endpoints: etcd.endpoints },
+      { id: 'localhost', name: 'localhost', endpoints: etcd.endpoints, askBeforeFirstChange: true },
     ]);
     assert.equal(await connect('localhost'), true);
   });

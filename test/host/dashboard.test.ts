@@ -6,7 +6,7 @@ import { ClusterMemory } from '../../src/features/dashboard/clusterMemory';
 import { DashboardPanel } from '../../src/features/dashboard/dashboardPanel';
 import { StatusDocuments } from '../../src/features/dashboard/statusDocuments';
 import type { Connection } from '../../src/host/connections/connection';
-import { commands, extensionId, panels } from '../../src/host/ids';
+import { commands, extensionId } from '../../src/host/ids';
 import { Log } from '../../src/host/log';
 import type { Services } from '../../src/host/services';
 import { type RunningEtcd, startEtcd } from '../support/etcd';
@@ -95,7 +95,7 @@ describe('the member dashboard', function () {
       etcd.endpoints.map((endpoint, index) => [`member${index + 1}`, 'reachable', endpoint]),
     );
     assert.equal(view.members.filter(({ role }) => role === 'leader').length, 1);
-    assert.equal(view.quorum?.sentence, 'All 3 voting members are reachable. One can fail.');
+    assert.equal(view.quorum?.sentence, 'All 3 voting members reachable; one can fail.');
     panel.dispose();
   });
 
@@ -188,15 +188,13 @@ describe('the member dashboard', function () {
 });
 
 function reports(): readonly vscode.Tab[] {
-  return tabsOf(panels.health);
+  return tabsOf('Overview: ');
 }
 
 function dashboards(): readonly vscode.Tab[] {
-  return tabsOf(panels.dashboard);
+  return tabsOf('Members: ');
 }
 
-function tabsOf(panel: string): readonly vscode.Tab[] {
-  return vscode.window.tabGroups.all
-    .flatMap(({ tabs }) => tabs)
-    .filter(({ input }) => input instanceof vscode.TabInputWebview && input.viewType.endsWith(panel));
+function tabsOf(title: string): readonly vscode.Tab[] {
+  return vscode.window.tabGroups.all.flatMap(({ tabs }) => tabs).filter(({ label }) => label.startsWith(title));
 }

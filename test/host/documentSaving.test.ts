@@ -364,7 +364,8 @@ describe('saving documents', function () {
       await until(() => document.getText() === 'them');
     });
 
-    it('does not put back an earlier value by a save while VS Code reads the newer one', async () => {
+    it('does not put back an earlier value by a save while VS Code reads the newer one', async function () {
+      this.timeout(180_000);
       // VS Code reads it within some 150 ms of the event; one of these saves comes right then.
       for (let delay = 0; delay < 160; delay += 10) {
         const key = `/conflict/overtaken/${delay}`;

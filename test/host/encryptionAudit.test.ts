@@ -5,13 +5,11 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import * as vscode from 'vscode';
 import type { AuditRequest } from '../../src/capabilities/encryptionAudit/auditRun';
-import { viewOfReport } from '../../src/capabilities/encryptionAudit/viewOfReport';
 import { bytesFromText } from '../../src/core/base/bytes';
-import { auditEncryption, parseEncryptionConfiguration } from '../../src/core/encryption';
+import { parseEncryptionConfiguration } from '../../src/core/encryption';
 import { secretsPrefixes } from '../../src/core/encryption/audit/storedResources';
 import { type EtcdStore, openEtcd } from '../../src/core/etcd';
-import { AuditPanel } from '../../src/features/encryptionAudit/auditPanel';
-import { exportReport } from '../../src/features/encryptionAudit/exportReport';
+import { exportAudit } from '../../src/features/encryptionAudit/audits';
 import { commands, extensionId, rolloutScheme } from '../../src/host/ids';
 import { Log } from '../../src/host/log';
 import { startDemoEtcd } from '../support/demo/demoEtcd';
@@ -19,6 +17,7 @@ import type { RunningEtcd } from '../support/etcd';
 import { repositoryRoot } from '../support/repositoryRoot';
 import { skip } from '../support/skip';
 import { acceptUntilEnd } from './quickInput';
+import { runAudit } from './runAudit';
 import { closeEditors, until } from './testCluster';
 import { setConnections } from './testConnections';
 import { servicesOver } from './testServices';
@@ -54,22 +53,11 @@ describe('encryption at rest', function () {
   afterEach(closeEditors);
 
   /** The audit as the extension runs it, with a view of what it finds. */
-  const judge = async (request: Partial<AuditRequest> = {}) => {
+  const audited = (request: Partial<AuditRequest> = {}) => {
     const services = servicesOver(store, log, { id: connectionId, name: 'Audited', endpoints: etcd.endpoints });
-    const whole = { connectionId, prefixes: secretsPrefixes(), ...request };
-    const panel = new AuditPanel(services, whole);
-    try {
-      let verdict: { level: string; sentence: string; detail: string } | undefined;
-      panel.onDidJudge(found => {
-        verdict = found;
-      });
-      await panel.start(whole);
-      assert.ok(verdict, 'the audit came to no verdict');
-      return verdict;
-    } finally {
-      panel.dispose();
-    }
+    return runAudit(services, { connectionId, prefixes: secretsPrefixes(), ...request });
   };
+  const judge = async (request?: Partial<AuditRequest>) => (await audited(request)).view.verdict;
 
   it('goes from the command to a panel, which Enter alone answers', async () => {
     await acceptUntilEnd(vscode.commands.executeCommand(commands.auditEncryption, { connectionId }));
@@ -95,20 +83,7 @@ describe('encryption at rest', function () {
   });
 
   it('leaves as HTML, Markdown, JSON and CSV, each opened where it can be read', async () => {
-    const report = await auditEncryption(store);
-    const context = { isExpected: () => true, hasConfiguration: false };
-    const frame = { phase: 'done', name: 'Audited', facts: [], objects: { listed: 0, omitted: 0 } } as const;
-    const record = {
-      connection: 'Audited',
-      source: etcd.endpoints,
-      isSnapshot: false,
-      prefixes: secretsPrefixes(),
-      startedAt: new Date(),
-      endedAt: new Date(),
-      tool: 'etcdscope',
-      author: 'me',
-    };
-    const audit = { record, view: { ...frame, ...viewOfReport(report, context) }, report, rows: [], omitted: 0 };
+    const audit = await audited();
     const { showQuickPick, showSaveDialog } = vscode.window;
     const begins = {
       HTML: /^<!doctype html>/,
@@ -124,7 +99,7 @@ describe('encryption at rest', function () {
             choices.find(({ label }) => label === format),
           showSaveDialog: async () => vscode.Uri.file(file),
         });
-        assert.equal(await exportReport(audit), true);
+        assert.equal(await exportAudit(audit), true);
         const text = await readFile(file, 'utf8');
         assert.match(text, beginning);
         assert.doesNotMatch(text, /S3cr3t-plain!/);
@@ -132,7 +107,7 @@ describe('encryption at rest', function () {
         assert.equal(opened === file, format !== 'HTML', 'HTML is for a browser');
       }
       Object.assign(vscode.window, { showQuickPick: async () => undefined });
-      assert.equal(await exportReport(audit), false);
+      assert.equal(await exportAudit(audit), false);
     } finally {
       Object.assign(vscode.window, { showQuickPick, showSaveDialog });
     }
@@ -264,7 +239,5 @@ describe('encryption at rest', function () {
 function panels(): readonly vscode.Tab[] {
   return vscode.window.tabGroups.all
     .flatMap(({ tabs }) => tabs)
-    .filter(
-      ({ input }) => input instanceof vscode.TabInputWebview && input.viewType.endsWith('etcdscope.encryptionAudit'),
-    );
+    .filter(({ input }) => input instanceof vscode.TabInputWebview && input.viewType.endsWith('etcdscope.pages'));
 }

@@ -1,16 +1,17 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
+import { healthReport } from '../../src/capabilities/health/healthReportView';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { EtcdscopeError } from '../../src/core/base/errors';
 import { openEtcd } from '../../src/core/etcd';
 import { known } from '../../src/core/health/healthFacts';
 import type { ThresholdName } from '../../src/core/health/thresholds';
-import { examine } from '../../src/features/health/examine';
 import { Health } from '../../src/features/health/health';
 import { ClusterStatus } from '../../src/host/connections/clusterStatus';
 import { commands, extensionId, panels, settings } from '../../src/host/ids';
 import { Log } from '../../src/host/log';
 import type { Services } from '../../src/host/services';
+import type { ReportView } from '../../src/report/reportView';
 import { markdownOfReport } from '../../src/report/writers/reportMarkdown';
 import { type RunningEtcd, startEtcd } from '../support/etcd';
 import { freePorts } from '../support/etcd/freePorts';
@@ -54,10 +55,11 @@ function healthOf(services: Services): Health {
   });
 }
 
-/** The report that a tab shows if it has no other one. */
+/** The report of the last check; empty if there was none. */
 function textOf(health: Health): string {
-  const tab = { connectionId, name: 'Examined', takenAt: 0, content: undefined };
-  return markdownOfReport(health.view(tab)).replaceAll('\\', '');
+  const { health: outcome, outdated } = health.latest(connectionId);
+  const options = { wording: { connections: { all: [] } }, outdated };
+  return outcome ? markdownOfReport(healthReport(outcome, options)).replaceAll('\\', '') : '';
 }
 
 describe('health checks', function () {
@@ -86,25 +88,27 @@ describe('health checks', function () {
   });
   afterEach(closeEditors);
 
-  /** Runs a check, and returns its summary once its report is open. */
+  /** Runs a check, and returns the Overview once it is open. */
   const run = async (id: string) => {
-    await vscode.commands.executeCommand(commands.runHealthCheck, { connectionId: id });
+    const view = await vscode.commands.executeCommand<ReportView>(commands.runHealthCheck, { connectionId: id });
     await until(() => reports().length > 0);
-    await vscode.commands.executeCommand(commands.copyHealthSummary, { connectionId: id });
-    return vscode.env.clipboard.readText();
+    return view;
   };
+  const findingsOf = ({ sections }: ReportView) =>
+    sections.find(({ title }) => title === 'Needs Attention')?.findings?.map(({ title }) => title) ?? [];
 
-  it('go from the command to a report, always in the same tab @packaged', async () => {
-    assert.match(await run(connectionId), /^▲ Needs attention: Examined /);
+  it('go from the command to the Overview, always in the same tab @packaged', async () => {
+    assert.equal((await run(connectionId)).verdict.level, 'warning');
+    await vscode.commands.executeCommand(commands.showOverview, { connectionId });
     await run(connectionId);
     assert.deepEqual(
       reports().map(({ label }) => label),
-      ['Health: Examined'],
+      ['Overview: Examined'],
     );
   });
 
   it('judge by the thresholds of the settings', async () => {
-    const isFine = (summary: string) => !/^▲ .*voting member/m.test(summary);
+    const isFine = (view: ReportView) => !findingsOf(view).some(title => /voting member/.test(title));
     assert.equal(isFine(await run(connectionId)), false);
     await setThresholds({ ...patience, memberCount: { warning: 1 }, nonsense: 1 });
     await until(async () => isFine(await run(connectionId)));
@@ -113,9 +117,18 @@ describe('health checks', function () {
   });
 
   it('copy their summary for a channel', async () => {
-    await vscode.env.clipboard.writeText('nothing was copied');
-    await vscode.commands.executeCommand(commands.copyHealthSummary, { connectionId });
-    assert.match(await vscode.env.clipboard.readText(), /^▲ Needs attention: Examined \(1 member, etcd /);
+    const store = await openEtcd({ endpoints: etcd.endpoints });
+    const health = healthOf(
+      servicesOver(store, log, { id: connectionId, name: 'Examined', endpoints: etcd.endpoints }),
+    );
+    try {
+      await vscode.env.clipboard.writeText('nothing was copied');
+      await health.copySummary(connectionId);
+      assert.match(await vscode.env.clipboard.readText(), /^▲ Needs attention: Examined \(1 member, etcd /);
+    } finally {
+      health.dispose();
+      store.close();
+    }
   });
 
   it('leave as JSON, facts and judgement', async function () {
@@ -130,22 +143,22 @@ describe('health checks', function () {
   });
 
   it('report on a cluster that nobody reaches', async () => {
-    const text = await run('silent');
-    assert.match(text, /^✕ Critical: Silent /);
-    assert.match(text, /refused the connection/);
+    const { level, sentence, detail } = (await run('silent')).verdict;
+    assert.equal(level, 'bad');
+    assert.match(`${sentence} ${detail}`, /refused the connection/);
   });
 
   it('report on a cluster that was stopped under a connection', async () => {
     await etcd.kill();
     try {
-      const text = await run(connectionId);
-      assert.match(text, /^✕ Critical: Examined /);
-      assert.match(text, /is not reachable/);
+      const view = await run(connectionId);
+      assert.equal(view.verdict.level, 'bad');
+      assert.match(markdownOfReport(view), /is not reachable/);
     } finally {
       await etcd.restart();
     }
     await untilConnected(connectionId);
-    await until(async () => /Needs attention: Examined/.test(await run(connectionId)));
+    await until(async () => (await run(connectionId)).verdict.level === 'warning');
   });
 
   it('repeat by themselves, and leave nothing running when they are turned off', async () => {
@@ -153,19 +166,19 @@ describe('health checks', function () {
     const health = healthOf(
       servicesOver(store, log, { id: connectionId, name: 'Examined', endpoints: etcd.endpoints }),
     );
-    const texts = new Set<string>();
+    const outcomes = new Set<unknown>();
     try {
       health.repeatEvery(0.0001);
-      await until(() => texts.add(textOf(health)).size > 3);
+      await until(() => outcomes.add(health.latest(connectionId).health).size > 3);
       health.repeatEvery(0);
     } finally {
       health.dispose();
       store.close();
     }
-    const last = textOf(health);
-    assert.match(last, /Examined/);
+    const last = health.latest(connectionId).health;
+    assert.equal(last?.configuration.name, 'Examined');
     await new Promise(resolve => setTimeout(resolve, 500));
-    assert.equal(textOf(health), last);
+    assert.equal(health.latest(connectionId).health, last);
   });
 
   it('begin at once with what is connected, and with what is connected later', async () => {
@@ -181,7 +194,7 @@ describe('health checks', function () {
     try {
       states.fire(connection);
       health.repeatEvery(day);
-      assert.match(textOf(health), /The current health is unknown/);
+      assert.equal(textOf(health), '');
       states.fire(connection);
       await until(() => /^\*\*▲ /m.test(textOf(health)));
       const another = healthOf({ ...services, connections: { ...connections, all: [connection] } });
@@ -221,31 +234,21 @@ describe('health checks', function () {
     await untilConnected(connectionId);
   });
 
-  it('leave an open report as it is, say that the endpoints have changed, and replace it when the problems are different', async () => {
+  it('are forgotten when the endpoints change', async () => {
     const store = await openEtcd({ endpoints: etcd.endpoints });
     const lists = new vscode.EventEmitter<void>();
     const services = servicesOver(store, log, { id: connectionId, name: 'Examined', endpoints: etcd.endpoints });
-    const secret = bytesFromText('/registry/secrets/default/token');
     let [connection] = services.connections.all;
     const connections = { ...services.connections, find: () => connection, onDidChangeList: lists.event };
     const health = healthOf({ ...services, connections });
-    const signal = new AbortController().signal;
-    const content = await examine(services.connections, connectionId, { changes: {}, signal, previous: undefined });
-    const report = () => health.view({ connectionId, name: 'Examined', takenAt: 0, content });
     try {
-      await health.run({ connectionId });
+      await health.glance(connectionId);
       assert.ok(connection);
-      assert.equal(report().notice, undefined);
+      assert.match(textOf(health), /Examined/);
       connection = { ...connection, configuration: { ...connection.configuration, endpoints: ['http://127.0.0.1:1'] } };
       lists.fire();
-      assert.match(String(report().notice?.[0]), /endpoints of this connection have changed/);
-      await store.put(secret, bytesFromText('plaintext'));
-      health.repeatEvery(24 * 60);
-      await until(() => report().verdict.level === 'bad');
-      const { verdict, sections } = report();
-      assert.ok(sections[0]?.findings?.some(({ title }) => title === verdict.sentence));
+      assert.equal(textOf(health), '');
     } finally {
-      await store.delete(secret);
       health.dispose();
       lists.dispose();
       store.close();
@@ -279,12 +282,12 @@ describe('health checks', function () {
       ]);
       assert.match(textOf(health), /^\*\*✕ /m);
       await etcd.kill();
-      const texts = new Set<string>();
-      await until(() => messages.length > 1 && texts.add(textOf(health)).size > 2);
+      const outcomes = new Set<unknown>();
+      await until(() => messages.length > 1 && outcomes.add(health.latest(connectionId).health).size > 2);
       health.repeatEvery(0);
       assert.equal(messages.length, 2);
       const [kind, sentence, button] = messages[1] ?? [];
-      assert.deepEqual([kind, button], ['error', 'Show the Report']);
+      assert.deepEqual([kind, button], ['error', 'Open Overview']);
       // A check that was running when the member ended may still have reached it.
       assert.match(sentence ?? '', /^Examined: Critical\. (?:.* not reachable|Linearizable reads fail)/);
       await until(() => reports().length === 1);
@@ -380,7 +383,7 @@ function hostileReport(text: string): string {
 function reports(): readonly vscode.Tab[] {
   return vscode.window.tabGroups.all
     .flatMap(({ tabs }) => tabs)
-    .filter(({ input }) => input instanceof vscode.TabInputWebview && input.viewType.endsWith(panels.health));
+    .filter(({ input }) => input instanceof vscode.TabInputWebview && input.viewType.endsWith(panels.pages));
 }
 
 async function setThresholds(value: unknown): Promise<void> {

@@ -2,12 +2,14 @@
  * Names from a cluster that VS Code would render as links that run commands, or as icons, in every place that shows them.
  * The window's own dialogs are replaced by ones that write down what they would render and answer nothing.
  */
+
 import assert from 'node:assert/strict';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import * as vscode from 'vscode';
+import { detailTexts } from '../../src/capabilities/keys/objectDetailTexts';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { describeChange } from '../../src/core/kubernetes';
 import { snapshotEntry } from '../../src/features/snapshot/snapshotEntry';
@@ -18,9 +20,9 @@ import {
   showInputBox,
   showQuickPick,
 } from '../../src/host/dialogs/dialogs';
-import { commands } from '../../src/host/ids';
+import { type CommandName, commands } from '../../src/host/ids';
 import { uriFromKey } from '../../src/host/keys/keyUri';
-import { detailTexts } from '../../src/host/keys/objectDetailTexts';
+import { commandList } from '../../src/manifest/commandList';
 import { changeWords } from '../../src/report/changeWords';
 import { repositoryRoot } from '../support/repositoryRoot';
 import { skip } from '../support/skip';
@@ -153,16 +155,30 @@ describe('hostile names', function () {
   afterEach(() => closeEditors());
 
   describe('run no command from what is shown by', () => {
-    // Removing the connection or closing it would leave nothing to name.
-    const left: readonly string[] = [commands.removeConnection, commands.disconnect];
-    const tried = Object.values(commands).filter(id => !left.includes(id));
+    // Removing the connection or closing it would leave nothing to name. Grouping replaces the row with the focus.
+    // The sample would stay open in later tests.
+    const left: readonly string[] = [
+      commands.removeConnection,
+      commands.disconnect,
+      commands.groupByNamespace,
+      commands.openSample,
+    ];
+    const tried = (Object.keys(commandList) as CommandName[])
+      .map(name => commands[name])
+      .filter(id => !left.includes(id));
     let ended = 0;
     let named = 0;
     // For the commands that are about the row with the focus.
     before(async () => vscode.commands.executeCommand(commands.revealInTree, target));
     for (const command of tried) {
       it(command, async () => {
-        for (const row of [target, prefix, { connectionId: 'hostile' }]) {
+        // Without a key, Dismiss looks for the focus among the results of a search, and there are none.
+        // Each measurement of the load takes five seconds.
+        const others =
+          command === commands.dismissResult || command === commands.measureLoad
+            ? []
+            : [prefix, { connectionId: 'hostile' }];
+        for (const row of [target, ...others]) {
           const rendered = await renderedBy(async () => vscode.commands.executeCommand(command, row));
           assertInert(rendered);
           named += rendered.filter(({ text }) => text.includes('command:')).length;

@@ -1,11 +1,11 @@
 import { readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { format } from 'node:util';
 import Mocha from 'mocha';
 import CountingReporter from '../support/countingReporter';
 import { outputMark } from '../support/outputMark';
 
-/** Called by VS Code in its extension host: runs every host suite and rejects where a test failed. */
+/** Called by VS Code in its extension host: runs the chosen host suites, or all of them, and rejects where a test failed. */
 export async function run(): Promise<void> {
   if (process.env.ETCDSCOPE_MARK_OUTPUT === '1') {
     Mocha.reporters.Base.consoleLog = printMarked;
@@ -30,7 +30,10 @@ async function runSuites(): Promise<number> {
     color: process.env.ETCDSCOPE_COLOR === '1',
     grep: process.env.ETCDSCOPE_GREP || undefined,
   });
-  const files = readdirSync(__dirname, { recursive: true, encoding: 'utf8' }).filter(name => name.endsWith('.test.js'));
+  const chosen = process.env.ETCDSCOPE_HOST_FILES;
+  const files = readdirSync(__dirname, { recursive: true, encoding: 'utf8' }).filter(name =>
+    chosen ? chosen.split(',').includes(basename(name)) : name.endsWith('.test.js'),
+  );
   if (files.length === 0) {
     throw new Error('No host test was found.');
   }

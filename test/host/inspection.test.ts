@@ -36,8 +36,8 @@ describe('inspecting a keyspace', function () {
   it('shows what takes the space, and what has grown since @packaged', async () => {
     const analyze = () => vscode.commands.executeCommand<ReportView>(commands.analyzeSpace, { connectionId });
     const first = await analyze();
-    assert.match(first.verdict.sentence, /^\/registry\/configmaps\/data-platform\/big-500k takes \d+% of/);
-    assert.match(first.verdict.detail, /of its 2 GiB quota/);
+    assert.match(first.verdict.detail, /^\/registry\/configmaps\/data-platform\/big-500k takes \d+% of/);
+    assert.match(first.verdict.sentence, /^[\d.]+ MiB of 2 GiB: nothing to do$/);
     const titles = ({ sections }: ReportView) => sections.map(({ title }) => title);
     assert.ok(!titles(first).includes('What Has Changed'));
     assert.ok(titles(await analyze()).includes('What Has Changed'));

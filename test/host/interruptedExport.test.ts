@@ -4,11 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as vscode from 'vscode';
 import { removeLeftFiles } from '../../src/core/base/partialFiles';
-import { cleanUp } from '../../src/earlierWindows';
+import { cleanUp } from '../../src/host/earlierWindows';
 import { Log } from '../../src/host/log';
 import { startWork } from '../support/startWork';
 import { startTestCluster, type TestCluster } from './testCluster';
-import { servicesOver } from './testServices';
 
 describe('an export that was interrupted with its window', function () {
   this.timeout(60_000);
@@ -27,14 +26,13 @@ describe('an export that was interrupted with its window', function () {
     const file = join(folder, 'keys.jsonl');
     const { kill } = await startWork('file', { endpoint: cluster.etcd.endpoints[0] ?? '', path: file });
     await kill();
-    const log = new Log();
-    const services = servicesOver(cluster.store, log, { id: 'a', name: 'A', endpoints: cluster.etcd.endpoints });
     const { showWarningMessage } = vscode.window;
     const message = new Promise<string>(resolve =>
       Object.assign(vscode.window, { showWarningMessage: async (text: string) => resolve(text) }),
     );
-    const cleaning = cleanUp(services, folder);
+
     try {
+      await cleanUp(new Log(), folder, folder);
       assert.equal(
         await message,
         `Writing '${file}' was interrupted when its window ended. Nothing was saved: any file with this name is an older one.`,
@@ -43,7 +41,6 @@ describe('an export that was interrupted with its window', function () {
       assert.deepEqual(await removeLeftFiles(), [], 'the next window has nothing to report');
     } finally {
       Object.assign(vscode.window, { showWarningMessage });
-      cleaning.dispose();
     }
   });
 });

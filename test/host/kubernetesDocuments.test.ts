@@ -343,7 +343,9 @@ describe('documents of Kubernetes', function () {
 
   describe('a Secret', () => {
     const lensesOf = async ({ uri }: vscode.TextDocument) =>
-      (await vscode.commands.executeCommand<vscode.CodeLens[]>('vscode.executeCodeLensProvider', uri)) ?? [];
+      ((await vscode.commands.executeCommand<vscode.CodeLens[]>('vscode.executeCodeLensProvider', uri)) ?? []).filter(
+        ({ command }) => command?.title === 'Show Decoded Data',
+      );
 
     it('shows base64, and its data decoded in a panel, which no text document contains', async () => {
       // VS Code keeps documents for minutes after their editors are closed, also those of earlier tests.

@@ -4,6 +4,7 @@ import * as vscode from 'vscode';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { openEtcd } from '../../src/core/etcd';
 import { type CommandName, commands } from '../../src/host/ids';
+import { commandList } from '../../src/manifest/commandList';
 import { type RunningEtcd, startEtcd } from '../support/etcd';
 import { skip } from '../support/skip';
 import { closeEditors } from './testCluster';
@@ -37,6 +38,10 @@ const skipped: readonly CommandName[] = [
   ...(['addConnection', 'editConnection', 'renameConnection', 'removeConnection', 'connect', 'disconnect'] as const),
   ...(['retryConnection', 'setEncryptionConfiguration', 'setKmsPlugin', 'showLog', 'openSettings'] as const),
   ...(['startAutoRefresh', 'stopAutoRefresh', 'openAsFolder', 'deleteSelected', 'renameSelected'] as const),
+  ...(['dismissResult', 'groupByNamespace', 'showKeysAsStored'] as const),
+  'openSample',
+  // These exist only after a document was opened.
+  ...(['showUsers', 'editEntry'] as const),
 ];
 
 describe('every command, for a user who can read a part of the keyspace', function () {
@@ -143,7 +148,7 @@ describe('every command, for a user who can read a part of the keyspace', functi
 
   it('asks nothing if it then has no permission', async () => {
     const wrong: string[] = [];
-    for (const name of (Object.keys(commands) as CommandName[]).filter(each => !skipped.includes(each))) {
+    for (const name of (Object.keys(commandList) as CommandName[]).filter(each => !skipped.includes(each))) {
       for (const target of name in writing ? [] : [{ connectionId }]) {
         const { questions, errors } = await run(name, target);
         const denied = errors.find(error => error.startsWith('Permission denied'));

@@ -7,9 +7,9 @@ import * as vscode from 'vscode';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { openEtcd } from '../../src/core/etcd';
 import { snapshotEntry } from '../../src/features/snapshot/snapshotEntry';
-import { temporaryParent } from '../../src/host/connections/snapshot/temporaryFolder';
 import { commands } from '../../src/host/ids';
 import type { ReportView } from '../../src/report/reportView';
+import { temporaryParent } from '../../src/sources/files/temporaryFolder';
 import { repositoryRoot } from '../support/repositoryRoot';
 import { answering, closeEditors, startTestCluster, type TestCluster, until, valueText } from './testCluster';
 

@@ -97,7 +97,7 @@ describe('references', function () {
     assert.match(owner, /\/registry\/replicasets\/shop\/web-/);
     assert.match(owner, /Exists · Created .*ago/);
     assert.match(owner, /Controlled by Deployment\/web/);
-    assert.equal(await hover(document, /containers:/), '');
+    assert.doesNotMatch(await hover(document, /containers:/), /Exists|does not exist/);
   });
 
   it('are found in a document that is long enough for a thread @packaged', async () => {

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
+import { writtenText } from '../../src/capabilities/restore/keysRestoration';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { Emitter } from '../../src/core/base/emitter';
 import { applyChanges, planChanges } from '../../src/core/changes';
 import { type EtcdStore, openEtcd } from '../../src/core/etcd';
-import { followRestoration, writtenText } from '../../src/features/compare/restoreCheck';
+import { followRestoration } from '../../src/features/compare/restoreCheck';
 import type { Connection } from '../../src/host/connections/connection';
 import type { RecentWrite } from '../../src/host/keys/recentWrites';
 import type { Services } from '../../src/host/services';

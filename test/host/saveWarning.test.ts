@@ -63,7 +63,7 @@ describe('the warning before the first save on a connection', function () {
     const never = "Save and Don't Ask Again for This Connection";
     const { dialogs } = await answering(this, [never], () => inFirstWindow.ask(target('writable')));
     assert.deepEqual(dialogs[0]?.choices, ['Save', never]);
-    assert.match(dialogs[0]?.detail ?? '', /metadata\.generation stays the same/);
+    assert.match(dialogs[0]?.detail ?? '', /^Key: '.*\/widgets\/shop\/first'$/m);
     const inNextWindow = new SaveWarning({ find: () => undefined }, memory);
     assert.equal(inNextWindow.isNeeded(target('writable')), false);
     assert.equal(inNextWindow.isNeeded(target('production')), true);

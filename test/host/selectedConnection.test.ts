@@ -35,6 +35,26 @@ describe('a command of the palette', function () {
     }
   });
 
+  it('searches on the connection of the active tab, not on the one that is selected', async function () {
+    await vscode.commands.executeCommand(commands.showDashboard, { connectionId: 'production' });
+    await until(() => vscode.window.tabGroups.activeTabGroup.activeTab?.label === 'Members: Production');
+    await select('frozen');
+    const pick = await quickPickOf(this, commands.searchKeys);
+    assert.equal(pick.title, 'Search Keys · Production');
+    pick.hide();
+  });
+
+  it('opens its page in the tab that has a page of the same kind about the same connection', async () => {
+    const labels = () => vscode.window.tabGroups.activeTabGroup.tabs.map(({ label }) => label).join(', ');
+    await vscode.commands.executeCommand(commands.analyzeSpace, { connectionId: 'writable' });
+    await vscode.commands.executeCommand(commands.analyzeSpace, { connectionId: 'frozen' });
+    await until(() => labels() === 'Space: Writable, Space: Frozen');
+    await vscode.commands.executeCommand(commands.freeSpace, { connectionId: 'writable' });
+    await until(() => labels() === 'Free Space: Writable, Space: Frozen');
+    await vscode.commands.executeCommand(commands.analyzeSpace, { connectionId: 'writable' });
+    await until(() => labels() === 'Space: Writable, Space: Frozen');
+  });
+
   it('searches on the connection of the active document while the view is hidden', async function () {
     await select('writable');
     await vscode.commands.executeCommand('workbench.view.explorer');

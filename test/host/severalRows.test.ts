@@ -300,11 +300,14 @@ describe('several selected rows', function () {
 
   it('are used by each command that their context menu has', function () {
     const { packageJSON } = vscode.extensions.getExtension(extensionId) ?? {};
-    const entries: readonly { command?: string; when: string; group: string }[] =
-      packageJSON.contributes.menus['view/item/context'];
+    const { menus, submenus } = packageJSON.contributes;
+    const entries: readonly { command?: string; when: string; group: string }[] = [
+      'view/item/context',
+      ...submenus.map(({ id }: { id: string }) => id),
+    ].flatMap(id => menus[id]);
     const offered = entries
       // A button in a row is about that row.
-      .filter(({ group }) => !group.startsWith('inline'))
+      .filter(({ command, group }) => command !== undefined && !group.startsWith('inline'))
       .filter(({ when }) =>
         Object.entries(viewItems).some(([view, items]) => items.some(viewItem => isShown(when, view, viewItem))),
       )

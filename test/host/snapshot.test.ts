@@ -21,7 +21,6 @@ import * as vscode from 'vscode';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { secretsPrefixes } from '../../src/core/encryption/audit/storedResources';
 import { openSnapshot } from '../../src/core/snapshot';
-import { AuditPanel } from '../../src/features/encryptionAudit/auditPanel';
 import { snapshotEntry } from '../../src/features/snapshot/snapshotEntry';
 import { commands, extensionId } from '../../src/host/ids';
 import { uriFromKey } from '../../src/host/keys/keyUri';
@@ -32,6 +31,7 @@ import { repositoryRoot } from '../support/repositoryRoot';
 import { skip } from '../support/skip';
 import { zipOf } from '../support/zipOf';
 import { acceptUntilEnd } from './quickInput';
+import { runAudit } from './runAudit';
 import { closeEditors, openEditor, until } from './testCluster';
 import { servicesOver } from './testServices';
 
@@ -181,16 +181,10 @@ describe('snapshot files', function () {
     const log = new Log();
     const configuration = { id: connectionId, name: 'Sealed', endpoints: [], encryptionConfigurationFile: file };
     const request = { connectionId, prefixes: secretsPrefixes(), configurationFile: file };
-    const panel = new AuditPanel(servicesOver(store, log, configuration), request);
     try {
-      let detail = '';
-      panel.onDidJudge(verdict => {
-        detail = verdict.detail;
-      });
-      await panel.start(request);
+      const { detail } = (await runAudit(servicesOver(store, log, configuration), request)).view.verdict;
       assert.match(detail, /^13 of 16 encrypted objects were decrypted\./);
     } finally {
-      panel.dispose();
       await store.close();
     }
   });
@@ -287,7 +281,7 @@ describe('snapshot files', function () {
     const status = await statusOf(path);
     assert.match(status, /The snapshot is intact[\s\S]*707 keys at revision 1,460/);
     assert.match(status, /\| Hash \| `a5e077f4` \(2782951412\) \|/);
-    await until(() => tabs().some(({ label }) => label === 'Status: described.db'));
+    await until(() => tabs().some(({ label }) => label === 'Overview: described.db'));
   });
 
   it('tell that the file has changed underneath', async () => {

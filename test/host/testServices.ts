@@ -8,6 +8,7 @@ import { PlaintextSecrets } from '../../src/host/atRest/plaintextSecrets';
 import { ClusterStatus } from '../../src/host/connections/clusterStatus';
 import type { Connection, Connections } from '../../src/host/connections/connection';
 import { extensionId } from '../../src/host/ids';
+import { IncidentJournal } from '../../src/host/incidentJournal';
 import { HeldValues } from '../../src/host/keys/heldValues';
 import { createKeyChanges } from '../../src/host/keys/keyChanges';
 import { RecentWrites } from '../../src/host/keys/recentWrites';
@@ -44,6 +45,7 @@ export function servicesOver(
     log,
     connections,
     clusterStatus: async () => new ClusterStatus(connections),
+    incidents: async () => new IncidentJournal(connections, { get: () => undefined, update: async () => undefined }),
     keyChanges: createKeyChanges(),
     atRest: createAtRestValues({ connections, log }),
     plaintextSecrets: new PlaintextSecrets(),

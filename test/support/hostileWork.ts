@@ -1,6 +1,11 @@
 /** Everything that reads text or bytes from a cluster, a server or a file, as work on a text or a value. */
 
 import { FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt';
+import { schedules } from '../../src/capabilities/backupSchedule/backupScript';
+import { cronJobFiles } from '../../src/capabilities/backupSchedule/cronJob';
+import { keyQuery } from '../../src/capabilities/search/keyQuery';
+import { keepLineEndings } from '../../src/capabilities/values/lineEndings';
+import { positionOfByte } from '../../src/capabilities/values/textPosition';
 import { bytesFromText, emptyBytes } from '../../src/core/base/bytes';
 import { describeError, isEtcdscopeError } from '../../src/core/base/errors';
 import { linksOf } from '../../src/core/changes/restoration/objectLinks';
@@ -28,6 +33,10 @@ import {
   textOfBytes,
   unpackValue,
 } from '../../src/core/kubernetes';
+import { fieldStory, leafPaths, objectState } from '../../src/core/kubernetes/blame';
+import { isEditableAsText } from '../../src/core/kubernetes/dataEntries';
+import { ObjectText, unquoted } from '../../src/core/kubernetes/editing/objectText';
+import { cursorAt } from '../../src/core/kubernetes/editing/proposals';
 import { textOfMessagePack } from '../../src/core/kubernetes/encode/messagePack';
 import { packedTextsOf } from '../../src/core/kubernetes/layers/packedTexts';
 import { textOfMessage } from '../../src/core/kubernetes/messages/messageDocument';
@@ -40,21 +49,19 @@ import { copiedNames } from '../../src/core/kubernetes/search/copiedNames';
 import { matchValues } from '../../src/core/kubernetes/search/matchValues';
 import { findBrokenText } from '../../src/core/kubernetes/text/findBrokenText';
 import { guessLanguage } from '../../src/core/kubernetes/text/guessLanguage';
+import { outlineOfText } from '../../src/core/kubernetes/text/outlineOfText';
 import { maxAtOnce, maxRenderedAtOnce } from '../../src/core/kubernetes/thread';
 import { refusedFlags } from '../../src/core/operations/etcdUpgrade/etcdFlags';
 import { eventsIn } from '../../src/core/snapshot/increments/incrementEvents';
 import { RequestReader } from '../../src/core/snapshot/wal/requestReader';
-import { schedules } from '../../src/features/backupSchedule/backupScript';
-import { cronJobFiles } from '../../src/features/backupSchedule/cronJob';
 import { hasTooManyBrackets } from '../../src/features/documents/opening/manyBrackets';
-import { outlineOfText } from '../../src/features/documents/opening/outlineOfText';
 import { identityMismatches } from '../../src/features/documents/problems/identityMismatches';
 import { labelledPlaintext } from '../../src/features/encryptionAudit/byteLabels';
 import { watchOf } from '../../src/features/watch/keptWatch';
-import { keyFromInput } from '../../src/host/keys/keyInput';
-import { keepLineEndings } from '../../src/host/values/lineEndings';
-import { positionOfByte } from '../../src/host/values/textPosition';
+import { keyFromInput } from '../../src/report/keyInput';
 import { markdownCode, markdownCodeBlock, markdownText } from '../../src/report/writers/markdownText';
+import { advertisedUrlOf } from '../../src/sources/reach/kubectl';
+import { etcdOfApiServer } from '../../src/sources/reach/nodeFinder';
 
 export interface HostileWork<Input> {
   readonly name: string;
@@ -96,6 +103,14 @@ function attempt(work: () => unknown): unknown {
 
 export const workOnTexts: readonly HostileWork<string>[] = [
   { name: 'outline', run: outlineOfText },
+  { name: 'field at the cursor', run: text => [cursorAt(`a\n${text}`, 0, 1), cursorAt(`{\n"a": 1\n${text}`, 1, 1)] },
+  { name: 'place of a field', run: text => [new ObjectText(`a: ${text}`).placeOf(['a']), unquoted(text)] },
+  { name: 'entry as text', run: text => isEditableAsText(bytesFromText(text)) },
+  { name: 'flags of an API server', run: text => etcdOfApiServer(`--etcd-servers=https://${text} ${text}`) },
+  {
+    name: 'address of a pod',
+    run: text => advertisedUrlOf({ spec: { containers: [{ args: [text], env: [{ name: 'A', value: text }] }] } }),
+  },
   { name: 'language of a text', run: text => guessLanguage(`${text}\n${text}`) },
   {
     name: 'edit of a configuration file',
@@ -188,6 +203,10 @@ export const workOnTexts: readonly HostileWork<string>[] = [
   { name: 'names of hosts', limit: { characters: 64 * 1024, beyond: 'cut' }, run: text => hostNamesIn(text) },
   { name: 'search in a key', run: keyPattern('a*b?c') },
   {
+    name: 'search in the key of an object',
+    run: text => keyQuery('po a*b').matchOf(bytesFromText(`/registry/pods/${text}`)),
+  },
+  {
     name: 'place of a key in the registry',
     run: text =>
       [`/registry/${text}`, text].map(bytesFromText).map(each => [describeStoredKey(each), describeRegistryKey(each)]),
@@ -257,6 +276,15 @@ export const workOnValues: readonly HostileWork<Uint8Array>[] = [
     name: 'search in a value',
     limit: rendered,
     run: value => [{ kind: 'text', text: 'a' } as const, fieldQuery].map(query => matchValues([value], query, atOnce)),
+  },
+  {
+    name: 'blame',
+    limit: { characters: 256 * 1024, beyond: 'refused' },
+    run: value => {
+      const states = [value, Uint8Array.from(value)].map(each => objectState(key, each, false));
+      const [path = []] = leafPaths(states[0]?.fields ?? null);
+      return fieldStory(states, path);
+    },
   },
   { name: 'metadata', run: decodeValueMetadata },
   { name: 'layers', run: value => unpackValue(value) },

@@ -97,7 +97,8 @@ export class MemoryReader implements KeyspaceReader {
     return requests.map(request => this.answerOne(request));
   }
 
-  private answerOne({ key, rangeEnd, limit, revision, keysOnly, countOnly }: RangeRequest): RangeResult {
+  private answerOne(request: RangeRequest): RangeResult {
+    const { key, rangeEnd, limit, revision, keysOnly, countOnly, minModRevision } = request;
     const wanted = revision === undefined || revision === 0n ? this.revision : revision;
     if (wanted > this.revision) {
       throw new EtcdscopeError('revision.future', { revision: wanted });
@@ -116,9 +117,14 @@ export class MemoryReader implements KeyspaceReader {
     const count = to - from;
     const sent = countOnly ? 0 : limit ? Math.min(limit, count) : count;
     this.work.operations++;
-    this.work.keysReturned += sent;
+    const keyValues = minModRevision
+      ? state
+          .slice(from, to)
+          .filter(({ modRevision }) => modRevision >= minModRevision)
+          .slice(0, sent)
+      : state.slice(from, from + sent);
+    this.work.keysReturned += keyValues.length;
     this.work.keysWalked += count;
-    const keyValues = state.slice(from, from + sent);
     return {
       keyValues: keysOnly ? keyValues.map(keyValue => ({ ...keyValue, value: noValue })) : keyValues,
       count,

@@ -1,8 +1,8 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { ConnectionVaults } from '../../src/capabilities/atRest/connectionVaults';
 import { encryptAtRest, parseEncryptionConfiguration } from '../../src/core/encryption';
-import { ConnectionVaults } from '../../src/host/atRest/connectionVaults';
 import type { Connection } from '../../src/host/connections/connection';
 
 export interface SealedValues {

@@ -9,6 +9,8 @@ export interface SuiteReport {
   skipped: { title: string; reason: string | undefined }[];
   /** How long the tests and hooks of each file took, in milliseconds. `npm test` divides the files by that. */
   files?: Record<string, number>;
+  /** Of the etcd that was fetched. */
+  version?: string;
   /** The test that runs, in the report of a suite that has not ended. */
   running?: string;
   /** Why the suite could not run at all on this machine. */

@@ -17,10 +17,10 @@ import { encodeNew } from '../../src/core/kubernetes';
 import { patternOf } from '../../src/core/kubernetes/search/textPattern';
 import { callThread } from '../../src/core/kubernetes/thread/callThread';
 import { openSnapshot, openWriteAheadLog } from '../../src/core/snapshot';
-import { unpackLog } from '../../src/host/connections/snapshot/unpackLog';
-import { unpackSnapshot } from '../../src/host/connections/snapshot/unpackSnapshot';
 import { errorSubject } from '../../src/report/errors/errorSubject';
 import { errorTexts } from '../../src/report/errors/errorTexts';
+import { unpackLog } from '../../src/sources/files/unpackLog';
+import { unpackSnapshot } from '../../src/sources/files/unpackSnapshot';
 import { workOnTexts, workOnValues } from '../support/hostileWork';
 import { startKmsPlugin } from '../support/kmsPlugin';
 

@@ -5,9 +5,9 @@ import {
   groupResourceFrom,
   providersOf,
 } from '../../core/encryption';
-import type { AtRestState } from '../../report/auditView';
 import { nameText, shortened } from '../../report/messageText';
 import { numberText } from '../../report/numberText';
+import type { AtRestState } from './auditView';
 
 /**
  * Returns true if plaintext objects of the resource are a problem: always for Secrets, for other resources if the configuration

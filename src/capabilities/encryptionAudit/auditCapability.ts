@@ -4,14 +4,16 @@ import { EtcdscopeError } from '../../core/base/errors';
 import { isRecord } from '../../core/base/isRecord';
 import { throwIfAborted } from '../../core/base/limiter';
 import { readRegularFile } from '../../core/base/regularFile';
-import { list, optional, record, type Shape, type ShapeType, text } from '../../core/base/shape';
-import type { EncryptionPolicy } from '../../core/encryption';
+import { list, type Shape, type ShapeType, text } from '../../core/base/shape';
+import type { AuditReport, EncryptionPolicy } from '../../core/encryption';
+import { policyRuleFor } from '../../core/encryption/audit/policy';
 import { policyPrefixes } from '../../core/encryption/audit/policyPrefixes';
 import { findRegistries } from '../../core/health/kubernetes/findRegistries';
 import type { Registries } from '../../core/kubernetes/registryPath';
 import { loadEncryption } from '../../core/lazy';
 import { authorOfReport } from '../../report/writers/reportAuthor';
-import type { Capability } from '../capability';
+import type { Capability, DataFormat } from '../capability';
+import { field, inputOf } from '../inputFields';
 import { type AuditedCluster, auditDocument } from './auditDocument';
 import { AuditRun } from './auditRun';
 import { csvOfExport, jsonOfExport } from './exportFormats';
@@ -24,27 +26,41 @@ export const maxConfiguration = 4 * 1024 * 1024;
 export const isPolicy: Shape<EncryptionPolicy> = (value): value is EncryptionPolicy =>
   isRecord(value) && Object.keys(value).length > 0 && Object.values(value).every(list(text(), 100));
 
-const input = record({
-  policy: isPolicy,
-  /** The path of the EncryptionConfiguration of the API servers. */
-  configurationFile: optional(text()),
-  /** The `--etcd-prefix` of each API server. Without it, they are searched for. */
-  etcdPrefixes: optional(list(text(), 10_000)),
+const input = inputOf({
+  policy: field.json(
+    l10n.t(
+      'The resources that must be encrypted, each with the permitted providers: {0}. Default: Secrets, with any.',
+      '{"secrets":["kms v2"]}',
+    ),
+    isPolicy,
+  ),
+  etcdPrefixes: field.texts(
+    l10n.t('The --etcd-prefix of an API server, such as /registry. Without it, they are searched for.'),
+  ),
 });
 
+export const auditFormats: readonly DataFormat<AuditedCluster>[] = [
+  { ending: 'csv', description: l10n.t('one line per listed object'), write: csvOfExport },
+  { ending: 'json', description: l10n.t('the whole report with every listed object'), write: jsonOfExport },
+];
+
+export interface CheckedAudit extends AuditedCluster {
+  /** `violatedEarlier`: by older revisions, which whoever has the database can read. `unproven`: not everything could be checked. */
+  readonly outcome: 'met' | 'violated' | 'violatedEarlier' | 'unproven';
+}
+
 /** The tab in VS Code uses `AuditRun` directly: it shows the objects while they are read, and can ask KMS plugins. */
-export const auditCapability: Capability<'keyspace', ShapeType<typeof input>, AuditedCluster> = {
-  name: 'audit-encryption',
+export const auditCapability: Capability<'keyspace', ShapeType<typeof input>, CheckedAudit> = {
   title: l10n.t('Audit Encryption at Rest'),
   description: l10n.t('Checks whether the Kubernetes objects that a policy names are encrypted at rest.'),
   needs: 'keyspace',
   effect: 'reads',
   input,
-  run: async (
-    { configuration: { name, endpoints, snapshot }, reader },
-    { policy, configurationFile, etcdPrefixes },
-    { signal, progress },
-  ) => {
+  run: async ({ configuration: connection, isCorrupted = false, ...source }, given, { signal, progress }) => {
+    // Only the cluster itself can search its older revisions.
+    const reader = source.store ?? source.reader;
+    const { name, endpoints, file, encryptionConfigurationFile: configurationFile } = connection;
+    const { policy = connection.encryptionPolicy ?? { secrets: [] }, etcdPrefixes } = given;
     const configuration = configurationFile === undefined ? undefined : await configurationIn(configurationFile);
     const candidates = etcdPrefixes ? registriesFrom(etcdPrefixes) : await findRegistries(reader);
     const { prefixes, registries } = await policyPrefixes(reader, policy, candidates);
@@ -67,13 +83,13 @@ export const auditCapability: Capability<'keyspace', ShapeType<typeof input>, Au
       throw state.phase === 'failed' ? state.error : new EtcdscopeError('cancelled');
     }
     const { report, isExpected, startedAt, configurationDigest: digest } = state;
-    const drawn = viewOfReport(report, { isExpected, hasConfiguration: configuration !== undefined });
+    const view = viewOfReport(report, { isExpected, hasConfiguration: configuration !== undefined });
     const { rows } = audit;
     return {
       record: {
         connection: name,
-        source: snapshot ? [snapshot.path] : endpoints,
-        isSnapshot: snapshot !== undefined,
+        source: file ? [file.path] : endpoints,
+        isSnapshot: file !== undefined,
         prefixes,
         startedAt,
         endedAt: new Date(),
@@ -82,18 +98,43 @@ export const auditCapability: Capability<'keyspace', ShapeType<typeof input>, Au
         ...(configurationFile !== undefined &&
           digest !== undefined && { configuration: { path: configurationFile, digest } }),
       },
-      view: { ...drawn, phase: 'done', name, facts: [], objects: rows },
+      view,
       report,
       rows: rows.all(),
       omitted: rows.omitted,
+      outcome: outcomeOf(report, policy, isCorrupted),
     };
   },
-  report: auditDocument,
-  formats: [
-    { ending: 'csv', description: l10n.t('one line per listed object'), write: csvOfExport },
-    { ending: 'json', description: l10n.t('the whole report with every listed object'), write: jsonOfExport },
-  ],
+  report: audit => {
+    const view = auditDocument(audit);
+    return { ...view, facts: [...view.facts, outcomeText(audit.outcome)] };
+  },
+  fails: ({ outcome }) => outcome !== 'met',
+  formats: auditFormats,
 };
+
+function outcomeOf(
+  { policy: result, earlier }: AuditReport,
+  policy: EncryptionPolicy,
+  isCorrupted: boolean,
+): CheckedAudit['outcome'] {
+  if (result?.isViolated) {
+    return 'violated';
+  }
+  if (earlier?.resources.some(({ resource }) => policyRuleFor(resource, policy) !== undefined)) {
+    return 'violatedEarlier';
+  }
+  return result?.isMet && !earlier?.problem && !isCorrupted ? 'met' : 'unproven';
+}
+
+export function outcomeText(outcome: CheckedAudit['outcome']): string {
+  return {
+    met: l10n.t('The policy is met.'),
+    violated: l10n.t('The policy is not met.'),
+    violatedEarlier: l10n.t('The policy is not met: older revisions can still be read in plaintext.'),
+    unproven: l10n.t('No violation was found, but not everything could be checked.'),
+  }[outcome];
+}
 
 /** @throws EtcdscopeError `file.unreadable`; ConfigurationError. */
 export async function configurationIn(path: string) {

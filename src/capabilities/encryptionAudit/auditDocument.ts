@@ -6,11 +6,11 @@ import * as l10n from '@vscode/l10n';
 import type { AuditReport } from '../../core/encryption';
 import { maxPastKeys } from '../../core/keyspace/history/pastValues';
 import { keyText } from '../../core/keyspace/keyText';
-import type { AtRestState, AuditView, GroupView } from '../../report/auditView';
 import { numberText, numberTexts } from '../../report/numberText';
-import type { Prose, ReportSection, ReportView } from '../../report/reportView';
+import type { Prose, ReportFinding, ReportSection, ReportView } from '../../report/reportView';
 import { atRestText, isEncrypted } from './atRestState';
 import type { AuditRow } from './auditRows';
+import type { AtRestState, AuditView, FindingView, GroupView } from './auditView';
 import type { AuditFigure, KeptVerdict } from './keptVerdict';
 
 /** Where, when and with what an audit was made. */
@@ -44,6 +44,8 @@ export interface AuditRecord {
 
 export interface AuditedCluster {
   readonly record: AuditRecord;
+  /** Short facts about what was read and when. */
+  readonly facts?: readonly string[];
   readonly view: AuditView;
   readonly report: AuditReport;
   readonly rows: readonly AuditRow[];
@@ -57,25 +59,41 @@ const maxNamed = 5_000;
 const statesToFix: readonly AtRestState[] = ['unreadable', 'plaintext', 'stale'];
 
 export function auditDocument(audit: AuditedCluster): ReportView {
-  const { view, record } = audit;
+  const { view, record, facts = [] } = audit;
+  const { subject, method, result, policy, changes, proof, readers } = auditSections(audit);
+  const findings =
+    view.findings.length === 0 ? [] : [{ title: l10n.t('Findings'), findings: view.findings.map(reportFinding) }];
   return {
     title: l10n.t('Encryption at Rest: {name}', { name: record.connection }),
-    facts: view.facts,
-    verdict: view.verdict ?? { level: 'information', sentence: '', detail: '' },
+    facts,
+    verdict: view.verdict,
     sections: [
-      subjectSection(audit),
-      methodSection(audit),
-      resultSection(audit),
-      ...policySections(audit),
-      ...changeSections(audit),
-      ...(view.findings.length === 0 ? [] : [findingSection(view)]),
-      proofSection(audit),
-      readerSection(audit),
+      subject,
+      method,
+      result,
+      ...policy,
+      ...changes,
+      ...findings,
+      proof,
+      readers,
       ...objectSections(audit),
       ...earlierSections(audit),
       ...groupSections(view),
     ],
     actions: [],
+  };
+}
+
+/** Returns the sections that the document and the tab share. */
+export function auditSections(audit: AuditedCluster) {
+  return {
+    subject: subjectSection(audit),
+    method: methodSection(audit),
+    result: resultSection(audit),
+    policy: policySections(audit),
+    changes: changeSections(audit),
+    proof: proofSection(audit),
+    readers: readerSection(audit),
   };
 }
 
@@ -243,7 +261,7 @@ function changeSections({ record, report }: AuditedCluster): readonly ReportSect
         ]
       : []),
   ];
-  const head = [[l10n.t('Resource')], [l10n.t('At rest')], [l10n.t('Then')], [l10n.t('Now')]];
+  const head = [[l10n.t('Resource')], [l10n.t('At rest')], [l10n.t('Before')], [l10n.t('Now')]];
   return [{ title, text, ...(rows.length > 0 && { table: { head, rows, numbers: [2, 3] } }) }];
 }
 
@@ -254,16 +272,13 @@ export function figuresOf({ resources }: Pick<AuditReport, 'resources'>): readon
   );
 }
 
-function findingSection({ findings }: AuditView): ReportSection {
+export function reportFinding({ level, title, explanation, objects, commands }: FindingView): ReportFinding {
   return {
-    title: l10n.t('Findings'),
-    findings: findings.map(({ level, title, explanation, objects, commands }) => ({
-      level,
-      title,
-      items: objects === undefined ? [] : [[objects]],
-      paragraphs: [{ text: [explanation] }],
-      commands,
-    })),
+    level,
+    title,
+    items: objects === undefined ? [] : [[objects]],
+    paragraphs: [{ text: [explanation] }],
+    commands,
   };
 }
 

@@ -1,5 +1,6 @@
-import type { AtRestState, RowColumn, RowQuery, RowView } from '../../report/auditView';
 import { shortened } from '../../report/messageText';
+import type { ListPage, ListQuery, ListRow } from '../../report/reportView';
+import type { AtRestState } from './auditView';
 
 /** One audited object, as a row of the table. It contains no part of the value. */
 export interface AuditRow {
@@ -15,10 +16,7 @@ export interface AuditRow {
   readonly type: string;
 }
 
-export interface RowPage {
-  readonly total: number;
-  readonly rows: readonly RowView[];
-}
+const textColumns = ['resource', 'namespace', 'name', 'atRest', 'type'] as const;
 
 /** The maximum number of rows, of about 300 bytes each: for objects that require action, and for all others. */
 const maxProblems = 100_000;
@@ -83,14 +81,14 @@ export class AuditRows {
     return this.rows;
   }
 
-  page({ from, limit, ...order }: RowQuery): RowPage {
+  page({ from, limit, ...order }: ListQuery): ListPage {
     const ids = this.ordered(order);
     const rows = ids.slice(from, from + limit).map(id => viewOf(id, this.rows[id] as AuditRow));
     return { total: ids.length, rows };
   }
 
   /** Returns the ids in the requested order. The last order is cached, because the table requests several pages of it. */
-  private ordered(order: Omit<RowQuery, 'from' | 'limit'>): readonly number[] {
+  private ordered(order: Omit<ListQuery, 'from' | 'limit'>): readonly number[] {
     const of = JSON.stringify(order);
     if (this.view?.of !== of) {
       this.view = { of, ids: this.order(order) };
@@ -98,7 +96,7 @@ export class AuditRows {
     return this.view.ids;
   }
 
-  private order({ sort, descending, text, state }: Omit<RowQuery, 'from' | 'limit'>): readonly number[] {
+  private order({ sort, descending, text, state }: Omit<ListQuery, 'from' | 'limit'>): readonly number[] {
     const wanted = text.trim().toLowerCase();
     const ids: number[] = [];
     for (const [id, row] of this.rows.entries()) {
@@ -106,14 +104,16 @@ export class AuditRows {
         ids.push(id);
       }
     }
+    const column = textColumns.find(name => name === sort);
     const direction = descending ? -1 : 1;
     // Equal rows stay in the order of their keys.
-    return ids.sort((a, b) => direction * compare(this.rows[a] as AuditRow, this.rows[b] as AuditRow, sort) || a - b);
+    return ids.sort((a, b) => direction * compare(this.rows[a] as AuditRow, this.rows[b] as AuditRow, column) || a - b);
   }
 }
 
-function compare(a: AuditRow, b: AuditRow, column: RowColumn): number {
-  if (column === 'state') {
+/** Without a column, compares the states. */
+function compare(a: AuditRow, b: AuditRow, column: (typeof textColumns)[number] | undefined): number {
+  if (column === undefined) {
     return urgency[a.state] - urgency[b.state];
   }
   // Compared by code units: fast enough for a hundred thousand names, and names in Kubernetes are ASCII.
@@ -125,7 +125,7 @@ function searched({ resource, namespace, name, atRest, type }: AuditRow): string
 }
 
 /** Returns a row for the page. Names are shortened, because they can be as long as a key. */
-function viewOf(id: number, { resource, namespace, name, atRest, state, type }: AuditRow): RowView {
+function viewOf(id: number, { resource, namespace, name, atRest, state, type }: AuditRow): ListRow {
   return {
     id,
     resource: shortened(resource),

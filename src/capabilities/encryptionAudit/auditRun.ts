@@ -10,7 +10,6 @@ import type {
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { keyText } from '../../core/keyspace/keyText';
 import { describeRegistryKey, type Registries } from '../../core/kubernetes/registryPath';
-import type { ProgressView } from '../../report/auditView';
 import { atRestText, expectationOf, type IsExpected, stateOf } from './atRestState';
 import { AuditRows } from './auditRows';
 
@@ -31,7 +30,7 @@ export interface AuditRequest {
 }
 
 export type AuditState =
-  | { readonly phase: 'running'; readonly progress?: ProgressView }
+  | { readonly phase: 'running'; readonly progress?: { readonly done: number; readonly total: number } }
   | {
       readonly phase: 'done';
       readonly report: AuditReport;

@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import { type AuditReport, type ProviderCount, type UnreadableReason, unreadableEvidence } from '../../core/encryption';
-import type { AuditView, FindingAction } from '../../report/auditView';
 import { numberText, numberTexts } from '../../report/numberText';
 import type { ReportView } from '../../report/reportView';
 import { goodIfSeen } from '../../report/verdict';
 import { countText, type IsExpected, isEncrypted, plaintext, resourceText } from './atRestState';
+import type { AuditView, FindingAction } from './auditView';
 
 type Verdict = NonNullable<AuditView['verdict']>;
 

@@ -9,13 +9,14 @@ import {
 } from '../../core/encryption';
 import { keyText } from '../../core/keyspace/keyText';
 import { objectCommands } from '../../core/kubernetes/kubectlCommands';
-import type { AtRestState, FindingAction, FindingView } from '../../report/auditView';
 import { patient } from '../../report/etcdctlCommand';
+import { firstNames } from '../../report/firstTexts';
+import { levelOfStatus } from '../../report/levels';
 import { shortened } from '../../report/messageText';
 import { numberText } from '../../report/numberText';
-import type { Level } from '../../report/reportView';
 import { rewriteCommands } from '../../report/rewriteCommands';
 import { countText, type IsExpected, isEncrypted, resourceText } from './atRestState';
+import type { AtRestState, FindingAction, FindingView } from './auditView';
 
 interface FindingText {
   readonly title: string;
@@ -52,12 +53,6 @@ interface Subject {
   readonly members: readonly string[];
 }
 
-const levels: Readonly<Record<AuditFinding['severity'], Level>> = {
-  critical: 'bad',
-  warning: 'warning',
-  notice: 'information',
-};
-
 /** The maximum number of objects that a finding names. The table lists all of them. */
 const maxNamed = 3;
 
@@ -88,7 +83,7 @@ export function findingView(
     : text.explanation;
   const state = finding.examples.length > 0 ? stateOfFinding(finding, isExpected) : undefined;
   return {
-    level: levels[finding.severity],
+    level: levelOfStatus(finding.severity),
     title,
     explanation,
     commands,
@@ -118,12 +113,12 @@ function stateOfFinding({ code, resource = '' }: AuditFinding, isExpected: IsExp
 
 /** Returns a text such as `shop/db, shop/web, default/token and 4 more`. */
 function namesOf({ examples, count = examples.length }: AuditFinding): string {
-  const names = examples
-    .slice(0, maxNamed)
-    .map(({ key, namespace, name }) => shortened([namespace, name].filter(Boolean).join('/') || keyText(key)));
-  const others = count - names.length;
-  const list = names.join(', ');
-  return others > 0 ? l10n.t('{list} and {others} more', { list, others: numberText(others) }) : list;
+  return firstNames(
+    examples,
+    maxNamed,
+    ({ key, namespace, name }) => shortened([namespace, name].filter(Boolean).join('/') || keyText(key)),
+    count,
+  );
 }
 
 function subjectOf(finding: AuditFinding, report: AuditReport): Omit<Subject, 'etcdctl' | 'members'> {

@@ -1,6 +1,6 @@
-import type { AuditView } from '../../report/auditView';
+import type { AuditView } from './auditView';
 
-export type Verdict = NonNullable<AuditView['verdict']>;
+export type Verdict = AuditView['verdict'];
 
 /** The result of an audit in the status bar. It contains counts, but no names of audited objects. */
 export interface KeptVerdict extends Pick<Verdict, 'level' | 'sentence' | 'summary'> {

@@ -1,6 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import type { AuditReport, ProviderCount, ResourceAudit } from '../../core/encryption';
 import { others } from '../../core/encryption/audit/auditReport';
+import { shortened } from '../../report/messageText';
+import { atRestText, encryptedState, type IsExpected, plaintext } from './atRestState';
+import { verdictText } from './auditVerdict';
 import {
   type AtRestState,
   type AuditView,
@@ -11,10 +14,7 @@ import {
   maxResources,
   type ResourceView,
   type Segment,
-} from '../../report/auditView';
-import { shortened } from '../../report/messageText';
-import { atRestText, encryptedState, type IsExpected, plaintext } from './atRestState';
-import { verdictText } from './auditVerdict';
+} from './auditView';
 import { type Etcdctl, findingView } from './findingTexts';
 
 /** What is needed to show a report. */
@@ -30,10 +30,8 @@ export interface AuditContext {
 /** The maximum number of segments in the bar of a resource. */
 const maxSegments = 200;
 
-type Drawn = Pick<AuditView, 'verdict' | 'resources' | 'findings' | 'namespaces' | 'types'>;
-
 /** Returns the report as the panel shows it: the same figures, with text. */
-export function viewOfReport(report: AuditReport, context: AuditContext): Drawn {
+export function viewOfReport(report: AuditReport, context: AuditContext): AuditView {
   return {
     verdict: verdictText(report, context),
     resources: report.resources.slice(0, maxResources).map(resource => viewOfResource(resource, context)),

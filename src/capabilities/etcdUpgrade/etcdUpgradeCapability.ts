@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { record, type Shape } from '../../core/base/shape';
+import type { Shape } from '../../core/base/shape';
 import type { ClusterFacts } from '../../core/health';
 import { findRegistries } from '../../core/health/kubernetes/findRegistries';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
@@ -8,6 +8,7 @@ import type { MemberConfiguration, MemberRecords } from '../../core/operations';
 import { textLanguage } from '../../report/numberText';
 import { dateTimeText } from '../../report/timeText';
 import type { Capability } from '../capability';
+import { argument, field, inputOf, required } from '../inputFields';
 import { type EtcdUpgradeCheck, etcdUpgradeView } from './etcdUpgradeView';
 import { memberPods } from './memberPods';
 
@@ -22,12 +23,15 @@ export interface Check extends EtcdUpgradeCheck {
 const minorRelease: Shape<string> = (value): value is string => typeof value === 'string' && /^3\.\d{1,2}$/.test(value);
 
 export const etcdUpgradeCapability: Capability<'cluster', { readonly release: string }, Check> = {
-  name: 'check-etcd-upgrade',
   title: l10n.t('Check etcd Upgrade'),
   description: l10n.t('Says whether the members can change to a different minor release, and lists the steps.'),
   needs: 'cluster',
   effect: 'reads',
-  input: record({ release: minorRelease }),
+  input: inputOf({
+    release: argument(
+      required(field.text(l10n.t('The minor release of etcd to change to, such as 3.6.'), minorRelease)),
+    ),
+  }),
   run: async ({ configuration, store }, { release }, { signal }) => {
     const facts = await (await loadHealth()).collectMembers(store, { isBrief: true, signal });
     return checkMembers(store, { configuration, facts, to: release });

@@ -10,6 +10,7 @@ import {
   type Level,
   type Prose,
   prose,
+  type ReportFinding,
   type ReportSection,
   type ReportStep,
   type ReportView,
@@ -49,10 +50,7 @@ export function etcdUpgradeView(check: EtcdUpgradeCheck): ReportView {
       time,
       l10n.t('releases known as of {date}', { date: checkedOn }),
     ],
-    verdict: verdictOf(
-      check,
-      findings.map(({ level }) => level),
-    ),
+    verdict: verdictOf(check, findings),
     sections: [
       ...(findings.length > 0 ? [{ title: l10n.t('Findings'), findings }] : []),
       ...uncheckedSection(check),
@@ -66,7 +64,7 @@ export function etcdUpgradeView(check: EtcdUpgradeCheck): ReportView {
       ...(uncheckedOf(check).includes('flags')
         ? []
         : [{ id: etcdUpgradeActions.flags, label: l10n.t('Check Files…') }]),
-      { id: againAction, label: l10n.t('Check Again…'), isPrimary: true },
+      { id: againAction, label: l10n.t('Check Again…'), isRefresh: true },
     ],
   };
 }
@@ -87,21 +85,22 @@ function uncheckedOf({ report }: EtcdUpgradeCheck): readonly ('flags' | 'records
   ];
 }
 
-/** Returns the worst thing that is true. */
-function verdictOf(check: EtcdUpgradeCheck, levels: readonly string[]): ReportView['verdict'] {
+/**
+ * Returns the worst thing that is true.
+ * @param findings The worst first.
+ */
+function verdictOf(check: EtcdUpgradeCheck, findings: readonly ReportFinding[]): ReportView['verdict'] {
   const { to, isDowngrade } = check.report;
-  const bad = levels.filter(level => level === 'bad').length;
-  const warnings = levels.filter(level => level === 'warning').length;
-  if (bad > 0) {
-    return {
-      level: 'bad',
-      sentence: isDowngrade
-        ? l10n.t('Do not downgrade to etcd {to} yet', { to })
-        : l10n.t('Do not upgrade to etcd {to} yet', { to }),
-      detail: counted(bad, l10n.t('Solve the problem below first.'), count =>
-        l10n.t('Solve the {count} problems below first.', { count: numberText(count) }),
-      ),
-    };
+  const [worst, ...others] = findings.filter(({ level }) => level === 'bad');
+  const warnings = findings.filter(({ level }) => level === 'warning').length;
+  if (worst) {
+    const advice = isDowngrade
+      ? l10n.t('Do not downgrade to etcd {to} yet.', { to })
+      : l10n.t('Do not upgrade to etcd {to} yet.', { to });
+    const more = counted(others.length, l10n.t('1 more problem is listed below.'), count =>
+      l10n.t('{count} more problems are listed below.', { count: numberText(count) }),
+    );
+    return { level: 'bad', sentence: worst.title, detail: others.length === 0 ? advice : `${advice} ${more}` };
   }
   if (warnings > 0) {
     return {

@@ -52,20 +52,6 @@ export function storesKubernetes(outcome: HealthOutcome): boolean | undefined {
   return outcome.storedKubernetes;
 }
 
-/** Returns true if both checks found the same problems, so that the earlier report is still right. */
-export function hasSameProblems(a: HealthOutcome, b: HealthOutcome): boolean {
-  return problemsOf(a) === problemsOf(b);
-}
-
-function problemsOf(outcome: HealthOutcome): string {
-  return outcome.kind === 'unreached'
-    ? outcome.error.code
-    : outcome.report.checks
-        .filter(({ status }) => status === 'warning' || status === 'critical')
-        .map(({ id, status, members = [] }) => [id, ...members.map(member => member.status), status].join(' '))
-        .join();
-}
-
 /** Returns the time at which the check began, in milliseconds since 1970. */
 export function takenAtOf(outcome: HealthOutcome): number {
   return outcome.kind === 'unreached' ? outcome.takenAt : outcome.report.takenAt;
@@ -100,4 +86,4 @@ function plain(_name: string, value: unknown): unknown {
 }
 
 /** The reason why a report may be outdated. */
-export type OutdatedReason = 'changed' | 'checking' | 'disconnected' | 'reconfigured';
+export type OutdatedReason = 'changed' | 'checking' | 'disconnected';

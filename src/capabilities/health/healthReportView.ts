@@ -1,33 +1,22 @@
 import * as l10n from '@vscode/l10n';
 import type { CheckId } from '../../core/health';
+import { millisecondsText } from '../../report/durationText';
 import { problemText } from '../../report/errors/problemText';
 import { etcdctlCommand } from '../../report/etcdctlCommand';
+import { andMore } from '../../report/firstTexts';
+import { levelOfStatus } from '../../report/levels';
 import { numberText, textLanguage } from '../../report/numberText';
-import {
-  type Level,
-  type Prose,
-  prose,
-  type ReportAction,
-  type ReportFinding,
-  type ReportSection,
-  type ReportView,
-} from '../../report/reportView';
+import { forceNewClusterAdvice, onlyEndpointAdvice } from '../../report/quorumText';
+import { type Prose, prose, type ReportFinding, type ReportSection, type ReportView } from '../../report/reportView';
+import { sentencesOf, withoutPeriod } from '../../report/sentences';
 import { dateTimeText } from '../../report/timeText';
 import { goodIfSeen } from '../../report/verdict';
 import type { OutdatedReason } from './healthOutcome';
 import { type HealthOutcome, type HealthResult, storesKubernetes, type Unreached } from './healthOutcome';
-import {
-  clusterText,
-  countsText,
-  onlyEndpointAdvice,
-  outdatedText,
-  verdictReasons,
-  verdictWord,
-} from './healthVerdict';
+import { clusterText, countsText, outdatedText, verdictReasons, verdictWord } from './healthVerdict';
 import { type CheckView, checkViews, type MemberView, type Wording } from './healthView';
 import { absentMembers, codes, memberSection } from './memberTable';
 import type { CheckItem, Remedy } from './texts/checkText';
-import { millisecondsText } from './texts/measureText';
 import { inspectProcesses } from './texts/operatorCommands';
 
 /** The command that usually removes the cause of a problem. */
@@ -50,13 +39,6 @@ const possibleWithoutQuorum: ReadonlySet<Remedy> = new Set(['editConnection', 'p
 /** The maximum number of members or objects listed below one check. The exported facts contain all of them. */
 const maxNamed = 10;
 
-const levels: Readonly<Record<CheckView['status'], Level>> = {
-  ok: 'good',
-  unknown: 'information',
-  warning: 'warning',
-  critical: 'bad',
-};
-
 export interface ReportOptions {
   readonly wording: Wording;
   /** Why the report may be outdated. */
@@ -72,33 +54,12 @@ export function healthReport(outcome: HealthOutcome, options: ReportOptions): Re
     actions: [
       { id: 'copyHealthSummary', label: l10n.t('Copy Summary') },
       { id: 'exportHealthReport', label: l10n.t('Export…') },
-      checkAction(l10n.t('Check Again')),
+      { id: 'runHealthCheck', label: l10n.t('Check Again'), isRefresh: true },
     ],
   };
 }
 
-/** Returns the report for a tab of an earlier window. */
-export function missingReport({ name, takenAt }: { readonly name: string; readonly takenAt: number }): ReportView {
-  return {
-    title: l10n.t('Health'),
-    facts: [name],
-    verdict: {
-      level: 'information',
-      sentence: l10n.t('The current health is unknown.'),
-      detail: l10n.t('The report of {time} was not kept when the window reloaded.', {
-        time: dateTimeText(takenAt, textLanguage),
-      }),
-    },
-    sections: [],
-    actions: [checkAction(l10n.t('Check Now'))],
-  };
-}
-
-function checkAction(label: string): ReportAction {
-  return { id: 'runHealthCheck', label, isPrimary: true };
-}
-
-type Content = Pick<ReportView, 'facts' | 'verdict' | 'sections'>;
+type Content = Pick<ReportView, 'facts' | 'takenAt' | 'verdict' | 'sections'>;
 
 function examined(result: HealthResult, { wording }: ReportOptions): Content {
   const { configuration, facts, report } = result;
@@ -117,6 +78,7 @@ function examined(result: HealthResult, { wording }: ReportOptions): Content {
       dateTimeText(report.takenAt, textLanguage),
       l10n.t('took {time}', { time: millisecondsText(report.durationMilliseconds) }),
     ],
+    takenAt: report.takenAt,
     verdict: isGrave
       ? { level: report.verdict === 'critical' ? 'bad' : 'warning', sentence: reason, detail }
       : goodIfSeen(
@@ -156,7 +118,7 @@ function findingSection({ facts }: HealthResult, views: readonly CheckView[]): r
       shown.add(command);
     }
     return {
-      level: levels[status],
+      level: levelOfStatus(status),
       title: found,
       items: shortList(named),
       paragraphs: [
@@ -169,7 +131,7 @@ function findingSection({ facts }: HealthResult, views: readonly CheckView[]): r
       ...actionsOf((advice.remedies ?? usualRemedy(view)).filter(isPossible)),
     };
   });
-  return findings.length === 0 ? [] : [{ title: l10n.t('What needs attention'), findings }];
+  return findings.length === 0 ? [] : [{ title: l10n.t('What Needs Attention'), findings }];
 }
 
 function usualRemedy(view: Pick<CheckView, 'id' | 'members'>): readonly Remedy[] {
@@ -196,8 +158,7 @@ function actionsOf(remedies: readonly Remedy[]): Pick<ReportFinding, 'action' | 
 }
 
 function shortList(lines: readonly Prose[]): readonly Prose[] {
-  const more = lines.length - maxNamed;
-  return more > 0 ? [...lines.slice(0, maxNamed), [l10n.t('and {count} more', { count: numberText(more) })]] : lines;
+  return [...lines.slice(0, maxNamed), ...andMore(lines.length - maxNamed).map(text => [text])];
 }
 
 /** Returns the members with a problem, or all members if the problem is a difference between them. */
@@ -278,15 +239,17 @@ function passedSection({ facts }: HealthResult, views: readonly CheckView[]): re
 /** Returns the report for a cluster without a reachable member. */
 function unreached(outcome: Unreached, { wording }: ReportOptions): Content {
   const { configuration, error, takenAt } = outcome;
-  const [sentence = '', ...others] = problemText(error, wording).sentence.split(/(?<=\.) /);
+  const isWaiting = error.code === 'cluster.noLeader' || error.facts.isAccepted;
+  const [sentence = '', ...others] = sentencesOf(problemText(error, wording).sentence);
   return {
     facts: [configuration.name, dateTimeText(takenAt, textLanguage)],
-    verdict: { level: 'bad', sentence: sentence.replace(/\.$/, ''), detail: others.join(' ') },
+    takenAt,
+    verdict: { level: 'bad', sentence: withoutPeriod(sentence), detail: others.join(' ') },
     sections: [
       {
-        title: l10n.t('What to do'),
+        title: l10n.t('What to Do'),
         text: [
-          error.code === 'cluster.noLeader' || error.facts.isAccepted
+          isWaiting
             ? l10n.t(
                 'Check that a majority of the members is running, and that they can connect to each other on their peer port, usually 2380. With TLS, each needs a valid peer certificate with its own address. These endpoints were tried:',
               )
@@ -296,8 +259,19 @@ function unreached(outcome: Unreached, { wording }: ReportOptions): Content {
         ],
         items: configuration.endpoints.map(endpoint => [{ code: endpoint }]),
       },
+      // After a restart, a member without a quorum does not even list the members.
+      ...(isWaiting && configuration.endpoints.length <= 2
+        ? [
+            {
+              title: l10n.t('If a Second Member Was Added to a Single One, but Never Started'),
+              text: prose(
+                `${l10n.t('Start the second one. If that is not possible, the first one can continue alone.')} ${forceNewClusterAdvice()}`,
+              ),
+            },
+          ]
+        : []),
       {
-        title: l10n.t('On the machines of the cluster'),
+        title: l10n.t('On the Machines of the Cluster'),
         text: [
           l10n.t(
             'Run the following on a machine that runs etcd. If it works there, check the network between that machine and this one. Otherwise, check the members themselves.',

@@ -1,6 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import { problemText } from '../../report/errors/problemText';
-import { numberText } from '../../report/numberText';
+import { firstTexts } from '../../report/firstTexts';
 import { visible } from '../../report/writers/markdownText';
 import type { HealthOutcome, HealthResult, Unreached } from './healthOutcome';
 import { clusterText, countsText, statusSymbols, verdictReason, verdictWord } from './healthVerdict';
@@ -32,13 +31,10 @@ function examinedLines(result: HealthResult, wording: Wording): readonly string[
   const head = `${verdictWord(report.verdict)}: ${configuration.name}`;
   return [
     `${statusSymbols[report.verdict]} ${head} (${[...clusterText(facts), timeText(report.takenAt)].join(', ')})`,
-    ...grave.slice(0, maxFindings).map(({ status, found, members: named }) => {
+    ...firstTexts(grave, maxFindings, ({ status, found, members: named }) => {
       const concerned = named.filter(member => member.status === status).map(({ name, endpoint }) => name || endpoint);
       return `${statusSymbols[status]} ${found}${concerned.length > 0 ? ` (${concerned.slice(0, 5).join(', ')})` : ''}`;
     }),
-    ...(grave.length > maxFindings
-      ? [l10n.t('and {count} more', { count: numberText(grave.length - maxFindings) })]
-      : []),
     ...(grave.length === 0 ? [verdictReason(views)] : []),
     countsText(report),
   ];

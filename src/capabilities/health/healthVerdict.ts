@@ -1,8 +1,10 @@
 import * as l10n from '@vscode/l10n';
-import type { HealthFacts } from '../../core/health/healthFacts';
+import type { ClusterFacts } from '../../core/health/healthFacts';
 import type { CheckStatus, HealthReport } from '../../core/health/healthReport';
+import { levelSymbols } from '../../report/levels';
 import { nameText } from '../../report/messageText';
 import { numberText } from '../../report/numberText';
+import { withoutPeriod } from '../../report/sentences';
 import type { OutdatedReason } from './healthOutcome';
 import type { CheckView } from './healthView';
 
@@ -23,13 +25,10 @@ export function countsText({ counts }: Pick<HealthReport, 'counts'>): string {
   ].join(' · ');
 }
 
-/**
- * One symbol per status, for readers who cannot rely on color. All systems have a font for them, and none shows them as emoji.
- */
 export const statusSymbols: Readonly<Record<CheckStatus, string>> = {
-  ok: '✓',
-  warning: '▲',
-  critical: '✕',
+  ok: levelSymbols.good,
+  warning: levelSymbols.warning,
+  critical: levelSymbols.bad,
   unknown: '?',
 };
 
@@ -53,20 +52,12 @@ export function outdatedText(reason: OutdatedReason): string {
     disconnected: l10n.t(
       'The connection was closed after this check. Run **etcd: Run Health Check** for the current state.',
     ),
-    reconfigured: l10n.t(
-      'The endpoints of this connection have changed since this check. Run **etcd: Run Health Check** for the current state.',
-    ),
   };
   return texts[reason];
 }
 
-/** Returns what to do if the only endpoint of a connection is not reachable, which says nothing about the other members. */
-export function onlyEndpointAdvice(): string {
-  return l10n.t('The cluster may still be healthy. Add the endpoints of its other members to this connection.');
-}
-
 /** Returns the number of members and their versions, as far as known. */
-export function clusterText({ members }: HealthFacts): readonly string[] {
+export function clusterText({ members }: ClusterFacts): readonly string[] {
   const versions = [...new Set(members.flatMap(({ status }) => status.value?.version ?? []))];
   const count = members.length;
   return [
@@ -87,7 +78,7 @@ export function verdictReasons(views: readonly CheckView[]): readonly string[] {
     return [l10n.t('All completed checks passed')];
   }
   const second = others.find(({ status }) => status === 'critical') ?? others[0];
-  return [first, ...(second ? [second] : [])].map(({ found }) => found.replace(/\.$/, ''));
+  return [first, ...(second ? [second] : [])].map(({ found }) => withoutPeriod(found));
 }
 
 /** Returns the same reasons in one or two sentences. */

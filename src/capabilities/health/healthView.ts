@@ -13,6 +13,8 @@ import type {
 import type { KnownConnections } from '../../report/errors/knownConnections';
 import { problemText } from '../../report/errors/problemText';
 import { etcdctlCommand } from '../../report/etcdctlCommand';
+import { levelOfStatus, levelRanks } from '../../report/levels';
+import { rootOnlyText } from '../../report/rootOnlyText';
 import { type HealthResult, storesKubernetes } from './healthOutcome';
 import type { Advice, CheckItem, CheckText, CheckTexts, Cluster } from './texts/checkText';
 import { checkTexts } from './texts/checkTexts';
@@ -68,8 +70,11 @@ function viewOf<Id extends CheckId>(
   // Prefers the problem of a member that is reachable: unreachable members are reported by another check.
   const cause = members.find(finding => finding.endpoint !== undefined && finding.problem)?.problem ?? problem;
   const isAnyReachable = facts.members.some(({ endpoint }) => endpoint !== undefined);
-  const reason =
-    cause || !isAnyReachable
+  const isForRoot =
+    cause?.code === 'auth.permissionDenied' && facts.members.some(({ status }) => status.problem?.code === cause.code);
+  const reason = isForRoot
+    ? rootOnlyText()
+    : cause || !isAnyReachable
       ? problemText(cause ?? notAsked('memberUnreachable').problem, wording).sentence
       : undefined;
   return {
@@ -236,7 +241,6 @@ export const threatsToService: ReadonlySet<CheckId> = new Set([
 export const securityChecks: ReadonlySet<CheckId> = new Set(['secretsEncryption', 'authentication', 'plainHttp']);
 
 /** Problems first, unknown results before passed checks. */
-const statusOrder: Readonly<Record<CheckStatus, number>> = { critical: 0, warning: 1, unknown: 2, ok: 3 };
 
 /**
  * Returns the checks in display order: threats to the service first, then by severity, then by urgency. A member that is down is
@@ -246,7 +250,7 @@ function inOrder(checks: readonly HealthCheck[]): readonly HealthCheck[] {
   return checks.toSorted(
     (a, b) =>
       Number(isThreatToService(b)) - Number(isThreatToService(a)) ||
-      statusOrder[a.status] - statusOrder[b.status] ||
+      levelRanks[levelOfStatus(a.status)] - levelRanks[levelOfStatus(b.status)] ||
       places[a.id] - places[b.id],
   );
 }

@@ -1,12 +1,13 @@
 import * as l10n from '@vscode/l10n';
 import type { Fact, HealthFacts, MemberFacts } from '../../core/health/healthFacts';
+import { millisecondsText } from '../../report/durationText';
 import { problemText } from '../../report/errors/problemText';
-import { textLanguage } from '../../report/numberText';
+import { numberText, textLanguage } from '../../report/numberText';
 import type { Prose, ReportSection } from '../../report/reportView';
 import { dateTimeText } from '../../report/timeText';
 import type { HealthResult } from './healthOutcome';
 import { byName, memberName, type Wording } from './healthView';
-import { bytesText, millisecondsText, shareText } from './texts/measureText';
+import { bytesText, shareText } from './texts/measureText';
 
 type Figure = (member: MemberFacts, facts: HealthFacts) => Prose[number] | undefined;
 
@@ -89,9 +90,9 @@ function figures(wording: Wording): readonly (readonly [string, Figure])[] {
     [l10n.t('Member ID'), ({ id }) => ({ code: id.toString(16) })],
     [l10n.t('Linearizable read'), ({ linearizableRead }) => time(linearizableRead)],
     [l10n.t('Serializable read'), ({ serializableRead }) => time(serializableRead)],
-    [l10n.t('Raft term'), status(({ raftTerm }) => raftTerm.toLocaleString('en'))],
-    [l10n.t('Raft index'), status(({ raftIndex }) => raftIndex.toLocaleString('en'))],
-    [l10n.t('Applied index'), status(({ raftAppliedIndex }) => raftAppliedIndex.toLocaleString('en'))],
+    [l10n.t('Raft term'), status(({ raftTerm }) => numberText(raftTerm))],
+    [l10n.t('Raft index'), status(({ raftIndex }) => numberText(raftIndex))],
+    [l10n.t('Applied index'), status(({ raftAppliedIndex }) => numberText(raftAppliedIndex))],
     [l10n.t('Database'), status(({ databaseSize }) => bytesText(Number(databaseSize)))],
     [
       l10n.t('In use'),
@@ -102,8 +103,8 @@ function figures(wording: Wording): readonly (readonly [string, Figure])[] {
       ),
     ],
     [l10n.t('Quota'), quotaOf],
-    [l10n.t('Keys'), metrics(({ keys }) => keys?.toLocaleString('en-US'))],
-    [l10n.t('Watchers'), metrics(({ watchers }) => watchers?.toLocaleString('en-US'))],
+    [l10n.t('Keys'), metrics(({ keys }) => keys?.toLocaleString(textLanguage))],
+    [l10n.t('Watchers'), metrics(({ watchers }) => watchers?.toLocaleString(textLanguage))],
     [l10n.t('Running since'), metrics(({ startedAt }) => (startedAt === undefined ? undefined : dateText(startedAt)))],
     [l10n.t('Alarms'), ({ alarms }) => alarms.map(({ type }) => type).join(', ') || undefined],
     [l10n.t('Errors'), status(({ errors }) => errors.slice(0, 5).join(', ') || undefined)],

@@ -1,12 +1,13 @@
 import * as l10n from '@vscode/l10n';
 import { bytesFromText } from '../../core/base/bytes';
-import { record, type Shape } from '../../core/base/shape';
+import type { Shape } from '../../core/base/shape';
 import { findRegistries } from '../../core/health/kubernetes/findRegistries';
 import { loadInspection } from '../../core/lazy';
 import { textLanguage } from '../../report/numberText';
 import { dateTimeText } from '../../report/timeText';
 import { csvFromRows, jsonText } from '../../report/writers/dataFormats';
 import { type Capability, readOptions } from '../capability';
+import { argument, field, inputOf, required } from '../inputFields';
 import { nodeRelease } from './nodeRelease';
 import type { UpgradeCheck } from './upgradeConcerns';
 import { upgradeView } from './upgradeView';
@@ -15,20 +16,23 @@ import { upgradeView } from './upgradeView';
 const minorRelease: Shape<string> = (value): value is string => typeof value === 'string' && /^1\.\d{1,3}$/.test(value);
 
 export const kubernetesUpgradeCapability: Capability<'keyspace', { readonly release: string }, UpgradeCheck> = {
-  name: 'check-kubernetes-upgrade',
   title: l10n.t('Check Kubernetes Upgrade'),
   description: l10n.t('Finds the objects that are stored in an API version which a release of Kubernetes cannot read.'),
   needs: 'keyspace',
   effect: 'reads',
-  input: record({ release: minorRelease }),
-  run: async ({ configuration: { name }, reader, store, isPartlyReadable }, { release }, context) => {
+  input: inputOf({
+    release: argument(
+      required(field.text(l10n.t('The minor release of Kubernetes to upgrade to, such as 1.37.'), minorRelease)),
+    ),
+  }),
+  run: async ({ configuration: { name }, reader, store, kept, isPartlyReadable }, { release }, context) => {
     const { found: registries, isComplete } = await findRegistries(reader);
     const current = await nodeRelease(reader, registries);
     const { checkedOn, storedVersions } = await loadInspection();
     const prefixes = registries.map(registry => bytesFromText(`${registry}/`));
     return {
       name,
-      stored: await storedVersions(reader, { ...readOptions(context), release, prefixes }),
+      stored: await storedVersions(reader, { ...readOptions(context), kept, release, prefixes }),
       checkedOn,
       time: dateTimeText(Date.now(), textLanguage),
       isPartial: isPartlyReadable?.() === true,

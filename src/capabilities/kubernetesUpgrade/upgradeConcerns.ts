@@ -23,16 +23,44 @@ export interface UpgradeCheck {
 /** A version of a resource that the target release no longer has. */
 export type Removed = FoundObjects & StoredVersion;
 
+/** Versions with the same cause and the same remedy. */
+export type VersionGroup = readonly [Removed, ...Removed[]];
+
+/** The parts in groups, of which each is one finding. */
+export function groupsOf({ unreadable, undefinedVersions, outdated, unservedVersions }: Parts) {
+  return {
+    unreadable: grouped(unreadable, ({ unreadableIn, replacement }) => `${unreadableIn} ${replacement}`),
+    undefinedVersions: grouped(undefinedVersions),
+    outdated: grouped(outdated),
+    unservedVersions: grouped(unservedVersions),
+  };
+}
+
+/** The maximum number of versions in one finding. */
+const maxGrouped = 20;
+
+function grouped(versions: readonly Removed[], causeOf = (_version: Removed) => ''): readonly VersionGroup[] {
+  const groups: [Removed, ...Removed[]][] = [];
+  const latest = new Map<string, Removed[]>();
+  for (const version of versions) {
+    const group = latest.get(causeOf(version));
+    if (group && group.length < maxGrouped) {
+      group.push(version);
+    } else {
+      const next: [Removed] = [version];
+      groups.push(next);
+      latest.set(causeOf(version), next);
+    }
+  }
+  return groups;
+}
+
 /** Returns the keys behind each finding with a button, in their order. */
 export function objectsOf(stored: StoredVersions): readonly FoundObjects[] {
-  const { unreadable, undefinedVersions, unknown, outdated, unservedVersions } = partsOf(stored);
-  return [
-    ...unreadable,
-    ...undefinedVersions,
-    ...(unknown.length > 0 ? [together(unknown)] : []),
-    ...outdated,
-    ...unservedVersions,
-  ];
+  const parts = partsOf(stored);
+  const { unreadable, undefinedVersions, outdated, unservedVersions } = groupsOf(parts);
+  const unknown = parts.unknown.length > 0 ? [parts.unknown] : [];
+  return [...unreadable, ...undefinedVersions, ...unknown, ...outdated, ...unservedVersions].map(together);
 }
 
 /** Returns the objects of several resources as one group, with the first of their keys. */

@@ -1,18 +1,20 @@
 import * as l10n from '@vscode/l10n';
-import type { CustomResourceVersions, StoredVersion } from '../../core/inspection';
+import type { CustomResourceVersions } from '../../core/inspection';
 import { isResourceName } from '../../core/kubernetes/registryObjects';
 import { shellWord } from '../../report/etcdctlCommand';
+import { andMore } from '../../report/firstTexts';
 import { type FoundObjects, keyItems, maxNamed } from '../../report/foundObjects';
 import { numberText } from '../../report/numberText';
 import { type Prose, prose, type ReportFinding } from '../../report/reportView';
 import { rewriteCommands } from '../../report/rewriteCommands';
+import { shownKey } from '../../report/shownKey';
 import { deleteCommands, migrationCommands, minorOf } from './upgradeCommands';
-import { type Removed, together, type UpgradeCheck } from './upgradeConcerns';
+import { type Removed, together, type UpgradeCheck, type VersionGroup } from './upgradeConcerns';
 
 type Finding = Omit<ReportFinding, 'action'>;
 
-export function unreadableFinding(found: Removed, { stored, current }: UpgradeCheck): Finding {
-  const { resource, unreadableIn = '', replacement } = found;
+export function unreadableFinding(group: VersionGroup, { stored, current }: UpgradeCheck): Finding {
+  const [{ unreadableIn = '', replacement }] = group;
   const { release } = stored;
   const isAlreadyUnreadable = current !== undefined && minorOf(current) >= minorOf(unreadableIn);
   const paragraph = (label: string, text: string) => ({ label, text: prose(text) });
@@ -45,15 +47,14 @@ export function unreadableFinding(found: Removed, { stored, current }: UpgradeCh
             version: replacement,
           }),
         );
-  const commands = replacement === undefined ? deleteCommands(found) : migrationCommands(resource, current);
+  const commands = replacement === undefined ? deletionBlocks(group) : migrationBlocks(group, current);
   return {
     level: 'bad',
-    title: storedAs(found),
-    items: keyItems(found),
+    ...subjectOf(group),
     paragraphs: [
       {
         text: prose(
-          l10n.t('The API server of Kubernetes {release} and later cannot read this API version.', {
+          l10n.t('The API server of Kubernetes {release} and later cannot read them.', {
             release: unreadableIn,
           }),
         ),
@@ -64,22 +65,21 @@ export function unreadableFinding(found: Removed, { stored, current }: UpgradeCh
   };
 }
 
-export function outdatedFinding(found: Removed, { current }: UpgradeCheck): Finding {
+export function outdatedFinding(group: VersionGroup, { stored, current }: UpgradeCheck): Finding {
   return {
     level: 'information',
-    title: storedAs(found),
-    items: keyItems(found),
+    ...subjectOf(group),
     paragraphs: [
       {
         text: prose(
           l10n.t(
-            'Kubernetes serves this API version only before {release}. Newer releases still read such objects, and store them in a newer version when they are next written. You can rewrite them now, so that every later release can read them.',
-            { release: found.removedIn ?? '' },
+            'Kubernetes {release} no longer serves their API version. It still reads such objects, and stores them in a newer version when they are next written. You can rewrite them now, so that every later release can read them.',
+            { release: stored.release },
           ),
         ),
       },
     ],
-    commands: migrationCommands(found.resource, current),
+    commands: migrationBlocks(group, current),
   };
 }
 
@@ -111,39 +111,37 @@ export function unknownFinding(concerns: readonly FoundObjects[]): Finding {
   };
 }
 
-export function undefinedFinding(found: FoundObjects & StoredVersion): Finding {
+export function undefinedFinding(group: VersionGroup): Finding {
   return {
     level: 'bad',
-    title: storedAs(found),
-    items: keyItems(found),
+    ...subjectOf(group),
     paragraphs: [
       {
         text: prose(
           l10n.t(
-            'The CustomResourceDefinition no longer has this API version, so every list of the resource fails. Add the version to the definition again, rewrite the objects, then remove it.',
+            'Their CustomResourceDefinition no longer has their API version, so every list of the resource fails. Add the version to the definition again, rewrite the objects, then remove it.',
           ),
         ),
       },
     ],
-    commands: rewriteCommands(found.resource),
+    commands: blocksOf(group.flatMap(({ resource }) => rewriteCommands(resource))),
   };
 }
 
-export function unservedFinding(found: FoundObjects & StoredVersion, { current }: UpgradeCheck): Finding {
+export function unservedFinding(group: VersionGroup, { current }: UpgradeCheck): Finding {
   return {
     level: 'information',
-    title: storedAs(found),
-    items: keyItems(found),
+    ...subjectOf(group),
     paragraphs: [
       {
         text: prose(
           l10n.t(
-            'The CustomResourceDefinition no longer serves this API version. Rewrite the objects before a new release of the definition removes it.',
+            'Their CustomResourceDefinition no longer serves their API version. Rewrite the objects before a new release of the definition removes it.',
           ),
         ),
       },
     ],
-    commands: migrationCommands(found.resource, current),
+    commands: migrationBlocks(group, current),
   };
 }
 
@@ -169,7 +167,51 @@ export function unusedFinding(
   };
 }
 
-function storedAs({ resource, count, apiVersion }: FoundObjects & StoredVersion): string {
+/** The number of keys that are named for each version of a group. */
+const maxKeys = 3;
+
+function subjectOf(group: VersionGroup): Pick<Finding, 'title' | 'items'> {
+  if (group.length === 1) {
+    return { title: storedAs(group[0]), items: keyItems(group[0]) };
+  }
+  return {
+    title: l10n.t('{count} objects are stored in old API versions', { count: numberText(together(group).count) }),
+    items: group.map(found => [
+      `${storedAs(found)}:`,
+      ...found.keys.slice(0, maxKeys).flatMap((key): Prose => [' ', { code: shownKey(key) }]),
+      ...andMore(found.count - maxKeys).map(text => ` ${text}`),
+    ]),
+  };
+}
+
+function migrationBlocks(group: VersionGroup, current: string | undefined): readonly string[] {
+  return blocksOf(group.flatMap(({ resource }) => migrationCommands(resource, current)));
+}
+
+/** Saving and deleting stay separate: a pasted block continues after a command that fails. */
+function deletionBlocks(group: VersionGroup): readonly string[] {
+  const pairs = group.map(deleteCommands);
+  return [...blocksOf(pairs.flatMap(pair => pair.slice(0, 1))), ...blocksOf(pairs.flatMap(pair => pair.slice(1)))];
+}
+
+/** In characters. A tab cuts off longer texts than 4,000. */
+const maxBlock = 3000;
+
+/** Joins commands, so that they can be copied at once. */
+function blocksOf(commands: readonly string[]): readonly string[] {
+  const blocks: string[] = [];
+  for (const command of new Set(commands)) {
+    const last = blocks.at(-1);
+    if (last !== undefined && last.length + command.length < maxBlock) {
+      blocks[blocks.length - 1] = `${last}\n${command}`;
+    } else {
+      blocks.push(command);
+    }
+  }
+  return blocks;
+}
+
+function storedAs({ resource, count, apiVersion }: Removed): string {
   return count === 1
     ? l10n.t('{resource}: 1 object is stored as {version}', { resource, version: apiVersion })
     : l10n.t('{resource}: {count} objects are stored as {version}', {

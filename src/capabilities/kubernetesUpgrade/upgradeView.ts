@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import type { StoredResource } from '../../core/inspection';
-import { counted, otherRegistriesText } from '../../report/foundObjects';
+import { counted, gapText, notCurrentText, otherRegistriesText } from '../../report/foundObjects';
 import { numberText, numberTexts } from '../../report/numberText';
 import { againAction, exportAction } from '../../report/reportActions';
 import { prose, type ReportView } from '../../report/reportView';
 import { goodIfSeen } from '../../report/verdict';
-import { type Parts, partsOf, type UpgradeCheck } from './upgradeConcerns';
+import { groupsOf, type Parts, partsOf, type UpgradeCheck } from './upgradeConcerns';
 import {
   outdatedFinding,
   undefinedFinding,
@@ -15,8 +15,6 @@ import {
   unusedFinding,
 } from './upgradeFindings';
 
-/** The buttons of a report. Those of findings are the position of their objects in `objectsOf`. */
-
 /** A cluster can have thousands of resources, and a page with a card for each would take seconds to draw. */
 const maxFindings = 50;
 
@@ -25,12 +23,13 @@ export function upgradeView(check: UpgradeCheck): ReportView {
   const { name, stored, time, isPartial } = check;
   const { release, revision, keys } = stored;
   const parts = partsOf(stored);
+  const groups = groupsOf(parts);
   const findings = [
-    ...parts.unreadable.map(each => unreadableFinding(each, check)),
-    ...parts.undefinedVersions.map(each => undefinedFinding(each)),
+    ...groups.unreadable.map(each => unreadableFinding(each, check)),
+    ...groups.undefinedVersions.map(each => undefinedFinding(each)),
     ...(parts.unknown.length > 0 ? [unknownFinding(parts.unknown)] : []),
-    ...parts.outdated.map(each => outdatedFinding(each, check)),
-    ...parts.unservedVersions.map(each => unservedFinding(each, check)),
+    ...groups.outdated.map(each => outdatedFinding(each, check)),
+    ...groups.unservedVersions.map(each => unservedFinding(each, check)),
   ].map((finding, index) => ({
     ...finding,
     action: { id: String(index), label: l10n.t('Show Objects…') },
@@ -54,7 +53,13 @@ export function upgradeView(check: UpgradeCheck): ReportView {
               title: l10n.t('Findings'),
               findings: findings.slice(0, maxFindings),
               ...(omitted > 0 && {
-                items: [[l10n.t('{count} more are in the table below.', { count: numberText(omitted) })]],
+                items: [
+                  [
+                    l10n.t('{count} more findings are omitted. Stored API Versions lists all resources.', {
+                      count: numberText(omitted),
+                    }),
+                  ],
+                ],
               }),
             },
           ]
@@ -76,7 +81,7 @@ export function upgradeView(check: UpgradeCheck): ReportView {
     ],
     actions: [
       { id: exportAction, label: l10n.t('Export…') },
-      { id: againAction, label: l10n.t('Check Again…'), isPrimary: true },
+      { id: againAction, label: l10n.t('Check Again…'), isRefresh: true },
     ],
   };
 }
@@ -84,16 +89,10 @@ export function upgradeView(check: UpgradeCheck): ReportView {
 /** Returns what limits the whole report. */
 function notice({ stored, isPartial, isCurrent, hasOtherRegistries }: UpgradeCheck): Pick<ReportView, 'notice'> {
   const sentences = [
-    ...(isPartial
-      ? [l10n.t('The user of this connection cannot read all keys. Only the readable ones were checked.')]
-      : []),
+    ...(isPartial ? [gapText('permissions')] : []),
     ...(hasOtherRegistries ? [otherRegistriesText()] : []),
-    ...(stored.isIncomplete || stored.withoutValue > 0
-      ? [l10n.t('The snapshot or write-ahead log is incomplete. Objects in its missing part were not checked.')]
-      : []),
-    ...(isCurrent
-      ? []
-      : [l10n.t('This is a snapshot or an earlier revision. Check the cluster itself before you change anything.')]),
+    ...(stored.isIncomplete || stored.withoutValue > 0 ? [gapText('file')] : []),
+    ...(isCurrent ? [] : [notCurrentText()]),
   ];
   return sentences.length > 0 ? { notice: [sentences.join(' ')] } : {};
 }
@@ -192,6 +191,7 @@ function versionTable({ stored: { resources }, checkedOn }: UpgradeCheck): Repor
   ]);
   return {
     title: l10n.t('Stored API Versions'),
+    isFolded: true,
     text: [l10n.t('Removals are known as of {date}.', { date: checkedOn })],
     table: {
       head: [[l10n.t('Resource')], [l10n.t('Stored as')], [l10n.t('Objects')], [l10n.t('No longer served in')]],

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { Leftover, LeftoverReason, LeftoverReport, TerminatingNamespace } from '../../core/inspection';
 import { isResourceName } from '../../core/kubernetes/registryObjects';
-import { counted, otherRegistriesText } from '../../report/foundObjects';
+import { counted, gapText, notCurrentText, otherRegistriesText } from '../../report/foundObjects';
 import { numberText, numberTexts } from '../../report/numberText';
 import { againAction, exportAction } from '../../report/reportActions';
 import type { ReportView } from '../../report/reportView';
@@ -21,6 +21,9 @@ export interface LeftoverCheck {
   /** False for a snapshot and for an earlier revision. */
   readonly isCurrent: boolean;
 }
+
+/** The other actions are positions in {@link shownEntries}. */
+export const leftoverActions = { setConfiguration: 'setConfiguration' } as const;
 
 /** A page with thousands of findings would take seconds to draw. */
 const maxFindings = 50;
@@ -84,6 +87,9 @@ export function leftoverView(check: LeftoverCheck): ReportView {
     ],
     ...(notes.length > 0 && { notice: [notes.join(' ')] }),
     verdict: verdictOf(check),
+    ...(report.encrypted.count > 0 && {
+      verdictActions: [{ id: leftoverActions.setConfiguration, label: l10n.t('Set EncryptionConfiguration…') }],
+    }),
     sections:
       findings.length === 0
         ? []
@@ -98,7 +104,7 @@ export function leftoverView(check: LeftoverCheck): ReportView {
           ],
     actions: [
       { id: exportAction, label: l10n.t('Export…') },
-      { id: againAction, label: l10n.t('Search Again'), isPrimary: true },
+      { id: againAction, label: l10n.t('Search Again'), isRefresh: true },
     ],
   };
 }
@@ -115,16 +121,12 @@ function isWhole({ report, isPartial }: LeftoverCheck): boolean {
 function notesOf({ report, isPartial, isCurrent, hasOtherRegistries }: LeftoverCheck): readonly string[] {
   const missing = l10n.t('Objects whose owner, namespace, definition or node is gone cannot be recognized.');
   return [
-    ...(isPartial ? [l10n.t('The user of this connection cannot read all keys.'), missing] : []),
-    ...(report.isIncomplete || report.withoutValue > 0
-      ? [l10n.t('The snapshot or write-ahead log is incomplete.'), missing]
-      : []),
+    ...(isPartial ? [gapText('permissions'), missing] : []),
+    ...(report.isIncomplete || report.withoutValue > 0 ? [gapText('file'), missing] : []),
     ...(report.isAtOneRevision ? [] : [l10n.t('The revision was compacted during the search.'), missing]),
     ...(report.isEachChecked ? [] : [l10n.t('There are too many objects or owners to check each object.')]),
     ...(hasOtherRegistries ? [otherRegistriesText()] : []),
-    ...(isCurrent
-      ? []
-      : [l10n.t('This is a snapshot or an earlier revision. Check the cluster itself before you change anything.')]),
+    ...(isCurrent ? [] : [notCurrentText()]),
   ];
 }
 
@@ -136,16 +138,10 @@ function verdictOf(check: LeftoverCheck): ReportView['verdict'] {
     leftovers.reduce((sum, { reason, count }) => sum + (reasons(reason) ? count : 0), 0);
   const unchecked =
     encrypted.count > 0
-      ? counted(
-          encrypted.count,
-          l10n.t(
-            '1 encrypted object could not be checked. To check it, choose "Set EncryptionConfiguration…" in the menu of the connection.',
-          ),
-          count =>
-            l10n.t(
-              '{count} encrypted objects could not be checked. To check them, choose "Set EncryptionConfiguration…" in the menu of the connection.',
-              { count: numberText(count) },
-            ),
+      ? counted(encrypted.count, l10n.t('1 encrypted object could not be checked without its encryption key.'), count =>
+          l10n.t('{count} encrypted objects could not be checked without their encryption keys.', {
+            count: numberText(count),
+          }),
         )
       : '';
   const verdict = (level: NotGoodVerdict['level'], sentence: string, ...details: readonly string[]) => ({

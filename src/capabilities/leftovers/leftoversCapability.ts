@@ -1,5 +1,4 @@
 import * as l10n from '@vscode/l10n';
-import { record } from '../../core/base/shape';
 import { findRegistries } from '../../core/health/kubernetes/findRegistries';
 import { keyText } from '../../core/keyspace/keyText';
 import { loadInspection } from '../../core/lazy';
@@ -7,19 +6,19 @@ import { textLanguage } from '../../report/numberText';
 import { dateTimeText } from '../../report/timeText';
 import { csvFromRows, jsonText } from '../../report/writers/dataFormats';
 import { type Capability, readOptions } from '../capability';
+import { inputOf } from '../inputFields';
 import { type LeftoverCheck, leftoverView } from './leftoverView';
 
 export const leftoversCapability: Capability<'keyspace', object, LeftoverCheck> = {
-  name: 'find-leftovers',
   title: l10n.t('Find Leftovers'),
   description: l10n.t('Finds Kubernetes objects that nobody will clean up, and namespaces that cannot be deleted.'),
   needs: 'keyspace',
   effect: 'reads',
-  input: record({}),
-  run: async ({ configuration: { name }, reader, store, isPartlyReadable }, _input, context) => {
+  input: inputOf({}),
+  run: async ({ configuration: { name }, reader, store, kept, isPartlyReadable }, _input, context) => {
     const { found: registries, isComplete } = await findRegistries(reader);
     const { findLeftovers } = await loadInspection();
-    const options = { ...readOptions(context), registries, ...(store && { time: Date.now() }) };
+    const options = { ...readOptions(context), registries, kept, ...(store && { time: Date.now() }) };
     return {
       name,
       report: await findLeftovers(reader, options),

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import { record } from '../../core/base/shape';
 import { loadSnapshot } from '../../core/lazy';
 import type { SnapshotDescription } from '../../core/snapshot';
 import type { Capability } from '../capability';
+import { inputOf } from '../inputFields';
 import { type StatusSubject, statusReport } from './statusReport';
 
 export interface Status {
@@ -11,16 +11,15 @@ export interface Status {
 }
 
 export const snapshotStatusCapability: Capability<'snapshot', object, Status> = {
-  name: 'snapshot-status',
   title: l10n.t('Snapshot Status'),
   description: l10n.t('Reads a whole snapshot file, and says whether it is intact and what it contains.'),
   needs: 'snapshot',
   effect: 'reads',
-  input: record({}),
-  run: async ({ configuration: { name, snapshot }, databasePath, isChanged = false }, _input, { signal, progress }) => {
+  input: inputOf({}),
+  run: async ({ configuration: { name, file }, databasePath, isChanged = false }, _input, { signal, progress }) => {
     const { describeSnapshot } = await loadSnapshot();
     const description = await describeSnapshot(databasePath, { signal, onProgress: progress });
-    return { subject: { name, path: snapshot?.path ?? databasePath, isChanged }, description };
+    return { subject: { name, path: file?.path ?? databasePath, isChanged }, description };
   },
   report: ({ subject, description }) => statusReport(subject, description),
 };

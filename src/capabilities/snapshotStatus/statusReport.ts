@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { DamageReason, SnapshotDescription } from '../../core/snapshot';
 import { shortened } from '../../report/messageText';
-import { numberText } from '../../report/numberText';
+import { numberText, textLanguage } from '../../report/numberText';
 import { quantityText, shareText } from '../../report/quantityText';
 import { againAction } from '../../report/reportActions';
 import { type Prose, prose, type ReportSection, type ReportView } from '../../report/reportView';
@@ -45,7 +45,7 @@ export function statusReport(subject: StatusSubject, description: SnapshotDescri
     actions: [
       { id: statusActions.audit, label: l10n.t('Audit Encryption…') },
       { id: statusActions.export, label: l10n.t('Export…') },
-      { id: againAction, label: l10n.t('Read Again'), isPrimary: true },
+      { id: againAction, label: l10n.t('Read Again'), isRefresh: true },
     ],
   };
 }
@@ -62,8 +62,8 @@ export function isCutOff({ fileSize, pages, pageSize }: SnapshotDescription): bo
 function verdict(description: SnapshotDescription): ReportView['verdict'] {
   const { status, damage, digest, extraBytes } = description;
   const content = l10n.t('{keys} keys at revision {revision}.', {
-    revision: number(Number(status.revision)),
-    keys: number(status.keys),
+    revision: numberText(Number(status.revision)),
+    keys: numberText(status.keys),
   });
   const partial = l10n.t('The report covers only the readable part.');
   if (isCutOff(description)) {
@@ -71,7 +71,7 @@ function verdict(description: SnapshotDescription): ReportView['verdict'] {
     return { level: 'bad', sentence: l10n.t('Incomplete: the file ends before its database does'), detail };
   }
   if (damage.unreadablePages > 0) {
-    const pages = number(damage.unreadablePages);
+    const pages = numberText(damage.unreadablePages);
     const sentence =
       damage.unreadablePages === 1
         ? l10n.t('Corrupted: 1 page is unreadable')
@@ -119,8 +119,8 @@ function statusSection({ status, damage }: SnapshotDescription): ReportSection {
     table: {
       rows: [
         [[l10n.t('Hash')], [{ code: hash.toString(16) }, ` (${hash})`]],
-        [[l10n.t('Revision')], [isWhole || revision > 0n ? number(Number(revision)) : l10n.t('unknown')]],
-        [[l10n.t('Total keys')], [number(totalKey)]],
+        [[l10n.t('Revision')], [isWhole || revision > 0n ? numberText(Number(revision)) : l10n.t('unknown')]],
+        [[l10n.t('Total keys')], [numberText(totalKey)]],
         [[l10n.t('Total size')], [bytes(totalSize)]],
         [[l10n.t('Version')], [version === '' ? l10n.t('none (etcd before 3.6)') : code(version)]],
       ],
@@ -153,9 +153,9 @@ function integritySection(description: SnapshotDescription): ReportSection {
     items: [
       extraBytes > 0 ? extensionText(description) : digestTexts[digest],
       damage.unreadablePages === 0
-        ? l10n.t('All pages in use are readable ({pages} pages in total).', { pages: number(pages) })
+        ? l10n.t('All pages in use are readable ({pages} pages in total).', { pages: numberText(pages) })
         : l10n.t('Unreadable pages: {count}, including {pages}.', {
-            count: number(damage.unreadablePages),
+            count: numberText(damage.unreadablePages),
             pages: damaged.join(', '),
           }),
       ...(validMetaPages === 1
@@ -186,7 +186,7 @@ function clusterSection(description: SnapshotDescription): ReportSection {
   const { clusterVersion, storageVersion, consistentIndex, term, removedMembers, alarms } = description;
   const { scheduledCompactRevision, finishedCompactRevision, downgradeTarget } = description;
   const unknown = l10n.t('not recorded');
-  const count = (value: bigint | undefined, otherwise: string) => (value === undefined ? otherwise : numberOf(value));
+  const count = (value: bigint | undefined, otherwise: string) => (value === undefined ? otherwise : numberText(value));
   const rows: readonly (readonly [string, Prose])[] = [
     [l10n.t('Cluster version'), [clusterVersion === undefined ? unknown : code(clusterVersion)]],
     [l10n.t('Storage version'), [storageVersion === undefined ? unknown : code(storageVersion)]],
@@ -224,7 +224,7 @@ function accessSection({ isAuthEnabled, authRevision, users, roles, leases }: Sn
   const authentication =
     authRevision === undefined
       ? state
-      : l10n.t('{state}, at revision {revision}', { state, revision: numberOf(authRevision) });
+      : l10n.t('{state}, at revision {revision}', { state, revision: numberText(authRevision) });
   const leaseNames = leases.map(({ id, timeToLive }) =>
     l10n.t('{id} (TTL {time})', {
       id: BigInt.asUintN(64, id).toString(16),
@@ -232,7 +232,7 @@ function accessSection({ isAuthEnabled, authRevision, users, roles, leases }: Sn
     }),
   );
   return {
-    title: l10n.t('Authentication and leases'),
+    title: l10n.t('Authentication and Leases'),
     table: {
       rows: [
         [[l10n.t('Authentication')], [authentication]],
@@ -251,13 +251,13 @@ function spaceSections(description: SnapshotDescription): readonly ReportSection
     .slice(0, maxNamed)
     .map(({ name, entries, bytes: size }): readonly Prose[] => [
       [code(name)],
-      [number(entries)],
-      [size === 0 ? l10n.t('inline') : quantityText(size, 'bytes', 'en')],
-      [size === 0 ? '' : shareText(size / Math.max(1, status.totalSize), 'en')],
+      [numberText(entries)],
+      [size === 0 ? l10n.t('inline') : quantityText(size, 'bytes', textLanguage)],
+      [size === 0 ? '' : shareText(size / Math.max(1, status.totalSize), textLanguage)],
     ]);
   const head = [l10n.t('Bucket'), l10n.t('Entries'), l10n.t('Size'), l10n.t('Share')];
   return [
-    { title: l10n.t('Space by bucket'), table: { head: head.map(name => [name]), rows, numbers: [1, 2, 3] } },
+    { title: l10n.t('Space by Bucket'), table: { head: head.map(name => [name]), rows, numbers: [1, 2, 3] } },
     {
       title: l10n.t('Pages'),
       table: {
@@ -265,14 +265,19 @@ function spaceSections(description: SnapshotDescription): readonly ReportSection
           [[l10n.t('File')], [bytes(fileSize)]],
           [
             [l10n.t('Pages')],
-            [l10n.t('{pages} of {size}', { pages: number(pages), size: quantityText(pageSize, 'bytes', 'en') })],
+            [
+              l10n.t('{pages} of {size}', {
+                pages: numberText(pages),
+                size: quantityText(pageSize, 'bytes', textLanguage),
+              }),
+            ],
           ],
           [
             [l10n.t('Free pages')],
             [
               l10n.t('{pages} ({share}), which defragmentation frees', {
-                pages: number(freePages),
-                share: shareText(freePages / Math.max(1, pages), 'en'),
+                pages: numberText(freePages),
+                share: shareText(freePages / Math.max(1, pages), textLanguage),
               }),
             ],
           ],
@@ -293,7 +298,7 @@ function named(names: readonly string[]): Prose {
     return [l10n.t('none')];
   }
   const first = names.slice(0, maxNamed).flatMap((name, index) => [...(index === 0 ? [] : [', ']), code(name)]);
-  return names.length > maxNamed ? [`${number(names.length)}: `, ...first, ', …'] : first;
+  return names.length > maxNamed ? [`${numberText(names.length)}: `, ...first, ', …'] : first;
 }
 
 const day = 24 * 60 * 60;
@@ -301,20 +306,12 @@ const day = 24 * 60 * 60;
 /** Returns a time to live. Leases that are not meant to expire last for years. */
 function spanText(seconds: number): string {
   return seconds >= 2 * day
-    ? l10n.t('{days} days', { days: number(Math.round(seconds / day)) })
-    : l10n.t('{seconds} s', { seconds: number(seconds) });
-}
-
-function number(count: number): string {
-  return count.toLocaleString('en');
-}
-
-function numberOf(count: bigint): string {
-  return count.toLocaleString('en');
+    ? l10n.t('{days} days', { days: numberText(Math.round(seconds / day)) })
+    : l10n.t('{seconds} s', { seconds: numberText(seconds) });
 }
 
 /** Returns a size with the exact number, which `ls -l` and etcdutl show. */
 function bytes(size: number): string {
-  const exact = l10n.t('{size} bytes', { size: number(size) });
-  return size < 1024 ? exact : `${quantityText(size, 'bytes', 'en')} (${exact})`;
+  const exact = l10n.t('{size} bytes', { size: numberText(size) });
+  return size < 1024 ? exact : `${quantityText(size, 'bytes', textLanguage)} (${exact})`;
 }

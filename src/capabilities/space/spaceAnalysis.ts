@@ -5,6 +5,8 @@ export interface DatabaseSpace {
   readonly size: number;
   readonly inUse?: number;
   readonly quota: number;
+  /** True if each member reported its size and its quota, and none an alarm. */
+  readonly isCertain?: boolean;
 }
 
 /** What is kept of an analysis to compare the next one with. */

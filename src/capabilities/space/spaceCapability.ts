@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { optional, record, text } from '../../core/base/shape';
+import { text } from '../../core/base/shape';
 import type { EtcdStore } from '../../core/etcd';
 import { spaceOf } from '../../core/health/members/memberSpace';
 import type { Area, Totals } from '../../core/inspection';
@@ -9,21 +9,21 @@ import { textLanguage } from '../../report/numberText';
 import { dateTimeText } from '../../report/timeText';
 import { csvFromRows, jsonText } from '../../report/writers/dataFormats';
 import { type Capability, readOptions } from '../capability';
+import { field, inputOf } from '../inputFields';
 import type { DatabaseSpace, SpaceAnalysis } from './spaceAnalysis';
 import { spaceView } from './spaceView';
 
-export const spaceCapability: Capability<'keyspace', { readonly delimiter?: string }, SpaceAnalysis> = {
-  name: 'analyze-space',
+export const spaceCapability: Capability<'keyspace', { readonly delimiter?: string | undefined }, SpaceAnalysis> = {
   title: l10n.t('Analyze Space'),
   description: l10n.t('Shows which prefixes and keys take the space, and which are written most often.'),
   needs: 'keyspace',
   effect: 'reads',
-  input: record({ delimiter: optional(text(16)) }),
-  run: async ({ configuration: { name }, reader, store, isPartlyReadable }, { delimiter = '/' }, context) => {
+  input: inputOf({ delimiter: field.text(l10n.t('What separates the parts of a key. Default: /'), text(16)) }),
+  run: async ({ configuration: { name }, reader, store, kept, isPartlyReadable }, { delimiter = '/' }, context) => {
     const { measureSpace } = await loadInspection();
-    const report = await measureSpace(reader, { ...readOptions(context), delimiter });
+    const report = await measureSpace(reader, { ...readOptions(context), kept, delimiter });
     const takenAt = Date.now();
-    const database = store && (await databaseSpace(store, context.signal));
+    const database = store && !store.isKine && (await databaseSpace(store, context.signal));
     const time = dateTimeText(takenAt, textLanguage);
     return { name, report, takenAt, time, isPartial: isPartlyReadable?.() === true, ...(database && { database }) };
   },
@@ -41,10 +41,14 @@ export const spaceCapability: Capability<'keyspace', { readonly delimiter?: stri
 /** Returns the space of the member whose database is closest to its quota. Undefined if no member reports it. */
 async function databaseSpace(store: EtcdStore, signal: AbortSignal | undefined): Promise<DatabaseSpace | undefined> {
   const { members } = await (await loadHealth()).collectMembers(store, { signal });
+  const isCertain = members.every(member => {
+    const { size, quotaSource } = spaceOf(member);
+    return size !== undefined && quotaSource !== 'assumed' && member.alarms.length === 0;
+  });
   return members
     .flatMap(member => {
       const { size, inUse, quota } = spaceOf(member);
-      return size === undefined || !quota ? [] : [{ size, quota, ...(inUse !== undefined && { inUse }) }];
+      return size === undefined || !quota ? [] : [{ size, quota, isCertain, ...(inUse !== undefined && { inUse }) }];
     })
     .sort((a, b) => b.size / b.quota - a.size / a.quota)[0];
 }

@@ -15,7 +15,7 @@ export function changesSection({ report, before, takenAt, database }: SpaceAnaly
   if (!before) {
     return [];
   }
-  const changes = changesOf(before, report);
+  const changes = changesOf(before, report).slice(0, maxRows);
   const signed = (value: number, unit: 'bytes' | 'count') =>
     `${value > 0 ? '+' : value < 0 ? '−' : ''}${quantityText(Math.abs(value), unit, textLanguage)}`;
   const row = (name: Prose, { bytes, keys, writes }: Totals): readonly Prose[] => [
@@ -56,6 +56,12 @@ export function changesSection({ report, before, takenAt, database }: SpaceAnaly
       ];
 }
 
+/** Returns the prefixes of the first levels that are larger than in the analysis before, by `keyText`. */
+export function grownPrefixes({ report, before }: SpaceAnalysis): ReadonlySet<string> {
+  const changes = before ? changesOf(before, report) : [];
+  return new Set(changes.filter(({ bytes }) => bytes > 0).map(({ prefix }) => keyText(prefix)));
+}
+
 const nothing: Totals = { keys: 0, bytes: 0, writes: 0, past: 0 };
 
 function difference(now: Totals, earlier: Totals): Totals {
@@ -67,7 +73,7 @@ function difference(now: Totals, earlier: Totals): Totals {
   };
 }
 
-/** Returns the prefixes whose sums have changed most, also those that are gone. None if one side had too many to keep. */
+/** Returns the prefixes whose sums have changed, the largest change first, also those that are gone. None if one side had too many to keep. */
 function changesOf(before: EarlierAnalysis, { prefixes }: SpaceReport): readonly PrefixTotals[] {
   if (before.prefixes.length === 0 || prefixes.length === 0) {
     return [];
@@ -85,6 +91,5 @@ function changesOf(before: EarlierAnalysis, { prefixes }: SpaceReport): readonly
   return [...sides.values()]
     .map(({ prefix, now, earlier }) => ({ prefix, ...difference(now, earlier) }))
     .filter(({ bytes, keys, writes }) => bytes !== 0 || keys !== 0 || writes !== 0)
-    .sort((a, b) => Math.abs(b.bytes) - Math.abs(a.bytes) || b.writes - a.writes || a.prefix.length - b.prefix.length)
-    .slice(0, maxRows);
+    .sort((a, b) => Math.abs(b.bytes) - Math.abs(a.bytes) || b.writes - a.writes || a.prefix.length - b.prefix.length);
 }

@@ -1,14 +1,19 @@
 import * as l10n from '@vscode/l10n';
 import type { Area } from '../../core/inspection';
+import { roomyQuotaUse } from '../../core/operations/plan';
+import { durationText } from '../../report/durationText';
 import { nameText } from '../../report/messageText';
 import { numberText, textLanguage } from '../../report/numberText';
 import { quantityText, shareText } from '../../report/quantityText';
 import type { ReportView } from '../../report/reportView';
 import { shownKey } from '../../report/shownKey';
+import { goodIfSeen } from '../../report/verdict';
 import { type SpaceAnalysis, timeLeft } from './spaceAnalysis';
 
 /** Milliseconds. */
-const [minute, hour, day] = [60_000, 3_600_000, 86_400_000];
+const day = 86_400_000;
+/** Milliseconds. A database that is full within this time needs attention, however small it is now. */
+const soon = 30 * day;
 
 /** Returns the worst thing that is true about the space. */
 export function spaceVerdict(analysis: SpaceAnalysis): ReportView['verdict'] {
@@ -68,9 +73,18 @@ export function spaceVerdict(analysis: SpaceAnalysis): ReportView['verdict'] {
   if (forecast && (left ?? 0) < day) {
     return { level: 'bad', sentence: forecast, detail: details(file, `${largest}.`, others) };
   }
+  if (used < roomyQuotaUse && (left ?? soon) >= soon) {
+    const sizes = { size: bytes(size), quota: bytes(quota) };
+    const detail = details(`${largest}.`, others, forecast);
+    return goodIfSeen(
+      database.isCertain === true && !analysis.isPartial && !report.isIncomplete,
+      { sentence: l10n.t('{size} of {quota}: nothing to do', sizes), detail },
+      { level: 'information', sentence: file, detail },
+    );
+  }
   return isMostlyOther
     ? { level: 'information', sentence: rest, detail: details(advice, `${largest}.`, file, forecast) }
-    : { level: 'information', sentence: largest, detail: details(file, others, forecast) };
+    : { level: 'information', sentence: file, detail: details(`${largest}.`, forecast) };
 }
 
 /** Bytes. In a smaller file, indexes and free pages are most of it without any history. */
@@ -79,15 +93,6 @@ const minNotable = 32 * 1024 ** 2;
 const notablePast = 0.1;
 /** Shares of the quota. */
 const [warningShare, badShare] = [0.8, 0.95];
-
-function durationText(milliseconds: number): string {
-  if (milliseconds < 2 * hour) {
-    return l10n.t('{count} min', { count: numberText(Math.round(milliseconds / minute)) });
-  }
-  return milliseconds < 2 * day
-    ? l10n.t('{count} hours', { count: numberText(Math.round(milliseconds / hour)) })
-    : l10n.t('{count} days', { count: numberText(Math.round(milliseconds / day)) });
-}
 
 /** If a part has at least this share of its parent, the part is named instead. */
 const nearlyAll = 0.9;

@@ -1,7 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import type { Area, RankedKey, SpaceCause, SpaceReport, Totals } from '../../core/inspection';
+import { keyText } from '../../core/keyspace/keyText';
 import { registryDirectoryName } from '../../core/kubernetes/registryPath';
-import { counted } from '../../report/foundObjects';
+import { counted, gapText } from '../../report/foundObjects';
 import { nameText } from '../../report/messageText';
 import { numberText, numberTexts, textLanguage } from '../../report/numberText';
 import { quantityText, shareText } from '../../report/quantityText';
@@ -9,7 +10,7 @@ import { againAction, exportAction } from '../../report/reportActions';
 import type { ReportArea, ReportSection, ReportTable, ReportView } from '../../report/reportView';
 import { shownKey } from '../../report/shownKey';
 import type { SpaceAnalysis } from './spaceAnalysis';
-import { changesSection } from './spaceChanges';
+import { changesSection, grownPrefixes } from './spaceChanges';
 import { spaceVerdict } from './spaceVerdict';
 
 /** Actions of a report. An area has the positions of its ancestors, and what is in a ranking its position there. */
@@ -37,9 +38,7 @@ export function spaceView(analysis: SpaceAnalysis): ReportView {
     ],
     ...((isIncomplete || isPartial) && {
       notice: [
-        isPartial
-          ? l10n.t('The user of this connection cannot read all keys. Only the readable ones are included.')
-          : l10n.t('The snapshot or write-ahead log is incomplete. Its missing part is not included.'),
+        gapText(isPartial ? 'permissions' : 'file'),
         ...(withoutValue > 0
           ? [
               l10n.t('{count} keys are not included, because no file has their values.', {
@@ -63,7 +62,11 @@ export function spaceView(analysis: SpaceAnalysis): ReportView {
                   { name: l10n.t('Keys'), unit: 'count' },
                   ...(root.past > 0 ? [{ name: l10n.t('Older Revisions'), unit: 'bytes' } as const] : []),
                 ],
-                root: areaView(root, { name: l10n.t('All Keys'), action: spaceActions.area }),
+                root: areaView(root, {
+                  name: l10n.t('All Keys'),
+                  action: spaceActions.area,
+                  grown: grownPrefixes(analysis),
+                }),
               },
             },
             ...changesSection(analysis),
@@ -91,7 +94,7 @@ export function spaceView(analysis: SpaceAnalysis): ReportView {
       { id: exportAction, label: l10n.t('Export…') },
       { id: spaceActions.compare, label: l10n.t('Compare With…') },
       ...(analysis.database ? [{ id: spaceActions.freeSpace, label: l10n.t('Free Space…') }] : []),
-      { id: againAction, label: l10n.t('Analyze Again'), isPrimary: true },
+      { id: againAction, label: l10n.t('Analyze Again'), isRefresh: true },
     ],
   };
 }
@@ -114,9 +117,10 @@ export function targetOf(report: SpaceReport, action: string): Pick<Area, 'key' 
 interface AreaContext {
   readonly name: string;
   readonly action: string;
+  readonly grown: ReadonlySet<string>;
 }
 
-function areaView(area: Area, { name, action }: AreaContext): ReportArea {
+function areaView(area: Area, { name, action, grown }: AreaContext): ReportArea {
   const { key, parts, rest, isPrefix } = area;
   const names = parts.map(part => partName(part, key.length));
   const views = parts.map((part, index) => {
@@ -124,7 +128,7 @@ function areaView(area: Area, { name, action }: AreaContext): ReportArea {
     // The resource `nodes` has the keys below `minions`, and a key can have the name of a prefix.
     const isUnique = names.indexOf(own) === names.lastIndexOf(own);
     const shown = isUnique ? own : shownKey(part.key.subarray(key.length));
-    return areaView(part, { name: shown, action: `${action}.${index}` });
+    return areaView(part, { name: shown, action: `${action}.${index}`, grown });
   });
   const others =
     rest.keys === 0
@@ -136,6 +140,7 @@ function areaView(area: Area, { name, action }: AreaContext): ReportArea {
     name,
     values: valuesOf(area),
     action,
+    ...(isPrefix && grown.size > 0 && grown.has(keyText(key)) && { hasGrown: true }),
     ...(isPrefix &&
       parts.length > 0 && {
         // Without a menu: there is no prefix that has only these keys.

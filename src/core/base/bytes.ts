@@ -3,6 +3,9 @@
 const textEncoder = new TextEncoder();
 const strictDecoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
+/** Up to this many bytes, a loop is faster than a view of them and a call to the runtime. */
+const maxLooped = 100;
+
 export const emptyBytes = new Uint8Array(0);
 
 /** Encodes a string as UTF-8. */
@@ -28,7 +31,15 @@ export function equalBytes(a: Uint8Array, b: Uint8Array): boolean {
 }
 
 export function startsWithBytes(bytes: Uint8Array, prefix: Uint8Array): boolean {
-  return bytes.length >= prefix.length && equalBytes(bytes.subarray(0, prefix.length), prefix);
+  if (prefix.length > maxLooped) {
+    return equalBytes(bytes.subarray(0, prefix.length), prefix);
+  }
+  // Keys that are compared are often neighbors, which differ at their ends.
+  let at = prefix.length - 1;
+  while (at >= 0 && bytes[at] === prefix[at]) {
+    at--;
+  }
+  return at < 0;
 }
 
 export function concatBytes(...parts: readonly Uint8Array[]): Uint8Array {
@@ -48,7 +59,10 @@ export function joinBytes(parts: readonly Uint8Array[]): Uint8Array {
 
 /** Returns the index of the first occurrence of `wanted` at or after `from`, or -1. */
 export function indexOfBytes(bytes: Uint8Array, wanted: Uint8Array, from = 0): number {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).indexOf(wanted, from);
+  // Most delimiters are one byte, which is found faster than a view is made.
+  return wanted.length === 1
+    ? bytes.indexOf(wanted[0] as number, from)
+    : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).indexOf(wanted, from);
 }
 
 /** Returns lowercase hexadecimal digits, two per byte, without separators. */

@@ -15,6 +15,8 @@ export type ErrorCode =
   | 'connection.apiServer'
   | 'connection.plaintextToTls'
   | 'connection.tlsToPlaintext'
+  | 'connection.tunnelDown'
+  | 'connection.tunnelRefused'
   // TLS
   | 'tls.unknownAuthority'
   | 'tls.expired'
@@ -71,6 +73,7 @@ export type ErrorCode =
   // Guided operations
   | 'operation.stopped'
   | 'operation.running'
+  | 'operation.badInput'
   // Encryption at rest
   | 'encryption.badConfiguration'
   | 'encryption.badKeyName'
@@ -80,12 +83,18 @@ export type ErrorCode =
   | 'encryption.decryptionFailed'
   | 'encryption.kmsRequired'
   | 'encryption.kmsFailed'
+  | 'encryption.locked'
   // User input
   | 'configuration.invalid'
   | 'file.unreadable'
   | 'file.notAnExport'
   | 'edit.invalid'
   | 'search.badPattern'
+  | 'input.badTime'
+  | 'input.badCondition'
+  | 'input.noEarlierState'
+  | 'input.severalRegistries'
+  | 'input.wrongSource'
   | 'cancelled';
 
 export type ErrorFacts = Readonly<Record<string, string | number | bigint | boolean | undefined>>;
@@ -153,6 +162,7 @@ const outageCodes: readonly ErrorCode[] = [
   'connection.unreachable',
   'connection.timeout',
   'connection.lost',
+  'connection.tunnelDown',
   'cluster.noLeader',
   'call.timeout',
 ];

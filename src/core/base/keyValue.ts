@@ -38,6 +38,11 @@ export interface RangeRequest extends KeyRange {
   readonly keysOnly?: boolean;
   readonly countOnly?: boolean;
   /**
+   * Lets a source omit the keys that were last written before this revision. The count is still that of the whole range. etcd reads
+   * the whole range into memory for this, whatever the limit is.
+   */
+  readonly minModRevision?: bigint;
+  /**
    * True if a key can be returned without its value. A write-ahead log has keys whose values no file has; otherwise, reading one of them
    * throws `log.valueMissing`, so that nobody takes it for an empty one.
    */

@@ -1,6 +1,6 @@
 import { request } from 'node:https';
-import type { Endpoint } from './endpoint';
 import type { ReachOptions } from './reach';
+import { requestAddressOf, type Target } from './way';
 
 /** Bytes. The answers that are recognized have a few hundred. */
 const maxBytes = 4096;
@@ -9,7 +9,7 @@ const maxBytes = 4096;
  * Returns true if the server is an API server of Kubernetes, whose address people often take for that of etcd. Sends no credentials, so it
  * asks for the version, which every API server returns, or refuses with a `Status` object (k8s.io/apimachinery, pkg/apis/meta/v1).
  */
-export function isApiServer({ host, port }: Endpoint, { timeoutMilliseconds, signal }: ReachOptions): Promise<boolean> {
+export function isApiServer(target: Target, { timeoutMilliseconds, signal }: ReachOptions): Promise<boolean> {
   return new Promise(resolve => {
     const end = (answer: boolean) => {
       clearTimeout(timer);
@@ -17,7 +17,13 @@ export function isApiServer({ host, port }: Endpoint, { timeoutMilliseconds, sig
       resolve(answer);
     };
     // Nothing secret is sent or trusted.
-    const call = request({ host, port, path: '/version', agent: false, rejectUnauthorized: false, signal });
+    const call = request({
+      ...requestAddressOf(target),
+      path: '/version',
+      agent: false,
+      rejectUnauthorized: false,
+      signal,
+    });
     const timer = setTimeout(() => end(false), timeoutMilliseconds);
     call.on('error', () => end(false));
     call.once('response', response => {

@@ -302,7 +302,8 @@ export class Cluster {
     }
   }
 
-  private signIn({ username, password }: Credentials): Promise<string> {
+  /** Returns a new token. Sends none: etcd 3.4 refuses even this call with one that a new password has made invalid. */
+  signIn({ username, password }: Credentials): Promise<string> {
     const settings = { timeoutMilliseconds: this.callMilliseconds, facts: { username } };
     const request = { name: username, password };
     return tryMembers(this.order.members, { ...settings, isWrite: false }, (channel, canMove) =>

@@ -1,4 +1,5 @@
 import { EtcdscopeError } from '../base/errors';
+import { socketPathOf } from '../base/socketPath';
 
 /** The client URL of a member. */
 export interface Endpoint {
@@ -8,6 +9,8 @@ export interface Endpoint {
   /** A host name or an address; IPv6 without brackets. */
   readonly host: string;
   readonly port: number;
+  /** Of a Unix socket, which is dialed instead of host and port. */
+  readonly socketPath?: string;
 }
 
 /** etcd's registered client port (etcd-io/etcd, server/embed/config.go, DefaultListenClientURLs). */
@@ -19,7 +22,7 @@ const maxEndpoints = 64;
 const pattern = /^(?:([a-z][a-z0-9+.-]*):\/\/)?(\[[0-9a-f:.]+\]|[^\s/?#@:%[\]]+)(?::(\d+))?\/?$/i;
 
 /**
- * Parses endpoints of the form `http(s)://host:port`. As with etcdctl, the scheme is optional: it defaults to https if
+ * Parses endpoints of the form `http(s)://host:port` or `unix:///path`. As with etcdctl, the scheme is optional: it defaults to https if
  * TLS material is configured, otherwise to http. The port defaults to 2379. Duplicate endpoints are removed.
  *
  * @throws {EtcdscopeError} `configuration.invalid` with facts `field`, `reason` (`empty`, `malformed`, `scheme`, `port`,
@@ -46,6 +49,10 @@ export function parseEndpoints(texts: readonly string[], hasTls: boolean): reado
 }
 
 function parseEndpoint(text: string, hasTls: boolean): Endpoint {
+  const socketPath = typeof text === 'string' ? socketPathOf(text) : undefined;
+  if (socketPath) {
+    return { url: `unix://${socketPath}`, isSecure: false, host: 'localhost', port: defaultPort, socketPath };
+  }
   const match = typeof text === 'string' ? pattern.exec(text.trim()) : null;
   if (!match) {
     // The text can contain a password.

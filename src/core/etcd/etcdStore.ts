@@ -12,6 +12,8 @@ import {
 import type { Deletions, DeletionsOptions } from '../keyspace/history/deletedKeys';
 import type { PastValues, PastValuesOptions } from '../keyspace/history/pastValues';
 import type { RevisionClock } from '../keyspace/history/revisionClock';
+import type { ReadWrites, Write, WriteSpan } from '../keyspace/history/writeHistory';
+import { AccessControl } from './accessControl';
 import type { CallSettings, Cluster } from './cluster';
 import { type ClusterHistory, type HistoryMark, isHistoryContinued } from './clusterHistory';
 import { type ClusterMember, type MemberStatus, memberListMethod, statusMethod } from './clusterMessages';
@@ -30,8 +32,6 @@ import {
   transactionMethod,
 } from './keyValueMessages';
 import { Leases } from './leases';
-import { liveDeletions } from './liveDeletions';
-import { livePastValues } from './livePastValues';
 import { isLost, sendOnce } from './lostResponse';
 import type { LostWrite } from './lostWrites';
 import { Maintenance } from './members/maintenance';
@@ -132,8 +132,11 @@ const maxChangedKeys = 1000;
  * one, every call throws `cluster.replaced`: data that was read before is outdated, and so is a write that is based on it.
  */
 export class EtcdStore {
+  /** True for kine, which can only be read and watched: see `KineStore`. */
+  readonly isKine: boolean = false;
   readonly maintenance: Maintenance;
   readonly leases: Leases;
+  readonly access: AccessControl;
   private readonly written = new RecentMap<bigint, true>(maxWritten);
   private readonly guardedWrites: GuardedWrites;
   private readonly lostWrites = new Emitter<LostWrite>();
@@ -153,6 +156,12 @@ export class EtcdStore {
       this.lostWrites.fire(write),
     );
     this.maintenance = new Maintenance(memberAccess.change.bind(memberAccess), isReadOnly);
+    this.access = new AccessControl(
+      cluster,
+      timeouts.call,
+      operation => this.checkWritable(operation),
+      () => username ?? memberAccess.clientCertificate?.subject,
+    );
     this.leases = new Leases(
       async ({ signal, ...options }) => {
         const { typedClients } = await import('./typedClients');
@@ -162,6 +171,13 @@ export class EtcdStore {
       operation => this.checkWritable(operation),
       timeouts.call,
     );
+  }
+
+  /** @throws {EtcdscopeError} `call.unsupported` for kine, which has no members, leases or maintenance. */
+  requireEtcd(): void {
+    if (this.isKine) {
+      throw new EtcdscopeError('call.unsupported', { reason: 'kine', endpoint: this.endpoints[0] });
+    }
   }
 
   /** Returns true if this connection wrote the revision, as far back as it remembers. */
@@ -466,13 +482,18 @@ export class EtcdStore {
   }
 
   /** Returns the keys that were deleted below a prefix since the last compaction, at most in the last 50,000 revisions. */
-  deletions(prefix: Uint8Array, options: DeletionsOptions = {}): Promise<Deletions> {
-    return liveDeletions(this, prefix, options);
+  async deletions(prefix: Uint8Array, options: DeletionsOptions = {}): Promise<Deletions> {
+    return (await import('./liveDeletions')).liveDeletions(this, prefix, options);
+  }
+
+  /** See `WriteHistory`. Reads at most 50,000 revisions. */
+  async readWrites(span: WriteSpan, take: (write: Write) => void): Promise<ReadWrites> {
+    return (await import('./liveWrites')).liveWrites(this, span, take);
   }
 
   /** Counts the values that are still stored, including those that were replaced or deleted since the last compaction. */
-  countPastValues(options: PastValuesOptions): Promise<PastValues> {
-    return livePastValues(this, options);
+  async countPastValues(options: PastValuesOptions): Promise<PastValues> {
+    return (await import('./livePastValues')).livePastValues(this, options);
   }
 
   /** Closes all connections. Pending calls reject with `connection.closed`. */
@@ -513,7 +534,11 @@ export class EtcdStore {
   /** Called before anything else, so that a read-only connection cannot write, whatever the UI does. */
   private checkWritable(operation: string): void {
     if (this.isReadOnly) {
-      throw new EtcdscopeError('store.readOnly', { operation, endpoint: this.endpoints[0] });
+      throw new EtcdscopeError('store.readOnly', {
+        operation,
+        endpoint: this.endpoints[0],
+        ...(this.isKine && { reason: 'kine' }),
+      });
     }
   }
 }

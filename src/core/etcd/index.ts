@@ -1,8 +1,10 @@
 export type { MemberCallOptions } from './abort';
+export type { Access, AccessStep } from './accessControl';
 export type { Credentials } from './authentication';
 export type { HistoryMark } from './clusterHistory';
 export type { ClusterMember, DowngradeInfo, MemberStatus, Members } from './clusterMessages';
 export { detectTls } from './detectTls';
+export type { Endpoint } from './endpoint';
 export type {
   DeleteOptions,
   DeleteRangeOptions,
@@ -28,3 +30,4 @@ export { type EtcdOptions, openEtcd } from './openEtcd';
 export type { TlsOptions } from './tlsMaterial';
 export type { KeyPermission, UserPermissions } from './userPermissions';
 export type { WatchEvent, WatchOptions, WatchStateChange, WatchUpdate } from './watch/watchUpdate';
+export type { LocalAddress, Route, Way } from './way';

@@ -4,7 +4,9 @@ import { EtcdscopeError } from '../base/errors';
 import type { KeyValue, RangeRequest, RangeResult } from '../base/keyValue';
 import { decodeHeader, emptyHeader, type ResponseHeader } from './header';
 import {
+  type BinaryReader,
   BinaryWriter,
+  checkFieldCount,
   defaultMaxResponseBytes,
   type Method,
   readBytesToKeep,
@@ -12,6 +14,7 @@ import {
   readFields,
   readFieldsAndItems,
   readInt64,
+  skipField,
   WireType,
   writeBytes,
   writeFlag,
@@ -24,8 +27,6 @@ import {
 export interface WireRangeRequest extends RangeRequest {
   /** Any member responds from its own data, without consulting the other members. */
   readonly isSerializable?: boolean;
-  /** Returns only keys written at this revision or later. The count is still that of the whole range. */
-  readonly minModRevision?: bigint;
 }
 
 export interface WireRangeResponse {
@@ -278,7 +279,8 @@ function writeOperation(writer: BinaryWriter, operation: Operation): void {
   }
 }
 
-export function decodeKeyValue(bytes: Uint8Array, readValue = readBytesToKeep): KeyValue {
+/** Reads a field that is a KeyValue. With the reader of the whole response, because a reader for each key takes longer than its fields. */
+export function readKeyValue(reader: BinaryReader, readValue = readBytesToKeep): KeyValue {
   const keyValue = {
     key: emptyBytes as Uint8Array,
     value: emptyBytes as Uint8Array,
@@ -287,30 +289,36 @@ export function decodeKeyValue(bytes: Uint8Array, readValue = readBytesToKeep): 
     version: 0n,
     lease: 0n,
   };
-  readFields(bytes, (fieldNumber, _wireType, reader) => {
+  const end = reader.uint32() + reader.pos;
+  for (let fields = 0; reader.pos < end; fields++) {
+    checkFieldCount(fields);
+    const [fieldNumber, wireType] = reader.tag();
     switch (fieldNumber) {
       case 1:
         keyValue.key = readBytesToKeep(reader);
-        return true;
+        break;
       case 2:
         keyValue.createRevision = readInt64(reader);
-        return true;
+        break;
       case 3:
         keyValue.modRevision = readInt64(reader);
-        return true;
+        break;
       case 4:
         keyValue.version = readInt64(reader);
-        return true;
+        break;
       case 5:
         keyValue.value = readValue(reader);
-        return true;
+        break;
       case 6:
         keyValue.lease = readInt64(reader);
-        return true;
+        break;
       default:
-        return false;
+        skipField(reader, fieldNumber, wireType);
     }
-  });
+  }
+  if (reader.pos > end) {
+    throw new RangeError('A field ends beyond its message');
+  }
   return keyValue;
 }
 
@@ -333,7 +341,7 @@ function decodeRangeResponse(
         if (keyValues.length === maxKeys) {
           throw tooManyKeys(request, maxKeys);
         }
-        keyValues.push(decodeKeyValue(reader.bytes(), readValue));
+        keyValues.push(readKeyValue(reader, readValue));
         return true;
       case 3:
         more = reader.bool();

@@ -4,13 +4,8 @@ import { hasCode } from '../base/errors';
 import { prefixRange } from '../base/keyValue';
 import type { Deletion, Deletions, DeletionsOptions } from '../keyspace/history/deletedKeys';
 import { oldestRevision } from '../keyspace/history/oldestRevision';
-import { type PastSource, readEvents } from './pastEvents';
+import { maxPastRevisions, type PastSource, readEvents } from './pastEvents';
 
-/**
- * The maximum number of revisions to search. For a watch in the past, a server reads all of them, of all keys, into memory
- * (etcd-io/etcd, server/storage/mvcc/watchable_store.go, syncWatchers): a cluster that is never compacted has millions.
- */
-const maxRevisions = 50_000n;
 /** The maximum number of keys to remember, the last deleted ones. */
 const maxDeletions = 50_000;
 /** The maximum number of compactions to tolerate. */
@@ -28,7 +23,7 @@ export async function liveDeletions(
   for (let compactions = 0; ; compactions++) {
     const { revision } = await source.range({ ...first, countOnly: true }, options);
     const oldest = await oldestRevision(source, first.key, revision, options);
-    const since = revision - oldest > maxRevisions ? revision - maxRevisions : oldest;
+    const since = revision - oldest > maxPastRevisions ? revision - maxPastRevisions : oldest;
     const found = new RecentMap<string, Deletion>(maxDeletions);
     const take = ({ key, modRevision }: { readonly key: Uint8Array; readonly modRevision: bigint }): void => {
       found.set(Buffer.from(key).toString('latin1'), { key, revision: modRevision });

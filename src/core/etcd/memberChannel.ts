@@ -7,13 +7,14 @@ import {
   type Metadata,
   type ServiceError,
 } from '@grpc/grpc-js';
-import { EtcdscopeError } from '../base/errors';
+import { EtcdscopeError, isEtcdscopeError } from '../base/errors';
 import { throwIfAborted } from '../base/limiter';
 import { onAbort, withSignal } from './abort';
 import type { Endpoint } from './endpoint';
 import { type MemberStream, openMemberStream, type StreamCall } from './memberStream';
 import { reach } from './reach';
 import type { TlsMaterial } from './tlsMaterial';
+import { addressOf, type Target, type Way } from './way';
 import type { EncodedRequest } from './wire';
 
 export interface ChannelOptions {
@@ -21,6 +22,7 @@ export interface ChannelOptions {
   readonly connectMilliseconds: number;
   /** In bytes. */
   readonly maxReceivedBytes: number;
+  readonly way?: Way | undefined;
 }
 
 export interface UnaryCall extends EncodedRequest {
@@ -156,34 +158,49 @@ export class MemberChannel {
 
   private async connect(): Promise<Client> {
     this.hangUp();
-    const deadline = Date.now() + this.options.connectMilliseconds;
-    await this.check(this.options.connectMilliseconds);
-    if (this.closing.signal.aborted) {
-      throw this.closedError();
+    const { way } = this.options;
+    try {
+      return await (way ? this.connectThrough(way) : this.dial(this.endpoint));
+    } catch (error) {
+      throw this.closing.signal.aborted ? this.closedError() : error;
     }
-    const client = createClient(this.endpoint, this.options);
+  }
+
+  private async connectThrough(way: Way): Promise<Client> {
+    const route = await way.routeTo(this.endpoint);
+    try {
+      const client = await this.dial({ ...this.endpoint, address: route.address });
+      route.answered();
+      return client;
+    } catch (error) {
+      throw isEtcdscopeError(error) ? route.failed(error) : error;
+    }
+  }
+
+  private async dial(target: Target): Promise<Client> {
+    const { tls, connectMilliseconds: timeoutMilliseconds } = this.options;
+    const { signal } = this.closing;
+    const check = () => reach(target, tls, { timeoutMilliseconds, signal });
+    const deadline = Date.now() + timeoutMilliseconds;
+    // The check resets its connection, which can end a port forward (kubernetes/kubernetes#111825).
+    if (!target.address) {
+      await check();
+    }
+    throwIfAborted(signal);
+    const client = createClient(target, this.options);
     this.client = client;
     try {
       await untilReady(client, deadline);
     } catch (cause) {
       this.hangUp();
-      if (this.closing.signal.aborted) {
-        throw this.closedError();
+      if (target.address && Date.now() >= deadline) {
+        throw new EtcdscopeError('connection.timeout', { endpoint: target.url });
       }
-      // The member responded a moment ago. A second check finds out what changed. If nothing did, the connection broke in
-      // between.
-      await this.check(this.options.connectMilliseconds);
-      throw new EtcdscopeError('connection.lost', { endpoint: this.endpoint.url, stage: 'dial' }, { cause });
+      // gRPC does not report the reason. If the check finds none, the connection broke in between.
+      await check();
+      throw new EtcdscopeError('connection.lost', { endpoint: target.url, stage: 'dial' }, { cause });
     }
     return client;
-  }
-
-  private async check(timeoutMilliseconds: number): Promise<void> {
-    try {
-      await reach(this.endpoint, this.options.tls, { timeoutMilliseconds, signal: this.closing.signal });
-    } catch (error) {
-      throw this.closing.signal.aborted ? this.closedError() : error;
-    }
   }
 
   private hangUp(): void {
@@ -218,15 +235,19 @@ function untilReady(client: Client, deadline: number): Promise<void> {
   });
 }
 
-function createClient(endpoint: Endpoint, { tls, maxReceivedBytes }: ChannelOptions): Client {
-  const host = endpoint.host.includes(':') ? `[${endpoint.host}]` : endpoint.host;
+function createClient(endpoint: Target, { tls, maxReceivedBytes }: ChannelOptions): Client {
+  const dialed = addressOf(endpoint);
   // The explicit resolver prevents gRPC from interpreting a host as the name of one.
-  const address = `dns:///${host}:${endpoint.port}`;
+  const address =
+    'path' in dialed
+      ? `unix:${dialed.path}`
+      : `dns:///${dialed.host.includes(':') ? `[${dialed.host}]` : dialed.host}:${dialed.port}`;
   // Without `ca`, gRPC trusts the same authorities as Node.
   const security = endpoint.isSecure
     ? credentials.createSsl(tls.ca, tls.key, tls.certificate)
     : credentials.createInsecure();
   const options: ClientOptions = {
+    ...(endpoint.address && endpoint.isSecure && { 'grpc.ssl_target_name_override': endpoint.host }),
     ...(tls.serverName !== undefined && {
       'grpc.ssl_target_name_override': tls.serverName,
       'grpc.default_authority': tls.serverName,

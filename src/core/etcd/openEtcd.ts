@@ -3,17 +3,22 @@ import type { CallOptions } from '../base/keyValue';
 import type { Credentials } from './authentication';
 import { Cluster } from './cluster';
 import { ClusterHistory, type HistoryMark } from './clusterHistory';
+import { memberListMethod } from './clusterMessages';
 import { parseEndpoints } from './endpoint';
 import { EtcdStore, type Timeouts } from './etcdStore';
 import { rangeMethod } from './keyValueMessages';
+import { KineStore } from './kineStore';
 import { MemberChannel } from './memberChannel';
 import { MemberAccess } from './members/memberAccess';
 import { checkTlsMaterial, type TlsOptions } from './tlsMaterial';
+import type { Way } from './way';
 
 export interface EtcdOptions extends CallOptions {
   /** One or more members of one cluster, as `http(s)://host:port`. */
   readonly endpoints: readonly string[];
   readonly tls?: TlsOptions;
+  /** Leads to the members, if this machine cannot dial them. The caller closes it. */
+  readonly way?: Way | undefined;
   readonly auth?: Credentials;
   /** Refuses every write with `store.readOnly`, before anything is sent. */
   readonly readOnly?: boolean;
@@ -44,6 +49,7 @@ export async function openEtcd(options: EtcdOptions): Promise<EtcdStore> {
   const timeouts = checkTimeouts(options.timeouts);
   const channelOptions = {
     tls,
+    way: options.way,
     connectMilliseconds: timeouts.connect,
     maxReceivedBytes: options.maxReceivedBytes ?? defaultMostReceivedBytes,
   };
@@ -51,9 +57,11 @@ export async function openEtcd(options: EtcdOptions): Promise<EtcdStore> {
   const credentials = options.auth?.username ? options.auth : undefined;
   const cluster = new Cluster(channels, credentials, timeouts.call, new ClusterHistory(options.history));
   try {
-    await checkAnswer(cluster, timeouts.call, options.signal);
+    const isKine = (await checkAnswer(cluster, timeouts.call, options.signal)) === 'kine';
     const access = new MemberAccess(cluster, endpoints, channelOptions, Boolean(options.auth?.username));
-    return new EtcdStore(cluster, options.readOnly ?? false, timeouts, access, credentials?.username);
+    return isKine
+      ? new KineStore(cluster, true, timeouts, access)
+      : new EtcdStore(cluster, options.readOnly ?? false, timeouts, access, credentials?.username);
   } catch (error) {
     cluster.close();
     throw error;
@@ -66,11 +74,21 @@ async function checkAnswer(cluster: Cluster, timeoutMilliseconds: number, signal
   try {
     await cluster.call(rangeMethod, question, { timeoutMilliseconds, signal });
   } catch (error) {
+    // kine refuses serializable reads, and lists one member with its name (k3s-io/kine, pkg/server/kv.go and cluster.go).
+    if (hasCode(error, 'call.unsupported')) {
+      const list = await cluster
+        .call(memberListMethod, undefined, { timeoutMilliseconds, signal })
+        .catch(() => undefined);
+      if (list?.members[0]?.name === 'kine') {
+        return 'kine';
+      }
+    }
     // A user who may not read this key is nevertheless a valid user.
     if (!hasCode(error, 'auth.permissionDenied')) {
       throw error;
     }
   }
+  return 'etcd';
 }
 
 function checkTimeouts(given: Timeouts = {}): Required<Timeouts> {

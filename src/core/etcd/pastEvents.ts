@@ -1,6 +1,6 @@
 /** Reads the events up to a revision with a watch that then ends. */
 import { EtcdscopeError } from '../base/errors';
-import type { KeyRange } from '../base/keyValue';
+import type { KeyRange, KeyValue } from '../base/keyValue';
 import { throwIfAborted } from '../base/limiter';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 
@@ -9,7 +9,16 @@ export interface PastEvent {
   readonly key: Uint8Array;
   readonly value?: Uint8Array;
   readonly modRevision: bigint;
+  readonly createRevision?: bigint;
+  readonly lease?: bigint;
+  readonly previous?: KeyValue;
 }
+
+/**
+ * The maximum number of revisions to search. For a watch in the past, a server reads all of them, of all keys, into memory
+ * (etcd-io/etcd, server/storage/mvcc/watchable_store.go, syncWatchers): a cluster that is never compacted has millions.
+ */
+export const maxPastRevisions = 50_000n;
 
 /** The fields of the updates of a watch that are used here. */
 type PastUpdate =
@@ -21,6 +30,7 @@ type PastUpdate =
 export interface PastRange extends KeyRange {
   readonly startRevision: bigint;
   readonly onlyDeletions?: boolean;
+  readonly previous?: boolean;
 }
 
 export interface PastSource extends KeyspaceReader {

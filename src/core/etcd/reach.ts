@@ -11,8 +11,8 @@ import { type ErrorFacts, EtcdscopeError } from '../base/errors';
 import { throwIfAborted } from '../base/limiter';
 import { onAbort } from './abort';
 import { isApiServer } from './apiServer';
-import type { Endpoint } from './endpoint';
 import type { TlsMaterial } from './tlsMaterial';
+import { addressOf, type Target } from './way';
 
 export interface ReachOptions {
   readonly timeoutMilliseconds: number;
@@ -52,7 +52,7 @@ const maxRefusalBytes = 2000;
  * `validTo`, `expiredAt` and `usage` (of the client certificate), `alert`, `answer` (`http1`, `noHttp2`, `closed`, `unknown`);
  * `cancelled` if the signal fires.
  */
-export async function reach(endpoint: Endpoint, tls: TlsMaterial, options: ReachOptions): Promise<void> {
+export async function reach(endpoint: Target, tls: TlsMaterial, options: ReachOptions): Promise<void> {
   throwIfAborted(options.signal);
   const answer = await ask(endpoint, endpoint.isSecure ? tls : undefined, options);
   throwIfAborted(options.signal);
@@ -69,7 +69,7 @@ function isHttp2(answer: Answer): boolean {
 }
 
 async function diagnose(
-  endpoint: Endpoint,
+  endpoint: Target,
   tls: TlsMaterial,
   answer: Answer,
   { signal, timeoutMilliseconds }: ReachOptions,
@@ -151,7 +151,7 @@ function isTlsAlert(answer: Answer): boolean {
   return answer.bytes?.[0] === 21 && answer.bytes[1] === 3;
 }
 
-function tcpProblem(endpoint: Endpoint, error: NodeJS.ErrnoException | undefined): EtcdscopeError {
+function tcpProblem(endpoint: Target, error: NodeJS.ErrnoException | undefined): EtcdscopeError {
   const facts = { endpoint: endpoint.url, reason: error?.code };
   switch (error?.code) {
     case 'ECONNREFUSED':
@@ -169,7 +169,7 @@ function tcpProblem(endpoint: Endpoint, error: NodeJS.ErrnoException | undefined
 }
 
 function distrustProblem(
-  endpoint: Endpoint,
+  endpoint: Target,
   tls: TlsMaterial,
   distrust: string,
   certificate: DetailedPeerCertificate | undefined,
@@ -212,7 +212,7 @@ function alertOf(error: NodeJS.ErrnoException | undefined): string | undefined {
 }
 
 function alertProblem(
-  endpoint: Endpoint,
+  endpoint: Target,
   tls: TlsMaterial,
   alert: string,
   cause: NodeJS.ErrnoException | undefined,
@@ -245,11 +245,11 @@ function flawsOf(pem: Buffer): ErrorFacts {
 }
 
 /** Connects, sends the preface, and waits for the first bytes. Never rejects. The socket is closed when this resolves. */
-function ask(endpoint: Endpoint, tls: TlsMaterial | undefined, options: ReachOptions): Promise<Answer> {
+function ask(endpoint: Target, tls: TlsMaterial | undefined, options: ReachOptions): Promise<Answer> {
   return new Promise(resolve => {
     let stage: Stage = 'tcp';
     let secure: TLSSocket | undefined;
-    const tcp: Socket = connectTcp({ host: endpoint.host, port: endpoint.port });
+    const tcp: Socket = connectTcp(addressOf(endpoint));
     const finish = (result: Omit<Answer, 'stage'>) => {
       clearTimeout(timer);
       forget();
@@ -303,7 +303,7 @@ function ask(endpoint: Endpoint, tls: TlsMaterial | undefined, options: ReachOpt
   });
 }
 
-function nameToAskFor(endpoint: Endpoint, tls: TlsMaterial): string | undefined {
+function nameToAskFor(endpoint: Target, tls: TlsMaterial): string | undefined {
   const name = tls.serverName ?? endpoint.host;
   return isIP(name) === 0 ? name : undefined;
 }

@@ -85,8 +85,9 @@ export async function askMember(
 ): Promise<MemberAnswer | undefined> {
   const call = { ...encodeRequest(statusMethod, undefined), metadata, timeoutMilliseconds };
   try {
-    const { version, leader } = statusMethod.decode(await channel.unary(client, call));
-    return { version, hasNoLeader: leader === 0n };
+    const { header, version, leader } = statusMethod.decode(await channel.unary(client, call));
+    // kine has neither a leader nor a cluster id.
+    return { version, hasNoLeader: leader === 0n && header.clusterId !== 0n };
   } catch (error) {
     // A refusal is a response; gRPC's own error for a broken connection is not.
     const isRefusal = isServiceError(error) && error.code !== status.UNAVAILABLE && error.code !== status.CANCELLED;

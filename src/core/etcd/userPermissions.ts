@@ -31,27 +31,32 @@ const writeOnlyType = 1;
 const firstKey: Uint8Array = new Uint8Array([0]);
 
 /** A user with this role may do everything (etcd-io/etcd, server/auth/store.go, rootRole). */
-const rootRole = 'root';
+export const rootRole = 'root';
+
+/** Returns a call of the service Auth that takes a name, or nothing, and returns names. */
+export function namesMethod(call: string, maxNames: number): Method<string, readonly string[]> {
+  return {
+    path: `/etcdserverpb.Auth/${call}`,
+    isWrite: false,
+    encode: encodeName,
+    decode: bytes => {
+      const names: string[] = [];
+      readFieldsAndItems(bytes, maxNames, (fieldNumber, _wireType, reader) => {
+        if (fieldNumber !== 2) {
+          return false;
+        }
+        names.push(reader.string());
+        return true;
+      });
+      return names;
+    },
+  };
+}
 
 /** Returns the names of a user's roles. */
-const userGetMethod: Method<string, readonly string[]> = {
-  path: '/etcdserverpb.Auth/UserGet',
-  isWrite: false,
-  encode: encodeName,
-  decode: bytes => {
-    const roles: string[] = [];
-    readFieldsAndItems(bytes, maxRoles, (fieldNumber, _wireType, reader) => {
-      if (fieldNumber !== 2) {
-        return false;
-      }
-      roles.push(reader.string());
-      return true;
-    });
-    return roles;
-  },
-};
+export const userGetMethod = namesMethod('UserGet', maxRoles);
 
-const roleGetMethod: Method<string, readonly KeyPermission[]> = {
+export const roleGetMethod: Method<string, readonly KeyPermission[]> = {
   path: '/etcdserverpb.Auth/RoleGet',
   isWrite: false,
   encode: encodeName,

@@ -20,6 +20,7 @@ export interface HashOptions {
   readonly access: MemberAccess;
   readonly deadline: Deadline;
   readonly signal?: AbortSignal;
+  readonly isSkipped?: boolean | undefined;
 }
 
 export interface MemberHashes {
@@ -48,7 +49,7 @@ interface Asked {
  * @throws {EtcdscopeError} `cancelled`.
  */
 export async function hashMembers(members: readonly MemberStanding[], options: HashOptions): Promise<MemberHashes> {
-  const refusal = whyNot(members);
+  const refusal = options.isSkipped ? notAsked('notWanted') : whyNot(members);
   if (refusal) {
     return { consistency: refusal, hashes: new Map() };
   }

@@ -24,6 +24,8 @@ export interface CollectFactsOptions {
    * with a problem.
    */
   readonly deadlineMilliseconds?: number;
+  /** For a check that nobody has asked for: the members do not hash their data, and only a sample of the values is read. */
+  readonly isLight?: boolean;
   /** Called for each member as soon as its own answers are complete, while other members are still pending. */
   readonly onMember?: (member: MemberFacts) => void;
 }
@@ -32,6 +34,8 @@ const defaultDeadline = 6000;
 /** The share of the total time for asking the members. The rest is for requests that depend on the answers of all members. */
 const shareForMembers = 0.6;
 const maxForMembers = 3000;
+/** The bytes of values that a light check reads in search of large ones. */
+const maxLightBytes = 256 * 1024;
 
 /**
  * Collects the facts for a health check: about each member from its own answers, about the cluster, and about the
@@ -42,7 +46,8 @@ const maxForMembers = 3000;
  * @throws {EtcdscopeError} `cancelled` when the signal fires; nothing else.
  */
 export async function collectFacts(store: EtcdStore, options: CollectFactsOptions = {}): Promise<HealthFacts> {
-  const { signal, onMember, deadlineMilliseconds = defaultDeadline } = options;
+  const { signal, onMember, isLight, deadlineMilliseconds = defaultDeadline } = options;
+  store.requireEtcd();
   throwIfAborted(signal);
   const started = performance.now();
   const deadline = new Deadline(deadlineMilliseconds);
@@ -56,7 +61,7 @@ export async function collectFacts(store: EtcdStore, options: CollectFactsOption
   });
   const sample = (endpoint: string) => {
     const reader = store.memberAccess.reader(endpoint, () => ({ timeoutMilliseconds: deadline.left, signal }));
-    return sampleKeyspace(reader, deadline, signal);
+    return sampleKeyspace(reader, deadline, signal, isLight ? maxLightBytes : undefined);
   };
   let sampling: Promise<SampledKeyspace> | undefined;
   const surveying = surveyMembers(
@@ -87,12 +92,13 @@ export async function collectFacts(store: EtcdStore, options: CollectFactsOption
   const [cluster, whole, { consistency, hashes }, revisionGap] = await Promise.all([
     surveying,
     askCluster(store, chosen.wait, deadline, signal),
-    standings.wait.then((members = []) => hashMembers(members, comparing)),
+    standings.wait.then((members = []) => hashMembers(members, { ...comparing, isSkipped: isLight })),
     standings.wait.then((members = []) => findRevisionGap(members, comparing)),
   ]);
   const members = await Promise.all(cluster.members.map(member => probing.whole(member)));
   const facts: HealthFacts = {
     ...cluster,
+    ...(isLight && { isLight }),
     durationMilliseconds: performance.now() - started,
     members: members.map(member => withHash(member, cluster, hashes.get(member.id))),
     hasCredentials: store.memberAccess.hasCredentials,

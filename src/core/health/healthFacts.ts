@@ -224,8 +224,18 @@ export interface ValueSizeFacts {
   readonly largest: readonly LargeObject[];
 }
 
+/** What is known after one round of requests. It proves no quorum, and more members may be about to answer. */
+export interface FirstAnswers {
+  readonly voters: number;
+  readonly reachable: number;
+  /** Bytes of the largest database; 0 if none was reported. */
+  readonly size: number;
+}
+
 /** All facts that a health check evaluates. */
 export interface HealthFacts extends ClusterFacts {
+  /** Set for a check that nobody has asked for. */
+  readonly isLight?: true;
   /** Whether the connection authenticates with a user name and password. */
   readonly hasCredentials: boolean;
   readonly hasClientCertificate: boolean;

@@ -12,6 +12,7 @@ export type {
   CompactionFacts,
   ConsistencyFacts,
   EndpointFacts,
+  FirstAnswers,
   HashFacts,
   HealthFacts,
   KubernetesFacts,
@@ -39,6 +40,7 @@ export type {
 } from './healthReport';
 export { membersWithoutNode } from './kubernetes/memberNodes';
 export { type CollectMembersOptions, collectMembers } from './members/collectMembers';
+export { beginLoad, type ClusterLoad, type MeasuredLoad, type WrittenKeys } from './members/measureLoad';
 export { type ClusterCondition, conditionOf } from './members/quorum';
 export { countOf, difference, quantile } from './metrics/histogram';
 export type { Histogram, MemberMetrics, PeerHistogram } from './metrics/memberMetrics';

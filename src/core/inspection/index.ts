@@ -20,11 +20,15 @@ export {
   type TerminatingNamespace,
 } from './leftovers/findLeftovers';
 export { type NamespaceContent, namespaceContent } from './namespaceContent';
+export { type ObjectUser, type ObjectUsers, objectUsers } from './objectUsers';
 export { RawFilter } from './search/rawFilter';
 export { type FoundValue, type SearchValuesOptions, searchValues, type ValuesProgress } from './search/searchValues';
 export type { RankedKey } from './space/largestKeys';
 export { measureSpace, type SpaceCause, type SpaceOptions, type SpaceReport, spaceCauses } from './space/measureSpace';
 export type { Area, PrefixTotals, Totals } from './space/spaceTree';
+export type { ChangeStory, StoryEffect, StoryLine, StoryWrite } from './story/changeStory';
+export { differenceHistory } from './story/differenceHistory';
+export { whatChanged } from './story/whatChanged';
 export type { Definition } from './versions/customResources';
 export { knownReleases, minorRelease } from './versions/releases';
 export { checkedOn } from './versions/removedVersions.generated';

@@ -30,7 +30,7 @@ export interface ReadOptions extends CallOptions {
   /** Defaults to the current revision, which is then used for the whole read. */
   readonly revision?: bigint;
   /** Returns the plaintext of a value that is encrypted at rest; undefined if it cannot be decrypted. */
-  readonly decrypt?: (keyValue: KeyValue) => Promise<Uint8Array | undefined>;
+  readonly decrypt?: (keyValue: Pick<KeyValue, 'key' | 'value'>) => Promise<Uint8Array | undefined>;
   /** Called after each page of keys. */
   readonly onProgress?: (progress: InspectionProgress) => void;
 }
@@ -52,7 +52,7 @@ export interface Inspection {
 }
 
 /**
- * Reads a keyspace once and passes each key to all collectors. Keeps two pages of about 2 MiB in memory.
+ * Reads a keyspace once and passes each key to all collectors. Keeps up to twelve pages of about 2 MiB in memory.
  * @throws EtcdscopeError `cancelled`, `revision.compacted` for a requested revision, and whatever the reader throws.
  */
 export async function inspect(reader: KeyspaceReader, options: InspectOptions): Promise<Inspection> {
@@ -92,7 +92,15 @@ export function readPages(
 ): AsyncIterable<ReadPage> {
   return revision === undefined && reader.scan && takesAnyOrder
     ? scannedPages(reader.scan({ signal }), prefixes)
-    : withValues(walkValues(reader, prefixes, { revision, signal, sharesMemory: true, allowsMissingValues: true }));
+    : withValues(
+        walkValues(reader, prefixes, {
+          revision,
+          signal,
+          sharesMemory: true,
+          allowsMissingValues: true,
+          readsAhead: true,
+        }),
+      );
 }
 
 async function* withValues(pages: AsyncIterable<ValuesPage>): AsyncGenerator<ReadPage> {

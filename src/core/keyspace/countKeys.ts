@@ -1,4 +1,4 @@
-import { compareBytes, equalBytes } from '../base/bytes';
+import { compareBytes, emptyBytes, equalBytes } from '../base/bytes';
 import { EtcdscopeError } from '../base/errors';
 import { type CallOptions, prefixRange } from '../base/keyValue';
 import type { KeyspaceReader, KeyWriter } from './keyspaceReader';
@@ -20,6 +20,11 @@ export async function countKeys(
   const { revision, signal } = options;
   const result = await reader.range({ ...prefixRange(prefix), countOnly: true, revision }, { signal });
   return result.count;
+}
+
+/** Returns the revision at which a reader reads. @throws whatever the reader throws. */
+export async function currentRevision(reader: KeyspaceReader, { signal }: CallOptions = {}): Promise<bigint> {
+  return (await reader.range({ ...prefixRange(emptyBytes), countOnly: true }, { signal })).revision;
 }
 
 export interface KeySample {

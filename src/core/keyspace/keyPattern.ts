@@ -19,6 +19,11 @@ export function keyPattern(query: string): (text: string) => boolean {
   };
 }
 
+/** Returns parts of a word that every text which matches it contains as they are, ignoring case. They have slashes only at their ends. */
+export function literalParts(word: string): readonly string[] {
+  return word.toLowerCase().match(/\/?[^*?\\/]{1,64}\/?/g) ?? [];
+}
+
 function contains(text: string, runs: readonly Piece[][]): boolean {
   // The leftmost match of a run is the best one, since the next run can match anywhere after it.
   let end: number | undefined = 0;

@@ -10,12 +10,17 @@ export type RecordedKey = Pick<KeyValue, 'key' | 'value' | 'lease'>;
  * Returns a key as one line of JSON: `{"key":"/app/port","value":"8080"}`. What is not UTF-8 is in `keyBase64` and `valueBase64`. `lease` is
  * a hexadecimal number, as etcdctl writes it.
  */
-export function keyRecord({ key, value, lease }: RecordedKey): string {
-  return JSON.stringify({
+export function keyRecord(recorded: RecordedKey): string {
+  return JSON.stringify(recordFields(recorded));
+}
+
+/** Returns the fields of a {@link keyRecord}. */
+export function recordFields({ key, value, lease }: RecordedKey): Readonly<Record<string, string>> {
+  return {
     ...textOrBase64('key', key),
     ...textOrBase64('value', value),
     ...(lease !== 0n && { lease: lease.toString(16) }),
-  });
+  };
 }
 
 function textOrBase64(name: string, bytes: Uint8Array): Readonly<Record<string, string>> {

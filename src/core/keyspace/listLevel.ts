@@ -16,6 +16,8 @@ export interface ListLevelOptions extends CallOptions {
   readonly from?: Uint8Array | undefined;
   /** The revision to read at. Defaults to the current revision. */
   readonly revision?: bigint;
+  /** The number of keys below the prefix, if an earlier count is known. Changes only how the page is read, never the result. */
+  readonly expectedKeys?: number;
 }
 
 export interface LevelPage {
@@ -65,7 +67,7 @@ export async function listLevel(
   for (let attempt = 1; ; attempt++) {
     throwIfAborted(options.signal);
     try {
-      const page = await listFrom(reader, level, position, limit, isRevisionAsked, options.signal);
+      const page = await listFrom(reader, level, position, limit, isRevisionAsked, options);
       return hasMovedOn ? { ...page, hasMovedOn } : page;
     } catch (error) {
       if (isRevisionAsked || attempt === maxAttempts || !hasCode(error, 'revision.compacted')) {
@@ -86,13 +88,18 @@ async function listFrom(
   position: Position,
   limit: number,
   isRevisionAsked: boolean,
-  signal: AbortSignal | undefined,
+  { signal, expectedKeys = 0 }: ListLevelOptions,
 ): Promise<LevelPage> {
   const { rangeEnd } = prefixRange(level.prefix);
   const found =
     position.items && position.revision !== undefined
       ? { items: position.items, revision: position.revision }
-      : await findParts({ reader, revision: position.revision, signal }, level, { key: position.from, rangeEnd });
+      : await findParts(
+          { reader, revision: position.revision, signal },
+          level,
+          { key: position.from, rangeEnd },
+          expectedKeys,
+        );
   const { revision } = found;
   const items = await resolveParts({ reader, revision, signal }, level, found.items, limit);
   const children = items.slice(0, limit).filter((item): item is LevelChild => !isPart(item));

@@ -28,10 +28,12 @@ export class PageSize {
     this.current = Math.max(1, Math.min(wanted, this.most, this.current * maxGrowth));
   }
 
-  /** Reduces the page size after a response that was too large to receive. Returns false if the page had only one key already. */
-  shrink(): boolean {
-    const canShrink = this.current > 1;
-    this.current = Math.max(1, Math.floor(this.current / 4));
-    return canShrink;
+  /**
+   * Reduces the page size after a response that was too large to receive. Returns false if the page had only one key already.
+   * @param failed The limit of that request. Another one may have changed the size since.
+   */
+  shrink(failed = this.current): boolean {
+    this.current = Math.max(1, Math.min(this.current, Math.floor(failed / 4)));
+    return failed > 1;
   }
 }

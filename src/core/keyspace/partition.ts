@@ -5,6 +5,7 @@
  */
 import { compareBytes, concatBytes, equalBytes } from '../base/bytes';
 import { endOfKeyspace, type KeyRange, prefixEnd } from '../base/keyValue';
+import { maxRangesTogether } from './keyspaceReader';
 
 /** The half-open range [key, rangeEnd). It has no upper bound if `rangeEnd` is {@link endOfKeyspace}. */
 export type Span = Required<KeyRange>;
@@ -27,6 +28,13 @@ const maxSteps = 28;
  * another: the about 70 additional operations, most of them for pieces without keys, cost the server about as much.
  */
 const fanFrom = 20_000;
+
+/** The digits, the capital letters and the small letters of ASCII. */
+const kinds = [
+  [0x30, 0x39],
+  [0x41, 0x5a],
+  [0x61, 0x7a],
+] as const;
 
 /** Returns true if `key` is below the end of a range. */
 export function isBelow(key: Uint8Array, rangeEnd: Uint8Array): boolean {
@@ -88,6 +96,34 @@ export function cutAfterFirst(span: CountedSpan, childEnd: Uint8Array): Span[] {
     boundaries.push(...fanBoundaries(span.first.subarray(0, shared)));
   }
   return cutSpan({ key: childEnd, rangeEnd: span.rangeEnd }, boundaries);
+}
+
+/**
+ * Cuts as {@link cutAfterFirst}, and a large span also where a name can differ from the first one in a letter or a digit. Names that
+ * begin alike then get a piece each, so that the server does not walk their keys again to separate them. Returns at most 128 pieces,
+ * and never cuts a child of a level.
+ */
+export function cutBetweenNames(span: CountedSpan, childEnd: Uint8Array): Span[] {
+  const pieces = cutAfterFirst(span, childEnd);
+  if (span.count < fanFrom) {
+    return pieces;
+  }
+  const boundaries = pieces.map(({ key }) => key);
+  const shared = sharedPrefixLength(span);
+  for (let length = shared + 1; length < Math.min(childEnd.length, shared + maxSteps); length++) {
+    const start = span.first.subarray(0, length);
+    const own = span.first[length] ?? 0;
+    // `cutAfterFirst` has cut at the next byte.
+    for (let byte = own + 2; byte <= lastOfKind(own) && boundaries.length < maxRangesTogether; byte++) {
+      boundaries.push(concatBytes(start, Uint8Array.of(byte)));
+    }
+  }
+  return cutSpan({ key: childEnd, rangeEnd: span.rangeEnd }, boundaries.sort(compareBytes));
+}
+
+/** Returns `9` for a digit, `Z` or `z` for a letter, and any other byte as it is. */
+function lastOfKind(byte: number): number {
+  return kinds.find(([first, last]) => first <= byte && byte <= last)?.[1] ?? byte;
 }
 
 /**

@@ -5,7 +5,7 @@ import { Limiter } from '../base/limiter';
 import { type CountedRead, type ReadContext, readCounted } from './countedRead';
 import { maxRangesTogether } from './keyspaceReader';
 import { alwaysRead, childOfKey, endOfChild, groupKeys, isPart, type Level, type LevelChild, type Part } from './level';
-import { cutAfterFirst, cutSpan, fanBoundaries, type Span } from './partition';
+import { cutBetweenNames, cutSpan, fanBoundaries, type Span } from './partition';
 
 /** The number of first keys to read from each piece: enough to distinguish a series of leaves from a directory. */
 const keysToPeek = 4;
@@ -22,6 +22,9 @@ const maxCallsAtOnce = 4;
  */
 const maxKeysWalked = 50_000;
 
+/** From this number of keys on, the first walk over a level is divided among concurrent calls. That takes one more round trip. */
+const parallelFrom = 4 * maxKeysWalked;
+
 /** The maximum number of keys that one transaction returns, so that the response stays below gRPC's 4 MiB with keys of 1 kB. */
 const maxKeysReturned = 3_000;
 
@@ -34,18 +37,41 @@ interface Step {
   readonly apply: (results: readonly RangeResult[]) => readonly Item[];
 }
 
-/** Returns the first children and parts of the level in `span`, in one call: cut at each possible next byte after the prefix. */
+/**
+ * Returns the first children and parts of the level in `span`: cut at each possible next byte after the prefix. Takes one call, unless
+ * many keys are expected.
+ */
 export async function findParts(
   context: ReadContext,
   level: Level,
   span: Span,
+  expectedKeys: number,
 ): Promise<{ readonly items: readonly Item[]; readonly revision: bigint }> {
   const reads = peek(cutSpan(span, fanBoundaries(level.prefix)));
-  const results = await readCounted(context, reads);
+  const results = await (expectedKeys < parallelFrom ? readCounted : readInParallel)(context, reads);
   return {
     items: groupResults(level, reads, results),
     revision: context.revision ?? (results[0] as RangeResult).revision,
   };
+}
+
+/**
+ * Reads in concurrent calls, because a server walks the ranges of one transaction on one processor. They require a common revision, which
+ * the first read reports.
+ */
+async function readInParallel(context: ReadContext, reads: readonly CountedRead[]): Promise<readonly RangeResult[]> {
+  const first = await readCounted(context, reads.slice(0, 1));
+  const atRevision = { ...context, revision: context.revision ?? first[0]?.revision };
+  const rest = reads.slice(1);
+  // Neighbors go to different calls: most names begin with one of a few adjacent letters.
+  const calls = Array.from({ length: Math.min(maxCallsAtOnce, rest.length) }, (_, call) =>
+    rest.filter((_, index) => index % maxCallsAtOnce === call),
+  );
+  const results = await Promise.all(calls.map(call => readCounted(atRevision, call)));
+  return [
+    ...first,
+    ...rest.map((_, index) => results[index % maxCallsAtOnce]?.[Math.floor(index / maxCallsAtOnce)] as RangeResult),
+  ];
 }
 
 /** Resolves parts from the front until the first `most` items are children, or all items are. */
@@ -119,7 +145,7 @@ function readStep(level: Level, part: Part, wantedChildren: number): Step {
 
 function splitStep(level: Level, part: Part): Step {
   const child = childOfKey(level, part.first, part.count);
-  const reads = peek(cutAfterFirst(part, endOfChild(child)));
+  const reads = peek(cutBetweenNames(part, endOfChild(child)));
   return {
     part,
     reads,

@@ -29,24 +29,25 @@ export interface FoundKey {
 }
 
 /**
- * Yields the keys whose text, as returned by `keyText`, matches the query (see `keyPattern`), in key order. This searches
- * the store page by page, independent of what was listed before, and keeps only one page in memory.
+ * Yields the keys whose text, as returned by `keyText`, matches the query (see `keyPattern`), or for which it is true, in key
+ * order. This searches the store page by page, independent of what was listed before, and keeps only one page in memory.
  * @throws EtcdscopeError as `walkKeys` does.
  */
 export async function* searchKeys(
   reader: KeyspaceReader,
-  query: string,
+  query: string | ((key: Uint8Array) => boolean),
   options: SearchKeysOptions = {},
 ): AsyncGenerator<FoundKey, void, undefined> {
   const { prefix = emptyBytes, limit = Number.POSITIVE_INFINITY, onProgress, ...walkOptions } = options;
-  const matches = keyPattern(query);
+  const hasText = keyPattern(typeof query === 'string' ? query : '');
+  const matches = typeof query === 'string' ? (key: Uint8Array) => hasText(keyText(key)) : query;
   let found = 0;
   if (limit <= 0) {
     return;
   }
   for await (const { keys, walked, total } of walkKeys(reader, prefix, walkOptions)) {
     for (const key of keys) {
-      if (matches(keyText(key))) {
+      if (matches(key)) {
         found++;
         yield { key };
         if (found >= limit) {

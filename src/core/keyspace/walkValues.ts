@@ -7,7 +7,7 @@ import { yieldIfDue } from '../base/yieldIfDue';
 import { checkCount, checkSameCount } from './countedRead';
 import { type KeyspaceReader, maxRangesTogether } from './keyspaceReader';
 import { PageSize } from './pageSize';
-import { cutAfterFirst, cutSpan, isBelow, type Span } from './partition';
+import { cutBetweenNames, cutSpan, isBelow, type Span } from './partition';
 import { SpanStream } from './spanStream';
 
 export interface WalkValuesOptions extends Pick<RangeRequest, 'allowsMissingValues'> {
@@ -21,6 +21,8 @@ export interface WalkValuesOptions extends Pick<RangeRequest, 'allowsMissingValu
   readonly except?: readonly Uint8Array[];
   /** Yields pages as they were read, up to 2 MiB: for callers that send requests for each page, instead of working on its values. */
   readonly wholePages?: boolean;
+  /** Has two requests under way instead of one, and keeps up to twelve pages. etcd answers each request on one processor. */
+  readonly readsAhead?: boolean;
   readonly signal?: AbortSignal;
 }
 
@@ -40,6 +42,8 @@ export interface ValuesPage {
 const maxPagesOfRange = 10;
 /** Without values, keys are small enough for pages as large as those of `walkKeys`. */
 const maxKeysWithoutValues = 5_000;
+/** See `readsAhead`: the number of ranges that are read at once, and of the pages of each. */
+const [rangesAhead, pagesAhead] = [2, 4];
 const maxFruitlessMoves = 3;
 /**
  * What a caller gets at once. It can take 10 µs for each byte of a value, and the event loop has to wait for that: a page of 2 MiB would
@@ -69,13 +73,22 @@ export async function* partsOf(page: readonly KeyValue[]): AsyncGenerator<readon
  * @throws EtcdscopeError `revision.compacted` for a requested revision, `call.failed` for a response that no store gives,
  * and whatever the reader throws.
  */
-export async function* walkValues(
+export function walkValues(
   reader: KeyspaceReader,
   prefixes: readonly Uint8Array[],
   options: WalkValuesOptions = {},
 ): AsyncGenerator<ValuesPage, void, undefined> {
+  return walkSpans(reader, disjointSpans(prefixes), options);
+}
+
+/** Like {@link walkValues}, for disjoint spans in key order. */
+export async function* walkSpans(
+  reader: KeyspaceReader,
+  whole: readonly Span[],
+  options: WalkValuesOptions = {},
+): AsyncGenerator<ValuesPage, void, undefined> {
   const size = new PageSize(options.keysOnly ? maxKeysWithoutValues : undefined);
-  let spans = (options.except ?? []).map(prefixRange).reduce(without, disjointSpans(prefixes));
+  let spans = (options.except ?? []).map(prefixRange).reduce(without, whole);
   let walked = 0;
   let moves = 0;
   let fruitlessMoves = 0;
@@ -116,6 +129,8 @@ interface Rest extends Span {
   readonly count: number;
   /** The key before the range, if a part of the original range was already read. */
   readonly behind?: Uint8Array;
+  /** Its first pages, if they were requested before their turn. */
+  ahead?: Promise<readonly (readonly KeyValue[])[]>;
 }
 
 /** Reads pages at one revision. */
@@ -123,6 +138,9 @@ class RevisionWalk {
   /** Undefined before the first long range, and after a stream has ended. */
   private stream: SpanStream | undefined;
   private canStream = true;
+  private isClosed = false;
+  /** The number of rests that have `ahead`. A cut can put other rests before them. */
+  private ahead = 0;
 
   private constructor(
     private readonly context: WalkContext,
@@ -163,42 +181,79 @@ class RevisionWalk {
     return new RevisionWalk(context, revision ?? 0n, count, rests.filter(rest => rest.count > 0).reverse());
   }
 
-  /** Returns the next page, or undefined after the last. */
-  async next(): Promise<readonly KeyValue[] | undefined> {
-    const { signal, size } = this.context;
+  /** Returns the next pages, or undefined after the last. */
+  async next(): Promise<readonly (readonly KeyValue[])[] | undefined> {
+    const { signal, readsAhead } = this.context;
     throwIfAborted(signal);
+    if (readsAhead && !this.firstPage && !this.stream) {
+      this.readAhead();
+    }
     const rest = this.rests.pop();
     if (rest === undefined) {
       return undefined;
     }
-    const isLong = rest.behind !== undefined && rest.count > maxPagesOfRange * size.limit;
+    this.ahead -= rest.ahead ? 1 : 0;
+    const isLong = !rest.ahead && rest.behind !== undefined && this.isLong(rest);
     const streamed = isLong || this.stream ? await this.readStream(rest) : undefined;
     if (!streamed && isLong && rest.behind) {
       this.rests.push(...(await this.cut(rest, rest.behind)));
       return this.next();
     }
-    const keyValues = streamed ?? this.firstPage ?? (await this.readPage(rest));
+    const single = streamed ?? this.firstPage;
+    const pages = single ? [single] : await (rest.ahead ?? this.readPages(rest, 1));
     this.firstPage = undefined;
-    const { key: last } = keyValues.at(-1) as KeyValue;
-    const left = rest.count - keyValues.length;
-    if (left > 0) {
-      this.rests.push({ key: nextKey(last), rangeEnd: rest.rangeEnd, count: left, behind: last });
+    const left = pages.reduce(restAfter, rest);
+    if (left.count > 0) {
+      this.rests.push(left);
     } else {
       // Fails if there are more keys than were counted.
       await this.stream?.next();
-      this.close();
+      this.closeStream();
     }
-    return keyValues;
+    return pages;
   }
 
-  private async readPage(rest: Rest): Promise<readonly KeyValue[]> {
-    const page = await readPage(this.context, rest, this.revision);
-    checkSameCount(page, rest.count);
-    return page.keyValues;
-  }
-
-  /** Ends the stream of the current range, if there is one. */
+  /** Ends the requests that are no longer needed. */
   close(): void {
+    this.isClosed = true;
+    this.closeStream();
+  }
+
+  /** Only ranges that are read ahead as a whole keep two requests under way. */
+  private isLong({ count }: Rest): boolean {
+    const { size, readsAhead } = this.context;
+    return count > (readsAhead ? pagesAhead : maxPagesOfRange) * size.limit;
+  }
+
+  /** Requests the nearest ranges, up to one that has to be cut. */
+  private readAhead(): void {
+    for (const rest of this.rests.slice(-rangesAhead).reverse()) {
+      if (!rest.ahead) {
+        if (this.ahead === rangesAhead || this.isLong(rest)) {
+          return;
+        }
+        this.ahead++;
+        rest.ahead = this.readPages(rest, pagesAhead);
+        // This can fail before it is awaited, or after the caller has stopped.
+        rest.ahead.catch(() => undefined);
+      }
+    }
+  }
+
+  /** Returns at least one page. */
+  private async readPages(whole: Rest, most: number): Promise<readonly (readonly KeyValue[])[]> {
+    const pages: (readonly KeyValue[])[] = [];
+    let rest = whole;
+    do {
+      const page = await readPage(this.context, rest, this.revision);
+      checkSameCount(page, rest.count);
+      pages.push(page.keyValues);
+      rest = restAfter(rest, page.keyValues);
+    } while (rest.count > 0 && pages.length < most && !this.isClosed);
+    return pages;
+  }
+
+  private closeStream(): void {
     this.stream?.close();
     this.stream = undefined;
   }
@@ -214,23 +269,45 @@ class RevisionWalk {
     const part = await this.stream.next();
     if (!part) {
       this.canStream = false;
-      this.close();
+      this.closeStream();
     }
     return part;
   }
 
   /** Returns the ranges that contain the remaining keys after a key, in reverse order. */
   private async cut({ rangeEnd, count }: Rest, behind: Uint8Array): Promise<readonly Rest[]> {
-    const { reader, signal } = this.context;
-    const pieces = cutAfterFirst({ first: behind, rangeEnd, count: count + 1 }, nextKey(behind));
+    const { reader, signal, readsAhead } = this.context;
+    // As many pieces as for a large range.
+    const size = readsAhead ? Number.POSITIVE_INFINITY : count + 1;
+    const pieces = cutBetweenNames({ first: behind, rangeEnd, count: size }, nextKey(behind));
     const requests = pieces.map(piece => ({ ...piece, countOnly: true, revision: this.revision }));
     const results = await reader.ranges(requests, { signal });
     const rests = pieces.map((piece, index) => ({ ...piece, count: results[index]?.count ?? 0 }));
     if (rests.reduce((sum, rest) => sum + rest.count, 0) !== count) {
       throw new EtcdscopeError('call.failed', { reason: 'counts of one revision contradict each other' });
     }
-    return rests.filter(rest => rest.count > 0).reverse();
+    const filled = rests.filter(rest => rest.count > 0);
+    return (readsAhead ? joined(filled, (pagesAhead / 2) * this.context.size.limit) : filled).reverse();
   }
+}
+
+/** Joins neighbors up to a number of keys, because each range costs a round trip. No key is between them. */
+function joined(rests: readonly Rest[], most: number): Rest[] {
+  const all: Rest[] = [];
+  for (const rest of rests) {
+    const last = all.at(-1);
+    if (last && last.count + rest.count <= most) {
+      all[all.length - 1] = { key: last.key, rangeEnd: rest.rangeEnd, count: last.count + rest.count };
+    } else {
+      all.push(rest);
+    }
+  }
+  return all;
+}
+
+function restAfter({ rangeEnd, count }: Rest, page: readonly KeyValue[]): Rest {
+  const { key: last } = page.at(-1) as KeyValue;
+  return { key: nextKey(last), rangeEnd, count: count - page.length, behind: last };
 }
 
 /** Reads the first keys of a span. The count is that of the whole span. */
@@ -242,8 +319,8 @@ async function readPage(
   const { key, rangeEnd } = span;
   const { keysOnly, sharesMemory, allowsMissingValues } = context;
   for (;;) {
+    const { limit } = size;
     try {
-      const { limit } = size;
       const request = { key, rangeEnd, limit, revision, keysOnly, sharesMemory, allowsMissingValues };
       const result = await reader.range(request, { signal });
       const { keyValues } = result;
@@ -257,15 +334,15 @@ async function readPage(
       );
       return result;
     } catch (error) {
-      if (!hasCode(error, 'message.tooLarge') || !size.shrink()) {
+      if (!hasCode(error, 'message.tooLarge') || !size.shrink(limit)) {
         throw error;
       }
     }
   }
 }
 
-/** Yields the results of `next` until one is undefined. Requests each result while the caller processes the previous one. */
-async function* oneAhead<T>(next: () => Promise<T | undefined>): AsyncGenerator<T, void, undefined> {
+/** Yields the items of the results of `next` until one is undefined. Requests each result while the caller processes the previous one. */
+async function* oneAhead<T>(next: () => Promise<readonly T[] | undefined>): AsyncGenerator<T, void, undefined> {
   const begin = () => {
     const coming = next();
     // This can fail before it is awaited, or after the caller has stopped: then the error must not be reported as unhandled.
@@ -273,14 +350,14 @@ async function* oneAhead<T>(next: () => Promise<T | undefined>): AsyncGenerator<
     return coming;
   };
   let coming = begin();
-  for (let item = await coming; item !== undefined; item = await coming) {
+  for (let items = await coming; items !== undefined; items = await coming) {
     coming = begin();
-    yield item;
+    yield* items;
   }
 }
 
 /** Returns the ranges of the prefixes in key order, without those that are inside another one. */
-function disjointSpans(prefixes: readonly Uint8Array[]): readonly Span[] {
+export function disjointSpans(prefixes: readonly Uint8Array[]): readonly Span[] {
   const spans: Span[] = [];
   for (const span of prefixes.map(prefixRange).sort((a, b) => compareBytes(a.key, b.key))) {
     const last = spans.at(-1);

@@ -29,8 +29,12 @@ export function corruptedObjectAt(described: RegistryKey | undefined, decoded: D
   if (described?.name === undefined) {
     return undefined;
   }
-  const isForeign = decoded.kind === undefined && !decoded.problem && decoded.format !== 'encrypted';
-  return isForeign && !isResourceName(resourceNameOf(described)) ? undefined : corruptedAt(decoded);
+  return isForeign(decoded) && !isResourceName(resourceNameOf(described)) ? undefined : corruptedAt(decoded);
+}
+
+/** Returns true for a value that is no object, and does not look like a damaged one. */
+export function isForeign({ kind, problem, format }: DecodedValue): boolean {
+  return kind === undefined && !problem && format !== 'encrypted';
 }
 
 const openingBrace = 0x7b;

@@ -6,7 +6,7 @@ import { isJsonObject, type JsonObject, type JsonValue } from './json';
 import { parseJson } from './parseJson';
 import { parseStoredYaml } from './parseStoredYaml';
 import { problemOf } from './problem';
-import { decodeMessage, decodeMetadata } from './protobuf/decodeMessage';
+import { decodeMessage, decodeMetadata, type OmitsField } from './protobuf/decodeMessage';
 import { type Envelope, hasEnvelope, readEnvelope, readerOfMessage } from './protobuf/envelope';
 import { readStructure } from './protobuf/structure';
 import { WireReader } from './protobuf/wireReader';
@@ -65,7 +65,12 @@ export function decodeValueMetadata(value: Uint8Array): JsonObject | undefined {
   return isJsonObject(metadata) ? metadata : undefined;
 }
 
-function decodeEnveloped(value: Uint8Array): DecodedValue {
+/** Like {@link decodeValue}, but skips some fields if the value is in protobuf. Never write the result back. */
+export function decodePartly(value: Uint8Array, omits: OmitsField): DecodedValue {
+  return value.length <= maxDecoded && hasEnvelope(value) ? decodeEnveloped(value, omits) : decodeValue(value, value);
+}
+
+function decodeEnveloped(value: Uint8Array, omits?: OmitsField): DecodedValue {
   const format = 'kubernetes-protobuf';
   let envelope: Envelope | undefined;
   try {
@@ -75,7 +80,7 @@ function decodeEnveloped(value: Uint8Array): DecodedValue {
     if (type === undefined) {
       return { format, value, envelope, apiVersion, kind, ...decodeUnknownKind(value, envelope) };
     }
-    const { object, unknownFields, problem = envelope.problem } = decodeMessage(type, value, start, end);
+    const { object, unknownFields, problem = envelope.problem } = decodeMessage(type, value, start, end, omits);
     return {
       format,
       value,

@@ -9,6 +9,20 @@ export function isJsonObject(value: JsonValue | undefined): value is JsonObject 
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
+/** The names of fields and the indexes of list elements, from the top of one value. */
+export type FieldPath = readonly (string | number)[];
+
+export function childOf(value: JsonValue | undefined, part: string | number): JsonValue | undefined {
+  if (typeof part === 'number') {
+    return Array.isArray(value) ? value[part] : undefined;
+  }
+  return isJsonObject(value) && Object.hasOwn(value, part) ? value[part] : undefined;
+}
+
+export function fieldAt(value: JsonValue | undefined, path: FieldPath): JsonValue | undefined {
+  return path.reduce(childOf, value);
+}
+
 /** Sets a property whose name comes from a cluster. `__proto__` is treated like any other name. */
 export function setProperty(object: Record<string, unknown>, name: string, value: unknown): void {
   if (name === '__proto__') {

@@ -44,7 +44,11 @@ export class ProblemError extends Error implements Problem {
     readonly code: ProblemCode,
     readonly offset: number,
   ) {
+    // Nobody reads its stack, which takes ten times as long to record as a small value takes to decode.
+    const { stackTraceLimit } = Error;
+    Error.stackTraceLimit = 0;
     super(code);
+    Error.stackTraceLimit = stackTraceLimit;
     this.name = 'ProblemError';
   }
 }

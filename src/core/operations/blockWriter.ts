@@ -1,60 +1,57 @@
 import type { FileHandle } from 'node:fs/promises';
-import { MessageChannel } from 'node:worker_threads';
+import { free } from '../base/freeMemory';
 
-/** In bytes. One block is filled while the other one is written. */
-const blockBytes = 4 * 1024 * 1024;
+/** In bytes. One block is collected while the other one is written. */
+const blockBytes = 1024 * 1024;
 
-/** Appends small chunks to a file in large blocks. */
+/** The maximum number of chunks in a block. A server can send one byte at a time. */
+const maxChunks = 256;
+
+/** Appends small chunks to a file in large blocks, without copying them. */
 export class BlockWriter {
-  private filling = new Uint8Array(blockBytes);
-  private other = new Uint8Array(blockBytes);
-  private filled = 0;
+  private chunks: Uint8Array[] = [];
+  private collected = 0;
   private writing: Promise<void> = Promise.resolve();
 
-  constructor(private readonly file: FileHandle) {}
+  constructor(private readonly file: Pick<FileHandle, 'writev' | 'appendFile'>) {}
 
-  /** Copies the bytes. Waits if the disk is slower than the caller, and throws its errors, possibly of earlier bytes. */
+  /**
+   * Frees the bytes when they are written: the garbage collector would let 60 MB accumulate while a snapshot is received. Waits if the
+   * disk is slower than the caller, and throws its errors, possibly of earlier bytes.
+   */
   async add(bytes: Uint8Array): Promise<void> {
-    for (let at = 0; at < bytes.length; ) {
-      const part = bytes.subarray(at, at + blockBytes - this.filled);
-      this.filling.set(part, this.filled);
-      this.filled += part.length;
-      at += part.length;
-      if (this.filled === blockBytes) {
-        await this.flush();
-      }
+    this.chunks.push(bytes);
+    // A chunk keeps its whole message in memory.
+    this.collected += bytes.buffer.byteLength;
+    if (this.collected >= blockBytes || this.chunks.length === maxChunks) {
+      await this.flush();
     }
   }
 
-  /** Writes what remains, and frees the blocks. */
+  /** Writes what remains. */
   async end(): Promise<void> {
     await this.flush();
     await this.writing;
-    free(this.filling);
-    free(this.other);
   }
 
   private async flush(): Promise<void> {
     await this.writing;
-    this.writing = this.file.appendFile(this.filling.subarray(0, this.filled));
+    this.writing = this.write(this.chunks);
     // The next call throws it.
     this.writing.catch(() => undefined);
-    [this.filling, this.other] = [this.other, this.filling];
-    this.filled = 0;
+    this.chunks = [];
+    this.collected = 0;
   }
-}
 
-const { port1: nowhere, port2 } = new MessageChannel();
-port2.close();
-
-/**
- * Frees the memory of a large message at once. The garbage collector would let 60 MB accumulate while a snapshot is
- * received. The bytes must not be used afterwards.
- */
-export function free({ buffer, byteLength }: Uint8Array): void {
-  // Other bytes can be in the same memory if it is much larger.
-  if (buffer instanceof ArrayBuffer && buffer.byteLength < 2 * byteLength) {
-    // A transferred buffer belongs to its receiver, and there is none.
-    nowhere.postMessage(buffer, [buffer]);
+  private async write(chunks: Uint8Array[]): Promise<void> {
+    let { bytesWritten } = await this.file.writev(chunks);
+    for (const chunk of chunks) {
+      // If the disk becomes full, `writev` returns early without an error. Writing the rest reports it.
+      if (bytesWritten < chunk.length) {
+        await this.file.appendFile(chunk.subarray(bytesWritten));
+      }
+      bytesWritten = Math.max(0, bytesWritten - chunk.length);
+    }
+    chunks.forEach(free);
   }
 }

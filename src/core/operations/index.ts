@@ -16,8 +16,10 @@ export type { MemberStart } from './memberStart';
 export { type Plan, type PlanMember, type PlanStep, type PlanStepKind, votesOf } from './plan';
 export {
   defragmentations,
+  dispensableMembers,
   type FreeSpaceOptions,
   type FreeSpacePlan,
+  maintenancePlanOf,
   type PlanObstacle,
   planFreeSpace,
   planOf,

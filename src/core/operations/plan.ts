@@ -54,6 +54,9 @@ export interface Plan {
 /** The share of its quota that every database must be below before the alarm NOSPACE is disarmed. */
 export const maxQuotaUse = 0.9;
 
+/** The share of its quota below which a database needs no maintenance. */
+export const roomyQuotaUse = 0.5;
+
 /**
  * Returns the members of the cluster after a step.
  * @param added The id of the member that the plan adds; 0n before etcd has assigned one.

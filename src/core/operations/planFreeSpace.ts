@@ -3,7 +3,7 @@ import { hashKv } from '../health/checks/alarms';
 import { type MemberSpace, spaceOf } from '../health/members/memberSpace';
 import { wasNotAsked } from '../health/members/quorum';
 import { defaultThresholds } from '../health/thresholds';
-import type { Plan, PlanMember, PlanStep } from './plan';
+import { type Plan, type PlanMember, type PlanStep, roomyQuotaUse } from './plan';
 
 export interface FreeSpaceOptions {
   /**
@@ -90,20 +90,20 @@ const maxLargest = 5;
 /**
  * Plans how to free space in the databases of a cluster, in the order that interrupts its clients the least: compact, defragment
  * the followers one by one, move leadership to one of them, defragment the old leader, disarm the alarm NOSPACE, prove that
- * writes work.
+ * writes work. If the alarm has outlasted its cause, and no history is chosen, only the last two.
  *
  * @param facts From `collectFacts`.
  * @returns A plan without steps if there are obstacles, or nothing to free.
  */
 export function planFreeSpace(facts: HealthFacts, options: FreeSpaceOptions = {}): FreeSpacePlan {
-  const raised = (facts.alarmList.value ?? facts.members.flatMap(({ alarms }) => alarms)).filter(
-    ({ type }) => type === 'NOSPACE',
-  );
-  const dead = raised.length > 0 ? facts.members.filter(isDead).map(({ id }) => id) : [];
-  const planned = planOf(facts, [], options);
-  const { clusterId } = planned;
-  const members = planned.members.map(member => (dead.includes(member.id) ? { ...member, isAbsent: true } : member));
-  const compactRevision = compactRevisionOf(facts, options, raised.length > 0);
+  const raised = spaceAlarms(facts);
+  const { clusterId, members } = maintenancePlanOf(facts, [], options);
+  const isRoomy = facts.members.every(member => {
+    const space = spaceOf(member);
+    return (space.size ?? Number.POSITIVE_INFINITY) < (quotaOf(space, options) ?? 0) * roomyQuotaUse;
+  });
+  const isAlarmOnly = raised.length > 0 && isRoomy && options.compactRevision === undefined;
+  const compactRevision = isAlarmOnly ? 0n : compactRevisionOf(facts, options, raised.length > 0);
   const liveBytes = liveBytesOf(facts);
   const kept = keptShare(facts, compactRevision);
   const space = facts.members.flatMap(member => forecast(member, options, liveBytes, kept));
@@ -132,9 +132,11 @@ export function planFreeSpace(facts: HealthFacts, options: FreeSpaceOptions = {}
     // How much a compaction frees is an estimate at best, and the alarm needs every database below its quota.
     ...defragmentations(
       facts,
-      compactRevision > 0n || raised.length > 0
-        ? members.filter(({ isAbsent }) => !isAbsent).map(({ id }) => id)
-        : worthwhile(space),
+      isAlarmOnly
+        ? []
+        : compactRevision > 0n || raised.length > 0
+          ? members.filter(({ isAbsent }) => !isAbsent).map(({ id }) => id)
+          : worthwhile(space),
     ),
     ...[...new Set(raised.map(({ memberId }) => memberId))].map(
       member => ({ kind: 'disarmAlarm', member, alarm: 'NOSPACE' }) as const,
@@ -157,6 +159,38 @@ export function planOf(facts: ClusterFacts, steps: readonly PlanStep[], options:
     return { id, name, peerUrls, isLearner, ...(quota !== undefined && { quota }) };
   });
   return { clusterId: facts.clusterId ?? 0n, members, steps, ...(facts.revisionGap && { hasDifferentData: true }) };
+}
+
+/**
+ * Like {@link planOf}, for Free Space and for each of its steps on its own, so that they follow one rule: a member that is down prevents
+ * them, unless etcd is out of space.
+ */
+export function maintenancePlanOf(
+  facts: AlarmedFacts,
+  steps: readonly PlanStep[],
+  options: FreeSpaceOptions = {},
+): Plan {
+  const plan = planOf(facts, steps, options);
+  const isNeeded = (id: bigint) =>
+    steps.some(
+      step => (step.kind === 'defragment' && step.member === id) || (step.kind === 'moveLeader' && step.to === id),
+    );
+  const absent = dispensableMembers(facts).filter(id => !isNeeded(id));
+  return {
+    ...plan,
+    members: plan.members.map(member => (absent.includes(member.id) ? { ...member, isAbsent: true } : member)),
+  };
+}
+
+type AlarmedFacts = ClusterFacts & Partial<Pick<HealthFacts, 'alarmList'>>;
+
+/** Returns the members that maintenance does not wait for. */
+export function dispensableMembers(facts: AlarmedFacts): readonly bigint[] {
+  return spaceAlarms(facts).length > 0 ? facts.members.filter(isDead).map(({ id }) => id) : [];
+}
+
+function spaceAlarms({ alarmList, members }: AlarmedFacts): MemberFacts['alarms'] {
+  return (alarmList?.value ?? members.flatMap(({ alarms }) => alarms)).filter(({ type }) => type === 'NOSPACE');
 }
 
 /** Only a quota that the member reports, or that the user knows: an assumed one can be wrong. */

@@ -1,5 +1,5 @@
 import type { ReadStream } from 'node:fs';
-import { type FileHandle, rename, rm, stat, statfs } from 'node:fs/promises';
+import { type FileHandle, lstat, rename, rm, stat, statfs } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
@@ -10,7 +10,7 @@ import { createPrivateFile, fullPath, openRegularFile, syncFolder } from '../bas
 import type { EtcdStore, MemberAccess, MemberStatus } from '../etcd';
 import { collectMembers } from '../health';
 import { describeSnapshot, digestBytes, type SnapshotStatus, snapshotStatus } from '../snapshot';
-import { BlockWriter, free } from './blockWriter';
+import { BlockWriter } from './blockWriter';
 import { beginSnapshot } from './runningSnapshots';
 import { SnapshotDigest } from './snapshotDigest';
 import { snapshotSources } from './snapshotSources';
@@ -27,6 +27,8 @@ export interface SaveSnapshotOptions {
    * deleted afterwards.
    */
   readonly inspect?: (databasePath: string) => Promise<void>;
+  /** Fails instead of replacing a file of that name. */
+  readonly keepsExisting?: boolean;
   /** The maximum time without any data from the member. Defaults to one minute. */
   readonly silentMilliseconds?: number;
 }
@@ -66,7 +68,7 @@ const answerMilliseconds = 10_000;
  * Only the owner can read the file, because it contains every Secret. If the path ends in `.gz`, the file is compressed
  * after the member has sent everything: while it sends, it cannot reuse the pages of its database, which then grows.
  *
- * @throws {EtcdscopeError} `snapshot.notSaved` with facts `path`, `endpoint` and `reason`: `wrongDigest`, `tooLong` if the
+ * @throws {EtcdscopeError} `snapshot.notSaved` with facts `path`, `endpoint` and `reason`: `exists`, `wrongDigest`, `tooLong` if the
  * member sends more than it announced, `corruptedDatabase` if the database of the member itself is corrupted, `noSpace`
  * (with `needed` and `free` bytes, if known), or an errno code; `snapshot.tooLarge` if it is too large to be checked; any
  * error of a call to the member; `cancelled`.
@@ -106,6 +108,7 @@ class Saving {
   async run(): Promise<SavedSnapshot> {
     const cleanup = await removeWithProcess([this.temporary, this.packed]);
     try {
+      await this.checkName();
       const before = await this.access.status(this.endpoint, this.answering());
       const { digest, size, status } = await this.receive();
       const disagreement = await this.disagreement(before, status);
@@ -113,6 +116,7 @@ class Saving {
       const isPacked = this.path.endsWith('.gz');
       const fileSize = isPacked ? await this.compress(size, digest) : size;
       throwIfAborted(this.options.signal);
+      await this.checkName();
       await rename(isPacked ? this.packed : this.temporary, this.path);
       await syncFolder(dirname(this.path));
       return {
@@ -128,6 +132,13 @@ class Saving {
       await rm(this.temporary, { force: true });
       await rm(this.packed, { force: true });
       await cleanup.remove();
+    }
+  }
+
+  /** Not a hard link, which would fail by itself: many disks for backups have none. */
+  private async checkName(): Promise<void> {
+    if (this.options.keepsExisting && (await lstat(this.path).catch(() => undefined))) {
+      throw this.notSaved('exists');
     }
   }
 
@@ -170,7 +181,6 @@ class Saving {
       }
       digest.update(bytes);
       await writer.add(bytes);
-      free(bytes);
       onProgress?.({ step: 'receive', done: Math.min(done, total), total });
     }
     await writer.end();

@@ -10,7 +10,9 @@ import {
 import { throwIfAborted } from '../base/limiter';
 import type { Deletion, Deletions } from '../keyspace/history/deletedKeys';
 import type { HistoryReader, KeyHistory, KeyRevision } from '../keyspace/history/liveHistory';
+import type { ReadWrites, Write, WriteSpan } from '../keyspace/history/writeHistory';
 import { type KeyspaceReader, maxRangesTogether } from '../keyspace/keyspaceReader';
+import { fileWrites } from './fileWrites';
 import type { KeyIndex } from './keyIndex/keyIndex';
 
 export interface SnapshotEvent {
@@ -38,6 +40,8 @@ const recordsABatch = 64;
 export interface RowReader {
   /** Returns the record of a row; that of a deletion contains only the key. */
   record(row: number, signal?: AbortSignal): Promise<KeyValue>;
+  /** Blocks the thread, which is ten times faster for scattered rows. Undefined if no file has the value. */
+  valueNow(row: number): Uint8Array | undefined;
 }
 
 /** A keyspace with its history, in files that are only read. */
@@ -281,6 +285,16 @@ export abstract class IndexedStore implements KeyspaceReader, HistoryReader {
         };
       }
     }
+  }
+
+  /** See `WriteHistory`. */
+  readWrites(span: WriteSpan, take: (write: Write) => void): Promise<ReadWrites> {
+    const source = {
+      index: this.index,
+      valueOf: (row: number) => this.records.valueNow(row),
+      check: () => this.check(span.signal),
+    };
+    return namingPath(this.path, () => fileWrites(source, span, take));
   }
 
   /** Pending calls fail with `snapshot.closed`. */

@@ -6,7 +6,7 @@ import { Limiter, throwIfAborted } from '../base/limiter';
 import type { Rows } from './keyIndex/keyIndex';
 import { bigEndian32, isDeletion, isRevision, keyValueFrom } from './keyIndex/storedRecord';
 import { elementCount, elementHeaderRange, elementRange, pageKind } from './pages/boltPage';
-import { loadExactly } from './pages/fileReads';
+import { loadExactly, readUpTo } from './pages/fileReads';
 
 /**
  * The maximum size of the page cache in bytes: small compared with the file, but sufficient for a document that is read
@@ -52,6 +52,23 @@ export class RecordReader {
    */
   record(row: number, signal?: AbortSignal): Promise<KeyValue> {
     return this.limiter.run(() => this.read(row), signal);
+  }
+
+  /** Returns the value of a row, and blocks the thread for that. @throws EtcdscopeError as {@link record} does. */
+  valueNow(row: number): Uint8Array {
+    const { page, element: index } = this.rows.placeOf(row);
+    const part = (start: number, end: number) =>
+      this.inlinePage?.subarray(start, end) ?? readUpTo(this.file.fd, page * this.pageSize + start, end - start);
+    const [from, to] = elementHeaderRange(index);
+    const header = part(from, to);
+    const element = header.length === to - from ? elementRange(header, index) : undefined;
+    const bytes = element && part(element.keyStart, element.valueEnd);
+    const keyLength = element ? element.keyEnd - element.keyStart : 0;
+    const keyValue = bytes && this.isRow(bytes, keyLength, row) && keyValueFrom(bytes, keyLength, bytes.length, true);
+    if (!keyValue) {
+      throw this.changed(page);
+    }
+    return keyValue.value;
   }
 
   /**

@@ -3,6 +3,7 @@ import type { DigestCheck } from './jobs/digest';
 import { type JobOptions, runJob } from './jobs/runJob';
 import { Damage, type DamageReport } from './pages/damage';
 import type { SnapshotFacts } from './survey/fileFacts';
+import type { LiveKeys } from './survey/liveKeys';
 import type { FileSurvey } from './survey/surveyFile';
 
 /** The values that `etcdutl snapshot status` of etcd 3.6 prints, and the number of keys that a member reports. */
@@ -49,14 +50,15 @@ export interface FileStatus {
   readonly damage: DamageReport;
 }
 
-/** Reads a whole open file to determine its status. Uses two threads, because both parts take about the same time. */
+/** Reads a whole open file to determine its status. Uses two threads unless `isSequential`, because both parts take about the same time. */
 export async function readStatus(file: number, fileSize: number, options: JobOptions): Promise<FileStatus> {
-  const surveying = runJob('survey', { file, fileSize }, options);
-  if (options.isSequential) {
-    await surveying;
-  }
-  const [survey, liveKeys] = await allEnded([surveying, runJob('liveKeys', { file, fileSize }, silent(options))]);
-  // Both jobs have walked the tree of the keys and reported the damage there.
+  const countsKeys = options.isSequential === true;
+  const surveying = runJob('survey', { file, fileSize, countsKeys }, options);
+  const counting = countsKeys
+    ? surveying.then(({ liveKeys }) => liveKeys as LiveKeys)
+    : runJob('liveKeys', { file, fileSize }, silent(options));
+  const [survey, liveKeys] = await allEnded([surveying, counting]);
+  // Two jobs both walk the tree of the keys, and report the damage there.
   const damage = new Damage();
   for (const { page, reason } of [...survey.damagedPages, ...liveKeys.damagedPages]) {
     damage.note(page, reason);

@@ -1,5 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import type { ComparedConnection, ComparisonRequest, Side } from '../../capabilities/compare/comparison';
+import { type DifferenceList, differenceKinds } from '../../capabilities/compare/differenceList';
 import { emptyBytes, equalBytes } from '../../core/base/bytes';
 import type { DifferenceKind } from '../../core/keyspace/compare/compareKeyspaces';
 import { delimitersFrom, endingLike } from '../../core/keyspace/delimiters';
@@ -9,14 +11,12 @@ import { pickConnection } from '../../host/dialogs/chooseConnection';
 import { showInputBox, showQuickPick } from '../../host/dialogs/dialogs';
 import { pickSeveral } from '../../host/dialogs/pickSeveral';
 import { askRevision } from '../../host/keys/askRevision';
-import { prefixFromInput, prefixProblem, quoted } from '../../host/keys/keyInput';
 import { isConnectionTarget, isPrefixTarget } from '../../host/keys/keyTarget';
 import { delimiterOf } from '../../host/settings';
-import { placeOf } from '../../report/connectionConfiguration';
+import { isFile, placeOf } from '../../report/connectionConfiguration';
+import { prefixFromInput, prefixProblem, quoted } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
 import { numberText } from '../../report/numberText';
-import type { ComparedConnection, ComparisonRequest, Side } from './comparison';
-import { type DifferenceList, differenceKinds } from './differenceList';
 import { nameOf } from './openDifference';
 
 /**
@@ -68,7 +68,7 @@ async function askSides(connections: Connections, own: Connection): Promise<Side
         : asksRevisions
           ? l10n.t('its own history')
           : l10n.t('two prefixes in it'),
-    iconPath: new vscode.ThemeIcon(asksRevisions ? 'history' : isSnapshot(connection) ? 'archive' : 'database'),
+    iconPath: new vscode.ThemeIcon(asksRevisions ? 'history' : isFile(connection) ? 'archive' : 'database'),
     connection,
     asksRevisions,
   });
@@ -95,7 +95,7 @@ async function askSides(connections: Connections, own: Connection): Promise<Side
   }
   const ownSide = sideOf(own, own.browsedRevision);
   const otherSide = sideOf(other, revision);
-  const isOtherFirst = own === other ? isEarlier(otherSide, ownSide) : isSnapshot(other) && !isSnapshot(own);
+  const isOtherFirst = own === other ? isEarlier(otherSide, ownSide) : isFile(other) && !isFile(own);
   return isOtherFirst
     ? { left: otherSide, right: ownSide, ownSide: 'right' }
     : { left: ownSide, right: otherSide, ownSide: 'left' };
@@ -109,10 +109,6 @@ function sideOf({ configuration: { id } }: Connection, revision: bigint | undefi
 /** Returns true if the first side is the older state of the same connection. */
 function isEarlier({ revision: one }: ComparedConnection, { revision: other }: ComparedConnection): boolean {
   return one !== undefined && (other === undefined || one < other);
-}
-
-function isSnapshot({ configuration }: Connection): boolean {
-  return configuration.snapshot !== undefined;
 }
 
 function askPrefix({ configuration }: Connection): Promise<Uint8Array | undefined> {
@@ -175,7 +171,7 @@ async function enterPrefix({ title, prompt, prefix, problemOf }: PrefixQuestion)
 export async function askText({ filter }: DifferenceList): Promise<string | undefined> {
   return showInputBox({
     title: l10n.t('Filter Differences'),
-    prompt: l10n.t('Parts of a key, in any order; * matches any characters, ? matches one. Leave empty for all keys.'),
+    prompt: l10n.t('Parts of a key with * and ?, or as for kubectl: cm app-config, -n shop. Leave empty for all keys.'),
     value: filter.text,
   });
 }

@@ -1,7 +1,7 @@
+import { hasTwoPrefixes } from '../../capabilities/compare/comparedPrefixes';
+import type { ComparisonRequest, Side } from '../../capabilities/compare/comparison';
 import type { Connections } from '../../host/connections/connection';
-import { quoted } from '../../host/keys/keyInput';
-import { hasTwoPrefixes } from './comparedPrefixes';
-import type { ComparisonRequest, Side } from './comparison';
+import { quoted } from '../../report/keyInput';
 import { nameOf } from './openDifference';
 
 type Sides = Pick<ComparisonRequest, 'left' | 'right' | 'prefix' | 'leftPrefix' | 'findsDeletedKeys'>;
@@ -20,8 +20,8 @@ export function areTwoPlaces(connections: Pick<Connections, 'find'>, request: Si
     one !== undefined &&
     other !== undefined &&
     one.id !== other.id &&
-    !one.snapshot &&
-    !other.snapshot &&
+    !one.file &&
+    !other.file &&
     // Two users of one cluster.
     !one.endpoints.some(endpoint => other.endpoints.includes(endpoint))
   );

@@ -1,10 +1,24 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { valueCodec } from '../../capabilities/atRest/connectionCodec';
+import { mappingFrom } from '../../capabilities/compare/comparedPrefixes';
+import {
+  type ComparedConnection,
+  Comparison,
+  type ComparisonRequest,
+  type Side,
+} from '../../capabilities/compare/comparison';
+import {
+  type DifferenceList,
+  differenceLines,
+  type ListedDifference,
+  noFilter,
+} from '../../capabilities/compare/differenceList';
+import { unlistedText } from '../../capabilities/restore/keysRestoration';
 import { hexFromBytes } from '../../core/base/bytes';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { hasCode } from '../../core/base/errors';
 import { isInNamespace, namespaceOfKey } from '../../core/kubernetes/registryObjects';
-import { valueCodec } from '../../host/atRest/connectionCodec';
 import { showError } from '../../host/commandRegistry';
 import { readableParts } from '../../host/connections/shownKeyspace';
 import { pickWritableConnection } from '../../host/dialogs/chooseConnection';
@@ -20,17 +34,14 @@ import type { Services } from '../../host/services';
 import { numberText } from '../../report/numberText';
 import { askComparison, askKinds, askText } from './askComparison';
 import { placeName } from './comparedPlaces';
-import { mappingFrom } from './comparedPrefixes';
 import { compareSelected } from './compareSelected';
-import { type ComparedConnection, Comparison, type ComparisonRequest, type Side } from './comparison';
 import { differenceDecorations, kindText } from './differenceItem';
-import { type DifferenceList, differenceLines, type ListedDifference, noFilter } from './differenceList';
 import { DifferencesView } from './differencesView';
 import type { DifferenceNode, DirectoryNode } from './differenceTree';
 import { askDeletedKeys, askRestoration } from './formerKeys';
 import { openDifference } from './openDifference';
 import { restoreKey } from './restoreKey';
-import { restoreKeys, unlistedText } from './restoreKeys';
+import { restoreKeys } from './restoreKeys';
 
 /** The number of calls of KMS plugins that a comparison can make for each side, to recognize restored objects. */
 const maxPluginCalls = 100;
@@ -129,7 +140,7 @@ export class Comparisons implements Disposable {
     }
     const { connectionId, key, revision } = target;
     const { connections } = this.services;
-    const to = connections.find(connectionId)?.configuration.snapshot
+    const to = connections.find(connectionId)?.configuration.file
       ? await pickWritableConnection(connections, l10n.t('Restore To'))
       : connections.find(connectionId);
     if (!to) {
@@ -206,8 +217,8 @@ export class Comparisons implements Disposable {
   }
 
   private restoreAll({ request, list }: Comparison, differences: readonly ListedDifference[]): Promise<void> {
-    const { unlisted } = list;
-    return restoreKeys(this.services, request, { differences, generation: this.generation, unlisted });
+    const compared = { ...request, differences, notes: [unlistedText(list.unlisted)] };
+    return restoreKeys(this.services, request, compared, this.generation);
   }
 
   /** Lists the keys that were deleted below a row. */

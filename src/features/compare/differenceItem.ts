@@ -1,5 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import type { Side } from '../../capabilities/compare/comparison';
+import { differenceKinds, type ListedDifference } from '../../capabilities/compare/differenceList';
 import { hexFromBytes } from '../../core/base/bytes';
 import type { DifferenceKind } from '../../core/keyspace/compare/compareKeyspaces';
 import { pathFromKey } from '../../core/keyspace/keyPath';
@@ -7,8 +9,6 @@ import { keyText } from '../../core/keyspace/keyText';
 import { commands } from '../../host/ids';
 import { shortened } from '../../report/messageText';
 import { numberText } from '../../report/numberText';
-import type { Side } from './comparison';
-import { differenceKinds, type ListedDifference } from './differenceList';
 import type { DifferenceNode, DifferenceTreeNode, DirectoryNode, KindCounts, MoreNode } from './differenceTree';
 
 interface Appearance {

@@ -1,11 +1,11 @@
 /** The differences as a tree. A directory that contains only one other directory shares its row, as in the keyspace view. */
 
+import type { ListedDifference } from '../../capabilities/compare/differenceList';
 import { startsWithBytes } from '../../core/base/bytes';
 import { firstNotBefore } from '../../core/base/collections';
 import type { DifferenceKind } from '../../core/keyspace/compare/compareKeyspaces';
 import { type Delimiters, delimitersFrom, nextDelimiter, withoutDelimiter } from '../../core/keyspace/delimiters';
 import { keyText } from '../../core/keyspace/keyText';
-import type { ListedDifference } from './differenceList';
 
 export type KindCounts = Readonly<Record<DifferenceKind, number>>;
 

@@ -1,22 +1,24 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { hasTwoPrefixes } from '../../capabilities/compare/comparedPrefixes';
+import type { Comparison, Side } from '../../capabilities/compare/comparison';
+import { type ListedDifference, maxListed } from '../../capabilities/compare/differenceList';
+import { revisionAndTime } from '../../capabilities/history/historyStart';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { keyText } from '../../core/keyspace/keyText';
 import { setContext } from '../../host/commandRegistry';
-import { type Connections, isIncomplete, lacksEarlierKeys } from '../../host/connections/connection';
+import { type Connections, isIncomplete, isReadOnly, lacksEarlierKeys } from '../../host/connections/connection';
 import { revisionIn } from '../../host/connections/revisionIn';
 import { contextKeys, views } from '../../host/ids';
-import { revisionAndTime } from '../../host/keys/historyStart';
-import { quoted } from '../../host/keys/keyInput';
+import { keepsFocus } from '../../host/keys/keepsFocus';
 import { delimiterOf } from '../../host/settings';
 import { errorSentence } from '../../report/errors/errorSentences';
+import { firstTexts } from '../../report/firstTexts';
+import { quoted } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
 import { numberText } from '../../report/numberText';
 import { areTwoPlaces, placeName } from './comparedPlaces';
-import { hasTwoPrefixes } from './comparedPrefixes';
-import type { Comparison, Side } from './comparison';
 import { countsText, differenceItem, type Places } from './differenceItem';
-import { type ListedDifference, maxListed } from './differenceList';
 import { DifferenceTree, type DifferenceTreeNode } from './differenceTree';
 import { nameOf, sideText } from './openDifference';
 
@@ -52,6 +54,7 @@ export class DifferencesView implements Disposable, vscode.TreeDataProvider<Diff
         treeDataProvider: this,
         showCollapseAll: true,
         canSelectMany: true,
+        ...keepsFocus,
       }),
     );
   }
@@ -129,8 +132,8 @@ export class DifferencesView implements Disposable, vscode.TreeDataProvider<Diff
   }
 
   private isWritable(connectionId: string | undefined): boolean {
-    const configuration = connectionId === undefined ? undefined : this.connections.find(connectionId)?.configuration;
-    return configuration !== undefined && !configuration.readOnly && !configuration.snapshot;
+    const connection = connectionId === undefined ? undefined : this.connections.find(connectionId);
+    return connection !== undefined && !isReadOnly(connection) && !connection.configuration.file;
   }
 
   private titleOf(comparison: Comparison): string {
@@ -138,10 +141,9 @@ export class DifferencesView implements Disposable, vscode.TreeDataProvider<Diff
     const hasTwo = hasTwoPrefixes(comparison.request);
     const scope = [
       ...(prefix.length === 0 || hasTwo ? [] : [shortened(keyText(prefix))]),
-      ...parts
-        .slice(0, maxNamedParts)
-        .map(part => ('namespace' in part ? l10n.t('namespace {0}', shortened(part.namespace)) : nameOfPart(part))),
-      ...(parts.length > maxNamedParts ? [l10n.t('and {0} more', numberText(parts.length - maxNamedParts))] : []),
+      ...firstTexts(parts, maxNamedParts, part =>
+        'namespace' in part ? l10n.t('namespace {0}', shortened(part.namespace)) : nameOfPart(part),
+      ),
     ];
     if (findsDeletedKeys) {
       const [source, target] = [left, right].map(({ connectionId }) => nameOf(this.connections, connectionId));

@@ -1,19 +1,21 @@
 /** Comparisons that find what can be restored: former keys of a row in the tree, and keys that were deleted. */
+
 import * as l10n from '@vscode/l10n';
+import type { ComparedPart, ComparisonRequest } from '../../capabilities/compare/comparison';
+import { knownRegistries } from '../../capabilities/knownRegistries';
 import { emptyBytes } from '../../core/base/bytes';
 import { keyText } from '../../core/keyspace/keyText';
 import { unitedSpans } from '../../core/keyspace/limitedReader';
 import { sharedPrefixLength } from '../../core/keyspace/partition';
 import { namespaceOfKey } from '../../core/kubernetes/registryObjects';
 import type { Connection } from '../../host/connections/connection';
-import { knownRegistries } from '../../host/connections/knownRegistries';
 import { shownKeyspace } from '../../host/connections/shownKeyspace';
 import { chooseConnection, pickConnection, pickWritableConnection } from '../../host/dialogs/chooseConnection';
 import { showInformationMessage } from '../../host/dialogs/dialogs';
 import { isConnectionTarget, isDeletionTarget, isKeyTarget, isPrefixTarget } from '../../host/keys/keyTarget';
 import { connectionIdOf, type KeysRow, keyRowsOf, rangeOfRow } from '../../host/keys/selectedRows';
 import type { Services } from '../../host/services';
-import type { ComparedPart, ComparisonRequest } from './comparison';
+import { isCluster } from '../../report/connectionConfiguration';
 
 export interface Restoration {
   readonly request: ComparisonRequest;
@@ -43,7 +45,7 @@ export async function askRestoration(
     );
     return undefined;
   }
-  const to = source.configuration.snapshot ? await pickWritableConnection(connections, l10n.t('Restore To')) : source;
+  const to = source.configuration.file ? await pickWritableConnection(connections, l10n.t('Restore To')) : source;
   if (!to) {
     return undefined;
   }
@@ -84,7 +86,7 @@ function partOf(row: KeysRow): ComparedPart {
 }
 
 function showsFormerKeys({ configuration, browsedRevision }: Connection): boolean {
-  return configuration.snapshot !== undefined || browsedRevision !== undefined;
+  return configuration.file !== undefined || browsedRevision !== undefined;
 }
 
 /**
@@ -94,7 +96,7 @@ function showsFormerKeys({ configuration, browsedRevision }: Connection): boolea
 export async function askDeletedKeys(services: Services, given: unknown): Promise<ComparisonRequest | undefined> {
   const title = l10n.t('Show Deleted Keys');
   const connection = await chooseConnection(services, given, { title });
-  const target = connection?.configuration.snapshot ? await clusterOfFile(services, connection, title) : connection;
+  const target = connection?.configuration.file ? await clusterOfFile(services, connection, title) : connection;
   if (!connection || !target) {
     return undefined;
   }
@@ -115,6 +117,5 @@ async function clusterOfFile(
   file: Connection,
   title: string,
 ): Promise<Connection | undefined> {
-  const applies = ({ configuration }: Connection) => configuration.snapshot === undefined;
-  return connections.all.some(applies) ? pickConnection(connections, { title, applies }) : file;
+  return connections.all.some(isCluster) ? pickConnection(connections, { title, applies: isCluster }) : file;
 }

@@ -1,16 +1,16 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import type { ComparisonRequest, Side } from '../../capabilities/compare/comparison';
+import type { ListedDifference } from '../../capabilities/compare/differenceList';
 import { hasCode } from '../../core/base/errors';
 import { keyText } from '../../core/keyspace/keyText';
 import type { Connections } from '../../host/connections/connection';
 import { revisionIn } from '../../host/connections/revisionIn';
 import { showInformationMessage } from '../../host/dialogs/dialogs';
-import { lastSegment } from '../../host/keys/keyInput';
 import { missingUri, uriFromKey } from '../../host/keys/keyUri';
 import type { Services } from '../../host/services';
+import { lastSegment } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
-import type { ComparisonRequest, Side } from './comparison';
-import type { ListedDifference } from './differenceList';
 import { offerMessageType } from './offerMessageType';
 
 interface SideDocument {

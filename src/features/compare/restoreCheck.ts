@@ -3,21 +3,22 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { valueCodec } from '../../capabilities/atRest/connectionCodec';
+import { detailLines, verdictText } from '../../capabilities/restore/restoreCheckTexts';
 import { DisposableStore } from '../../core/base/disposable';
 import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../core/base/errors';
 import type { AppliedChange, RestorationCheck, RestoredKey } from '../../core/changes';
 import { loadChanges } from '../../core/lazy';
-import { valueCodec } from '../../host/atRest/connectionCodec';
 import { showError } from '../../host/commandRegistry';
 import { liveStore } from '../../host/connections/liveStore';
 import { showInformationMessage, showWarningMessage, withProgress } from '../../host/dialogs/dialogs';
 import { showPreview } from '../../host/dialogs/showPreview';
-import { durationText, keysText } from '../../host/keys/objectDetailTexts';
+import { requireGeneration } from '../../host/keys/clusterChanges';
 import type { RecentWrite } from '../../host/keys/recentWrites';
 import type { Services } from '../../host/services';
+import { durationText } from '../../report/durationText';
 import { errorSentence } from '../../report/errors/errorSentences';
-import { numberText } from '../../report/numberText';
-import { detailLines, verdictText } from './restoreCheckTexts';
+import { keysText } from '../../report/numberText';
 
 /** Milliseconds after the restoration. The garbage collector needs a second or two, and some controllers half a minute. */
 const usualDelays: readonly number[] = [5000, 60_000];
@@ -34,16 +35,6 @@ export interface FollowOptions {
   readonly delays?: readonly number[];
   /** Ends the checks without a verdict. */
   readonly signal?: AbortSignal;
-}
-
-/** Returns the sentence about written keys. It claims no more than what is known when they are written. */
-export async function writtenText(applied: readonly AppliedChange[], all: number): Promise<string> {
-  const { mustStay } = await loadChanges();
-  const done = applied.filter(({ outcome }) => outcome === 'done');
-  const counts = [numberText(done.length), keysText(all)] as const;
-  return done.some(({ change }) => mustStay(change))
-    ? l10n.t('Wrote {0} of {1}. Checking for a minute whether Kubernetes keeps them.', ...counts)
-    : l10n.t('Restored {0} of {1}.', ...counts);
 }
 
 /**
@@ -118,9 +109,7 @@ async function checkNow(
   try {
     await connections.connect(connectionId, { mayAsk: false });
     const store = await liveStore(connections, connectionId);
-    if (connections.find(connectionId)?.generation !== generation) {
-      throw new EtcdscopeError('cluster.replaced', { connectionId });
-    }
+    requireGeneration(connections, connectionId, generation);
     const { checkRestored } = await loadChanges();
     const { plaintextOf } = valueCodec(services, connectionId, maxPluginCalls);
     const check = await checkRestored(store, restored, { signal, newUids, plaintextOf });

@@ -1,14 +1,16 @@
 import * as l10n from '@vscode/l10n';
 import { loadEtcd } from '../../core/lazy';
+import { errorSentence } from '../../report/errors/errorSentences';
+import { shortened } from '../../report/messageText';
+import type { Reach } from '../../sources/reach/nodeFinder';
 import {
   type EndpointProblem,
   parseEndpoint,
   type Scheme,
   schemeOf,
   splitEndpoints,
-} from '../../host/connections/endpointInput';
-import { errorSentence } from '../../report/errors/errorSentences';
-import { shortened } from '../../report/messageText';
+  usesTls,
+} from '../../sources/settings/endpointInput';
 import { clusterOfCommand, type FoundCluster } from './foundClusters';
 import { askText } from './quickInputs';
 import { type Answer, mapAnswer, type StepPlace } from './stepSequence';
@@ -23,27 +25,43 @@ const maxProbed = 8;
 
 /**
  * Asks for endpoints. They can be entered as `host:port`, as for etcdctl. The result always has `https://` or `http://`,
- * depending on what the servers use. A pasted command line of etcdctl also gives the certificates and the user.
+ * depending on what the servers use. A pasted command line of etcdctl or kube-apiserver also gives the certificates and the user.
+ * @param typed What the user has already entered.
  */
-export async function askEndpoints(
-  place: StepPlace,
-  current: readonly string[],
-): Promise<Answer<FoundCluster['draft']>> {
+export async function askEndpoints(place: StepPlace, current: Reach, typed = ''): Promise<Answer<Reach>> {
+  const { endpoints, ssh, kubectl, tls } = current;
+  // Behind a tunnel, an address is not that of this machine, which must not dial it to detect TLS.
+  const isRemote = (ssh ?? kubectl ?? tls?.source) !== undefined;
+  const assumed = !isRemote
+    ? undefined
+    : endpoints.length === 0 || tls?.source || usesTls(endpoints)
+      ? 'https'
+      : 'http';
   let pasted: FoundCluster['draft'] | undefined;
   const answer = await askText({
     ...place,
-    value: current.join(', '),
+    value: typed || endpoints.join(', '),
+    isAccepted: typed !== '',
     prompt: l10n.t(
       'Client addresses of the members, separated by commas. One is enough. If you enter all of them, the connection keeps working when a member fails.',
     ),
-    placeholder: '127.0.0.1:2379',
+    placeholder: tls?.source === 'talosctl' ? '10.0.0.1, 10.0.0.2' : '127.0.0.1:2379',
     validate: text => endpointsProblem(clusterOfCommand(text)?.endpoints.join() ?? text),
     complete: text => {
       pasted = clusterOfCommand(text) ?? pasted;
-      return withScheme(clusterOfCommand(text)?.endpoints.join() ?? text);
+      return withScheme(clusterOfCommand(text)?.endpoints.join() ?? text, assumed);
     },
   });
-  return mapAnswer(answer, text => ({ ...pasted, endpoints: splitEndpoints(text) }));
+  return mapAnswer(answer, text => ({
+    ssh,
+    kubectl,
+    tls,
+    ...(current.username && { username: current.username }),
+    ...pasted,
+    // A command line for these endpoints runs on the host.
+    ...(ssh !== undefined && pasted?.tls?.caFile && { tls: { source: 'ssh', ...pasted.tls } }),
+    endpoints: splitEndpoints(text),
+  }));
 }
 
 function endpointsProblem(text: string): string | undefined {
@@ -71,7 +89,7 @@ function endpointsProblem(text: string): string | undefined {
 function endpointProblemText(problem: EndpointProblem, endpoint: string): string {
   switch (problem) {
     case 'unknownScheme':
-      return l10n.t('{0} must begin with https:// or http://.', endpoint);
+      return l10n.t('{0} must begin with https:// or http://, or be a socket such as unix:///run/kine.sock.', endpoint);
     case 'noHost':
       return l10n.t('{0} is not a host and port, such as 10.0.0.1:2379 or [::1]:2379.', endpoint);
     case 'badPort':
@@ -89,12 +107,16 @@ function endpointProblemText(problem: EndpointProblem, endpoint: string): string
 }
 
 /** Adds a scheme to endpoints without one: that of another endpoint, or the one that the servers use. */
-async function withScheme(text: string): Promise<{ readonly value: string } | { readonly problem: string }> {
+async function withScheme(
+  text: string,
+  assumed: Scheme | undefined,
+): Promise<{ readonly value: string } | { readonly problem: string }> {
   const parts = splitEndpoints(text);
   const [written] = writtenSchemes(parts);
   let scheme: Scheme | undefined;
   try {
-    scheme = written === undefined ? await detectedScheme(parts) : written === 'https' ? 'https' : 'http';
+    scheme =
+      written === undefined ? (assumed ?? (await detectedScheme(parts))) : written === 'https' ? 'https' : 'http';
   } catch (error) {
     return { problem: errorSentence(error, { all: [] }) };
   }

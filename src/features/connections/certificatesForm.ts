@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { type TlsDraft, usualKeyFiles } from './connectionDraft';
+import { type ConnectionDraft, type TlsDraft, usualKeyFiles } from './connectionDraft';
 import { isReadable } from './foundClusters';
 import { askChoice, askText, type Choice, separator } from './quickInputs';
 import { type Answer, acceptedValue, type FormAnswer, type StepPlace } from './stepSequence';
@@ -9,14 +9,15 @@ import { type Answer, acceptedValue, type FormAnswer, type StepPlace } from './s
 const fileFields = ['caFile', 'certificateFile', 'keyFile'] as const;
 type FileField = (typeof fileFields)[number];
 type Field = FileField | 'serverName';
-type Action = 'done' | Field | `clear ${Field}`;
+type Action = 'done' | 'source' | Field | `clear ${Field}`;
 
 /**
  * Asks for certificates, key and server name in one list, which stays open until its first row is chosen. As part of a form, it
  * keeps the changes when it is closed: the form asks before it discards anything.
  */
-export async function askCertificates(place: StepPlace, current: TlsDraft): Promise<FormAnswer<TlsDraft>> {
-  let tls = current;
+export async function askCertificates(place: StepPlace, draft: ConnectionDraft): Promise<FormAnswer<TlsDraft>> {
+  let tls = draft.tls ?? {};
+  const otherSource = tls.source ?? (draft.ssh === undefined ? draft.kubectl && 'kubectl' : 'ssh');
   let active: Action = 'done';
   for (;;) {
     const answer: Answer<Action> = await askChoice<Action>({
@@ -24,7 +25,7 @@ export async function askCertificates(place: StepPlace, current: TlsDraft): Prom
       placeholder: isHalfPair(tls)
         ? l10n.t('A client certificate requires its key, and the reverse')
         : l10n.t('Choose the files that the cluster requires, or continue'),
-      choices: choicesOf(tls),
+      choices: choicesOf(tls, otherSource !== undefined),
       active,
     });
     if (answer === 'back' || (answer === undefined && place.step === undefined)) {
@@ -34,6 +35,11 @@ export async function askCertificates(place: StepPlace, current: TlsDraft): Prom
       return undefined;
     }
     active = answer.value;
+    if (active === 'source') {
+      // The paths mean nothing in the other place.
+      tls = { serverName: tls.serverName, source: tls.source ? undefined : otherSource };
+      continue;
+    }
     if (active === 'done') {
       if (!isHalfPair(tls)) {
         return { value: tls };
@@ -49,6 +55,9 @@ export async function askCertificates(place: StepPlace, current: TlsDraft): Prom
 
 /** Returns a short description of the chosen TLS settings. */
 export function describeTls(tls: TlsDraft): string {
+  if (tls.source) {
+    return l10n.t('read with {0}, kept in the secret storage', tls.source);
+  }
   const parts = [
     tls.caFile !== undefined ? l10n.t('CA file') : l10n.t('CAs that this machine trusts'),
     tls.certificateFile !== undefined ? l10n.t('client certificate') : undefined,
@@ -57,7 +66,7 @@ export function describeTls(tls: TlsDraft): string {
   return parts.filter(part => part !== undefined).join(', ');
 }
 
-function choicesOf(tls: TlsDraft): readonly (Choice<Action> | vscode.QuickPickItem)[] {
+function choicesOf(tls: TlsDraft, hasSources: boolean): readonly (Choice<Action> | vscode.QuickPickItem)[] {
   const clear: vscode.QuickInputButton = { iconPath: new vscode.ThemeIcon('close'), tooltip: l10n.t('Clear') };
   const row = (field: Field, label: string, icon: string, whenEmpty: string): Choice<Action> => {
     const value = tls[field];
@@ -70,14 +79,26 @@ function choicesOf(tls: TlsDraft): readonly (Choice<Action> | vscode.QuickPickIt
     };
   };
   const none = l10n.t('none');
+  const source: Choice<Action> = {
+    label: l10n.t('Source'),
+    iconPath: new vscode.ThemeIcon('arrow-swap'),
+    description: tls.source ? describeTls(tls) : l10n.t('files of this machine'),
+    value: 'source',
+  };
+  const serverName = row('serverName', l10n.t('Server Name…'), 'server', l10n.t('the host of the endpoint'));
   return [
     { label: l10n.t('Continue'), iconPath: new vscode.ThemeIcon('arrow-right'), value: 'done' },
+    ...(hasSources ? [source] : []),
     separator(l10n.t('Server verification')),
-    row('caFile', l10n.t('CA Certificate…'), 'verified', l10n.t('CAs that this machine trusts')),
-    row('serverName', l10n.t('Server Name…'), 'server', l10n.t('the host of the endpoint')),
-    separator(l10n.t('Client authentication')),
-    row('certificateFile', l10n.t('Client Certificate…'), 'file', none),
-    row('keyFile', l10n.t('Client Key…'), 'key', none),
+    ...(tls.source === 'talosctl'
+      ? [serverName]
+      : [
+          row('caFile', l10n.t('CA Certificate…'), 'verified', l10n.t('CAs that this machine trusts')),
+          serverName,
+          separator(l10n.t('Client authentication')),
+          row('certificateFile', l10n.t('Client Certificate…'), 'file', none),
+          row('keyFile', l10n.t('Client Key…'), 'key', none),
+        ]),
   ];
 }
 
@@ -90,7 +111,7 @@ function isComplete({ caFile, certificateFile, keyFile }: TlsDraft): boolean {
   return caFile !== undefined && certificateFile !== undefined && keyFile !== undefined;
 }
 
-async function change(tls: TlsDraft, action: Exclude<Action, 'done'>, title: string): Promise<TlsDraft> {
+async function change(tls: TlsDraft, action: Exclude<Action, 'done' | 'source'>, title: string): Promise<TlsDraft> {
   switch (action) {
     case 'serverName': {
       const answer = await askText({
@@ -106,6 +127,14 @@ async function change(tls: TlsDraft, action: Exclude<Action, 'done'>, title: str
     case 'caFile':
     case 'certificateFile':
     case 'keyFile': {
+      if (tls.source) {
+        const prompt =
+          tls.source === 'ssh'
+            ? l10n.t('The absolute path on the host')
+            : l10n.t('secret/NAME/KEY or configmap/NAME/KEY');
+        const entered = acceptedValue(await askText({ title, canGoBack: true, value: tls[action] ?? '', prompt }));
+        return entered === undefined ? tls : { ...tls, [action]: entered.trim() || undefined };
+      }
       const path = await chooseFile(action, tls);
       return path === undefined ? tls : withUsualKey({ ...tls, [action]: path });
     }

@@ -21,7 +21,7 @@ export async function connectAndReport(
   } catch (error) {
     if (!hasCode(error, 'cancelled')) {
       const { failureSentence } = await import('../../report/errors/errorSentences');
-      const isSnapshot = services.connections.find(connectionId)?.configuration.snapshot !== undefined;
+      const isSnapshot = services.connections.find(connectionId)?.configuration.file !== undefined;
       void showFailure(failureSentence(error, services.connections), { connectionId }, isSnapshot);
     }
     return false;

@@ -10,31 +10,44 @@ import type { Connection, Connections } from '../../host/connections/connection'
 import type { ConnectionServices } from '../../host/connections/createConnections';
 import { type ConnectionQuestion, connectionOfRow, pickConnection } from '../../host/dialogs/chooseConnection';
 import { confirmDanger } from '../../host/dialogs/confirmation';
-import { extensionId, keyScheme, views } from '../../host/ids';
-import { quoted } from '../../host/keys/keyInput';
+import { commands, extensionId, keyScheme, views } from '../../host/ids';
 import { targetFromUri } from '../../host/keys/keyUri';
 import type { Services } from '../../host/services';
-import { numberText } from '../../report/numberText';
+import { isCluster } from '../../report/connectionConfiguration';
+import { andMore } from '../../report/firstTexts';
+import { quoted } from '../../report/keyInput';
 import { connectAndReport } from './connectAndReport';
 import { fieldsOf } from './connectionDraft';
 import { acceptedValue } from './stepSequence';
 
 /** The services of this feature. It is the only one that changes the configuration of connections. */
-export type ConnectionFeatureServices = Services & Omit<ConnectionServices, 'dispose'>;
+export type ConnectionFeatureServices = Services &
+  Omit<ConnectionServices, 'dispose'> & { readonly memory?: vscode.Memento };
+
+/** Set in `memory` once the user has added a connection, and has seen its Overview. */
+const hasAddedKey = 'hasAddedConnection';
 
 /** @param given Can have the endpoints and the name of a member that another feature started. */
 export async function addConnection(services: ConnectionFeatureServices, given?: unknown): Promise<void> {
-  const { askNewConnection, testConnection } = await import('./connectionDialogs');
+  const { askNewConnection, programTools, testConnection } = await import('./connectionDialogs');
   const endpoints = isRecord(given) && Array.isArray(given.endpoints) ? given.endpoints.map(String) : [];
   const draft = await askNewConnection({
     endpoints,
-    ...(isRecord(given) && typeof given.name === 'string' && { name: given.name }),
+    // The button in the title of the view passes the focused row, which can have a name too.
+    ...(endpoints.length > 0 && isRecord(given) && typeof given.name === 'string' && { name: given.name }),
     otherNames: namesOfOthers(services),
+    programs: programTools(services.log),
     test: tested =>
       testConnection(services, { id: services.connectionSettings.newId(tested.name), ...fieldsOf(tested) }),
   });
   if (draft !== undefined) {
-    const id = await services.connectionSettings.add(draft);
+    const isFirst = !services.connections.all.some(isCluster) && !services.memory?.get(hasAddedKey);
+    const id = await services.connectionSettings.add(draft.readOnly ? draft : { ...draft, askBeforeFirstChange: true });
+    if (isFirst) {
+      void services.memory?.update(hasAddedKey, true);
+      // Before connecting, which can take long: by then, the user may have opened something else.
+      await vscode.commands.executeCommand(commands.showOverview, { connectionId: id, isUnasked: true });
+    }
     await vscode.commands.executeCommand(`${views.keyspace}.focus`);
     await connectAndReport(services, id);
   }
@@ -42,7 +55,7 @@ export async function addConnection(services: ConnectionFeatureServices, given?:
 
 export async function editConnection(services: ConnectionFeatureServices, target: unknown): Promise<void> {
   const title = l10n.t('Edit Connection');
-  const connection = await chosenConnection(services.connections, target, { title, applies: isConfigured });
+  const connection = await chosenConnection(services.connections, target, { title, applies: isCluster });
   if (connection !== undefined) {
     await (await import('./connectionDialogs')).editConnection(
       services,
@@ -54,7 +67,7 @@ export async function editConnection(services: ConnectionFeatureServices, target
 
 export async function renameConnection(services: ConnectionFeatureServices, target: unknown): Promise<void> {
   const title = l10n.t('Rename Connection');
-  const connection = await chosenConnection(services.connections, target, { title, applies: isConfigured });
+  const connection = await chosenConnection(services.connections, target, { title, applies: isCluster });
   if (connection !== undefined) {
     const { id, name } = connection.configuration;
     const { askName } = await import('./connectionDialogs');
@@ -67,16 +80,11 @@ export async function renameConnection(services: ConnectionFeatureServices, targ
 
 export async function removeConnection(services: ConnectionFeatureServices, target: unknown): Promise<void> {
   const title = l10n.t('Remove Connection');
-  const connection = await chosenConnection(services.connections, target, { title, applies: isConfigured });
+  const connection = await chosenConnection(services.connections, target, { title, applies: isCluster });
   if (connection !== undefined && (await confirmRemoval(connection))) {
     await services.connectionSettings.remove(connection.configuration.id);
     await services.connectionSecrets.remove(connection.configuration);
   }
-}
-
-/** Returns false for snapshot files: they are only in the view and have no settings. */
-function isConfigured({ configuration }: Connection): boolean {
-  return configuration.snapshot === undefined;
 }
 
 /**
@@ -145,14 +153,12 @@ function confirmRemoval({ configuration: { id, name } }: Connection): Promise<bo
         ? [
             l10n.t('These keys have unsaved changes, which can no longer be saved:'),
             ...names,
-            ...(unsaved.length > names.length
-              ? [l10n.t('and {0} more', numberText(unsaved.length - names.length))]
-              : []),
+            ...andMore(unsaved.length - names.length),
             '',
           ]
         : []),
       l10n.t(
-        'Its settings and its stored password, if any, are removed from VS Code. The cluster and its keys are not changed.',
+        'Its settings and its stored password and certificates, if any, are removed from VS Code. The cluster and its keys are not changed.',
       ),
     ].join('\n'),
     confirmLabel: l10n.t('Remove'),

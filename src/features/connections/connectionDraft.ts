@@ -1,9 +1,9 @@
 import { basename, dirname, join } from 'node:path';
-import { usesTls } from '../../host/connections/endpointInput';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+import { usesTls } from '../../sources/settings/endpointInput';
 
 /** A connection before it is saved in the settings. */
-export type ConnectionDraft = Omit<ConnectionConfiguration, 'id' | 'snapshot'>;
+export type ConnectionDraft = Omit<ConnectionConfiguration, 'id' | 'file'>;
 
 export type TlsDraft = NonNullable<ConnectionDraft['tls']>;
 
@@ -20,8 +20,12 @@ function withoutEmpty<T extends object>(record: T): T {
   return Object.fromEntries(Object.entries(record).filter(isKept)) as T;
 }
 
-/** Returns the suggested name: the host of the first endpoint. */
-export function suggestedName(endpoints: readonly string[]): string {
+/** Returns the suggested name: the ssh host, the context, or the host of the first endpoint. */
+export function suggestedName({ endpoints, ssh, kubectl }: Omit<ConnectionDraft, 'name'>): string {
+  const way = ssh?.replace(/^.*@|:\d+$/g, '') ?? kubectl?.context;
+  if (way !== undefined) {
+    return way;
+  }
   const host = /^https?:\/\/(\[[^\]]*\]|[^:/]*)/.exec(endpoints[0] ?? '')?.[1] ?? '';
   return host === '127.0.0.1' || host === '[::1]' ? 'localhost' : host;
 }

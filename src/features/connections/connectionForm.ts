@@ -3,10 +3,14 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { askConfigurationFile } from '../../host/atRest/askConfigurationFile';
 import type { Connection } from '../../host/connections/connection';
-import { usesTls } from '../../host/connections/endpointInput';
+import { programTools } from '../../host/connections/remotePrompts';
 import { showWarningMessage } from '../../host/dialogs/dialogs';
+import { placeOf } from '../../report/connectionConfiguration';
+import type { ProgramTools } from '../../sources/reach/programs';
+import { usesTls } from '../../sources/settings/endpointInput';
 import { askEndpoints } from './askEndpoints';
 import { askPolicy } from './askPolicy';
+import { askWhere } from './askWhere';
 import { askCertificates, describeTls, isHalfPair } from './certificatesForm';
 import { connectAndReport } from './connectAndReport';
 import type { ConnectionFeatureServices } from './connectionCommands';
@@ -17,14 +21,15 @@ import { askChoice, type Choice, separator } from './quickInputs';
 import { type Answer, acceptedValue, type FormAnswer, mapAnswer, type StepPlace } from './stepSequence';
 import { testConnection } from './testConnection';
 
-type Field = keyof ConnectionDraft;
-type Action = 'done' | 'test' | Field;
+type Field = Exclude<keyof ConnectionDraft, 'group' | 'ssh' | 'kubectl' | 'askBeforeFirstChange'> | 'where';
+type Action = 'done' | 'test' | 'more' | Field;
 
 export interface FormOptions {
   readonly place: StepPlace;
   /** The label of the row that accepts the form. */
   readonly acceptLabel: string;
   readonly otherNames: readonly string[];
+  readonly programs: ProgramTools;
   /** True for a connection that is not in the settings yet. */
   readonly isNew?: boolean;
   /** Connects with a draft and shows the result. Returns true if the cluster accepted the connection. */
@@ -41,11 +46,13 @@ export async function askConnection(
 ): Promise<FormAnswer<ConnectionDraft>> {
   let current = draft;
   let selected: Action = 'done';
+  // A new connection rarely needs more than where it is and how it is protected.
+  let showsAll = !options.isNew;
   for (;;) {
     const answer: Answer<Action> = await askChoice<Action>({
       ...options.place,
       placeholder: l10n.t('Choose what to change'),
-      choices: choicesOf(current, options.acceptLabel),
+      choices: choicesOf(current, options, showsAll),
       active: selected,
     });
     if (answer === 'back') {
@@ -64,11 +71,16 @@ export async function askConnection(
     if (action === 'done') {
       return { value: current };
     }
+    if (action === 'more') {
+      showsAll = true;
+      selected = 'encryptionConfigurationFile';
+      continue;
+    }
     if (action === 'test') {
       selected = (await options.test(current)) ? 'done' : 'test';
       continue;
     }
-    selected = action;
+    selected = action === 'where' ? 'endpoints' : action;
     const changed = await askField(action, current, options);
     // Closing the input of a field does not close the form.
     if (changed !== undefined && changed !== 'back') {
@@ -99,7 +111,11 @@ async function askAboutChanges(
   return answer === acceptLabel ? 'done' : answer === discard ? 'discard' : 'stay';
 }
 
-function choicesOf(draft: ConnectionDraft, acceptLabel: string): readonly (Choice<Action> | vscode.QuickPickItem)[] {
+function choicesOf(
+  draft: ConnectionDraft,
+  { acceptLabel, isNew }: FormOptions,
+  showsAll: boolean,
+): readonly (Choice<Action> | vscode.QuickPickItem)[] {
   const row = (value: Action, label: string, icon: string, description: string): Choice<Action> => ({
     label,
     iconPath: new vscode.ThemeIcon(icon),
@@ -114,24 +130,38 @@ function choicesOf(draft: ConnectionDraft, acceptLabel: string): readonly (Choic
     value,
   });
   const none = l10n.t('none');
-  return [
+  const asksFirst = !draft.readOnly && (isNew || draft.askBeforeFirstChange);
+  const first: (Choice<Action> | vscode.QuickPickItem)[] = [
     { label: acceptLabel, iconPath: new vscode.ThemeIcon('check'), value: 'done' },
     { label: l10n.t('Test Connection'), iconPath: new vscode.ThemeIcon('pulse'), value: 'test' },
     separator(l10n.t('Cluster')),
-    row('endpoints', l10n.t('Endpoints…'), 'globe', draft.endpoints.join(', ')),
+    {
+      ...row('endpoints', l10n.t('Endpoints…'), 'globe', placeOf({ id: '', ...draft })),
+      buttons: [{ iconPath: new vscode.ThemeIcon('remote'), tooltip: l10n.t('Change Where the Cluster Is…') }],
+      buttonValue: 'where',
+    },
     row('name', l10n.t('Name…'), 'edit', draft.name),
     ...(usesTls(draft.endpoints)
       ? [row('tls', l10n.t('Certificates…'), 'verified', describeTls(draft.tls ?? {}))]
       : []),
     row('username', l10n.t('User…'), 'person', draft.username || none),
     separator(l10n.t('Safety')),
-    mark('readOnly', l10n.t('Read-only'), draft.readOnly, l10n.t('Refuses every write on this connection')),
+    {
+      ...mark('readOnly', l10n.t('Read-only'), draft.readOnly, l10n.t('Refuses every write on this connection')),
+      ...(asksFirst && { description: l10n.t('off, but asks before the first change to a Kubernetes cluster') }),
+    },
     mark(
       'production',
       l10n.t('Production'),
       draft.production,
       l10n.t('Marked in the view; deletions, restores and maintenance require typed confirmation'),
     ),
+  ];
+  if (!showsAll) {
+    return [...first, row('more', l10n.t('More…'), 'ellipsis', l10n.t('Encryption at rest, color, label, delimiter'))];
+  }
+  return [
+    ...first,
     separator(l10n.t('Encryption at rest')),
     row(
       'encryptionConfigurationFile',
@@ -169,16 +199,18 @@ function describeDelimiter(delimiter: string | undefined): string {
 async function askField(
   field: Field,
   draft: ConnectionDraft,
-  { place: { title }, otherNames }: FormOptions,
+  { place: { title }, otherNames, programs }: FormOptions,
 ): Promise<FormAnswer<Partial<ConnectionDraft>>> {
   const place: StepPlace = { title, canGoBack: true };
   switch (field) {
     case 'endpoints':
-      return mapAnswer(await askEndpoints(place, draft.endpoints), found => found);
+      return askEndpoints(place, draft);
+    case 'where':
+      return askWhere(place, draft, programs);
     case 'name':
       return mapAnswer(await askName(place, draft.name, otherNames), name => ({ name }));
     case 'tls':
-      return mapAnswer(await askCertificates(place, draft.tls ?? {}), tls => ({ tls }));
+      return mapAnswer(await askCertificates(place, draft), tls => ({ tls }));
     case 'username':
       return mapAnswer(await askUsername(place, draft.username ?? ''), username => ({ username }));
     case 'encryptionConfigurationFile': {
@@ -215,12 +247,16 @@ async function askField(
 
 /** All optional fields, so that an update also removes the fields that the draft no longer has. */
 const emptyDraft = {
+  ssh: undefined,
+  kubectl: undefined,
   tls: undefined,
   username: undefined,
   readOnly: undefined,
+  askBeforeFirstChange: undefined,
   production: undefined,
   label: undefined,
   color: undefined,
+  group: undefined,
   delimiter: undefined,
   encryptionConfigurationFile: undefined,
   kmsPlugins: undefined,
@@ -239,6 +275,7 @@ export async function editConnection(
       place: { title: l10n.t('Edit Connection: {0}', before.name) },
       acceptLabel: l10n.t('Save'),
       otherNames,
+      programs: programTools(services.log),
       test: tested => testConnection(services, { id, ...fieldsOf(tested) }),
     }),
   );

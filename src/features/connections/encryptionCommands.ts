@@ -1,9 +1,9 @@
 /** The commands that give a connection the keys to its encrypted values. */
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { readConfiguration } from '../../capabilities/atRest/readConfiguration';
 import type { EncryptionConfiguration, KmsProvider } from '../../core/encryption';
 import { askConfigurationFile } from '../../host/atRest/askConfigurationFile';
-import { readConfiguration } from '../../host/atRest/readConfiguration';
 import type { Connection } from '../../host/connections/connection';
 import type { SnapshotKeys } from '../../host/connections/snapshot/snapshotList';
 import { type ConnectionFeatureServices, chosenConnection } from './connectionCommands';
@@ -71,10 +71,10 @@ export async function setKmsPlugin(services: ConnectionFeatureServices, target: 
 /** Saves the keys of a cluster in its settings. The keys of a snapshot are kept while it is in the view. */
 async function setKeys(
   { connectionSettings, openSnapshots }: ConnectionFeatureServices,
-  { configuration: { id, snapshot } }: Connection,
+  { configuration: { id, file } }: Connection,
   keys: SnapshotKeys,
 ): Promise<void> {
-  await (snapshot ? openSnapshots.setKeys(id, keys) : connectionSettings.update(id, keys));
+  await (file ? openSnapshots.setKeys(id, keys) : connectionSettings.update(id, keys));
 }
 
 function suggestionFor(plugins: KmsPlugins | undefined, name: string, endpoint: string): string {

@@ -1,7 +1,8 @@
 import { constants } from 'node:fs';
 import { access } from 'node:fs/promises';
 import { isAbsolute, join } from 'node:path';
-import { parseEndpoint, splitEndpoints, usesTls } from '../../host/connections/endpointInput';
+import { etcdOfApiServer } from '../../sources/reach/nodeFinder';
+import { parseEndpoint, splitEndpoints, usesTls } from '../../sources/settings/endpointInput';
 import type { ConnectionDraft, TlsDraft } from './connectionDraft';
 
 /** A cluster for which this machine has the addresses and certificates. */
@@ -39,8 +40,8 @@ export async function findClusters(
 }
 
 /**
- * Returns the cluster of a command line for etcdctl that somebody has pasted, or of its environment variables. Undefined if the text has no
- * endpoints.
+ * Returns the cluster of a command line for etcdctl or kube-apiserver that somebody has pasted, or of the environment variables of
+ * etcdctl. Undefined if the text has no endpoints.
  */
 export function clusterOfCommand(text: string): FoundCluster['draft'] | undefined {
   const flags = /(?:--(endpoints|cacert|cert|key|user)[= ]|ETCDCTL_([A-Z]+)=)("[^"]*"|'[^']*'|\S+)/g;
@@ -48,7 +49,7 @@ export function clusterOfCommand(text: string): FoundCluster['draft'] | undefine
     `ETCDCTL_${variable}`,
     value.replace(/^(["'])(.*)\1$/, '$2'),
   ]);
-  return fromEnvironment(Object.fromEntries(values))?.draft;
+  return etcdOfApiServer(text)?.reach ?? fromEnvironment(Object.fromEntries(values))?.draft;
 }
 
 /** Reads the environment variables of etcdctl: its flags in capitals after ETCDCTL_ (etcd-io/etcd, etcdctl/README.md). */

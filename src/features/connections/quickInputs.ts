@@ -4,6 +4,8 @@ import type { Answer, StepPlace } from './stepSequence';
 
 export interface TextQuestion extends StepPlace {
   readonly value?: string;
+  /** Accepts the value at once, because the user has entered it in the input before. */
+  readonly isAccepted?: boolean;
   readonly prompt: string;
   readonly placeholder?: string;
   /** Returns an error message for the text, or undefined to accept it. */
@@ -23,8 +25,8 @@ export function askText(question: TextQuestion): Promise<Answer<string>> {
       input.validationMessage = question.validate?.(value);
     }
   });
-  return answer(input, question, settle =>
-    input.onDidAccept(async () => {
+  return answer(input, question, settle => {
+    const accept = async () => {
       const { value } = input;
       input.validationMessage = question.validate?.(value);
       if (input.validationMessage || input.busy) {
@@ -42,8 +44,12 @@ export function askText(question: TextQuestion): Promise<Answer<string>> {
       } else {
         settle(completed);
       }
-    }),
-  );
+    };
+    input.onDidAccept(accept);
+    if (question.isAccepted) {
+      void accept();
+    }
+  });
 }
 
 export interface Choice<T> extends vscode.QuickPickItem {
@@ -62,6 +68,8 @@ export interface ChoiceQuestion<T> extends StepPlace {
   readonly choices: readonly (Choice<T> | vscode.QuickPickItem)[];
   /** The value of the choice that is selected first. */
   readonly active?: T;
+  /** Receives the text that the user types to filter the choices. */
+  onText?(text: string): void;
 }
 
 export function askChoice<T>(question: ChoiceQuestion<T>): Promise<Answer<T>> {
@@ -70,6 +78,7 @@ export function askChoice<T>(question: ChoiceQuestion<T>): Promise<Answer<T>> {
   pick.items = question.choices;
   pick.matchOnDescription = true;
   pick.matchOnDetail = true;
+  pick.onDidChangeValue(text => question.onText?.(text));
   const active = question.choices.find(choice => isChoice<T>(choice) && choice.value === question.active);
   if (active !== undefined) {
     pick.activeItems = [active];

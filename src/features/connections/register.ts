@@ -23,6 +23,11 @@ export function register(services: ConnectionFeatureServices): Disposable {
   disposables.add(
     registerCommands(services, connectionCommands, async (name, target) => (await load())[name](services, target)),
   );
+  disposables.add(
+    registerCommands(services, ['exportConnections', 'importConnections', 'moveToGroup'], async (name, target) =>
+      (await import('./sharingCommands'))[name](services, target),
+    ),
+  );
   const loadEncryption = () => import('./encryptionCommands');
   add(commands.setEncryptionConfiguration, async target =>
     (await loadEncryption()).setEncryptionConfiguration(services, target),

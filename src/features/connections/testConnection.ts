@@ -1,26 +1,27 @@
 import * as l10n from '@vscode/l10n';
 import { hasCode } from '../../core/base/errors';
-import { isUnencrypted } from '../../core/base/loopback';
 import type { ClusterFacts, MemberFacts } from '../../core/health';
 import { loadHealth } from '../../core/lazy';
 import type { Connections } from '../../host/connections/connection';
-import { type OpenedConnection, withConnection } from '../../host/connections/connectionSession';
+import { withConnection } from '../../host/connections/connectionSession';
 import type { ConnectionServices } from '../../host/connections/createConnections';
-import { usesTls } from '../../host/connections/endpointInput';
 import { showErrorMessage, showInformationMessage, showWarningMessage } from '../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../host/dialogs/progress';
 import type { Log } from '../../host/log';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { errorSentence } from '../../report/errors/errorSentences';
 import { problemText } from '../../report/errors/problemText';
+import { kineSentence } from '../../report/kineSentence';
 import { shortened } from '../../report/messageText';
 import { numberText } from '../../report/numberText';
+import type { OpenedConnection } from '../../sources/openedConnection';
+import { stepLines } from './connectionSteps';
 
 /** The maximum number of members in a report. etcd recommends at most seven. */
 const maxNamedMembers = 10;
 
 /**
- * Connects with a configuration without saving it, and shows the result: reachable members, version, TLS and user. Returns true
+ * Connects with a configuration without saving it, and shows the result: each step, the reachable members and the version. Returns true
  * if the cluster accepted the connection.
  */
 export async function testConnection(
@@ -47,7 +48,10 @@ export async function testConnection(
   } catch (error) {
     if (!hasCode(error, 'cancelled')) {
       log.error(`Testing the connection ${configuration.id}`, error);
-      const detail = errorSentence(withConnection(error, configuration.id), connections);
+      const failure = withConnection(error, configuration.id);
+      const detail = [...stepLines(configuration, { error: failure }), '', errorSentence(failure, connections)].join(
+        '\n',
+      );
       await showErrorMessage(l10n.t("Could not connect to '{0}'.", name), { modal: true, detail });
     }
     return false;
@@ -63,12 +67,17 @@ async function examine(
   if (!store) {
     return { isHealthy: true, lines: [] };
   }
+  if (store.isKine) {
+    return { isHealthy: true, lines: [kineSentence(shortened(configuration.name))] };
+  }
   const { collectMembers } = await loadHealth();
   const facts = await collectMembers(store, { isBrief: true, signal });
   const unreachable = facts.members.filter(({ endpoint }) => endpoint === undefined);
   const failed = failures(facts, unreachable, connections);
   const hasQuorum = facts.quorum?.isProven ?? true;
   const lines = [
+    ...stepLines(configuration, store),
+    '',
     hasQuorum
       ? undefined
       : l10n.t('No linearizable read succeeded: the cluster has no quorum, or is overloaded. Writes may fail.'),
@@ -79,8 +88,6 @@ async function examine(
     ),
     ...failed,
     l10n.t('Version: {0}', versionsOf(facts.members, version)),
-    l10n.t('TLS: {0}', describeTls(configuration)),
-    l10n.t('User: {0}', describeUser(configuration, store.isAuthenticationDisabled)),
   ];
   return {
     isHealthy: hasQuorum && failed.length === 0,
@@ -115,24 +122,4 @@ function versionsOf(members: readonly MemberFacts[], version: string): string {
   return (
     [...versions].slice(0, maxNamedMembers).map(shortened).join(', ') || version || l10n.t('not permitted to read it')
   );
-}
-
-function describeTls({ endpoints, tls }: ConnectionConfiguration): string {
-  if (usesTls(endpoints)) {
-    return tls?.caFile === undefined
-      ? l10n.t('on, the server certificate is signed by a CA that this machine trusts')
-      : l10n.t('on, {0} signed the server certificate', tls.caFile);
-  }
-  return endpoints.some(isUnencrypted)
-    ? l10n.t('off, anyone on the network path can read keys, values and passwords')
-    : l10n.t('off, the cluster is on this machine');
-}
-
-function describeUser({ username }: ConnectionConfiguration, isAuthenticationDisabled: boolean): string {
-  if (username === undefined) {
-    return l10n.t('none, the cluster does not require one');
-  }
-  return isAuthenticationDisabled
-    ? l10n.t('{0}, ignored because authentication is off in this cluster', username)
-    : username;
 }

@@ -1,7 +1,8 @@
+import type { KnownMember } from '../../capabilities/members/dashboardView';
+import { memberKey } from '../../capabilities/members/memberFacts';
 import { RecentMap } from '../../core/base/collections';
 import type { ClusterFacts, MemberFacts } from '../../core/health';
 import { SampleHistory } from '../../protocol/sampleHistory';
-import { memberKey } from './memberFacts';
 import { Sampler } from './memberSampler';
 
 const hour = 60 * 60 * 1000;
@@ -11,15 +12,6 @@ export class ClusterMemory {
   readonly history = new SampleHistory(hour);
   readonly sampler = new Sampler();
   readonly known = new KnownMembers();
-}
-
-export interface KnownMember {
-  readonly member: MemberFacts;
-  /**
-   * When it last returned a status, in milliseconds since 1970; undefined if it never did. It may have been up for longer: the
-   * dashboard only checks members while it is visible.
-   */
-  readonly checkedAt?: number;
 }
 
 /** The last known facts of each member of a cluster, for the time when none of them is reachable. */

@@ -1,12 +1,12 @@
+import { inOrderOfNames, memberKey } from '../../capabilities/members/memberFacts';
 import type { Disposable } from '../../core/base/disposable';
 import { Emitter } from '../../core/base/emitter';
 import type { ClusterFacts, MemberFacts } from '../../core/health';
 import { leaderOf } from '../../core/health/members/quorum';
 import { Poller } from '../../host/connections/poller';
-import type { SampleView } from '../../protocol/dashboard';
 import type { SampleHistory } from '../../protocol/sampleHistory';
+import type { SampleView } from '../../report/membersView';
 import { ClusterMemory, GapMemory, type KnownMembers, MeasuresMemory } from './clusterMemory';
-import { inOrderOfNames, memberKey } from './memberFacts';
 import type { Sampler } from './memberSampler';
 
 export interface ClusterWatchOptions {

@@ -1,6 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { parseThresholds } from '../../capabilities/health/thresholdSetting';
+import { type ClusterView, clusterView } from '../../capabilities/members/dashboardView';
+import { memberText, statusJson } from '../../capabilities/members/statusJson';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { EtcdscopeError, hasCode } from '../../core/base/errors';
 import type { EtcdStore } from '../../core/etcd';
@@ -15,15 +17,14 @@ import { Panel } from '../../host/panels/panel';
 import type { Services } from '../../host/services';
 import { dashboardIntervalSeconds, healthThresholds } from '../../host/settings';
 import type { StartData } from '../../protocol/contract';
-import { type DashboardView, dashboard, factLabels, type SampleView } from '../../protocol/dashboard';
+import { dashboard } from '../../protocol/dashboard';
 import { errorSentence } from '../../report/errors/errorSentences';
+import { type DashboardView, factLabels, type SampleView } from '../../report/membersView';
 import { shortened } from '../../report/messageText';
 import { textLanguage } from '../../report/numberText';
 import type { ClusterMemory } from './clusterMemory';
 import { ClusterWatch, type Sample } from './clusterWatch';
-import { type ClusterView, clusterView } from './dashboardView';
 import type { StatusDocuments } from './statusDocuments';
-import { memberText, statusJson } from './statusJson';
 
 /**
  * The deadline for checking the members, in milliseconds. With the default interval, a member that hangs is shown within
@@ -71,6 +72,7 @@ export class DashboardPanel implements Disposable {
     this.panel = this.disposables.add(
       new Panel(services, {
         name: 'dashboard',
+        connectionId,
         title: l10n.t('Members: {0}', this.connectionName),
         icon: 'dashboard',
         contract: dashboard,

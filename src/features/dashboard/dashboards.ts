@@ -5,6 +5,7 @@ import { record, text } from '../../core/base/shape';
 import { chooseConnection } from '../../host/dialogs/chooseConnection';
 import { isConnectionTarget } from '../../host/keys/keyTarget';
 import type { Services } from '../../host/services';
+import { isCluster } from '../../report/connectionConfiguration';
 import { ClusterMemory } from './clusterMemory';
 import { DashboardPanel } from './dashboardPanel';
 import { StatusDocuments } from './statusDocuments';
@@ -29,6 +30,10 @@ export class Dashboards implements Disposable {
     const connectionId = await this.connectionOf(target);
     if (connectionId === undefined) {
       return;
+    }
+    const state = this.services.connections.find(connectionId)?.state;
+    if (state?.kind === 'connected') {
+      state.store?.requireEtcd();
     }
     const existing = this.panels.get(connectionId);
     if (existing) {
@@ -100,7 +105,7 @@ export class Dashboards implements Disposable {
     }
     const connection = await chooseConnection(this.services, undefined, {
       title: l10n.t('Show Member Dashboard'),
-      applies: ({ configuration }) => configuration.snapshot === undefined,
+      applies: isCluster,
       none: l10n.t('There is no connection to a cluster. Add one first.'),
     });
     return connection?.configuration.id;

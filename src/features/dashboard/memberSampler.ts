@@ -1,3 +1,4 @@
+import { memberKey, memberName } from '../../capabilities/members/memberFacts';
 import {
   type ClusterFacts,
   difference,
@@ -7,8 +8,7 @@ import {
   quantile,
 } from '../../core/health';
 import { spaceOf } from '../../core/health/members/memberSpace';
-import { maxMembers, type SampleValues, type SampleView } from '../../protocol/dashboard';
-import { memberKey, memberName } from './memberFacts';
+import { maxMembers, type SampleValues, type SampleView } from '../../report/membersView';
 
 /**
  * Milliseconds over which latencies and rates are measured. The time between two readings is too short for a 99th percentile: an

@@ -1,10 +1,13 @@
 import * as vscode from 'vscode';
+import type { ObjectForm } from '../../capabilities/values/documentFormat';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import type { KeyValue } from '../../core/base/keyValue';
 import { keyScheme, settings } from '../../host/ids';
+import type { DocumentOptions } from '../../host/keys/keyUri';
 import type { Services } from '../../host/services';
-import type { ObjectForm } from '../../host/values/documentFormat';
+import type { Blame } from './blame/createBlame';
 import { DocumentStates } from './documentStates';
+import { assistEditing } from './editing/assistEditing';
 import { KeyFileSystem } from './fileSystem/keyFileSystem';
 import { PairedReads } from './fileSystem/pairedReads';
 import { explainChat } from './marks/chatNotice';
@@ -16,7 +19,7 @@ import { followMessageTypes } from './marks/followMessageTypes';
 import { showLeaseStatus } from './marks/leaseStatus';
 import { markProtection } from './marks/protectionMarks';
 import { OnceNotice } from './onceNotice';
-import { onDidCloseEditors, openDocuments, trackDocumentStates } from './openDocuments';
+import { followDocuments, onDidCloseEditors, openDocuments, trackDocumentStates } from './openDocuments';
 import { setDocumentLanguages } from './opening/documentLanguage';
 import { loadDocument, renderKey } from './opening/loadDocument';
 import { ObjectForms } from './opening/objectForms';
@@ -38,6 +41,7 @@ export interface Documents extends Disposable {
   readonly fileSystem: KeyFileSystem;
   readonly forms: ObjectForms;
   readonly editing: EditingParts;
+  readonly blame: () => Promise<Blame>;
 }
 
 /** @param changes Notifies VS Code of changed files. */
@@ -62,8 +66,8 @@ export function createDocuments(
     saver ??= import('./saving/createSaver').then(({ createSaver }) => createSaver(services, memory));
     return saver;
   };
-  const render = (connectionId: string, keyValue: KeyValue, form: ObjectForm) =>
-    renderKey(connectionId, keyValue, form, services);
+  const render = (connectionId: string, keyValue: KeyValue, form: ObjectForm, options?: DocumentOptions) =>
+    renderKey(connectionId, keyValue, form, services, options);
   const fileSystem = disposables.add(
     new KeyFileSystem(services, {
       bases,
@@ -112,6 +116,7 @@ export function createDocuments(
     explainChat(new OnceNotice(memory, 'knowsChat'), error => log.error('Turning off the context of the chat', error)),
   );
   disposables.add(showStoredProblems(bases, error => log.error('Comparing an object with its key', error)));
+  disposables.add(assistEditing(services, bases));
   disposables.add(checkEdits({ atRest, connections, log, bases, problems }));
   disposables.add(
     vscode.languages.registerDocumentSymbolProvider(
@@ -132,8 +137,15 @@ export function createDocuments(
       },
     ),
   );
-  const editing = { bases, fileSystem, notice, permissions };
-  return { fileSystem, forms, editing, dispose: () => disposables.dispose() };
+  let loadedBlame: Promise<Blame> | undefined;
+  const blame = () => {
+    loadedBlame ??= import('./blame/createBlame').then(part => disposables.add(part.createBlame(services, bases)));
+    return loadedBlame;
+  };
+  // After the first text is there, so that opening it takes no longer.
+  disposables.add(followDocuments(bases, () => void blame().catch(error => log.error('Loading blame', error))));
+  const editing = { bases, fileSystem, notice, entryNotice: new OnceNotice(memory, 'knowsEntries'), permissions };
+  return { fileSystem, forms, editing, blame, dispose: () => disposables.dispose() };
 }
 
 /** Reloads documents without unsaved changes when a setting that affects their text changes. */

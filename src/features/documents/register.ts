@@ -2,10 +2,9 @@ import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { registerCommand } from '../../host/commandRegistry';
 import { type CommandId, commands, keyScheme, rawBytesScheme } from '../../host/ids';
-import { restorePanels } from '../../host/panels/restorePanels';
+import { registerTabs } from '../../host/panels/registerTabs';
 import type { DocumentServices, Documents } from './createDocuments';
 import { LazyFileSystem } from './fileSystem/lazyFileSystem';
-import type { SecretPanels } from './secrets/secretPanels';
 
 /** Registers the file system and the commands for key documents. Everything else loads with the first document. */
 export function register(services: DocumentServices): Disposable {
@@ -37,19 +36,20 @@ export function register(services: DocumentServices): Disposable {
     await openAs({ services, forms, fileSystem }, target);
   });
   add(commands.openAsFolder, async row => (await import('./opening/openAsFolder')).openAsFolder(services, row));
-  let secretPanels: Promise<SecretPanels> | undefined;
-  const loadSecretPanels = () => {
-    secretPanels ??= import('./secrets/secretPanels').then(part => disposables.add(new part.SecretPanels(services)));
-    return secretPanels;
-  };
-  add(commands.showDecodedData, async target => (await loadSecretPanels()).show(target));
+  const createPanels = async () => new (await import('./secrets/secretPanels')).SecretPanels(services);
   disposables.add(
-    restorePanels(services, 'secretData', async (tab, kept) => (await loadSecretPanels()).restore(tab, kept)),
+    registerTabs(services, 'secretData', createPanels, { showDecodedData: (panels, target) => panels.show(target) }),
   );
   add(commands.editDecryptedValue, async uri => {
     const [{ editDecryptedValue }, { editing }] = await Promise.all([import('./saving/backupNotice'), load()]);
     await editDecryptedValue(editing, uri);
   });
+  add(commands.editEntry, async (target, name) =>
+    (await import('./secrets/editEntry')).editEntry(services, (await load()).editing, target, name),
+  );
+  for (const name of ['showBlame', 'compareField', 'restoreField'] as const) {
+    add(commands[name], async (...given) => (await (await load()).blame())[name](given));
+  }
   for (const [command, hide] of [
     [commands.showManagedFields, false],
     [commands.hideManagedFields, true],

@@ -1,31 +1,51 @@
 import * as l10n from '@vscode/l10n';
-import type * as vscode from 'vscode';
-import type { AuditRequest } from '../../capabilities/encryptionAudit/auditRun';
+import * as vscode from 'vscode';
+import { auditFormats } from '../../capabilities/encryptionAudit/auditCapability';
+import { type AuditedCluster, auditDocument, figuresOf } from '../../capabilities/encryptionAudit/auditDocument';
+import { type AuditRequest, AuditRun, type AuditState } from '../../capabilities/encryptionAudit/auditRun';
+import type { AuditAction } from '../../capabilities/encryptionAudit/auditTabView';
 import type { KeptVerdict } from '../../capabilities/encryptionAudit/keptVerdict';
-import { type Disposable, DisposableStore } from '../../core/base/disposable';
+import type { Disposable } from '../../core/base/disposable';
 import { isRecord } from '../../core/base/isRecord';
 import { secretsPrefixes } from '../../core/encryption/audit/storedResources';
 import type { ClusterStatus } from '../../host/connections/clusterStatus';
 import { chooseConnection } from '../../host/dialogs/chooseConnection';
+import { saveResult } from '../../host/dialogs/saveReport';
+import { commands } from '../../host/ids';
 import { isConnectionTarget } from '../../host/keys/keyTarget';
+import { ReportTabs } from '../../host/panels/reportTabs';
 import type { Services } from '../../host/services';
-import { AuditPanel, type Judgement, type RestoredAudit } from './auditPanel';
-import { auditStatus } from './auditStatus';
-import { chooseConfiguration } from './chooseConfiguration';
+import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+import { auditStatus, auditSubject } from './auditStatus';
+import { auditInputs, chooseConfiguration } from './chooseConfiguration';
 import { chooseResources } from './chooseResources';
-import { auditOf } from './keptAudit';
+import { auditOf, keptAudit } from './keptAudit';
+import { auditedCluster, type TabAudit, viewOfAudit } from './tabAudit';
 import type { VerdictMemory } from './verdictMemory';
 
 /** The audits of this window, one tab per connection. */
 export class Audits implements Disposable {
-  private readonly disposables = new DisposableStore();
-  private readonly panels = new Map<string, AuditPanel>();
+  private readonly tabs: ReportTabs<TabAudit>;
 
   constructor(
     private readonly services: Services,
     private readonly status: ClusterStatus,
     private readonly verdicts: VerdictMemory | undefined,
-  ) {}
+  ) {
+    this.tabs = new ReportTabs<TabAudit>(services, 'encryptionAudit', {
+      icon: 'shield',
+      tabTitle: name => l10n.t('Encryption: {0}', name),
+      view: tab => viewOfAudit(services, tab),
+      rows: (query, { run }) => run?.rows.page(query),
+      act: (action, { content }, _change, row) => this.act(action as AuditAction, content, row),
+      keep: ({ request }) => keptAudit(request),
+      restore: (connectionId, kept) => {
+        const request = auditOf(kept);
+        return request ? { request, previous: this.lastVerdict(connectionId) } : false;
+      },
+      closed: ({ content }) => content.run?.stop(),
+    });
+  }
 
   /** Asks for the scope of an audit, and runs it in a separate tab. */
   async audit(target: unknown): Promise<void> {
@@ -41,61 +61,98 @@ export class Audits implements Disposable {
     const request =
       chosen &&
       (await chooseConfiguration(this.services, { ...chosen, ...(offered && { configurationFile: offered }) }));
-    if (request) {
-      // Not awaited: the command is complete, and the panel shows the progress.
-      void this.open(request).start(request);
-    }
+    this.start(request);
   }
 
   /** Shows the tab of a connection's last audit. If the tab was closed, starts a new audit. */
   async show(target: unknown): Promise<void> {
-    const panel = isConnectionTarget(target) ? this.panels.get(target.connectionId) : undefined;
-    if (panel) {
-      panel.reveal();
-    } else {
+    if (!isConnectionTarget(target) || !this.tabs.reveal(target.connectionId)) {
       await this.audit(target);
+    }
+  }
+
+  /** Shows the result of an earlier window in the status bar. */
+  showKept(connection: ConnectionConfiguration): void {
+    const kept = this.verdicts?.get(connection);
+    if (kept && !this.status.has(connection.id, auditSubject())) {
+      this.status.set(connection.id, auditStatus(connection.id, kept));
+      if (kept.plaintextSecrets !== undefined) {
+        this.services.plaintextSecrets.set(connection.id, kept.plaintextSecrets);
+      }
     }
   }
 
   /** Restores a tab of an earlier window, without running the audit again. Returns false if its connection no longer exists. */
   restore(tab: vscode.WebviewPanel, kept: unknown): boolean {
-    const request = auditOf(kept);
-    const configuration = request && this.services.connections.find(request.connectionId)?.configuration;
-    if (!configuration) {
-      return false;
-    }
-    const existing = this.panels.get(request.connectionId);
-    if (existing) {
-      tab.dispose();
-      existing.reveal();
-    } else {
-      this.create(request, { tab, verdict: this.verdicts?.get(configuration) });
-    }
-    return true;
+    return this.tabs.restore(tab, kept);
   }
 
   dispose(): void {
-    this.disposables.dispose();
+    this.tabs.dispose();
   }
 
-  private open(request: AuditRequest): AuditPanel {
-    const existing = this.panels.get(request.connectionId);
-    existing?.reveal();
-    return existing ?? this.create(request);
-  }
-
-  private create(request: AuditRequest, restored?: RestoredAudit): AuditPanel {
-    const { connectionId } = request;
-    const panel = this.disposables.add(
-      new AuditPanel(this.services, request, restored, () => this.lastVerdict(connectionId)),
-    );
-    this.panels.set(connectionId, panel);
-    panel.onDidJudge(verdict => this.judged(connectionId, verdict));
-    panel.onDidDispose(() => {
-      this.panels.delete(connectionId);
-      this.disposables.delete(panel);
+  /** Stops the current audit of the connection and starts a new one, whose progress the tab shows. Does nothing without a request. */
+  private start(request: AuditRequest | undefined): void {
+    const { services, tabs } = this;
+    const configuration = request && services.connections.find(request.connectionId)?.configuration;
+    if (!configuration) {
+      return;
+    }
+    const { id } = configuration;
+    const run = new AuditRun(signal => auditInputs(services, request, signal));
+    const audit = { request, run, previous: this.lastVerdict(id) };
+    run.onDidChange(state => {
+      if (tabs.contentOf(id) !== audit) {
+        return;
+      }
+      tabs.update(id);
+      if (state.phase === 'failed') {
+        services.log.error(`Auditing ${id}`, state.error);
+      } else if (state.phase === 'done') {
+        this.judged(audit, state);
+      }
     });
-    return panel;
+    tabs.contentOf(id)?.run?.stop();
+    tabs.show(configuration, audit);
+    void run.run(request);
+  }
+
+  private async act(action: AuditAction, audit: TabAudit, row: number | undefined): Promise<unknown> {
+    const { services } = this;
+    const { request, run } = audit;
+    const { connectionId } = request;
+    switch (action) {
+      case 'stop':
+        return run?.stop();
+      case 'again':
+        // A restored tab does not know the configuration that was used.
+        return this.start(run ? request : await chooseConfiguration(services, request));
+      case 'chooseResources':
+        return this.start(await chooseResources(services, request));
+      case 'chooseConfiguration':
+        return this.start(await chooseConfiguration(services, request));
+      case 'decryptAll':
+        return this.start({ ...request, decryptsAll: true });
+      case 'auditFiles':
+        return this.start({ ...request, includesFiles: true });
+      case 'includeLog':
+        return this.start(await withLog(request));
+      case 'createConfiguration':
+        return vscode.commands.executeCommand(commands.createEncryptionConfiguration);
+      case 'openKey':
+      case 'showRawBytes': {
+        const key = run?.rows.row(row ?? -1)?.key;
+        return key && vscode.commands.executeCommand(commands[action], { connectionId, key });
+      }
+      case 'export': {
+        const result = auditedCluster(services, audit);
+        const state = services.connections.find(connectionId)?.state;
+        // The report can be exported while no member answers.
+        const status = state?.kind === 'connected' ? await state.store?.status().catch(() => undefined) : undefined;
+        const clusterId = status?.header.clusterId.toString(16);
+        return result && exportAudit({ ...result, record: { ...result.record, clusterId } });
+      }
+    }
   }
 
   private lastVerdict(connectionId: string): KeptVerdict | undefined {
@@ -104,9 +161,15 @@ export class Audits implements Disposable {
   }
 
   private judged(
-    connectionId: string,
-    { level, sentence, summary, figures, configurationDigest, plaintextSecrets: found }: Judgement,
+    audit: TabAudit,
+    { report, configurationDigest, plaintextSecrets: found }: Extract<AuditState, { phase: 'done' }>,
   ): void {
+    const { connectionId } = audit.request;
+    const { verdict } = auditedCluster(this.services, audit)?.view ?? {};
+    if (!verdict) {
+      return;
+    }
+    const { level, sentence, summary } = verdict;
     const { plaintextSecrets } = this.services;
     // An audit of other resources does not change what is known about the Secrets.
     const kept = {
@@ -114,7 +177,7 @@ export class Audits implements Disposable {
       sentence,
       summary,
       at: Date.now(),
-      ...(figures && { figures }),
+      figures: figuresOf(report),
       configurationDigest,
       plaintextSecrets: found ?? plaintextSecrets.get(connectionId),
     };
@@ -124,9 +187,35 @@ export class Audits implements Disposable {
     this.status.set(connectionId, auditStatus(connectionId, kept));
     const configuration = this.services.connections.find(connectionId)?.configuration;
     if (configuration) {
+      // A good result for other resources says nothing about the Secrets.
+      if (found !== undefined || level !== 'good') {
+        this.status.keep(configuration, 'encryption', kept);
+      }
       this.verdicts
         ?.keep(configuration, kept)
         .catch((error: unknown) => this.services.log.error('Keeping the verdict of an audit', error));
     }
   }
+}
+
+/** Asks for a format and a file, writes the report and opens it. Returns true if it was written. */
+export function exportAudit(audit: AuditedCluster): Promise<boolean> {
+  const placeHolder = l10n.t('Choose a format: none of them contains secret values');
+  return saveResult(
+    { title: l10n.t('Export the Audit'), name: 'encryption-audit', placeHolder },
+    // An audit of the tab can lack a policy, and so the outcome that the capability reports.
+    { report: auditDocument, formats: auditFormats },
+    audit,
+  );
+}
+
+async function withLog(request: AuditRequest): Promise<AuditRequest | undefined> {
+  const [folder] =
+    (await vscode.window.showOpenDialog({
+      title: l10n.t('Choose a copy of the folder member/wal'),
+      openLabel: l10n.t('Choose'),
+      canSelectFolders: true,
+      canSelectFiles: false,
+    })) ?? [];
+  return folder && { ...request, logFolder: folder.fsPath };
 }

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { readConfiguration } from '../../capabilities/atRest/readConfiguration';
 import type { AuditInputs, AuditRequest } from '../../capabilities/encryptionAudit/auditRun';
 import { type KeyspaceReader, readerAtRevision } from '../../core/keyspace/keyspaceReader';
 import { askConfigurationFile } from '../../host/atRest/askConfigurationFile';
-import { readConfiguration } from '../../host/atRest/readConfiguration';
 import type { Connections } from '../../host/connections/connection';
 import type { Services } from '../../host/services';
 import { memberAddresses } from './memberAddresses';
@@ -36,7 +36,7 @@ export async function chooseConfiguration(
 export async function auditedReader(connections: Connections, connectionId: string): Promise<KeyspaceReader> {
   const reader = await connections.reader(connectionId);
   const connection = connections.find(connectionId);
-  const revision = connection?.configuration.snapshot && connection.browsedRevision;
+  const revision = connection?.configuration.file && connection.browsedRevision;
   return revision === undefined ? reader : readerAtRevision(reader, revision);
 }
 

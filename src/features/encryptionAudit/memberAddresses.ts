@@ -11,7 +11,7 @@ export async function memberAddresses(
   signal: AbortSignal,
 ): Promise<readonly string[]> {
   const state = connections.find(connectionId)?.state;
-  if (state?.kind !== 'connected' || state.store === undefined) {
+  if (state?.kind !== 'connected' || state.store === undefined || state.store.isKine) {
     return [];
   }
   const { collectMembers } = await loadHealth();

@@ -1,11 +1,9 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { registerCommand } from '../../host/commandRegistry';
-import { type CommandId, commands, memoryKeys, rawBytesScheme } from '../../host/ids';
-import { restorePanels } from '../../host/panels/restorePanels';
+import { commands, memoryKeys, rawBytesScheme } from '../../host/ids';
+import { registerTabs } from '../../host/panels/registerTabs';
 import type { Services } from '../../host/services';
-import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
-import type { Audits } from './audits';
 import type { RawBytes } from './rawBytes';
 import type { Memory } from './verdictMemory';
 
@@ -15,29 +13,29 @@ import type { Memory } from './verdictMemory';
  */
 export function register(services: Services & { readonly memory?: Memory }): Disposable {
   const disposables = new DisposableStore();
-  let auditing: Promise<Auditing> | undefined;
-  const loadAuditing = () => {
-    auditing ??= createAuditing(services, disposables);
-    return auditing;
+  const create = async () => {
+    const [{ Audits }, { VerdictMemory }, status] = await Promise.all([
+      import('./audits'),
+      import('./verdictMemory'),
+      services.clusterStatus(),
+    ]);
+    return new Audits(services, status, services.memory && new VerdictMemory(services.memory));
   };
-  const loadAudits = async () => (await loadAuditing()).audits;
+  const { load } = disposables.add(
+    registerTabs(services, 'encryptionAudit', create, {
+      auditEncryption: (audits, target) => audits.audit(target),
+      showEncryptionAudit: (audits, target) => audits.show(target),
+    }),
+  );
   disposables.add(
     services.connections.onDidChangeState(({ configuration, state }) => {
       if (state.kind === 'connected' && services.memory?.get(memoryKeys.encryptionVerdicts) !== undefined) {
-        loadAuditing().then(
-          ({ showKept }) => showKept(configuration),
+        load().then(
+          audits => audits.showKept(configuration),
           error => services.log.error('Showing the verdict of an earlier audit', error),
         );
       }
     }),
-  );
-  const add = (id: CommandId, handler: (target: unknown) => unknown) =>
-    disposables.add(registerCommand(services, id, handler));
-
-  add(commands.auditEncryption, async target => (await loadAudits()).audit(target));
-  add(commands.showEncryptionAudit, async target => (await loadAudits()).show(target));
-  disposables.add(
-    restorePanels(services, 'encryptionAudit', async (tab, kept) => (await loadAudits()).restore(tab, kept)),
   );
 
   const rawBytesChanges = disposables.add(new vscode.EventEmitter<vscode.Uri>());
@@ -54,38 +52,8 @@ export function register(services: Services & { readonly memory?: Memory }): Dis
       provideTextDocumentContent: async (uri, token) => (await loadRawBytes()).provide(uri, token),
     }),
   );
-  add(commands.showRawBytes, async target => (await loadRawBytes()).show(target));
+  disposables.add(
+    registerCommand(services, commands.showRawBytes, async target => (await loadRawBytes()).show(target)),
+  );
   return disposables;
-}
-
-interface Auditing {
-  readonly audits: Audits;
-  /** Shows the result of an earlier window in the status bar. */
-  showKept(connection: ConnectionConfiguration): void;
-}
-
-async function createAuditing(
-  services: Services & { readonly memory?: Memory },
-  disposables: DisposableStore,
-): Promise<Auditing> {
-  const [{ Audits }, { auditStatus, auditSubject }, { VerdictMemory }, status] = await Promise.all([
-    import('./audits'),
-    import('./auditStatus'),
-    import('./verdictMemory'),
-    services.clusterStatus(),
-  ]);
-  const verdicts = services.memory && new VerdictMemory(services.memory);
-  const audits = disposables.add(new Audits(services, status, verdicts));
-  return {
-    audits,
-    showKept: connection => {
-      const kept = verdicts?.get(connection);
-      if (kept && !status.has(connection.id, auditSubject())) {
-        status.set(connection.id, auditStatus(connection.id, kept));
-        if (kept.plaintextSecrets !== undefined) {
-          services.plaintextSecrets.set(connection.id, kept.plaintextSecrets);
-        }
-      }
-    },
-  };
 }

@@ -3,7 +3,7 @@ import type { AuditInputs } from '../../capabilities/encryptionAudit/auditRun';
 import { loadOperations, loadSnapshot } from '../../core/lazy';
 import type { Connections } from '../../host/connections/connection';
 import { liveStore } from '../../host/connections/liveStore';
-import { temporaryFolder } from '../../host/connections/snapshot/temporaryFolder';
+import { temporaryFolder } from '../../sources/files/temporaryFolder';
 
 /**
  * Saves a snapshot of a live cluster in a temporary folder, and opens it. `close` deletes it.

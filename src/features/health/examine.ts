@@ -9,6 +9,8 @@ import { liveStore } from '../../host/connections/liveStore';
 export interface ExamineOptions {
   readonly changes: ThresholdChanges;
   readonly signal: AbortSignal;
+  /** See `CollectFactsOptions`. */
+  readonly isLight?: boolean;
   /** The outcome of the last check of the connection. */
   readonly previous: HealthOutcome | undefined;
 }
@@ -21,7 +23,7 @@ export interface ExamineOptions {
 export async function examine(
   connections: Connections,
   connectionId: string,
-  { changes, signal, previous }: ExamineOptions,
+  { changes, signal, isLight = false, previous }: ExamineOptions,
 ): Promise<HealthOutcome> {
   const storedKubernetes = previous && storesKubernetes(previous);
   const known = storedKubernetes === undefined ? {} : { storedKubernetes };
@@ -39,5 +41,8 @@ export async function examine(
   if (!configuration) {
     throw new EtcdscopeError('connection.closed', { connectionId });
   }
-  return { ...(await healthCapability.run({ configuration, store }, { thresholds: changes }, { signal })), ...known };
+  return {
+    ...(await healthCapability.run({ configuration, store }, { thresholds: changes, isLight }, { signal })),
+    ...known,
+  };
 }

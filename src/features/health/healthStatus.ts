@@ -62,7 +62,7 @@ export function unopenedStatus(
 }
 
 function reportCommand(connectionId: string): ClusterVerdict['command'] {
-  return { command: commands.showHealthReport, title: l10n.t('Show Health Report'), arguments: [{ connectionId }] };
+  return { command: commands.showOverview, title: l10n.t('Open Overview'), arguments: [{ connectionId }] };
 }
 
 function summaryOf(verdict: CheckStatus, problems: number): string {

@@ -60,7 +60,7 @@ function thresholdProblemSentence({ path, kind }: ThresholdProblem): string {
 }
 
 /**
- * Shows new problems from a background check in a notification that opens the report. Does not wait for the user's answer.
+ * Shows new problems from a background check in a notification that opens the Overview. Does not wait for the user's answer.
  * @param problems The checks that found them. If empty, no notification is shown.
  */
 export function notifyProblems(outcome: HealthOutcome, problems: ReadonlySet<CheckId>, wording: Wording): void {
@@ -78,9 +78,9 @@ async function notify(outcome: HealthOutcome, problems: ReadonlySet<CheckId>, wo
   const verdict = isCritical ? 'critical' : 'warning';
   const word = isCritical || grave.length > 0 ? `${verdictWord(verdict)}. ` : '';
   const message = `${shortened(name)}: ${word}${shortened(reason)}`;
-  const showReport = l10n.t('Show the Report');
+  const showReport = l10n.t('Open Overview');
   const show = isCritical ? showErrorMessage : showWarningMessage;
   if ((await show(message, showReport)) === showReport) {
-    await vscode.commands.executeCommand(commands.showHealthReport, { connectionId });
+    await vscode.commands.executeCommand(commands.showOverview, { connectionId });
   }
 }

@@ -1,34 +1,35 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
-import { registerCommand } from '../../host/commandRegistry';
-import { type CommandId, commands, settings } from '../../host/ids';
-import { restorePanels } from '../../host/panels/restorePanels';
+import { settings } from '../../host/ids';
+import { registerTabs } from '../../host/panels/registerTabs';
 import type { Services } from '../../host/services';
 import { healthIntervalMinutes } from '../../host/settings';
-import type { Health } from './health';
 
-/** Registers the health check of a cluster: a report, a summary, a status, and an optional interval. */
+/** Registers the Overview of a cluster, and the health check behind it with its optional interval. */
 export function register(services: Services): Disposable {
   const disposables = new DisposableStore();
-  let health: Promise<Health> | undefined;
-  const load = () => {
-    health ??= Promise.all([import('./health'), services.clusterStatus()]).then(([part, status]) =>
-      disposables.add(new part.Health(services, status)),
-    );
-    return health;
+  let isLoaded = false;
+  const create = async () => {
+    isLoaded = true;
+    const [{ Overviews }, status, writes] = await Promise.all([
+      import('./overviews'),
+      services.clusterStatus(),
+      services.recentWrites(),
+    ]);
+    return new Overviews(services, status, writes);
   };
-  const add = (id: CommandId, handler: (health: Health, target: unknown) => unknown) =>
-    disposables.add(registerCommand(services, id, async target => handler(await load(), target)));
-
-  add(commands.runHealthCheck, (loaded, target) => loaded.run(target));
-  add(commands.showHealthReport, (loaded, target) => loaded.show(target));
-  add(commands.copyHealthSummary, (loaded, target) => loaded.copySummary(target));
-  add(commands.exportHealthReport, (loaded, target) => loaded.export(target));
-  disposables.add(restorePanels(services, 'health', async (tab, kept) => (await load()).restore(tab, kept)));
+  const { load } = disposables.add(
+    registerTabs(services, 'health', create, {
+      showOverview: (overviews, target) => overviews.show(target),
+      showAllClusters: overviews => overviews.showAll(),
+      runHealthCheck: (overviews, target) => overviews.check(target),
+      exportHealthReport: (overviews, target) => overviews.export(target),
+    }),
+  );
   const follow = async () => {
     const minutes = healthIntervalMinutes();
-    if (health !== undefined || minutes > 0) {
-      (await load()).repeatEvery(minutes);
+    if (isLoaded || minutes > 0) {
+      (await load()).health.repeatEvery(minutes);
     }
   };
   const followInBackground = () => {

@@ -1,20 +1,31 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import {
+  changedFields,
+  isRevisionRow,
+  type RevisionRow,
+  type SourcedRevision,
+} from '../../capabilities/history/revisionRow';
 import { readPast } from '../../core/keyspace/readKey';
+import { loadBlame, loadKubernetesThread } from '../../core/lazy';
+import { shownKeyspace } from '../../host/connections/shownKeyspace';
 import { chooseConnection, pickConnection } from '../../host/dialogs/chooseConnection';
 import { showInformationMessage, showInputBox } from '../../host/dialogs/dialogs';
 import { commands } from '../../host/ids';
 import { askRevision } from '../../host/keys/askRevision';
 import { givenTarget } from '../../host/keys/commandTarget';
 import { titleOfDocument } from '../../host/keys/documentTitle';
-import { keyFromInput, lastSegment, prefixProblem } from '../../host/keys/keyInput';
 import type { KeyTarget } from '../../host/keys/keyTarget';
 import { uriFromKey } from '../../host/keys/keyUri';
+import { isObjectSearch, type SearchTarget } from '../../host/keys/objectSearch';
 import type { Services } from '../../host/services';
+import { keyFromInput, lastSegment, prefixProblem } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
 import { numberText } from '../../report/numberText';
 import type { HistoryView } from './historyView';
-import { isRevisionRow, type RevisionRow, type SourcedRevision } from './revisionRow';
+
+/** In bytes. Parsing a larger value would delay its diff. */
+const maxSearched = 64 * 1024;
 
 /** Shows the keyspace at an earlier revision in the tree: that of a row in the history, or one that the user enters. */
 export async function browseAtRevision(services: Services, target: unknown): Promise<void> {
@@ -61,10 +72,19 @@ async function askForKey(services: Services): Promise<KeyTarget | undefined> {
     connection &&
     (await showInputBox({
       title: `${title}: ${shortened(connection.configuration.name)}`,
-      prompt: l10n.t('The full key. Deleted keys have a history too.'),
+      prompt: l10n.t('The full key, even if it was deleted, or an existing object as for kubectl: deploy/web -n shop.'),
       validateInput: text => prefixProblem(text),
     }));
-  return connection && typed ? { connectionId: connection.configuration.id, key: keyFromInput(typed) } : undefined;
+  if (!connection || !typed) {
+    return undefined;
+  }
+  const connectionId = connection.configuration.id;
+  if (await isObjectSearch((await shownKeyspace(services.connections, connectionId)).reader, typed)) {
+    const search: SearchTarget = { connectionId, query: typed, showsHistory: true };
+    await vscode.commands.executeCommand(commands.searchKeys, search);
+    return undefined;
+  }
+  return { connectionId, key: keyFromInput(typed) };
 }
 
 /**
@@ -123,8 +143,23 @@ export async function compareWithPrevious(services: Services, view: HistoryView,
       uriAt(row, previous),
       uriAt(row, written),
       titleOf(row, `${numberText(previous.modRevision)} ↔ ${numberText(written.modRevision)}`),
+      // The diff reports it if the value cannot be read.
+      await placeOfChange(row).catch(() => undefined),
     );
   }
+}
+
+/** Returns the position of the first field that a row names. The first line that differs is usually only `generation`. */
+async function placeOfChange(row: RevisionRow): Promise<vscode.Range | undefined> {
+  const [field] = changedFields(row);
+  if (!field || field.what === 'removed' || (row.details?.size ?? 0) > maxSearched) {
+    return undefined;
+  }
+  const [{ lineOfChange }, { readNodesInThread }] = await Promise.all([loadBlame(), loadKubernetesThread()]);
+  const text = (await vscode.workspace.openTextDocument(uriAt(row, row.written))).getText();
+  const root = await readNodesInThread(text, text.startsWith('{') ? 'json' : 'yaml');
+  const line = root && lineOfChange(text, root, field);
+  return line === undefined ? undefined : new vscode.Range(line, 0, line, 0);
 }
 
 /** Opens a diff of a revision and the current value. The current value can be edited if the key can. */
@@ -137,8 +172,9 @@ export async function compareWithCurrent(services: Services, view: HistoryView, 
   }
 }
 
-async function compare(before: vscode.Uri, after: vscode.Uri, title: string): Promise<void> {
-  await vscode.commands.executeCommand('vscode.diff', before, after, title, { preview: true, preserveFocus: true });
+async function compare(before: vscode.Uri, after: vscode.Uri, title: string, selection?: vscode.Range): Promise<void> {
+  const options = { preview: true, preserveFocus: true, ...(selection && { selection }) };
+  await vscode.commands.executeCommand('vscode.diff', before, after, title, options);
 }
 
 function uriAt({ key }: RevisionRow, { connectionId, readRevision }: SourcedRevision): vscode.Uri {

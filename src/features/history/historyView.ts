@@ -1,5 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { readTimes } from '../../capabilities/history/readTimes';
+import { readRevisionDetails } from '../../capabilities/history/revisionDetails';
+import { type RevisionRow, revisionRows } from '../../capabilities/history/revisionRow';
+import { errorAbout } from '../../capabilities/keys/errorAbout';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { hasCode } from '../../core/base/errors';
 import type { KeyHistory } from '../../core/keyspace/history/liveHistory';
@@ -10,18 +14,14 @@ import { setContext } from '../../host/commandRegistry';
 import { readableReader } from '../../host/connections/shownKeyspace';
 import { withCancellableProgress } from '../../host/dialogs/progress';
 import { contextKeys, views } from '../../host/ids';
-import { errorAbout } from '../../host/keys/errorAbout';
-import { lastSegment } from '../../host/keys/keyInput';
 import type { KeyTarget } from '../../host/keys/keyTarget';
 import type { Services } from '../../host/services';
 import { loadDescribeChange } from '../../host/values/messageTypes';
+import { lastSegment } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
 import { HistoryFollower } from './historyFollower';
 import { joinedHistory } from './joinedHistory';
-import { readTimes } from './readTimes';
-import { readRevisionDetails } from './revisionDetails';
 import { revisionItem } from './revisionItem';
-import { type RevisionRow, revisionRows } from './revisionRow';
 
 /** The view below the keyspace that lists the revisions of a single key, newest first. Showing a different key replaces them. */
 export class HistoryView implements Disposable, vscode.TreeDataProvider<RevisionRow> {

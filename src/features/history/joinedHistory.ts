@@ -1,9 +1,9 @@
+import type { SourcedRevision } from '../../capabilities/history/revisionRow';
+import { areSameClusters } from '../../capabilities/sameCluster';
 import type { CallOptions } from '../../core/base/keyValue';
 import { hasHistory, type KeyHistory, liveHistory } from '../../core/keyspace/history/liveHistory';
-import { areSameClusters } from '../../host/connections/sameCluster';
 import type { KeyTarget } from '../../host/keys/keyTarget';
 import type { Services } from '../../host/services';
-import type { SourcedRevision } from './revisionRow';
 
 export interface JoinedHistory extends KeyHistory {
   readonly revisions: readonly SourcedRevision[];

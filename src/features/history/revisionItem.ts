@@ -1,33 +1,43 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { timeSpanText } from '../../capabilities/history/historyStart';
+import { isStatusRow, type RevisionRow, recordedTime } from '../../capabilities/history/revisionRow';
 import { leaseText } from '../../core/base/keyValue';
 import type { KeyRevision } from '../../core/keyspace/history/liveHistory';
-import type { FieldManager, WriteOrigin } from '../../core/kubernetes/changes';
+import type { TimeSpan } from '../../core/keyspace/history/revisionClock';
+import type { FieldManager, ValueChange, WriteOrigin } from '../../core/kubernetes/changes';
 import { commands } from '../../host/ids';
-import { shortTimeSpan, timeSpanText } from '../../host/keys/historyStart';
-import { changeWords } from '../../report/changeWords';
+import { changeWords, withPathEnds } from '../../report/changeWords';
 import { nameText, shortened } from '../../report/messageText';
 import { numberText, textLanguage } from '../../report/numberText';
 import { quantityText } from '../../report/quantityText';
-import type { RevisionRow } from './revisionRow';
 
 /**
- * Returns the row of a revision: when it was written, what it changed, and who wrote it. Clicking it shows the change. Kubernetes objects
- * record a time, which then is the label. The time of other rows is known if the extension was connected.
+ * Returns the row of a revision: what it changed, then when and by whom. Clicking it shows the change. Kubernetes objects record a time.
+ * That of other rows is known if the extension was connected.
  * @param source The name of the file that has the revision; undefined if it is from the connection of the key.
  */
 export function revisionItem(row: RevisionRow, source?: string): vscode.TreeItem {
   const { written, previous, details } = row;
   const { modRevision, type } = written;
   const revision = l10n.t('Revision {0}', numberText(modRevision));
-  const time = details?.origin?.kind === 'writer' ? details.origin.time : undefined;
-  const item = new vscode.TreeItem(time === undefined ? revision : timeText(time));
-  const notes = [...notesOf(row), ...sourceNotes(row.written, source)];
+  const time = recordedTime(row);
   const seen = time === undefined ? row.time : undefined;
+  const when = time === undefined ? seen && estimateText(seen) : timeText(time);
+  const what = changeOf(row, details?.change);
+  const notes = [...writerNotes(row), ...sourceNotes(row.written, source)];
+  // A description is dimmed, so that the few writes that are more than a status are easy to find.
+  const isStatus = isStatusRow(row);
+  const item = new vscode.TreeItem(isStatus ? '' : changeOf(row, details?.change && withPathEnds(details.change)));
   item.id = `${modRevision}`;
-  item.description = [...(seen ? [shortTimeSpan(seen)] : []), ...notes].join(' · ');
-  item.iconPath = new vscode.ThemeIcon(iconOf(row));
-  item.tooltip = [...tooltipOf(row), ...(seen ? [l10n.t('Time: {0}', timeSpanText(seen))] : [])].join('\n');
+  item.description = [...(isStatus ? [what] : []), when ?? revision, ...notes].join(' · ');
+  item.iconPath = new vscode.ThemeIcon(isStatus ? 'circle-small' : iconOf(row));
+  item.tooltip = [
+    what,
+    ...tooltipOf(row),
+    ...(seen ? [l10n.t('Time: {0}', timeSpanText(seen))] : []),
+    ...sourceNotes(row.written, source),
+  ].join('\n');
   const isComparable = type === 'put' && previous !== undefined;
   // package.json matches these tokens with `viewItem`.
   item.contextValue = ['revision', type, ...(isComparable ? ['comparable'] : [])].join(' ');
@@ -35,12 +45,7 @@ export function revisionItem(row: RevisionRow, source?: string): vscode.TreeItem
     ? { command: commands.compareWithPrevious, title: l10n.t('Compare with Previous'), arguments: [row] }
     : { command: commands.openRevision, title: l10n.t('Open This Revision'), arguments: [row] };
   item.accessibilityInformation = {
-    label: [
-      revision,
-      ...(time === undefined ? [] : [timeText(time)]),
-      ...(seen ? [timeSpanText(seen)] : []),
-      ...notes,
-    ].join(', '),
+    label: [revision, ...(when ? [when] : []), what, ...notes].join(', '),
   };
   return item;
 }
@@ -61,15 +66,19 @@ function iconOf({ written }: RevisionRow): string {
   return written.version === 1n ? 'add' : 'edit';
 }
 
-/** Returns what the write changed, and who wrote it if that is certain. The tooltip has the other details. */
-function notesOf({ written, previous, details }: RevisionRow): string[] {
-  const { change, kind, origin } = details ?? {};
-  const notes = [
-    change ? changeWords({ change, ...(kind !== undefined && { kind }) }, true) : '',
-    origin?.kind === 'writer' ? l10n.t('by {0}', nameText(origin.manager.name)) : '',
-    origin?.kind === 'thisWindow' ? l10n.t('by etcdscope') : '',
-  ].filter(note => note !== '');
-  return notes.length > 0 ? notes : [whatHappened(written, previous)];
+function changeOf({ written, previous, details }: RevisionRow, change: ValueChange | undefined): string {
+  const kind = details?.kind;
+  const words = change && changeWords({ change, ...(kind !== undefined && { kind }) }, true);
+  return words || whatHappened(written, previous);
+}
+
+/** Returns who wrote it, if that is certain. The tooltip has the other details. */
+function writerNotes({ details }: RevisionRow): string[] {
+  const { origin } = details ?? {};
+  if (origin?.kind === 'writer') {
+    return [l10n.t('by {0}', nameText(origin.manager.name))];
+  }
+  return origin?.kind === 'thisWindow' ? [l10n.t('by etcdscope')] : [];
 }
 
 /** etcd does not record whether a key with a lease was deleted or has expired. */
@@ -135,6 +144,13 @@ function managerText({ name, subresource }: FieldManager): string {
 /** Omits the milliseconds, because the API server stores whole seconds. */
 function isoText(time: number): string {
   return new Date(time).toISOString().replace('.000Z', 'Z');
+}
+
+/** Milliseconds. A shorter span is shown as its beginning. */
+const moment = 10_000;
+
+function estimateText({ from, to }: TimeSpan): string {
+  return to - from <= moment ? `~${timeText(from)}` : `${timeText(from)}–${timeText(to)}`;
 }
 
 function timeText(time: number): string {

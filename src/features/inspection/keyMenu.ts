@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { Area } from '../../core/inspection';
-import { isLive } from '../../host/connections/connection';
+import { isLive, isReadOnly } from '../../host/connections/connection';
 import { showQuickPick } from '../../host/dialogs/dialogs';
 import { type CommandId, commands } from '../../host/ids';
 import type { Services } from '../../host/services';
@@ -36,7 +36,7 @@ export async function offerActions(
         { label: l10n.t('Delete Key…'), command: commands.deleteKey, isFor: 'writable' },
       ];
   const canWatch = connection !== undefined && isLive(connection) && connection.browsedRevision === undefined;
-  const canWrite = canWatch && connection.configuration.readOnly !== true;
+  const canWrite = canWatch && !isReadOnly(connection);
   const offered = choices.filter(({ isFor }) => (isFor === 'writable' ? canWrite : isFor !== 'live' || canWatch));
   const title = key.length === 0 ? l10n.t('All Keys') : shownKey(key);
   const chosen = await showQuickPick(offered, { title, placeHolder: l10n.t('Choose an action') });

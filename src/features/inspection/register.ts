@@ -1,9 +1,9 @@
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
-import { registerCommand, registerCommands } from '../../host/commandRegistry';
-import { type CommandId, commands, type PanelName } from '../../host/ids';
-import { restorePanels } from '../../host/panels/restorePanels';
+import { registerCommands } from '../../host/commandRegistry';
+import type { CommandName, PanelName } from '../../host/ids';
+import { registerReport } from '../../host/panels/registerTabs';
+import type { ReportKind } from '../../host/panels/reportTabs';
 import type { Services } from '../../host/services';
-import type { InspectionKind, InspectionTabs } from './inspectionTabs';
 import type { ValueSearches } from './search/valueSearches';
 
 /** Each runs the method of its name. */
@@ -19,27 +19,20 @@ const searchCommands = [
 /** Registers the commands that read a whole keyspace to find out what is in it. */
 export function register(services: Services): Disposable {
   const disposables = new DisposableStore();
-  const add = <T>(command: CommandId, panel: PanelName, loadKind: () => Promise<InspectionKind<T>>) => {
-    let tabs: Promise<InspectionTabs<T>> | undefined;
-    const load = () => {
-      tabs ??= Promise.all([import('./inspectionTabs'), loadKind()]).then(([part, kind]) =>
-        disposables.add(new part.InspectionTabs(services, kind)),
-      );
-      return tabs;
-    };
-    disposables.add(registerCommand(services, command, async target => (await load()).inspect(target)));
-    disposables.add(restorePanels(services, panel, async (tab, kept) => (await load()).restore(tab, kept)));
-  };
-  add(commands.analyzeSpace, 'space', async () => (await import('./space/spaceInspection')).spaceInspection(services));
-  add(commands.checkKubernetesUpgrade, 'kubernetesUpgrade', async () =>
+  const add = <T>(command: CommandName, panel: PanelName, load: () => Promise<ReportKind<T>>) =>
+    disposables.add(registerReport(services, command, panel, load));
+  add('analyzeSpace', 'space', async () => (await import('./space/spaceInspection')).spaceInspection(services));
+  add('checkKubernetesUpgrade', 'kubernetesUpgrade', async () =>
     (await import('./kubernetesUpgrade/kubernetesUpgradeInspection')).kubernetesUpgradeInspection(services),
   );
-  add(commands.findLeftovers, 'leftovers', async () =>
+  add('findLeftovers', 'leftovers', async () =>
     (await import('./leftovers/leftoverInspection')).leftoverInspection(services),
   );
-  add(commands.checkEtcdUpgrade, 'etcdUpgrade', async () =>
+  add('checkEtcdUpgrade', 'etcdUpgrade', async () =>
     (await import('./etcdUpgrade/etcdUpgradeInspection')).etcdUpgradeInspection(services),
   );
+  add('showAccess', 'access', async () => (await import('./access/accessInspection')).accessInspection(services));
+  add('measureLoad', 'load', async () => (await import('./load/loadPage')).loadPage(services));
   let searches: Promise<ValueSearches> | undefined;
   disposables.add(
     registerCommands(services, searchCommands, async (name, target, selected) => {

@@ -1,6 +1,9 @@
 import { homedir } from 'node:os';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { readConfiguration } from '../../capabilities/atRest/readConfiguration';
+import { rolloutView } from '../../capabilities/keyRollout/rolloutView';
+import { runningServers } from '../../capabilities/keyRollout/runningServers';
 import { EtcdscopeError } from '../../core/base/errors';
 import {
   type CreatedConfiguration,
@@ -21,7 +24,6 @@ import {
 import { findRegistries } from '../../core/health/kubernetes/findRegistries';
 import { askConfigurationFile } from '../../host/atRest/askConfigurationFile';
 import { askResources } from '../../host/atRest/askResources';
-import { readConfiguration } from '../../host/atRest/readConfiguration';
 import type { Connection } from '../../host/connections/connection';
 import {
   showErrorMessage,
@@ -39,8 +41,6 @@ import { findExistingEncryption } from './existingEncryption';
 import { showRollout } from './rolloutDocument';
 import { readRolloutFile } from './rolloutFile';
 import type { Rollout } from './rolloutMemory';
-import { rolloutView } from './rolloutView';
-import { runningServers } from './runningServers';
 import { saveKeyFile } from './saveKeyFile';
 
 const title = () => l10n.t('Create EncryptionConfiguration');

@@ -1,10 +1,12 @@
 import { basename, dirname } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { readConfiguration, readHashedConfiguration } from '../../capabilities/atRest/readConfiguration';
+import { isWrittenByAll, type RolloutFacts, rolloutActions } from '../../capabilities/keyRollout/rolloutSteps';
+import { canCreateNextFile, isComplete, rolloutView } from '../../capabilities/keyRollout/rolloutView';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { loadEncryption } from '../../core/lazy';
 import { askConfigurationFile } from '../../host/atRest/askConfigurationFile';
-import { readConfiguration, readHashedConfiguration } from '../../host/atRest/readConfiguration';
 import type { Connection } from '../../host/connections/connection';
 import { liveStore } from '../../host/connections/liveStore';
 import { chooseConnection } from '../../host/dialogs/chooseConnection';
@@ -15,7 +17,7 @@ import { saveReport } from '../../host/dialogs/saveReport';
 import { commands } from '../../host/ids';
 import { type ReportTab, ReportTabs } from '../../host/panels/reportTabs';
 import type { Services } from '../../host/services';
-import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+import { type ConnectionConfiguration, isCluster } from '../../report/connectionConfiguration';
 import { errorSentence } from '../../report/errors/errorSentences';
 import { numberText } from '../../report/numberText';
 import type { ReportView } from '../../report/reportView';
@@ -23,8 +25,6 @@ import { authorOfReport } from '../../report/writers/reportAuthor';
 import { createConfiguration } from './createConfiguration';
 import type { Rollout, RolloutMemory } from './rolloutMemory';
 import { RolloutRun } from './rolloutRun';
-import { isWrittenByAll, type RolloutFacts, rolloutActions } from './rolloutSteps';
-import { canCreateNextFile, isComplete, rolloutView } from './rolloutView';
 import { saveKeyFile } from './saveKeyFile';
 
 const title = () => l10n.t('Rotate Encryption Key');
@@ -32,7 +32,7 @@ const title = () => l10n.t('Rotate Encryption Key');
 /** The rollouts that this window follows, one tab per connection. */
 export class KeyRollouts implements Disposable {
   private readonly disposables = new DisposableStore();
-  private readonly tabs: ReportTabs<'followed'>;
+  private readonly tabs: ReportTabs<void>;
   private readonly runs = new Map<string, RolloutRun>();
   private readonly remembered = new WeakMap<RolloutRun, Rollout>();
 
@@ -41,22 +41,18 @@ export class KeyRollouts implements Disposable {
     private readonly memory: RolloutMemory,
   ) {
     this.tabs = this.disposables.add(
-      new ReportTabs<'followed'>(services, {
-        panel: 'keyRollout',
+      new ReportTabs<void>(services, 'keyRollout', {
         icon: 'key',
-        title: name => l10n.t('Key Rollout: {0}', name),
+        tabTitle: name => l10n.t('Key Rollout: {0}', name),
         view: tab => this.viewOf(tab),
         act: (action, tab) => this.act(action, tab),
+        restore: () => undefined,
+        closed: ({ connectionId }) => {
+          this.runs.get(connectionId)?.stop();
+          this.runs.delete(connectionId);
+        },
       }),
     );
-    this.tabs.onDidChangeTabs(open => {
-      for (const [id, run] of this.runs) {
-        if (!open.has(id)) {
-          run.stop();
-          this.runs.delete(id);
-        }
-      }
-    });
     this.disposables.add(
       services.connections.onDidChangeState(({ configuration: { id }, state }) => {
         if (state.kind === 'connected' && this.runs.get(id)?.error !== undefined) {
@@ -70,14 +66,14 @@ export class KeyRollouts implements Disposable {
   async rotate(target: unknown): Promise<void> {
     const connection = await chooseConnection(this.services, target, {
       title: title(),
-      applies: ({ configuration }) => configuration.snapshot === undefined,
+      applies: isCluster,
     });
     if (!connection) {
       return;
     }
     if (this.memory.get(connection.configuration)) {
       this.start(connection.configuration.id);
-      this.show(connection);
+      this.tabs.show(connection.configuration, undefined);
       return;
     }
     // Whether the cluster has encrypted objects decides which file it needs.
@@ -109,7 +105,7 @@ export class KeyRollouts implements Disposable {
     await this.memory.set(connection.configuration, rollout);
     await this.memory.noteFile(rollout);
     this.start(connection.configuration.id, cleanSince);
-    this.show(connection);
+    this.tabs.show(connection.configuration, undefined);
   }
 
   /** Restores a tab of an earlier window. Returns false if its connection or its rollout no longer exists. */
@@ -118,17 +114,7 @@ export class KeyRollouts implements Disposable {
   }
 
   dispose(): void {
-    for (const run of this.runs.values()) {
-      run.stop();
-    }
     this.disposables.dispose();
-  }
-
-  private show({ configuration: { id: connectionId, name } }: Connection): void {
-    if (!this.runs.has(connectionId)) {
-      this.start(connectionId);
-    }
-    this.tabs.show({ connectionId, name, takenAt: Date.now(), content: 'followed' });
   }
 
   private start(connectionId: string, cleanSince?: bigint): RolloutRun | undefined {
@@ -168,7 +154,7 @@ export class KeyRollouts implements Disposable {
     }
   }
 
-  private viewOf({ connectionId, name }: ReportTab<'followed'>): ReportView {
+  private viewOf({ connectionId, name }: ReportTab<void>): ReportView {
     // A tab of an earlier window has no run yet.
     const run = this.runs.get(connectionId) ?? this.start(connectionId);
     const words = {
@@ -179,7 +165,7 @@ export class KeyRollouts implements Disposable {
     return run?.facts ? rolloutView(run.facts, words) : emptyView(name, words.problem, run !== undefined);
   }
 
-  private async act(action: string, tab: ReportTab<'followed'>): Promise<void> {
+  private async act(action: string, tab: ReportTab<void>): Promise<void> {
     const { connectionId } = tab;
     switch (action) {
       case rolloutActions.saveSnapshot:
@@ -203,7 +189,7 @@ export class KeyRollouts implements Disposable {
     }
   }
 
-  private async export(tab: ReportTab<'followed'>): Promise<void> {
+  private async export(tab: ReportTab<void>): Promise<void> {
     const { connectionId, name } = tab;
     const { facts } = this.runs.get(connectionId) ?? {};
     const connection = this.services.connections.find(connectionId);

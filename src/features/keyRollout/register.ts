@@ -2,9 +2,8 @@ import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { registerCommand } from '../../host/commandRegistry';
 import { commands, rolloutScheme } from '../../host/ids';
-import { restorePanels } from '../../host/panels/restorePanels';
+import { registerTabs } from '../../host/panels/registerTabs';
 import type { Services } from '../../host/services';
-import type { KeyRollouts } from './keyRollouts';
 
 /**
  * Registers the creation of EncryptionConfigurations, and the pages that follow their rollout.
@@ -12,23 +11,23 @@ import type { KeyRollouts } from './keyRollouts';
  */
 export function register(services: Services & { readonly memory: vscode.Memento }): Disposable {
   const disposables = new DisposableStore();
-  let rollouts: Promise<KeyRollouts> | undefined;
-  const load = () => {
-    rollouts ??= Promise.all([import('./keyRollouts'), import('./rolloutMemory')]).then(
-      ([{ KeyRollouts }, { RolloutMemory }]) =>
-        disposables.add(new KeyRollouts(services, new RolloutMemory(services.memory))),
-    );
-    return rollouts;
+  const create = async () => {
+    const [{ KeyRollouts }, { RolloutMemory }] = await Promise.all([
+      import('./keyRollouts'),
+      import('./rolloutMemory'),
+    ]);
+    return new KeyRollouts(services, new RolloutMemory(services.memory));
   };
   disposables.add(
-    registerCommand(services, commands.rotateEncryptionKey, async target => (await load()).rotate(target)),
+    registerTabs(services, 'keyRollout', create, {
+      rotateEncryptionKey: (rollouts, target) => rollouts.rotate(target),
+    }),
   );
   disposables.add(
     registerCommand(services, commands.createEncryptionConfiguration, async () => {
       await (await import('./createConfiguration')).createConfiguration(services);
     }),
   );
-  disposables.add(restorePanels(services, 'keyRollout', async (tab, kept) => (await load()).restore(tab, kept)));
   disposables.add(
     vscode.workspace.registerTextDocumentContentProvider(rolloutScheme, {
       provideTextDocumentContent: async uri => (await import('./rolloutDocument')).textOfRollout(uri),

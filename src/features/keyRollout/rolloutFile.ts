@@ -1,9 +1,9 @@
+import { readHashedConfiguration } from '../../capabilities/atRest/readConfiguration';
+import type { RolloutFile } from '../../capabilities/keyRollout/rolloutSteps';
 import { EtcdscopeError } from '../../core/base/errors';
 import type { EncryptionConfiguration, EncryptionProvider } from '../../core/encryption';
 import { loadEncryption } from '../../core/lazy';
-import { readHashedConfiguration } from '../../host/atRest/readConfiguration';
 import type { Rollout } from './rolloutMemory';
-import type { RolloutFile } from './rolloutSteps';
 
 /**
  * Reads the file of a rollout. The configuration contains keys: use it and drop it.

@@ -1,17 +1,17 @@
+import { fileVersion } from '../../capabilities/atRest/readConfiguration';
+import { checkSecretName, type RolloutFacts, type RolloutFile } from '../../capabilities/keyRollout/rolloutSteps';
+import { maxServers, runningServers } from '../../capabilities/keyRollout/runningServers';
 import { isOutage } from '../../core/base/errors';
 import type { EncryptionConfiguration, KeyUseReport } from '../../core/encryption';
 import type { EtcdStore } from '../../core/etcd';
 import { findRegistries } from '../../core/health/kubernetes/findRegistries';
 import { oldestRevision } from '../../core/keyspace/history/oldestRevision';
 import { loadEncryption } from '../../core/lazy';
-import { fileVersion } from '../../host/atRest/readConfiguration';
 import { liveStore } from '../../host/connections/liveStore';
 import { Poller } from '../../host/connections/poller';
 import type { Services } from '../../host/services';
 import { readRolloutFile } from './rolloutFile';
 import type { Rollout } from './rolloutMemory';
-import { checkSecretName, type RolloutFacts, type RolloutFile } from './rolloutSteps';
-import { maxServers, runningServers } from './runningServers';
 
 /** Milliseconds between two reads of what a watch does not report: API servers, and the oldest revision. */
 const checkInterval = 10_000;

@@ -1,4 +1,7 @@
 import * as l10n from '@vscode/l10n';
+import { errorAbout } from '../../capabilities/keys/errorAbout';
+import { maxWrittenBytes, type WritingTexts } from '../../capabilities/keys/keyWrites';
+import { areDifferentClusters } from '../../capabilities/sameCluster';
 import { equalBytes } from '../../core/base/bytes';
 import { type BatchLimits, batchesOf } from '../../core/base/collections';
 import { type KeyValue, prefixRange } from '../../core/base/keyValue';
@@ -6,22 +9,20 @@ import { type KeyspaceReader, maxKeyBytesTogether, readerAtRevision } from '../.
 import { walkValues } from '../../core/keyspace/walkValues';
 import { registryOfKey } from '../../core/kubernetes/registryPath';
 import { loadChanges } from '../../core/lazy';
-import { areDifferentClusters } from '../../host/connections/sameCluster';
 import { shownKeyspace } from '../../host/connections/shownKeyspace';
 import { writerOf } from '../../host/connections/writePermissions';
 import { showInformationMessage } from '../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../host/dialogs/progress';
 import type { CopyTarget } from '../../host/keys/copyTarget';
-import { errorAbout } from '../../host/keys/errorAbout';
-import { quoted } from '../../host/keys/keyInput';
 import { isKeyTarget, type KeyTarget } from '../../host/keys/keyTarget';
-import { namesOf } from '../../host/keys/namesOf';
-import { keysText } from '../../host/keys/objectDetailTexts';
 import { readerOfRows } from '../../host/keys/selectedRows';
 import type { Services } from '../../host/services';
+import { quoted } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
+import { namesOf } from '../../report/namesOf';
+import { keysText } from '../../report/numberText';
 import { offeringRetry } from './tryAgain';
-import { maxWrittenBytes, type WritingTexts, writeKeys } from './writeKeys';
+import { writeKeys } from './writeKeys';
 
 /** Copies keys to a connection, after one question that shows what changes there. */
 export function copyKeys(services: Services, target: CopyTarget): Promise<void> {
@@ -80,7 +81,7 @@ async function readAndCopy(services: Services, target: CopyTarget): Promise<void
       : l10n.t('From: {0}, with {1} in place of {2}', from, quoted(mapping.to), quoted(mapping.from)),
     question: keys => l10n.t('Copy {0} to {1}?', keys, shortened(name)),
     confirmLabel: l10n.t('Copy'),
-    progress: l10n.t('Copying keys'),
+    task: l10n.t('Copying keys'),
     done: (keys, total) => l10n.t('Copied {0} of {1} to {2}.', keys, total, shortened(name)),
     nothing: keys => l10n.t('There is nothing to copy: all {0} are already the same.', keys),
     notes: [

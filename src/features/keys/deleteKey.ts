@@ -1,14 +1,14 @@
 import * as l10n from '@vscode/l10n';
+import { errorAbout } from '../../capabilities/keys/errorAbout';
 import { readKey } from '../../core/keyspace/readKey';
-import { writerOf } from '../../host/connections/writePermissions';
 import { showInformationMessage } from '../../host/dialogs/dialogs';
 import { askAndDelete } from '../../host/keys/askAndDelete';
+import { clusterToChange } from '../../host/keys/clusterChanges';
 import { givenTarget } from '../../host/keys/commandTarget';
-import { errorAbout } from '../../host/keys/errorAbout';
 import { untilUnchanged } from '../../host/keys/keyChanges';
-import { quoted } from '../../host/keys/keyInput';
 import type { KeyTarget } from '../../host/keys/keyTarget';
 import type { Services } from '../../host/services';
+import { quoted } from '../../report/keyInput';
 import { numberText } from '../../report/numberText';
 
 /** Deletes the key of a row or of the active editor, after asking for confirmation. */
@@ -32,16 +32,14 @@ export async function deleteKey(services: Services, row: unknown): Promise<void>
 }
 
 async function readAndDelete(services: Services, target: KeyTarget, calledOn: unknown): Promise<void> {
-  const { connections, keyChanges } = services;
   const { connectionId, key } = target;
-  const writer = await writerOf(connections, connectionId, [{ key }]);
-  const reader = await connections.reader(connectionId);
+  const cluster = await clusterToChange(services, connectionId, [{ key }]);
   await untilUnchanged(async isAskedAgain => {
-    const current = await readKey(reader, key);
+    const current = await readKey(cluster.store, key);
     if (current) {
-      await askAndDelete(services, writer, { connectionId, current, isAskedAgain, calledOn });
+      await askAndDelete(services, cluster, current, { isAskedAgain, calledOn });
     } else {
-      keyChanges.fire({ connectionId, key, calledOn, isByOtherClient: true });
+      services.keyChanges.fire({ connectionId, key, calledOn, isByOtherClient: true });
       void showInformationMessage(l10n.t('{0} was already deleted.', quoted(key)));
     }
   });

@@ -1,13 +1,13 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import type { ChangedCopies } from '../../capabilities/keys/keyMoves';
 import { concatBytes } from '../../core/base/bytes';
-import { EtcdscopeError } from '../../core/base/errors';
 import type { MoveRequest } from '../../core/changes';
 import { keyText } from '../../core/keyspace/keyText';
 import { readableReader } from '../../host/connections/shownKeyspace';
 import { showInformationMessage, showInputBox } from '../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../host/dialogs/progress';
-import type { ChangedCopies } from '../../host/keys/moving';
+import { requireGeneration } from '../../host/keys/clusterChanges';
 import { keptSentences } from '../../host/replacements/keptSentences';
 import { planReplacements, replacerOf, reviewedCopies } from '../../host/replacements/planReplacements';
 import type { TextChange } from '../../host/replacements/replaceInValue';
@@ -56,9 +56,7 @@ export async function duplicateDirectory(
     replacer,
     newName: key => concatBytes(to, key.subarray(from.length)),
     apply: async leftOut => {
-      if (connections.find(connectionId)?.generation !== generation) {
-        throw new EtcdscopeError('cluster.replaced', { connectionId });
-      }
+      requireGeneration(connections, connectionId, generation);
       return copy({
         rewrite: reviewedCopies(planned, replacer, leftOut),
         count: planned.count - [...leftOut.values()].filter(places => places === 'all').length,

@@ -1,24 +1,24 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { decrypting } from '../../capabilities/atRest/decrypting';
+import { unexportedSentences } from '../../capabilities/export/exportCapabilities';
+import { errorAbout } from '../../capabilities/keys/errorAbout';
 import { emptyBytes } from '../../core/base/bytes';
 import { replacePrivateFile } from '../../core/base/partialFiles';
 import type { ExportFormat, ExportOptions } from '../../core/inspection';
 import { keyText } from '../../core/keyspace/keyText';
 import { loadInspection } from '../../core/lazy';
-import { decrypting } from '../../host/atRest/decrypting';
 import { shownKeyspace } from '../../host/connections/shownKeyspace';
 import { chooseConnection } from '../../host/dialogs/chooseConnection';
 import { showErrorMessage, showInformationMessage, showQuickPick } from '../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../host/dialogs/progress';
 import { askForFile } from '../../host/dialogs/saveText';
-import { errorAbout } from '../../host/keys/errorAbout';
-import { lastSegment } from '../../host/keys/keyInput';
-import { keysText } from '../../host/keys/objectDetailTexts';
 import { connectionIdOf, givenRows, type KeysRow, keyRowsOf, readerOfRows } from '../../host/keys/selectedRows';
 import type { Services } from '../../host/services';
+import { lastSegment } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
 import { notWrittenSentence } from '../../report/notWrittenSentence';
-import { numberText } from '../../report/numberText';
+import { keysText, numberText } from '../../report/numberText';
 
 interface FormatItem extends vscode.QuickPickItem {
   /** Absent for a folder of files. */
@@ -97,15 +97,7 @@ export async function exportKeys(services: Services, row: unknown, selected: unk
     log.info(`Exported ${count} keys of ${connectionId} as ${format ?? 'folder'}`);
     const [open, command] =
       format === undefined ? [l10n.t('Open Folder'), 'revealFileInOS'] : [l10n.t('Open File'), 'vscode.open'];
-    const sentences = [
-      l10n.t('Exported {0}.', keysText(count)),
-      ...(withoutValue > 0
-        ? [l10n.t('Not exported, because no file has their values: {0}.', keysText(withoutValue))]
-        : []),
-      ...(omitted > 0
-        ? [l10n.t('Not exported, because no shell can pass their zero bytes: {0}.', keysText(omitted))]
-        : []),
-    ];
+    const sentences = [l10n.t('Exported {0}.', keysText(count)), ...unexportedSentences(withoutValue, omitted)];
     if ((await showInformationMessage(sentences.join(' '), open)) === open) {
       await vscode.commands.executeCommand(command, uri);
     }

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { errorAbout } from '../../capabilities/keys/errorAbout';
 import { hasCode } from '../../core/base/errors';
 import { prefixRange } from '../../core/base/keyValue';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
@@ -7,15 +8,15 @@ import { keyText } from '../../core/keyspace/keyText';
 import { shownKeyspace } from '../../host/connections/shownKeyspace';
 import { chooseConnection } from '../../host/dialogs/chooseConnection';
 import { commands } from '../../host/ids';
-import { errorAbout } from '../../host/keys/errorAbout';
 import { isKeyTarget, isPrefixTarget, type KeyTarget, type PrefixTarget } from '../../host/keys/keyTarget';
+import { isObjectSearch, type SearchTarget } from '../../host/keys/objectSearch';
 import type { Services } from '../../host/services';
 import { shortened } from '../../report/messageText';
 import { KeyPathPick } from './keyPathPick';
 
 /**
  * Asks for a key, written in the way keys are displayed, and completes it level by level. Opens the key if it exists; otherwise selects the row of the directory,
- * or the nearest one, and informs the user.
+ * or the nearest one, and informs the user. What is meant as for kubectl, such as `deploy/web`, goes to Search Keys….
  */
 export async function goToKey(services: Services, target: unknown): Promise<void> {
   const title = l10n.t('Go to Key');
@@ -33,6 +34,11 @@ export async function goToKey(services: Services, target: unknown): Promise<void
   const { reader, revision } = await shownKeyspace(services.connections, connectionId);
   if (await isKey(reader, { connectionId, key })) {
     await vscode.commands.executeCommand(commands.openKey, { connectionId, key, revision });
+    return;
+  }
+  if (await isObjectSearch(reader, keyText(key))) {
+    const search: SearchTarget = { connectionId, query: keyText(key) };
+    await vscode.commands.executeCommand(commands.searchKeys, search);
     return;
   }
   const directory: PrefixTarget = { connectionId, prefix: key };

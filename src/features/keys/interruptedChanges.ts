@@ -10,10 +10,10 @@ import { showError } from '../../host/commandRegistry';
 import { liveStore } from '../../host/connections/liveStore';
 import { showWarningMessage } from '../../host/dialogs/dialogs';
 import { showPreview } from '../../host/dialogs/showPreview';
-import { keysText } from '../../host/keys/objectDetailTexts';
 import type { Services } from '../../host/services';
+import { firstTexts } from '../../report/firstTexts';
 import { shortened } from '../../report/messageText';
-import { numberText, textLanguage } from '../../report/numberText';
+import { keysText, numberText, textLanguage } from '../../report/numberText';
 import { dateTimeText } from '../../report/timeText';
 import { askAndMove } from './renameKey';
 
@@ -101,10 +101,7 @@ async function keyLines(store: EtcdStore, change: InterruptedChange): Promise<re
   const { written, isComplete } = await writtenKeys(store, change);
   const names = new Set(written.map(hexFromBytes));
   const others = (change.keys ?? []).map(({ key }) => key).filter(key => !names.has(hexFromBytes(key)));
-  const list = (keys: readonly Uint8Array[]) => [
-    ...keys.slice(0, maxListed).map(keyText),
-    ...(keys.length > maxListed ? [l10n.t('and {0} more', numberText(keys.length - maxListed))] : []),
-  ];
+  const list = (keys: readonly Uint8Array[]) => firstTexts(keys, maxListed, keyText);
   return [
     ...(isComplete ? [] : [l10n.t('Only the first keys were checked.'), '']),
     l10n.t('Changed since then, by this or a different client: {0}', keysText(written.length)),

@@ -2,8 +2,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { canWriteKey, readWritePermissions } from '../../host/connections/writePermissions';
-import { keyFromInput, prefixProblem } from '../../host/keys/keyInput';
 import type { Services } from '../../host/services';
+import { keyFromInput, prefixProblem } from '../../report/keyInput';
 
 /** Milliseconds without typing before the store is searched for the key. */
 const typingPause = 200;

@@ -3,25 +3,33 @@ import * as vscode from 'vscode';
 import { equalBytes } from '../../core/base/bytes';
 import { DisposableStore } from '../../core/base/disposable';
 import { hasCode } from '../../core/base/errors';
+import { prefixRange } from '../../core/base/keyValue';
 import { delimiterAtEnd, delimitersFrom, parentOf } from '../../core/keyspace/delimiters';
+import { keptReader } from '../../core/keyspace/kept/keptReader';
+import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { keyText } from '../../core/keyspace/keyText';
 import type { LevelChild } from '../../core/keyspace/level';
 import { listLevel } from '../../core/keyspace/listLevel';
+import { keptOf } from '../../host/connections/keptOf';
 import { shownKeyspace } from '../../host/connections/shownKeyspace';
 import { createQuickPick } from '../../host/dialogs/dialogs';
 import { appearanceOfDirectory, appearanceOfKey } from '../../host/keys/keyAppearance';
-import { keyFromInput, prefixFromInput, prefixProblem } from '../../host/keys/keyInput';
-import { keysText } from '../../host/keys/objectDetailTexts';
+import { isObjectSearch } from '../../host/keys/objectSearch';
 import type { Services } from '../../host/services';
 import { delimiterOf } from '../../host/settings';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { errorSentence, errorSummary } from '../../report/errors/errorSentences';
+import { keyFromInput, prefixFromInput, prefixProblem } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
+import { keysText } from '../../report/numberText';
+import { keptKeysText } from './keptKeysText';
 
 /** Maximum number of keys and directories that are offered. To see others, users type more. */
 const maxOffered = 200;
 /** Milliseconds without typing before the next level is listed. */
 const typingPause = 80;
+/** Pages of kept keys, of about 1,000 each, from which they are shown first. etcd counts fewer keys in less than 10 ms. */
+const minKeptPages = 50;
 
 interface PathItem extends vscode.QuickPickItem {
   /** Absent for what the user has typed, and for rows that only show information. */
@@ -34,6 +42,7 @@ export class KeyPathPick {
   private readonly disposables = new DisposableStore();
   private readonly pick = this.disposables.add(createQuickPick<PathItem>());
   private listing = new AbortController();
+  private title = '';
   private pause: NodeJS.Timeout | undefined;
   /** The text that the list belongs to. While it is being updated, Enter accepts what was typed. */
   private listedFor: string | undefined;
@@ -46,6 +55,7 @@ export class KeyPathPick {
   /** Returns a key or a prefix, whether it exists or not; undefined if the user closes the list. */
   choose(title: string, start: string): Promise<Uint8Array | undefined> {
     const { pick, disposables } = this;
+    this.title = title;
     pick.title = title;
     pick.placeholder = l10n.t('A key or a prefix. Enter completes a directory.');
     pick.value = start;
@@ -96,43 +106,70 @@ export class KeyPathPick {
   }
 
   private async list(text: string, signal: AbortSignal): Promise<void> {
+    const show = (items: readonly PathItem[], age?: string) => {
+      const { pick } = this;
+      if (!signal.aborted) {
+        const active = this.listedFor === text ? pick.activeItems[0] : undefined;
+        pick.title = age ? `${this.title} · ${age}` : this.title;
+        pick.items = items;
+        const same = items.filter(({ label }) => label === active?.label);
+        if (same.length === 1) {
+          pick.activeItems = same;
+        }
+        this.listedFor = text;
+      }
+    };
     const problem = prefixProblem(text);
-    const items = problem ? [informationItem(problem)] : await this.itemsFor(text, signal);
-    if (!signal.aborted) {
-      this.pick.items = items;
-      this.listedFor = text;
-      this.pick.busy = false;
-    }
+    show(problem ? [informationItem(problem)] : await this.currentItems(text, signal, show));
+    this.pick.busy &&= signal.aborted;
   }
 
-  private async itemsFor(text: string, signal: AbortSignal): Promise<readonly PathItem[]> {
-    const typed = prefixFromInput(text);
-    const delimiter = delimiterOf(this.configuration);
-    const typedItem = { ...this.itemOfTyped(text), isTyped: true };
+  /** @param showKept Called first, if a search has kept many keys that begin with the text. */
+  private async currentItems(
+    text: string,
+    signal: AbortSignal,
+    showKept: (items: readonly PathItem[], age?: string) => void,
+  ): Promise<readonly PathItem[]> {
     try {
-      const { reader, revision } = await shownKeyspace(this.services.connections, this.configuration.id);
-      const options = { delimiter, limit: maxOffered, signal, ...(revision !== undefined && { revision }) };
-      const { children, next } = await listLevel(reader, typed, options);
-      const delimiters = delimitersFrom(delimiter);
-      const isAtEnd = delimiterAtEnd(typed, delimiters) !== undefined;
-      const parent = isAtEnd ? typed : parentOf(typed, delimiters);
-      const items = children.map(child => itemOfChild(child, parent));
-      const rest = next ? [informationItem(l10n.t('Type more of the key to see others.'))] : [];
-      // Enter accepts the first row: what is complete already, or else the first completion.
-      const isComplete = isAtEnd && children.length > 0 && !children.some(({ key }) => equalBytes(key, typed));
-      return text === ''
-        ? [...items, ...rest]
-        : isComplete
-          ? [typedItem, ...items, ...rest]
-          : [...items, ...rest, typedItem];
+      const { reader } = await shownKeyspace(this.services.connections, this.configuration.id);
+      const kept = keptOf(reader).keys;
+      const span = prefixRange(prefixFromInput(text));
+      const pages = kept.pagesIn(span);
+      if (pages.length >= minKeptPages && kept.covers(span)) {
+        const oldest = pages.reduce((time, { readAt }) => Math.min(time, readAt), Date.now());
+        showKept(await this.itemsFor(keptReader(pages), text, signal), keptKeysText(oldest));
+      }
+      return await this.itemsFor(reader, text, signal);
     } catch (error) {
       if (hasCode(error, 'cancelled')) {
         return [];
       }
       this.services.log.error('Completing a key', error);
       const detail = errorSentence(error, this.services.connections);
-      return [...(text === '' ? [] : [typedItem]), { ...informationItem(errorSummary(error)), detail }];
+      return [...(text === '' ? [] : [this.itemOfTyped(text)]), { ...informationItem(errorSummary(error)), detail }];
     }
+  }
+
+  private async itemsFor(reader: KeyspaceReader, text: string, signal: AbortSignal): Promise<readonly PathItem[]> {
+    const typed = prefixFromInput(text);
+    const delimiter = delimiterOf(this.configuration);
+    const typedItem = this.itemOfTyped(text);
+    const { children, next } = await listLevel(reader, typed, { delimiter, limit: maxOffered, signal });
+    if (children.length === 0 && (await isObjectSearch(reader, text))) {
+      return [{ ...typedItem, label: l10n.t('Search for These Objects'), iconPath: new vscode.ThemeIcon('search') }];
+    }
+    const delimiters = delimitersFrom(delimiter);
+    const isAtEnd = delimiterAtEnd(typed, delimiters) !== undefined;
+    const parent = isAtEnd ? typed : parentOf(typed, delimiters);
+    const items = children.map(child => itemOfChild(child, parent));
+    const rest = next ? [informationItem(l10n.t('Type more of the key to see others.'))] : [];
+    // Enter accepts the first row: what is complete already, or else the first completion.
+    const isComplete = isAtEnd && children.length > 0 && !children.some(({ key }) => equalBytes(key, typed));
+    return text === ''
+      ? [...items, ...rest]
+      : isComplete
+        ? [typedItem, ...items, ...rest]
+        : [...items, ...rest, typedItem];
   }
 
   private itemOfTyped(text: string): PathItem {
@@ -142,6 +179,7 @@ export class KeyPathPick {
       description: shortened(text),
       iconPath: new vscode.ThemeIcon('arrow-right'),
       alwaysShow: true,
+      isTyped: true,
     };
   }
 }

@@ -1,14 +1,18 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { bytesFromText, emptyBytes } from '../../core/base/bytes';
+import { maxRankedKeys, RankedKeys } from '../../capabilities/search/rankedKeys';
+import { bytesFromText, emptyBytes, hexFromBytes } from '../../core/base/bytes';
 import { DisposableStore } from '../../core/base/disposable';
 import { hasCode } from '../../core/base/errors';
+import { isRecord } from '../../core/base/isRecord';
 import { prefixRange } from '../../core/base/keyValue';
+import { readKept } from '../../core/keyspace/kept/readKept';
 import { keyText } from '../../core/keyspace/keyText';
 import { isReadable } from '../../core/keyspace/readableKeyspace';
-import { searchKeys as findKeys, type SearchProgress } from '../../core/keyspace/searchKeys';
 import { describeRegistryKey, registryOfKey, registryPrefixes } from '../../core/kubernetes/registryPath';
-import { shownKeyspace } from '../../host/connections/shownKeyspace';
+import { keptOf } from '../../host/connections/keptOf';
+import { type ShownKeyspace, shownKeyspace } from '../../host/connections/shownKeyspace';
 import { chooseConnection } from '../../host/dialogs/chooseConnection';
 import { createQuickPick } from '../../host/dialogs/dialogs';
 import { commands } from '../../host/ids';
@@ -19,24 +23,28 @@ import { errorSentence, errorSummary } from '../../report/errors/errorSentences'
 import { readableKeysText } from '../../report/errors/errorSubject';
 import { shortened } from '../../report/messageText';
 import { numberText } from '../../report/numberText';
+import { keptKeysText } from './keptKeysText';
 
 interface SearchItem extends vscode.QuickPickItem {
   /** Absent for rows that only show information. */
   readonly target?: KeyTarget;
 }
 
-/** Maximum number of keys that are listed for a query. To find others, users enter a longer query. */
-const maxFound = 1000;
-
-/** Milliseconds without typing before a search starts. */
+/** Milliseconds without typing before the store is asked. Keys that are kept are searched at once. */
 const typingPause = 250;
+
+/**
+ * Milliseconds for each kept key before the same list asks again what has changed: a minute for a million keys. etcd 3.5 reads all
+ * values to answer that.
+ */
+const freshPerKey = 0.06;
 
 /** Milliseconds between updates of the list while results come in. */
 const updateInterval = 150;
 
 /**
- * Asks for part of a key and lists the matching keys as they are found. Searches the store itself, including keys that are not
- * loaded in the tree. Changing the text or closing the list cancels the search.
+ * Asks for part of a key and lists the matching keys as they are found. Searches the keys that earlier searches have kept,
+ * and then the store for the others and for changes. Changing the text or closing the list cancels the search.
  */
 export async function searchKeys(services: Services, target: unknown): Promise<void> {
   const title = l10n.t('Search Keys');
@@ -45,7 +53,10 @@ export async function searchKeys(services: Services, target: unknown): Promise<v
     const { id, name } = connection.configuration;
     const prefix = isPrefixTarget(target) ? target.prefix : emptyBytes;
     const where = prefix.length === 0 ? name : `${name} · ${shortened(keyText(prefix))}`;
-    new KeySearch(services, id, prefix, `${title} · ${where}`).show();
+    // See `SearchTarget`.
+    const { query, showsHistory } = isRecord(target) ? target : {};
+    const command = showsHistory === true ? commands.showHistory : commands.openKey;
+    new KeySearch(services, id, prefix, `${title} · ${where}`).show(typeof query === 'string' ? query : '', command);
   }
 }
 
@@ -58,7 +69,12 @@ class KeySearch {
   };
   private readonly watchButton = { iconPath: new vscode.ThemeIcon('eye'), tooltip: l10n.t('Watch…') };
   private search = new AbortController();
-  private pause: NodeJS.Timeout | undefined;
+  private query = '';
+  private readonly openedAt = Date.now();
+  /** The same one for each query, so that keys are also kept at an earlier revision. */
+  private keyspace: ShownKeyspace | undefined;
+  /** The rows of the list by their keys, so that the active one stays active. */
+  private rows = new Map<string, SearchItem>();
 
   constructor(
     private readonly services: Services,
@@ -67,24 +83,26 @@ class KeySearch {
     private readonly title: string,
   ) {}
 
-  show(): void {
+  /** @param command Runs with the key that the user chooses. */
+  show(text: string, command: string): void {
     const { pick } = this;
     pick.title = this.title;
-    pick.placeholder = l10n.t('Parts of a key, in any order; * matches any characters, ? matches one');
+    pick.placeholder = l10n.t('Parts of a key with * and ?, or as for kubectl: svc, cm app-config, deploy/web -n shop');
     pick.keepScrollPosition = true;
     this.disposables.add(pick.onDidChangeValue(query => this.searchSoon(query)));
-    this.disposables.add(pick.onDidAccept(() => this.accept(pick.activeItems[0], commands.openKey)));
+    this.disposables.add(pick.onDidAccept(() => this.accept(pick.activeItems[0], command)));
     this.disposables.add(
       pick.onDidTriggerItemButton(({ item, button }) =>
         this.accept(item, button === this.watchButton ? commands.watch : commands.revealInTree),
       ),
     );
     this.disposables.add(pick.onDidHide(() => this.end()));
+    pick.value = text;
     pick.show();
+    this.searchSoon(text);
   }
 
   private end(): void {
-    clearTimeout(this.pause);
     this.search.abort();
     this.disposables.dispose();
   }
@@ -97,62 +115,81 @@ class KeySearch {
   }
 
   private searchSoon(query: string): void {
-    clearTimeout(this.pause);
+    // VS Code also reports the text that the list begins with.
+    if (query === this.query) {
+      return;
+    }
+    this.query = query;
+    // The best match of the new text becomes active, and not that of the former one.
+    this.rows.clear();
     this.search.abort();
     this.search = new AbortController();
     const { signal } = this.search;
     this.pick.busy = query !== '';
     if (query === '') {
-      this.pick.items = [];
+      this.pick.title = this.titleOfRange();
+      this.list([]);
     } else {
-      this.pause = setTimeout(() => void this.run(query, signal), typingPause);
+      void this.run(query, signal);
     }
   }
 
   private async run(query: string, signal: AbortSignal): Promise<void> {
-    const objects: SearchItem[] = [];
-    // Each object has many Events, whose names begin with its own, so they are listed last.
-    const events: SearchItem[] = [];
-    const found = () => [...objects, ...events].slice(0, maxFound);
-    let shownAt = Date.now();
-    const onProgress = ({ searched, total }: SearchProgress) => {
-      if (!signal.aborted && Date.now() - shownAt > updateInterval) {
-        shownAt = Date.now();
-        this.pick.title = `${this.titleOfRange()} · ${l10n.t('{0} of {1} keys searched', numberText(searched), numberText(total))}`;
-        this.list(found());
+    const found = new RankedKeys(query);
+    // VS Code would move names that resemble the text to the top. Its types lack the property, and a version without it ignores it.
+    Object.assign(this.pick, { sortByLabel: !found.query.isForKubectl });
+    let earlier: readonly Uint8Array[] = [];
+    let detail: string | undefined;
+    const show = (keys: readonly Uint8Array[], last?: SearchItem, progress?: string) => {
+      if (!signal.aborted) {
+        this.pick.title = [this.titleOfRange(), detail ?? [], progress ?? []].flat().join(' · ');
+        this.list(keys, last);
       }
     };
+    const best = () => (earlier.length > found.keys.length ? earlier : found.keys);
     try {
-      const { reader, revision } = await shownKeyspace(this.services.connections, this.connectionId);
-      const options = { prefix: this.prefix, signal, onProgress };
-      for await (const { key } of findKeys(reader, query, options)) {
-        if (signal.aborted) {
-          return;
-        }
-        const group = describeRegistryKey(key)?.what === 'event' ? events : objects;
-        if (group.length <= maxFound) {
-          group.push(this.itemOf(key, revision));
-        }
-        if (objects.length > maxFound) {
+      const { reader } = await this.currentKeyspace();
+      const kept = keptOf(reader).keys;
+      const first = new RankedKeys(query);
+      const readAt = await first.addKept(kept, this.prefix, signal);
+      if (readAt !== undefined) {
+        [earlier, detail] = [first.keys, keptKeysText(readAt)];
+        show(earlier, first.hasMore ? moreItem() : undefined);
+      }
+      await sleep(typingPause, undefined, { signal });
+      const freshSince = Math.max(this.openedAt, Date.now() - kept.count * freshPerKey);
+      const startedAt = Date.now();
+      let [oldest, shownAt] = [startedAt, startedAt];
+      for await (const step of readKept(reader, kept, [prefixRange(this.prefix)], { signal, freshSince })) {
+        found.add(step.page);
+        oldest = Math.min(oldest, step.readAt);
+        if (found.isFull) {
           break;
         }
+        if (Date.now() - shownAt > updateInterval) {
+          shownAt = Date.now();
+          show(best(), undefined, l10n.t('{0} of {1} keys searched', numberText(step.walked), numberText(step.total)));
+        }
       }
-      const count = objects.length + events.length;
-      this.finish(found(), count === 0 ? nothingItem() : count > maxFound ? moreItem() : undefined, signal);
+      detail = oldest < startedAt ? keptKeysText(oldest) : undefined;
+      show(found.keys, found.hasMore ? moreItem() : found.keys.length === 0 ? nothingItem() : undefined);
     } catch (error) {
       if (!signal.aborted && !hasCode(error, 'cancelled')) {
         this.services.log.error('Searching keys', error);
       }
-      this.finish(found(), this.problemItem(error), signal);
+      show(best(), this.problemItem(error));
+    }
+    if (!signal.aborted) {
+      this.pick.busy = false;
     }
   }
 
-  private finish(found: readonly SearchItem[], last: SearchItem | undefined, signal: AbortSignal): void {
-    if (!signal.aborted) {
-      this.pick.title = this.titleOfRange();
-      this.list(last ? [...found, last] : found);
-      this.pick.busy = false;
+  private async currentKeyspace(): Promise<ShownKeyspace> {
+    const shown = await shownKeyspace(this.services.connections, this.connectionId);
+    if (shown.revision === undefined || shown.revision !== this.keyspace?.revision) {
+      this.keyspace = shown;
     }
+    return this.keyspace as ShownKeyspace;
   }
 
   /**
@@ -169,12 +206,27 @@ class KeySearch {
     return `${this.title} · ${l10n.t('only the keys that you can read: {0}', readable)}`;
   }
 
-  /** Replaces the list and keeps the active row. */
-  private list(items: readonly SearchItem[]): void {
-    const [active] = this.pick.activeItems;
-    this.pick.items = items;
-    if (active && items.includes(active)) {
-      this.pick.activeItems = [active];
+  /** Replaces the list if it is different, and keeps the active row. */
+  private list(keys: readonly Uint8Array[], last?: SearchItem): void {
+    const revision = this.keyspace?.revision;
+    this.rows = new Map(
+      keys.map(key => {
+        const id = `${revision} ${hexFromBytes(key)}`;
+        return [id, this.rows.get(id) ?? this.itemOf(key, revision)];
+      }),
+    );
+    const items = [...this.rows.values(), ...(last ? [last] : [])];
+    const {
+      items: before,
+      activeItems: [active],
+    } = this.pick;
+    const isSame = (item: SearchItem, index: number) =>
+      item.target ? item === before[index] : item.label === before[index]?.label;
+    if (items.length !== before.length || !items.every(isSame)) {
+      this.pick.items = items;
+      if (active && items.includes(active)) {
+        this.pick.activeItems = [active];
+      }
     }
   }
 
@@ -207,7 +259,10 @@ class KeySearch {
 
 function moreItem(): SearchItem {
   return {
-    label: l10n.t('Only the first {0} matches are listed. Enter more of the key to find others.', numberText(maxFound)),
+    label: l10n.t(
+      'Only the first {0} matches are listed. Enter more of the key to find others.',
+      numberText(maxRankedKeys),
+    ),
     iconPath: new vscode.ThemeIcon('info'),
     alwaysShow: true,
   };

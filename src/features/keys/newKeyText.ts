@@ -1,11 +1,10 @@
-import * as vscode from 'vscode';
 import { bytesFromText, textFromBytes } from '../../core/base/bytes';
 import { prefixRange } from '../../core/base/keyValue';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { objectOfKey } from '../../core/kubernetes/registryObjects';
 import { registryOfKey, resourceNameOf } from '../../core/kubernetes/registryPath';
 import { loadKubernetes } from '../../core/lazy';
-import { settings } from '../../host/ids';
+import { objectSettings } from '../../host/values/objectSettings';
 
 type Kubernetes = typeof import('../../core/kubernetes');
 
@@ -17,8 +16,7 @@ export async function newKeyText(reader: KeyspaceReader, key: Uint8Array): Promi
   const kubernetes = await loadKubernetes();
   // The user may have no permission for these keys.
   const type = await typeOfResource(reader, key, kubernetes).catch(() => undefined);
-  const language = vscode.workspace.getConfiguration(settings.section).get<unknown>(settings.kubernetesLanguage);
-  return kubernetes.newObjectText(key, type, language === 'json' ? 'json' : 'yaml') ?? '';
+  return kubernetes.newObjectText(key, type, objectSettings().language) ?? '';
 }
 
 /** Returns the type in which the objects of a resource are stored, from the definition of a custom resource or from another object. */

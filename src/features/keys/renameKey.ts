@@ -1,5 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { kubernetesLine } from '../../capabilities/keys/changeLines';
+import { errorAbout } from '../../capabilities/keys/errorAbout';
+import type { ChangedCopies } from '../../capabilities/keys/keyMoves';
 import { concatBytes, emptyBytes, equalBytes, startsWithBytes } from '../../core/base/bytes';
 import { EtcdscopeError } from '../../core/base/errors';
 import { prefixRange } from '../../core/base/keyValue';
@@ -10,16 +13,15 @@ import { loadChanges } from '../../core/lazy';
 import { writerOf } from '../../host/connections/writePermissions';
 import { showInformationMessage, showInputBox } from '../../host/dialogs/dialogs';
 import { commands } from '../../host/ids';
+import { askToMove } from '../../host/keys/askToMove';
+import { clusterToChange } from '../../host/keys/clusterChanges';
 import { givenTarget } from '../../host/keys/commandTarget';
-import { kubernetesLine } from '../../host/keys/deletionQuestion';
-import { errorAbout } from '../../host/keys/errorAbout';
-import { keyFromInput, quoted } from '../../host/keys/keyInput';
 import { isPrefixTarget, type KeyTarget, type PrefixTarget } from '../../host/keys/keyTarget';
-import { type ChangedCopies, confirmMove, moveAndReport } from '../../host/keys/moving';
 import { rangeOfRow } from '../../host/keys/selectedRows';
 import { unsavedKey } from '../../host/keys/unsavedKey';
 import type { Services } from '../../host/services';
 import { delimiterOf } from '../../host/settings';
+import { keyFromInput, quoted } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
 import { numberText } from '../../report/numberText';
 import { followKeys } from './followEditors';
@@ -108,22 +110,16 @@ export async function askAndMove(
     void showInformationMessage(l10n.t('Save or undo your changes to {0} first.', quoted(unsaved)));
     return false;
   }
-  const { generation } = services.connections.find(connectionId) ?? {};
-  const count = mustAsk ? await confirmMove(services, connectionId, request, changed) : 1;
-  if (count === undefined) {
-    return false;
-  }
-  if (services.connections.find(connectionId)?.generation !== generation) {
-    throw new EtcdscopeError('cluster.replaced', { connectionId });
-  }
-  const { moved } = await followKeys(connectionId, request, () =>
-    moveAndReport(services, connectionId, request, count, changed),
-  );
+  const cluster = await clusterToChange(services, connectionId);
+  const { moved, isTried } = await followKeys(connectionId, request, async () => {
+    const outcome = await askToMove(services, cluster, request, { skipsDialog: !mustAsk, changed });
+    return { moved: outcome?.moved ?? 0, isTried: outcome !== undefined };
+  });
   if (moved > 0) {
     const renamed = isPrefix ? { connectionId, prefix: to } : { connectionId, key: to };
     await vscode.commands.executeCommand(commands.revealInTree, renamed, { preserveFocus });
   }
-  return true;
+  return isTried;
 }
 
 async function askName(

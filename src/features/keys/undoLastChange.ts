@@ -1,28 +1,30 @@
 import * as l10n from '@vscode/l10n';
-import { EtcdscopeError, hasCode } from '../../core/base/errors';
+import { valueCodec } from '../../capabilities/atRest/connectionCodec';
+import { questionOf } from '../../capabilities/clusterChange';
+import { connectionLine } from '../../capabilities/keys/changeLines';
+import { emptiedText, withoutOwnerText } from '../../capabilities/keys/omittedObjects';
+import { recoveryNote } from '../../capabilities/keys/recoveryNote';
+import { hasCode } from '../../core/base/errors';
 import { prefixRange } from '../../core/base/keyValue';
 import type { JournaledChange, UndoOptions, UndoResult } from '../../core/changes';
 import type { EtcdStore } from '../../core/etcd';
 import { loadChanges } from '../../core/lazy';
-import { valueCodec } from '../../host/atRest/connectionCodec';
 import { liveStore } from '../../host/connections/liveStore';
 import { readableReader } from '../../host/connections/shownKeyspace';
-import { confirmDanger } from '../../host/dialogs/confirmation';
 import { showInformationMessage, showWarningMessage } from '../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../host/dialogs/progress';
+import { confirmed, requireGeneration } from '../../host/keys/clusterChanges';
 import { selectedTarget } from '../../host/keys/commandTarget';
-import { confirmChange } from '../../host/keys/confirmChange';
-import { connectionLine } from '../../host/keys/deletionQuestion';
-import { quoted } from '../../host/keys/keyInput';
-import { keysText } from '../../host/keys/objectDetailTexts';
-import { emptiedText, withoutOwnerText } from '../../host/keys/omittedObjects';
 import type { RecentWrite, RecentWrites } from '../../host/keys/recentWrites';
-import { recoveryNote } from '../../host/keys/recoveryNote';
 import { untilSettled } from '../../host/keys/settleWrites';
 import { unsavedKey } from '../../host/keys/unsavedKey';
+import { connectionOfActiveTab } from '../../host/panels/openTabs';
 import type { Services } from '../../host/services';
+import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { errorSentence } from '../../report/errors/errorSentences';
+import { quoted } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
+import { keysText } from '../../report/numberText';
 import { followKeys } from './followEditors';
 
 /**
@@ -51,7 +53,8 @@ export async function undoLastChange(services: Services, given: unknown): Promis
     return;
   }
   const { connectionId, generation, range, revision } = write;
-  if (!connections.find(connectionId)) {
+  const configuration = connections.find(connectionId)?.configuration;
+  if (!configuration) {
     void showInformationMessage(l10n.t('The last change cannot be undone: its connection was removed.'));
     return;
   }
@@ -62,7 +65,7 @@ export async function undoLastChange(services: Services, given: unknown): Promis
     void showInformationMessage(l10n.t('Save or undo your changes to {0} first.', quoted(unsaved)));
     return;
   }
-  if (!(await isConfirmed(services, write, isLast))) {
+  if (!(await isConfirmed(configuration, write, isLast))) {
     // It can still be undone.
     recentWrites.add(write);
     return;
@@ -71,9 +74,7 @@ export async function undoLastChange(services: Services, given: unknown): Promis
   try {
     const store = await liveStore(connections, connectionId);
     // Connecting shows whether this is still the cluster that was written to.
-    if (connections.find(connectionId)?.generation !== generation) {
-      throw new EtcdscopeError('cluster.replaced', { connectionId });
-    }
+    requireGeneration(connections, connectionId, generation);
     const title = l10n.t('Undoing the last change');
     const states = recentWrites.statesOf(connectionId);
     const { journaled } = await loadChanges();
@@ -122,7 +123,9 @@ export async function undoLastChange(services: Services, given: unknown): Promis
   const reason = result.reason && errorSentence(result.reason, connections);
   const replaced = (write.applied ?? []).flatMap(({ change: { key, value } }) => (value ? [{ key, value }] : []));
   const note = result.restored > 0 ? await recoveryNote(replaced) : undefined;
-  void show([...sentencesOf(result, write, isWhole), note, reason].filter(Boolean).join(' '));
+  const sentences = sentencesOf(result, write, isWhole);
+  void services.incidents().then(journal => journal.did(connectionId, sentences.filter(Boolean).join(' ')));
+  void show([...sentences, note, reason].filter(Boolean).join(' '));
 }
 
 /**
@@ -136,7 +139,8 @@ async function lastWrite(
 ): Promise<RecentWrite | undefined> {
   const { connections, selection } = services;
   const [focused] = (isFocused && (await selection.focused?.())) || [];
-  const row = focused ?? selectedTarget(services);
+  const connectionId = isFocused ? undefined : connectionOfActiveTab();
+  const row = focused ?? (connectionId === undefined ? selectedTarget(services) : { connectionId });
   const found = (row && recentWrites.newest(row.connectionId)) ?? (isFocused ? undefined : recentWrites.newest());
   if (!found) {
     const name = isFocused && row && connections.find(row.connectionId)?.configuration.name;
@@ -150,29 +154,31 @@ async function lastWrite(
 }
 
 /** Undoing a new key deletes it. What overwrites, renames or deletes is confirmed as the write itself; what brings keys back is not. */
-async function isConfirmed({ connections }: Services, write: RecentWrite, isOfPalette: boolean): Promise<boolean> {
-  const configuration = connections.find(write.connectionId)?.configuration;
+async function isConfirmed(
+  configuration: ConnectionConfiguration,
+  write: RecentWrite,
+  isOfPalette: boolean,
+): Promise<boolean> {
   const applied = write.applied ?? [];
   const moved = write.move?.report.moved ?? 0;
   const copied = write.move?.request.isCopy ? moved : 0;
   const deleted = copied + applied.filter(({ change }) => change.before === undefined).length;
   const rewritten = write.rewrite?.report.changed ?? 0;
   const overwritten = rewritten + applied.filter(({ change }) => change.before && change.value).length;
-  const message = l10n.t('Undo this change?');
-  if (isOfPalette || deleted > 0) {
-    const detail = [
-      configuration && connectionLine(configuration),
-      write.sentence,
-      deleted > 0 ? l10n.t('This deletes {0}.', keysText(deleted)) : undefined,
-      overwritten > 0 ? l10n.t('This overwrites {0} with the former value.', keysText(overwritten)) : undefined,
-    ];
-    const text = detail.filter(line => line !== undefined).join('\n');
-    if (!(await confirmDanger({ message, detail: text, confirmLabel: l10n.t('Undo') }))) {
-      return false;
-    }
-  }
   const existingKeys = deleted + overwritten + moved - copied;
-  return existingKeys === 0 || confirmChange(message, configuration, { existingKeys });
+  const question = questionOf(configuration, {
+    question: l10n.t('Undo this change?'),
+    confirmLabel: l10n.t('Undo'),
+    lines: [
+      connectionLine(configuration),
+      write.sentence,
+      deleted > 0 && l10n.t('This deletes {0}.', keysText(deleted)),
+      overwritten > 0 && l10n.t('This overwrites {0} with the former value.', keysText(overwritten)),
+    ],
+    extent: { existingKeys },
+  });
+  const mustType = existingKeys > 0 ? question.mustType : undefined;
+  return (await confirmed({ ...question, mustType }, { skipsDialog: !isOfPalette && deleted === 0 })) !== undefined;
 }
 
 /** Undoing a move again would also move keys that were there before, so it cannot be finished. */

@@ -1,33 +1,33 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { valueCodec } from '../../capabilities/atRest/connectionCodec';
+import { questionOf } from '../../capabilities/clusterChange';
+import { maxValueFileBytes } from '../../capabilities/keys/changedCluster';
+import { bypassLine, connectionLine } from '../../capabilities/keys/changeLines';
+import { errorAbout } from '../../capabilities/keys/errorAbout';
+import { recoveryNote } from '../../capabilities/keys/recoveryNote';
+import { singleWrite } from '../../capabilities/keys/undoableWrite';
 import { equalBytes, textFromBytes } from '../../core/base/bytes';
 import { EtcdscopeError } from '../../core/base/errors';
 import type { KeyValue } from '../../core/base/keyValue';
 import { keyText } from '../../core/keyspace/keyText';
 import { readKey } from '../../core/keyspace/readKey';
 import { loadChanges } from '../../core/lazy';
-import { valueCodec } from '../../host/atRest/connectionCodec';
 import { writerOf } from '../../host/connections/writePermissions';
-import { confirmDanger } from '../../host/dialogs/confirmation';
 import { setStatusBarMessage, showInformationMessage, showQuickPick } from '../../host/dialogs/dialogs';
 import { writeChosenFile } from '../../host/dialogs/saveText';
+import { confirmed } from '../../host/keys/clusterChanges';
 import { givenTarget } from '../../host/keys/commandTarget';
-import { confirmChange } from '../../host/keys/confirmChange';
-import { connectionLine, kubernetesLine } from '../../host/keys/deletionQuestion';
-import { errorAbout } from '../../host/keys/errorAbout';
-import { quoted } from '../../host/keys/keyInput';
 import { isPrefixTarget, type KeyTarget, type PrefixTarget } from '../../host/keys/keyTarget';
 import { uriFromKey } from '../../host/keys/keyUri';
-import { singleWrite } from '../../host/keys/recentWrites';
-import { recoveryNote } from '../../host/keys/recoveryNote';
 import type { Services } from '../../host/services';
+import { wayText } from '../../report/connectionConfiguration';
+import { quoted } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
 import { etcdctlForKey, type KeyCommand, shellOf } from './etcdctlForKey';
 
 /** Longer values are passed as a file, because systems limit the length of a command. */
 const maxValueInCommand = 4096;
-/** The maximum size of a file to load. etcd accepts values of 1.5 MiB unless it is configured otherwise. */
-const maxFileBytes = 64 * 1024 * 1024;
 /** Milliseconds. */
 const statusTime = 2000;
 
@@ -54,7 +54,7 @@ export async function copyAsCommand({ connections }: Services, row: unknown): Pr
   const key = isPrefix ? target.prefix : target.key;
   const current = isPrefix ? undefined : await readKey(await connections.reader(target.connectionId), key);
   const value = current && current.value.length <= maxValueInCommand ? current.value : undefined;
-  const shell = shellOf(vscode.env.shell);
+  const shell = wayText(configuration) ? 'posix' : shellOf(vscode.env.shell);
   const item = (verb: KeyCommand['verb'], description: string, written?: Uint8Array) => {
     const command = etcdctlForKey({ verb, key, isPrefix, ...(written && { value: written }) }, configuration, shell);
     return command === undefined ? [] : [{ label: verb, description, command }];
@@ -73,7 +73,11 @@ export async function copyAsCommand({ connections }: Services, row: unknown): Pr
     return;
   }
   const title = l10n.t('Copy as etcdctl Command');
-  const chosen = await showQuickPick(commands, { title, placeHolder: l10n.t('Choose what the command does') });
+  const host = configuration.ssh ?? (configuration.kubectl && l10n.t('a pod of etcd'));
+  const placeHolder = host
+    ? l10n.t('Choose what the command does. Run it on {0}, not on this machine', host)
+    : l10n.t('Choose what the command does');
+  const chosen = await showQuickPick(commands, { title, placeHolder });
   if (chosen) {
     await vscode.env.clipboard.writeText(chosen.command);
     setStatusBarMessage(l10n.t('Command copied'), statusTime);
@@ -130,7 +134,7 @@ export async function loadValue(services: Services, row: unknown): Promise<void>
     // Fails before the user chooses a file.
     await writerOf(connections, connectionId, [{ key: target.key }]);
     const title = l10n.t('Load Value from File');
-    const [file] = (await vscode.window.showOpenDialog({ title, openLabel: l10n.t('Load') })) ?? [];
+    const [file] = (await vscode.window.showOpenDialog({ title, openLabel: l10n.t('Load Value') })) ?? [];
     const configuration = connections.find(connectionId)?.configuration;
     if (!file || !configuration) {
       return;
@@ -138,21 +142,16 @@ export async function loadValue(services: Services, row: unknown): Promise<void>
     const reader = await connections.reader(connectionId);
     const before = await existingKey(reader, target);
     const { size } = await vscode.workspace.fs.stat(file);
-    if (size > maxFileBytes) {
-      throw new EtcdscopeError('request.tooLarge', { bytes: size, limit: maxFileBytes });
+    if (size > maxValueFileBytes) {
+      throw new EtcdscopeError('request.tooLarge', { bytes: size, limit: maxValueFileBytes });
     }
-    const detail = [
-      shortened(file.fsPath),
-      connectionLine(configuration),
-      kubernetesLine(target.key) && l10n.t('This changes the state of a Kubernetes cluster without its API server.'),
-    ];
-    const message = l10n.t('Replace the value of {0} with the content of this file?', quoted(target.key));
-    const isConfirmed = await confirmDanger({
-      message,
-      detail: detail.filter(Boolean).join('\n'),
+    const question = questionOf(configuration, {
+      question: l10n.t('Replace the value of {0} with the content of this file?', quoted(target.key)),
       confirmLabel: l10n.t('Replace'),
+      lines: [shortened(file.fsPath), connectionLine(configuration), bypassLine([target])],
+      extent: { existingKeys: 1 },
     });
-    if (isConfirmed && (await confirmChange(message, configuration, { existingKeys: 1 }))) {
+    if (await confirmed(question)) {
       const bytes = await vscode.workspace.fs.readFile(file);
       const now = await readKey(reader, target.key, { keysOnly: true });
       if (now?.modRevision !== before.modRevision) {

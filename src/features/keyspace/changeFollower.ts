@@ -2,8 +2,7 @@ import { hasCode } from '../../core/base/errors';
 import { type KeyRange, nextKey, prefixEnd } from '../../core/base/keyValue';
 import { reaches } from '../../core/keyspace/partition';
 import type { ConnectionTree } from './connectionTree';
-import { rowOfKey } from './locateRow';
-import type { KeyNode, ParentNode, PrefixNode } from './treeNode';
+import { type KeyNode, type ParentNode, type PrefixNode, rowOfKey } from './treeNode';
 
 /** Maximum number of pending changes per connection. Beyond it, all levels are listed again instead. */
 const maxWaiting = 32;

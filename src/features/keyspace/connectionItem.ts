@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { Connection } from '../../host/connections/connection';
-import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+import { type Connection, isKine, isReadOnly } from '../../host/connections/connection';
+import { type ConnectionConfiguration, wayText } from '../../report/connectionConfiguration';
 import { nameText } from '../../report/messageText';
 import { numberText } from '../../report/numberText';
 import { type ConnectionNode, nodeId } from './treeNode';
@@ -16,9 +16,11 @@ export function connectionItem(node: ConnectionNode, connection: Connection, pro
   const item = new vscode.TreeItem(configuration.name, vscode.TreeItemCollapsibleState.Collapsed);
   item.id = nodeId(node);
   item.iconPath = iconOf(configuration, problem ? 'outage' : browsedRevision === undefined ? state.kind : 'past');
-  const marks = [...marksOf(configuration), ...pastMark(browsedRevision)];
+  const marks = [...marksOf(connection), ...pastMark(browsedRevision)];
   const text = problem ?? stateText(state);
   marks.splice(problem || state.kind === 'failed' ? 0 : marks.length, 0, text);
+  const way = wayText(configuration);
+  marks.push(...(way ? [l10n.t('through {0}', way)] : []));
   item.description = marks.join(' · ');
   // package.json matches these tokens with `viewItem`.
   item.contextValue = [
@@ -26,7 +28,9 @@ export function connectionItem(node: ConnectionNode, connection: Connection, pro
     'live',
     state.kind,
     ...(isWritable(connection) ? ['writable'] : []),
+    ...(isKine(connection) ? ['kine'] : []),
     ...(browsedRevision === undefined ? [] : ['past']),
+    ...(way ? ['tunneled'] : []),
     ...(configuration.production ? ['production'] : []),
   ].join(' ');
   item.accessibilityInformation = {
@@ -36,8 +40,8 @@ export function connectionItem(node: ConnectionNode, connection: Connection, pro
 }
 
 /** Returns true if keys can be written. Earlier revisions are always read-only. */
-export function isWritable({ configuration, browsedRevision }: Connection): boolean {
-  return !configuration.readOnly && browsedRevision === undefined;
+export function isWritable(connection: Connection): boolean {
+  return !isReadOnly(connection) && connection.browsedRevision === undefined;
 }
 
 export function pastMark(
@@ -47,14 +51,19 @@ export function pastMark(
   return browsedRevision === undefined ? [] : [l10n.t('at revision {0}', textOf(browsedRevision))];
 }
 
-function marksOf({ label, production, readOnly }: ConnectionConfiguration): string[] {
+function marksOf(connection: Connection): string[] {
+  const { label, production } = connection.configuration;
   const environment = label || (production ? l10n.t('production') : '');
-  return [environment, readOnly ? l10n.t('read-only') : ''].filter(mark => mark !== '');
+  return [environment, isReadOnly(connection) ? l10n.t('read-only') : ''].filter(mark => mark !== '');
 }
 
 export function stateText(state: Connection['state']): string {
   switch (state.kind) {
     case 'connected':
+      if (isKine({ state })) {
+        // It reports a version of etcd, and not its own.
+        return 'kine';
+      }
       // Some versions of etcd report their version only to root.
       return state.version === '' ? 'etcd' : `etcd ${nameText(state.version)}`;
     case 'connecting':

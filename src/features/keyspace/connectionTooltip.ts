@@ -1,8 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { Connection, Connections } from '../../host/connections/connection';
+import { type Connection, type Connections, isKine } from '../../host/connections/connection';
 import { appendPlainText } from '../../host/dialogs/inertText';
+import { wayText } from '../../report/connectionConfiguration';
 import { errorSentence, errorSummary, failureSentence } from '../../report/errors/errorSentences';
+import { kineSentence } from '../../report/kineSentence';
 import { shortened } from '../../report/messageText';
 import { numberText } from '../../report/numberText';
 import { stateText } from './connectionItem';
@@ -24,10 +26,13 @@ export function connectionTooltip(
   }
   // As code, otherwise each endpoint would become a link to a page that etcd does not have.
   tooltip.appendCodeblock(configuration.endpoints.join('\n'), 'text');
+  const way = wayText(configuration);
   const notes = [
+    ...(way ? [l10n.t('Through {0}. Commands to copy are for the other end, not for this machine.', way)] : []),
     ...(condition && condition.unreachable.length > 0
       ? [l10n.t('Members that are not reachable: {0}', shortened(condition.unreachable.join(', ')))]
       : []),
+    ...(isKine(connection) ? [kineSentence(configuration.name)] : []),
     ...pastNote(browsedRevision),
     ...(configuration.label ? [l10n.t('Label: {0}', configuration.label)] : []),
     ...(configuration.username ? [l10n.t('User: {0}', configuration.username)] : []),

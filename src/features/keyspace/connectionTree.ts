@@ -14,6 +14,7 @@ import { type KeyspaceReader, maxRangesTogether, readerAtRevision } from '../../
 import type { LevelChild, LevelCursor } from '../../core/keyspace/level';
 import { isInRange } from '../../core/keyspace/partition';
 import { type AdjacentPage, hasPage } from './adjacentPages';
+import type { NamespaceLayout } from './byNamespace/namespaceLayout';
 import type { PageSource } from './levelPages';
 import { type ConnectionNode, type LevelNode, nodeId, type ParentNode, type PrefixNode } from './treeNode';
 
@@ -56,6 +57,8 @@ export class ConnectionTree implements Disposable {
   private readonly levels = new Map<string, LoadedLevel>();
   private readonly parents = new WeakMap<LevelNode, ParentNode>();
   readonly reader: KeyspaceReader;
+  /** Set if the rows are grouped by namespace. */
+  layout: NamespaceLayout | undefined;
 
   constructor(
     readonly root: ConnectionNode,
@@ -276,11 +279,19 @@ export class ConnectionTree implements Disposable {
 
   private pageSource(): PageSource {
     const { delimiter, readableParts } = this.options;
-    const { reader, signal } = this;
-    return { reader, signal, delimiter, limit: this.options.pageSize(), ...(readableParts && { readableParts }) };
+    const { reader, signal, layout } = this;
+    return {
+      reader,
+      signal,
+      layout,
+      delimiter,
+      limit: this.options.pageSize(),
+      ...(readableParts && { readableParts }),
+    };
   }
 
-  private adopt({ parent }: LoadedLevel, fresh: LevelNode[]): LevelNode[] {
+  /** Makes rows children of a level. The caller adds them to its rows. */
+  adopt({ parent }: LoadedLevel, fresh: LevelNode[]): LevelNode[] {
     for (const row of fresh) {
       this.parents.set(row, parent);
       if (row.kind === 'key') {

@@ -1,8 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { readKey } from '../../core/keyspace/readKey';
+import { isKine } from '../../host/connections/connection';
 import { liveStore } from '../../host/connections/liveStore';
-import { durationText } from '../../host/keys/objectDetailTexts';
 import type { Services } from '../../host/services';
+import { durationText } from '../../report/durationText';
 import type { KeyNode } from './treeNode';
 
 /** Milliseconds after which the tooltip appears without the lease. */
@@ -16,6 +17,9 @@ export async function expiryNote(
   { connections, log }: Pick<Services, 'connections' | 'log'>,
   { connectionId, key }: KeyNode,
 ): Promise<string | undefined> {
+  if (isKine(connections.find(connectionId))) {
+    return undefined;
+  }
   const options = { signal: AbortSignal.timeout(patience) };
   try {
     const store = await liveStore(connections, connectionId);

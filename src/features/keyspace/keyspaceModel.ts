@@ -2,14 +2,16 @@
  * The tree of all connections: determines its rows, and which rows changed. Does not depend on VS Code, which requests children
  * when rows are expanded, and is notified of changes row by row.
  */
+
+import type { AtRestValues } from '../../capabilities/atRest/atRestValues';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { Emitter } from '../../core/base/emitter';
 import { EtcdscopeError, hasCode, isOutage } from '../../core/base/errors';
-import type { AtRestValues } from '../../host/atRest/atRestValues';
 import type { Connection, Connections } from '../../host/connections/connection';
 import type { KeyChange } from '../../host/keys/keyChanges';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { type AdjacentPage, hasPage } from './adjacentPages';
+import type { NamespaceLayout } from './byNamespace/namespaceLayout';
 import { ChangeFollower, recountPath } from './changeFollower';
 import { ConnectionTree, type LoadedLevel, setCount } from './connectionTree';
 import { RowDetails } from './rowDetails';
@@ -40,6 +42,7 @@ export class KeyspaceModel implements Disposable {
   };
   private readonly details: RowDetails;
   private readonly follower: ChangeFollower;
+  private Layout: typeof NamespaceLayout | undefined;
 
   /** Fires with a row that must be updated, including everything below it; undefined for all rows. */
   readonly onDidChange = this.changes.event;
@@ -92,11 +95,29 @@ export class KeyspaceModel implements Disposable {
     switch (node.kind) {
       case 'connection':
         return undefined;
+      case 'group':
+        return node.scope?.parent;
       case 'prefix':
       case 'key':
         return this.trees.get(node.connectionId)?.parentOf(node);
       default:
         return node.parent;
+    }
+  }
+
+  /** Returns the row of the namespace that a row is shown in, if it is directly in one. */
+  groupOf(node: TreeNode): TreeNode | undefined {
+    return this.trees.get(node.connectionId)?.layout?.groupOf(node);
+  }
+
+  /** Groups the rows by namespace, or shows the keys as they are stored. The caller loads the class, which few windows need. */
+  setLayout(Layout: typeof NamespaceLayout | undefined): void {
+    if (Layout !== this.Layout) {
+      this.Layout = Layout;
+      for (const id of [...this.trees.keys()]) {
+        this.closeTree(id);
+      }
+      this.changes.fire(undefined);
     }
   }
 
@@ -125,7 +146,9 @@ export class KeyspaceModel implements Disposable {
     let error: unknown;
     if (connections.find(connectionId)?.state.kind !== 'failed') {
       try {
-        const rows = this.rowsOf(await (await this.tree(connectionId)).level(parent));
+        const tree = await this.tree(connectionId);
+        const level = await tree.level(parent);
+        const rows = (parent === tree.root && tree.layout?.topRows()) || this.rowsOf(level);
         if (rows.length > 0 || parent.kind === 'prefix') {
           return rows;
         }
@@ -181,6 +204,7 @@ export class KeyspaceModel implements Disposable {
       listed: (parent, rows) => this.details.followListing(tree, parent, rows),
       listedMore: (parent, rows) => this.details.followMore(tree, parent, rows),
     });
+    tree.layout = this.Layout && new this.Layout(tree);
     this.trees.set(connectionId, tree);
     return tree;
   }
@@ -259,6 +283,10 @@ export class KeyspaceModel implements Disposable {
     const tree = this.loadedTree(change.connectionId);
     if (tree) {
       await this.follower.follow(tree, change);
+      if (tree.layout?.changesGroups(change)) {
+        tree.invalidateLevel(tree.root);
+        this.show(tree.root);
+      }
     }
   }
 

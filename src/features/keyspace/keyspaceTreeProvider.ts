@@ -1,23 +1,35 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
+import { isKine } from '../../host/connections/connection';
 import type { Services } from '../../host/services';
+import { isCluster } from '../../report/connectionConfiguration';
+import type { AllClustersRow } from './allClustersItem';
 import { connectionItem, isWritable } from './connectionItem';
 import type { KeyspaceModel } from './keyspaceModel';
 import type { RowTraits } from './levelItem';
-import { isParentNode } from './locateRow';
 import type { PlainKeyspaces } from './plainKeyspaces';
-import type { TreeNode } from './treeNode';
+import { type GroupNode, isParentNode, type TreeNode } from './treeNode';
+
+/** The row above the clusters: a group without a name or rows. */
+const allClusters: GroupNode = { kind: 'group', connectionId: '', group: '' };
+/** The number of clusters from which it is shown. The rows of two are read as fast as their summary. */
+const manyClusters = 3;
 
 /** Provides the rows of the model to VS Code as tree items. */
 export class KeyspaceTreeProvider implements vscode.TreeDataProvider<TreeNode>, Disposable {
   private readonly disposables = new DisposableStore();
   private readonly changes = this.disposables.add(new vscode.EventEmitter<TreeNode | TreeNode[] | undefined>());
+  /** VS Code identifies a row by its object. */
+  private readonly groups = new Map<string, GroupNode>();
+  private readonly requests = new Map<TreeNode | undefined, unknown>();
+  private lastItem: unknown;
+  private allClustersRow: Promise<AllClustersRow> | undefined;
 
   readonly onDidChangeTreeData = this.changes.event;
 
   constructor(
     private readonly model: KeyspaceModel,
-    private readonly services: Pick<Services, 'connections' | 'log' | 'plaintextSecrets'>,
+    private readonly services: Pick<Services, 'connections' | 'log' | 'plaintextSecrets' | 'clusterStatus'>,
     private readonly plain: Pick<PlainKeyspaces, 'isPlain'>,
   ) {
     const { plaintextSecrets } = services;
@@ -26,9 +38,9 @@ export class KeyspaceTreeProvider implements vscode.TreeDataProvider<TreeNode>, 
     this.disposables.add(plaintextSecrets.onDidChange(id => this.refresh(id)));
   }
 
-  /** Renders the rows of a connection again. */
-  refresh(connectionId: string): void {
-    this.changes.fire(this.model.connectionNode(connectionId));
+  /** Renders the rows of a connection again, or all rows. */
+  refresh(connectionId?: string): void {
+    this.changes.fire(connectionId === undefined ? undefined : this.model.connectionNode(connectionId));
   }
 
   private get connections(): Services['connections'] {
@@ -39,19 +51,56 @@ export class KeyspaceTreeProvider implements vscode.TreeDataProvider<TreeNode>, 
     this.disposables.dispose();
   }
 
+  /**
+   * If a reveal requests a level while the view waits for it too, VS Code answers the earlier request with no rows, and the view keeps
+   * that (`_fetchChildrenNodes` of its extension host, 1.139). So such a level is refreshed.
+   */
   async getChildren(node?: TreeNode): Promise<TreeNode[]> {
+    const overlaps = this.requests.has(node);
+    const rows = this.rowsOf(node);
+    this.requests.set(node, rows);
+    try {
+      return await rows;
+    } finally {
+      // The request lasts until VS Code also has the items of the rows.
+      setImmediate(async () => {
+        await Promise.allSettled([this.lastItem]);
+        if (this.requests.get(node) === rows) {
+          this.requests.delete(node);
+          if (overlaps) {
+            this.changes.fire(node);
+          }
+        }
+      });
+    }
+  }
+
+  private async rowsOf(node?: TreeNode): Promise<TreeNode[]> {
     if (!node) {
-      return [...this.model.roots()];
+      const above = this.connections.all.filter(isCluster).length < manyClusters ? [] : [allClusters];
+      return [...above, ...new Set(this.model.roots().map(row => this.getParent(row) ?? row))];
+    }
+    if (node.kind === 'group') {
+      if (node.scope) {
+        return (await import('./otherRows')).rowsOfScope(node.scope, this.services.log);
+      }
+      return this.model.roots().filter(row => this.getParent(row) === node);
     }
     return isParentNode(node) ? [...(await this.model.children(node))] : [];
   }
 
   getParent(node: TreeNode): TreeNode | undefined {
-    return this.model.parent(node);
+    const group = node.kind === 'connection' && this.connections.find(node.connectionId)?.configuration.group;
+    if (group && !this.groups.has(group)) {
+      this.groups.set(group, { kind: 'group', connectionId: '', group });
+    }
+    return group ? this.groups.get(group) : (this.model.groupOf(node) ?? this.model.parent(node));
   }
 
   async getTreeItem(node: TreeNode): Promise<vscode.TreeItem> {
-    const item = await this.itemOf(node);
+    const coming = this.itemOf(node);
+    this.lastItem = coming;
+    const item = await coming;
     const connection = this.connections.find(node.connectionId);
     if (connection && this.plain.isPlain(connection)) {
       item.contextValue &&= `${item.contextValue} plain`;
@@ -63,7 +112,7 @@ export class KeyspaceTreeProvider implements vscode.TreeDataProvider<TreeNode>, 
     switch (node.kind) {
       case 'connection': {
         const connection = this.connections.find(node.connectionId);
-        if (connection?.configuration.snapshot) {
+        if (connection?.configuration.file) {
           return import('./snapshotItem').then(({ snapshotItem }) => snapshotItem(node, connection, this.connections));
         }
         if (connection?.condition) {
@@ -75,6 +124,14 @@ export class KeyspaceTreeProvider implements vscode.TreeDataProvider<TreeNode>, 
         return import('./levelItem').then(({ prefixItem }) => prefixItem(node, this.traitsOf(node.connectionId)));
       case 'key':
         return import('./levelItem').then(({ keyItem }) => keyItem(node, this.traitsOf(node.connectionId)));
+      case 'group':
+        if (node === allClusters) {
+          this.allClustersRow ??= Promise.all([import('./allClustersItem'), this.services.clusterStatus()]).then(
+            ([part, status]) => this.disposables.add(new part.AllClustersRow(status, () => this.changes.fire(node))),
+          );
+          return this.allClustersRow.then(row => row.item());
+        }
+        return import('./otherItems').then(({ groupItem }) => groupItem(node));
       case 'problem':
         return import('./otherItems').then(({ problemItem }) => problemItem(node, this.connections));
       default:
@@ -99,8 +156,9 @@ export class KeyspaceTreeProvider implements vscode.TreeDataProvider<TreeNode>, 
     const connection = this.connections.find(connectionId);
     return {
       isWritable: connection !== undefined && isWritable(connection),
-      isLive: connection !== undefined && connection.configuration.snapshot === undefined,
-      isFormer: connection?.configuration.snapshot !== undefined || connection?.browsedRevision !== undefined,
+      isKine: isKine(connection),
+      isLive: connection !== undefined && connection.configuration.file === undefined,
+      isFormer: connection?.configuration.file !== undefined || connection?.browsedRevision !== undefined,
       // The audit is about the current revision.
       ...(connection?.browsedRevision === undefined && {
         plaintextSecrets: this.services.plaintextSecrets.get(connectionId),

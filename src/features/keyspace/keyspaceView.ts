@@ -1,7 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
-import { keyText } from '../../core/keyspace/keyText';
 import { setContext } from '../../host/commandRegistry';
 import type { Connection } from '../../host/connections/connection';
 import { connectOnStart } from '../../host/connections/resumeConnection';
@@ -9,12 +7,19 @@ import { showInformationMessage } from '../../host/dialogs/dialogs';
 import { contextKeys, views } from '../../host/ids';
 import { type ConnectionTarget, isKeyTarget, isPrefixTarget } from '../../host/keys/keyTarget';
 import type { Services } from '../../host/services';
-import { shortened } from '../../report/messageText';
+import { isCluster } from '../../report/connectionConfiguration';
 import type { KeyspaceModel } from './keyspaceModel';
 import { KeyspaceTreeProvider } from './keyspaceTreeProvider';
-import { isParentNode, locateRow, type RowLocation, type RowTarget } from './locateRow';
+import type { RowLocation, RowTarget } from './locateRow';
 import { PlainKeyspaces } from './plainKeyspaces';
-import { type ConnectionNode, type LoadMoreNode, rowMimeType, type TreeNode } from './treeNode';
+import {
+  type ConnectionNode,
+  isParentNode,
+  isTreeNode,
+  type LoadMoreNode,
+  rowMimeType,
+  type TreeNode,
+} from './treeNode';
 
 /**
  * Moves rows that are dropped on others, and opens snapshot files that are dropped on the view. The MIME types are those of rows, of
@@ -37,7 +42,7 @@ function dragAndDrop(services: Services): vscode.TreeDragAndDropController<TreeN
   };
 }
 
-const maxRevealAttempts = 3;
+const maxRevealAttempts = 4;
 
 interface RevealOptions {
   /**
@@ -57,6 +62,7 @@ export class KeyspaceView implements Disposable {
   /** By connection ID, the disposable that ends the updates of its condition. */
   private readonly followed = new Map<string, Disposable>();
   private readonly connecting = new Set<string>();
+  private readonly provider: KeyspaceTreeProvider;
   private lastReveal: Promise<void> = Promise.resolve();
   private lastSelected: readonly TreeNode[] = [];
 
@@ -68,14 +74,14 @@ export class KeyspaceView implements Disposable {
     const plain = this.disposables.add(
       new PlainKeyspaces(connections, {
         changed: areAll => setContext(contextKeys.onlyPlainKeyspaces, areAll),
-        changedOne: id => treeDataProvider.refresh(id),
+        changedOne: id => this.provider.refresh(id),
         logProblem: error => services.log.error('Looking for Kubernetes', error),
       }),
     );
-    const treeDataProvider = this.disposables.add(new KeyspaceTreeProvider(model, services, plain));
+    this.provider = this.disposables.add(new KeyspaceTreeProvider(model, services, plain));
     this.view = this.disposables.add(
       vscode.window.createTreeView(views.keyspace, {
-        treeDataProvider,
+        treeDataProvider: this.provider,
         dragAndDropController: dragAndDrop(services),
         showCollapseAll: true,
         canSelectMany: true,
@@ -104,7 +110,7 @@ export class KeyspaceView implements Disposable {
   /** Checks the clusters while the view is visible, because the rows of their connections show their condition. */
   private followShown(): void {
     const { connections } = this.services;
-    const clusters = connections.all.filter(({ configuration }) => !configuration.snapshot);
+    const clusters = connections.all.filter(isCluster);
     const shown = new Set(this.view.visible ? clusters.map(({ configuration }) => configuration.id) : []);
     for (const [id, following] of this.followed) {
       if (!shown.has(id)) {
@@ -144,7 +150,7 @@ export class KeyspaceView implements Disposable {
    * `selection` omits them without an event, although they stay selected.
    */
   get selection(): readonly TreeNode[] {
-    const { selection } = this.view;
+    const selection = this.view.selection.filter(isTreeNode);
     return selection[0] ? selection : this.lastSelected.filter(row => this.model.hasRow(row));
   }
 
@@ -160,6 +166,7 @@ export class KeyspaceView implements Disposable {
       await this.select(node, options);
       return 'found';
     }
+    const { locateRow } = await import('./locateRow');
     const locate = async () => locateRow(await this.model.tree(target.connectionId), row);
     let location = await locate();
     if (location.outcome === 'missing') {
@@ -180,13 +187,8 @@ export class KeyspaceView implements Disposable {
   async revealAndReport(target: ConnectionTarget, options?: RevealOptions): Promise<void> {
     const outcome = await this.reveal(target, options);
     const row = rowTargetOf(target);
-    const text = row && shortened(keyText(row.bytes));
-    if (outcome === 'missing') {
-      void showInformationMessage(l10n.t("'{0}' does not exist. The nearest row is selected.", text ?? ''));
-    } else if (outcome === 'tooDeep') {
-      void showInformationMessage(
-        l10n.t("'{0}' has too many directories above it. The nearest row is selected.", text ?? ''),
-      );
+    if (row && outcome !== 'found') {
+      void showInformationMessage((await import('./locateRow')).notFoundText(outcome, row));
     }
   }
 
@@ -221,6 +223,10 @@ export class KeyspaceView implements Disposable {
   async select(node: TreeNode, { expand = false, preserveFocus = false } = {}): Promise<void> {
     // VS Code loses a selection that is made while rows are being updated, for example after connecting.
     for (let attempts = 0; attempts < maxRevealAttempts; attempts++) {
+      if (attempts === maxRevealAttempts - 1) {
+        // VS Code drops an update that fails with "Tree element not found", and then lacks the row until it requests it again.
+        this.provider.refresh();
+      }
       await this.show(node, { select: true, focus: !preserveFocus, expand });
       if (!this.view.visible || this.view.selection[0] === node) {
         return;

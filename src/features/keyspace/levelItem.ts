@@ -1,14 +1,19 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { detailSentences, detailTexts } from '../../capabilities/keys/objectDetailTexts';
 import { maxDocumentKey } from '../../core/keyspace/keyPath';
 import { keyText } from '../../core/keyspace/keyText';
 import { describeRegistryKey } from '../../core/kubernetes/registryPath';
 import { withoutLinks } from '../../host/dialogs/inertText';
-import { appearanceOfDirectory, appearanceOfKey, showsPlaintextSecret } from '../../host/keys/keyAppearance';
+import {
+  appearanceOfDirectory,
+  appearanceOfKey,
+  appearanceOfResource,
+  showsPlaintextSecret,
+} from '../../host/keys/keyAppearance';
 import { uriFromKey } from '../../host/keys/keyUri';
-import { detailSentences, detailTexts, keysText } from '../../host/keys/objectDetailTexts';
 import { shortened } from '../../report/messageText';
-import { atRevision, numberText } from '../../report/numberText';
+import { atRevision, keysText, numberText } from '../../report/numberText';
 import { decorationUri } from './rowDecorations';
 import { type KeyNode, nodeId, type PrefixNode } from './treeNode';
 
@@ -17,6 +22,7 @@ export interface RowTraits {
   readonly isWritable: boolean;
   /** True for a cluster, whose keys can change at any time; false for a snapshot file. */
   readonly isLive: boolean;
+  readonly isKine?: boolean;
   /** True for keys of a snapshot or of an earlier revision, which can be restored. */
   readonly isFormer?: boolean;
   /** How many Secrets the last audit found in plaintext, if it included them. */
@@ -25,7 +31,7 @@ export interface RowTraits {
 
 /** Returns the row of a directory. */
 export function prefixItem(node: PrefixNode, traits: RowTraits): vscode.TreeItem {
-  const { note, icon } = appearanceOfDirectory(node.prefix);
+  const { note, icon } = node.isResource ? appearanceOfResource(node.prefix) : appearanceOfDirectory(node.prefix);
   const label = shortened(note ?? node.name);
   const item = new vscode.TreeItem(
     label,
@@ -47,8 +53,8 @@ export function prefixItem(node: PrefixNode, traits: RowTraits): vscode.TreeItem
 }
 
 /** Returns true for the row that contains all Secrets. It also shows the namespace if there is only one. */
-function isDirectoryOfSecrets({ prefix, name }: PrefixNode): boolean {
-  return describeRegistryKey(prefix)?.what === 'secret' && name.split('/').includes('secrets');
+function isDirectoryOfSecrets({ prefix, name, isResource }: PrefixNode): boolean {
+  return !isResource && describeRegistryKey(prefix)?.what === 'secret' && name.split('/').includes('secrets');
 }
 
 function plaintextText(count: number): string {
@@ -110,10 +116,14 @@ function sentencesOf({ key, details }: KeyNode): readonly string[] {
 }
 
 /** Returns the tokens that package.json matches with `viewItem`. */
-function tokens(kind: string, { isWritable, isLive, isFormer }: RowTraits): string {
-  return [kind, ...(isWritable ? ['writable'] : []), ...(isLive ? ['live'] : []), ...(isFormer ? ['former'] : [])].join(
-    ' ',
-  );
+function tokens(kind: string, { isWritable, isLive, isKine, isFormer }: RowTraits): string {
+  return [
+    kind,
+    ...(isWritable ? ['writable'] : []),
+    ...(isLive ? ['live'] : []),
+    ...(isKine ? ['kine'] : []),
+    ...(isFormer ? ['former'] : []),
+  ].join(' ');
 }
 
 /** Returns plain text, not Markdown, so that no part of a key becomes a link or an image. */

@@ -9,7 +9,7 @@ import type { Span } from '../../core/keyspace/partition';
 import { possibleRegistryOf } from '../../core/kubernetes/registryObjects';
 import { addRegistries, registryOfKey } from '../../core/kubernetes/registryPath';
 import type { AdjacentPage } from './adjacentPages';
-import type { LoadedLevel } from './connectionTree';
+import type { ConnectionTree, LoadedLevel } from './connectionTree';
 import { listTopLevel } from './topLevel';
 import { bytesOfNode, type LevelNode, type ParentNode } from './treeNode';
 
@@ -30,6 +30,7 @@ export interface PageSource {
   /** Maximum number of rows per page. */
   readonly limit: number;
   readonly signal: AbortSignal;
+  readonly layout?: ConnectionTree['layout'];
   /** Returns the parts of the keyspace that the user can currently read; undefined for the whole keyspace. */
   readableParts?(options: CallOptions): Promise<readonly Span[] | undefined>;
 }
@@ -63,7 +64,11 @@ async function listChildren(
   const { reader, delimiter, limit, signal } = source;
   const options = { delimiter, limit, from, signal, ...(next && { next }) };
   if (parent.kind === 'prefix') {
-    return listLevel(reader, parent.prefix, options);
+    return listLevel(reader, parent.prefix, { ...options, expectedKeys: parent.count });
+  }
+  const grouped = next || from ? undefined : await source.layout?.listTop();
+  if (grouped) {
+    return grouped;
   }
   const parts = next || from ? undefined : await source.readableParts?.({ signal });
   return listTopLevel(reader, { ...options, parts });

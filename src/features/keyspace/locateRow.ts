@@ -1,15 +1,17 @@
-import { compareBytes, equalBytes, startsWithBytes } from '../../core/base/bytes';
-import { firstNotBefore } from '../../core/base/collections';
+import * as l10n from '@vscode/l10n';
+import { equalBytes, startsWithBytes } from '../../core/base/bytes';
+import { keyText } from '../../core/keyspace/keyText';
+import { shortened } from '../../report/messageText';
 import { pageTowards } from './adjacentPages';
 import type { ConnectionTree, LoadedLevel } from './connectionTree';
-import { bytesOfNode, type LevelNode, type ParentNode, type TreeNode } from './treeNode';
+import { bytesOfNode, type LevelNode, type ParentNode } from './treeNode';
 
 /** The position of a key or directory in the tree, or where it would be. */
 export interface RowLocation {
   /** The row itself, or the nearest one. */
   readonly node: ParentNode | LevelNode;
-  /** `tooDeep`: there are more levels above it than {@link maxLevels}. */
-  readonly outcome: 'found' | 'missing' | 'tooDeep';
+  /** `tooDeep`: there are more levels above it than {@link maxLevels}. `spread`: its keys are in several namespaces. */
+  readonly outcome: 'found' | 'missing' | 'tooDeep' | 'spread';
   /** Rows whose children changed, so that they must be updated. */
   readonly changed: readonly ParentNode[];
 }
@@ -31,6 +33,15 @@ const maxLevels = 64;
 export async function locateRow(tree: ConnectionTree, target: RowTarget): Promise<RowLocation> {
   const changed: ParentNode[] = [];
   let node: ParentNode = tree.root;
+  const { layout } = tree;
+  if (layout) {
+    const before = layout.topRows()?.length;
+    if (!(await layout.prepareFor(target.kind, target.bytes))) {
+      return { node, outcome: 'spread', changed };
+    }
+    // The key is in a namespace that had no row.
+    changed.push(...(before !== undefined && before !== layout.topRows()?.length ? [node] : []));
+  }
   for (let levels = 0; levels < maxLevels; levels++) {
     const level = await tree.level(node);
     const found = findInLevel(level, target) ?? (await findBeyond(tree, level, target, changed));
@@ -84,15 +95,18 @@ function leadsTo(row: LevelNode, target: RowTarget): boolean {
   );
 }
 
-/** Returns true if a row can have children. */
-export function isParentNode(node: TreeNode): node is ParentNode {
-  return node.kind === 'connection' || node.kind === 'prefix';
-}
-
-/** Returns the row of a key in a level, or that of the directory that contains it. The rows must be sorted by their bytes. */
-export function rowOfKey(rows: readonly LevelNode[], key: Uint8Array): LevelNode | undefined {
-  const next = firstNotBefore(index => compareBytes(bytesOfNode(rows[index] as LevelNode), key) <= 0, rows.length);
-  const row = rows[next - 1];
-  const isRow = row && (row.kind === 'key' ? equalBytes(row.key, key) : startsWithBytes(key, row.prefix));
-  return isRow ? row : undefined;
+/** Returns the sentence that says why a different row than that of the target is selected. */
+export function notFoundText(outcome: Exclude<RowLocation['outcome'], 'found'>, { bytes }: RowTarget): string {
+  const text = shortened(keyText(bytes));
+  switch (outcome) {
+    case 'missing':
+      return l10n.t("'{0}' does not exist. The nearest row is selected.", text);
+    case 'tooDeep':
+      return l10n.t("'{0}' has too many directories above it. The nearest row is selected.", text);
+    case 'spread':
+      return l10n.t(
+        "'{0}' has no row while the tree is grouped by namespace. Choose Show Keys as Stored above the tree.",
+        text,
+      );
+  }
 }

@@ -1,11 +1,14 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { bytesFromText } from '../../core/base/bytes';
+import { keyText } from '../../core/keyspace/keyText';
 import type { Connection, Connections } from '../../host/connections/connection';
 import { commands } from '../../host/ids';
 import { errorSentence, errorSummary, failureSentence } from '../../report/errors/errorSentences';
-import { nameText } from '../../report/messageText';
+import { nameText, shortened } from '../../report/messageText';
 import { numberText } from '../../report/numberText';
 import { connectionItem } from './connectionItem';
+import type { GroupNode, Scope } from './treeNode';
 import {
   type ActionNode,
   type ConnectionNode,
@@ -21,7 +24,7 @@ export function problemItem(node: ProblemNode, connections: Pick<Connections, 'a
   const hasFailed = isFailed(parent.connectionId, connections);
   const sentence = hasFailed ? failureSentence(error, connections) : errorSentence(error, connections);
   const item = new vscode.TreeItem(errorSummary(error), vscode.TreeItemCollapsibleState.None);
-  item.id = nodeId(node);
+  item.id = node.scope ? `${nodeId(node)} ${node.scope.kind} ${node.scope.name}` : nodeId(node);
   // Below a connection that failed, the following rows offer the possible actions.
   item.description = hasFailed ? undefined : l10n.t('click to retry');
   item.tooltip = sentence;
@@ -96,6 +99,11 @@ function describeNotice(item: vscode.TreeItem, { notice }: NoticeNode): vscode.T
     item.tooltip = l10n.t(
       'This cluster has no keys that you can read. Keys of the old v2 API, as Patroni writes them with the setting etcd instead of etcd3, are stored separately: they are not shown here, and snapshots do not contain them.',
     );
+  } else if (notice === 'partlyGrouped') {
+    item.label = l10n.t('Not everything is listed');
+    item.tooltip = l10n.t(
+      'There are too many namespaces or directories to group them all. Use Search Keys… with -n and a namespace, or Show Keys as Stored.',
+    );
   } else {
     item.label = l10n.t('No keys can be read');
     item.tooltip = l10n.t('The pages with the keys of this snapshot are corrupted or missing. Use a different copy.');
@@ -113,4 +121,28 @@ function describeLoadMore(item: vscode.TreeItem, node: LoadMoreNode): vscode.Tre
   item.contextValue = 'loadMore';
   item.command = { command: commands.loadMore, title, arguments: [node] };
   return item;
+}
+
+/** Has no `contextValue`, and so no menu: nothing may take the row for a prefix. */
+function scopeItem(node: GroupNode, scope: Scope): vscode.TreeItem {
+  const name = shortened(keyText(bytesFromText(scope.name)));
+  const [label, icon, tooltip] = {
+    namespace: [name, 'symbol-namespace', l10n.t('Namespace {0}', name)],
+    clusterWide: [l10n.t('Cluster-Wide'), 'globe', l10n.t('Objects that are in no namespace')],
+    others: [l10n.t('Other Keys'), 'symbol-key', l10n.t('Keys that are not objects of this Kubernetes cluster')],
+  }[scope.kind] as [string, string, string];
+  return Object.assign(new vscode.TreeItem(label, vscode.TreeItemCollapsibleState.Collapsed), {
+    id: nodeId(node),
+    iconPath: new vscode.ThemeIcon(icon),
+    tooltip,
+    ...(scope.isGone() && { description: l10n.t('deleted, objects are left') }),
+  });
+}
+
+export function groupItem(node: GroupNode): vscode.TreeItem {
+  if (node.scope) {
+    return scopeItem(node, node.scope);
+  }
+  const item = new vscode.TreeItem(shortened(node.group), vscode.TreeItemCollapsibleState.Expanded);
+  return Object.assign(item, { id: nodeId(node), contextValue: 'group', iconPath: new vscode.ThemeIcon('layers') });
 }

@@ -1,9 +1,10 @@
 /** The rows that are shown in place of keys, and what replaces them as soon as there are keys. Loaded with the first such row. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { EtcdscopeError, isEtcdscopeError, isOutage } from '../../core/base/errors';
+import { EtcdscopeError, hasCode, isEtcdscopeError, isOutage } from '../../core/base/errors';
 import { type Connection, isIncomplete } from '../../host/connections/connection';
+import type { Log } from '../../host/log';
 import type { ConnectionTree, LoadedLevel } from './connectionTree';
-import type { ActionNode, ParentNode, TreeNode } from './treeNode';
+import type { ActionNode, ParentNode, Scope, TreeNode } from './treeNode';
 
 /** Actions for a cluster that cannot be reached, and for a file that cannot be read. */
 const recoveryActions = {
@@ -40,7 +41,7 @@ export function otherRows(level: LevelWithoutRows): readonly TreeNode[] {
     return parent.kind === 'connection' ? failureRows(parent, connection.state.error, connection) : [];
   }
   const canChange = error === undefined ? tree?.revision === undefined : isOutage(error);
-  if (tree && canChange && !connection?.configuration.snapshot) {
+  if (tree && canChange && !connection?.configuration.file) {
     void awaitRows(tree, level);
   }
   return error === undefined
@@ -55,13 +56,28 @@ export function otherRows(level: LevelWithoutRows): readonly TreeNode[] {
     : [{ kind: 'problem', connectionId, parent, error: withConnection(error, connectionId) }];
 }
 
+/** Returns the rows of a namespace, or one with the reason why they cannot be listed. */
+export async function rowsOfScope(scope: Scope, log: Pick<Log, 'error'>): Promise<TreeNode[]> {
+  try {
+    return [...(await scope.children())];
+  } catch (error) {
+    if (hasCode(error, 'cancelled')) {
+      return [];
+    }
+    log.error('Listing a namespace', error);
+    const { parent } = scope;
+    const { connectionId } = parent;
+    return [{ kind: 'problem', connectionId, parent, scope, error: withConnection(error, connectionId) }];
+  }
+}
+
 function failureRows(
   parent: Extract<ParentNode, { kind: 'connection' }>,
   error: EtcdscopeError,
   { configuration }: Connection,
 ): readonly TreeNode[] {
   const { connectionId } = parent;
-  const actions = configuration.snapshot ? recoveryActions.snapshot : recoveryActions.cluster;
+  const actions = configuration.file ? recoveryActions.snapshot : recoveryActions.cluster;
   return [
     { kind: 'problem', connectionId, parent, error },
     ...actions.map((action): ActionNode => ({ kind: 'action', connectionId, parent, action })),

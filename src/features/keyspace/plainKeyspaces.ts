@@ -46,7 +46,7 @@ export class PlainKeyspaces implements Disposable {
     }
     const wasFound = this.found.delete(id);
     try {
-      const { storesKubernetes } = await import('../../host/connections/knownRegistries');
+      const { storesKubernetes } = await import('../../capabilities/knownRegistries');
       if ((await storesKubernetes(state.readable ?? state.reader)) === false) {
         this.found.add(id);
       }

@@ -1,12 +1,12 @@
+import type { AtRestValues } from '../../capabilities/atRest/atRestValues';
+import { type ObjectDetails, openDetails } from '../../capabilities/keys/objectDetails';
 import { hexFromBytes } from '../../core/base/bytes';
 import { nextKey } from '../../core/base/keyValue';
 import { throwIfAborted } from '../../core/base/limiter';
 import { yieldIfDue } from '../../core/base/yieldIfDue';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { loadKubernetes } from '../../core/lazy';
-import type { AtRestValues } from '../../host/atRest/atRestValues';
 import { appearanceOfKey } from '../../host/keys/keyAppearance';
-import { type ObjectDetails, openDetails } from '../../host/keys/objectDetails';
 import type { KeyNode, LevelNode } from './treeNode';
 
 /** Number of keys in the first range, when the size of their values is still unknown. */

@@ -8,12 +8,11 @@ import { type CommandId, commands, keyScheme, settings } from '../../host/ids';
 import { type ConnectionTarget, isConnectionTarget, rowsOf } from '../../host/keys/keyTarget';
 import { targetFromUri } from '../../host/keys/keyUri';
 import type { Services } from '../../host/services';
-import { delimiterOf, pageSize, refreshesItself, showsRowDetails } from '../../host/settings';
+import { delimiterOf, groupsByNamespace, pageSize, refreshesItself, showsRowDetails } from '../../host/settings';
 import { KeyspaceModel } from './keyspaceModel';
 import { KeyspaceView } from './keyspaceView';
-import { isParentNode } from './locateRow';
 import { registerRowDecorations } from './rowDecorations';
-import { isTreeNode } from './treeNode';
+import { isParentNode, isTreeNode } from './treeNode';
 
 const rowKeys = () => import('./rowCommands');
 
@@ -72,12 +71,18 @@ export function register(services: Services): Disposable {
   };
   const whenWanted = disposables.add(vscode.workspace.onDidChangeConfiguration(followWhenWanted));
   followWhenWanted();
-  const setAutoRefresh = (isOn: boolean) =>
-    vscode.workspace
-      .getConfiguration(settings.section)
-      .update(settings.autoRefresh, isOn, vscode.ConfigurationTarget.Global);
-  add(commands.startAutoRefresh, () => setAutoRefresh(true));
-  add(commands.stopAutoRefresh, () => setAutoRefresh(false));
+  const followLayout = async () => {
+    const part = groupsByNamespace() ? await import('./byNamespace/namespaceLayout') : undefined;
+    model.setLayout(groupsByNamespace() ? part?.NamespaceLayout : undefined);
+  };
+  disposables.add(vscode.workspace.onDidChangeConfiguration(followLayout));
+  void followLayout();
+  const set = (name: string, isOn: boolean) =>
+    vscode.workspace.getConfiguration(settings.section).update(name, isOn, vscode.ConfigurationTarget.Global);
+  add(commands.startAutoRefresh, () => set(settings.autoRefresh, true));
+  add(commands.stopAutoRefresh, () => set(settings.autoRefresh, false));
+  add(commands.groupByNamespace, () => set(settings.byNamespace, true));
+  add(commands.showKeysAsStored, () => set(settings.byNamespace, false));
   add(commands.refreshAll, () => model.refreshAll());
   add(commands.refresh, target => {
     const node = isTreeNode(target) ? target : view.selection[0];

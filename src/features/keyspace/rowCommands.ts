@@ -22,7 +22,7 @@ export async function rowsInFocus(view: KeyspaceView): Promise<readonly TreeNode
   if (row && others.length === 0) {
     await view.select(row);
   }
-  return rows;
+  return rows.filter(({ kind }) => kind !== 'group');
 }
 
 /** Deletes the keys of the selected rows, or removes the focused connection. Each command asks for confirmation. */
@@ -73,6 +73,11 @@ export async function followDeletion(view: KeyspaceView, change: KeyChange, row:
 function rowInPlaceOf(tree: ConnectionTree, row: TreeNode): TreeNode {
   let gone = row;
   while (gone.kind === 'key' || gone.kind === 'prefix') {
+    // Its neighbor in the level can be in a different namespace.
+    const group = tree.layout?.groupOf(gone);
+    if (group) {
+      return group.scope?.isGone() ? tree.root : group;
+    }
     const parent = tree.parentOf(gone) ?? tree.root;
     const next = neighbourOf(gone, tree.loadedLevel(parent)?.rows ?? []);
     if (next) {
@@ -90,7 +95,7 @@ function neighbourOf(row: TreeNode, rows: readonly TreeNode[]): TreeNode | undef
 }
 
 function isSnapshot({ connectionId }: TreeNode, { connections }: Services): boolean {
-  return connections.find(connectionId)?.configuration.snapshot !== undefined;
+  return connections.find(connectionId)?.configuration.file !== undefined;
 }
 
 /** Copies keys, or the prefixes of directories, to the clipboard, one a line. Uses escapes if one is not valid UTF-8. */

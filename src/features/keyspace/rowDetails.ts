@@ -1,7 +1,7 @@
+import type { AtRestValues } from '../../capabilities/atRest/atRestValues';
 import { hasCode } from '../../core/base/errors';
 import { Limiter } from '../../core/base/limiter';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
-import type { AtRestValues } from '../../host/atRest/atRestValues';
 import type { KeyNode, LevelNode, ParentNode } from './treeNode';
 
 export interface RowDetailsOptions {

@@ -1,14 +1,14 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { problemsOf } from '../../capabilities/timeline/logProblems';
 import { isIncompleteAt } from '../../core/keyspace/keyspaceReader';
 import type { SnapshotStore, WriteAheadLog } from '../../core/snapshot';
 import type { Connection, Connections } from '../../host/connections/connection';
-import { problemsOf } from '../../host/connections/logProblems';
 import { revisionIn } from '../../host/connections/revisionIn';
-import type { Corruption, FileChange } from '../../host/connections/snapshot/snapshotFile';
 import { appendPlainText } from '../../host/dialogs/inertText';
 import { failureSentence } from '../../report/errors/errorSentences';
 import { numberText } from '../../report/numberText';
+import type { Corruption, FileChange } from '../../sources/files/snapshotFile';
 import { pastMark } from './connectionItem';
 import { pastNote } from './connectionTooltip';
 import { type ConnectionNode, nodeId } from './treeNode';
@@ -36,7 +36,7 @@ export function snapshotItem(
     'connection',
     'snapshot',
     state.kind,
-    ...(configuration.snapshot?.log ? ['log'] : []),
+    ...(configuration.file?.kind === 'log' ? ['log'] : []),
     ...(snapshot?.change && snapshot.change !== 'deleted' ? ['changed'] : []),
     ...(browsedRevision === undefined ? [] : ['past']),
   ].join(' ');
@@ -46,7 +46,7 @@ export function snapshotItem(
 
 function marksOf(connection: Connection): string[] {
   const { browsedRevision, configuration, state } = connection;
-  const what = configuration.snapshot?.log ? l10n.t('write-ahead log') : l10n.t('snapshot');
+  const what = configuration.file?.kind === 'log' ? l10n.t('write-ahead log') : l10n.t('snapshot');
   switch (state.kind) {
     case 'disconnected':
       return [what, l10n.t('not read yet')];
@@ -122,13 +122,13 @@ function iconOf(
 /** Returns the tooltip. Names and paths are untrusted, so they are shown as plain text, never as Markdown. */
 function tooltipOf(connection: Connection, problem: string | undefined): vscode.MarkdownString {
   const { configuration, state, browsedRevision } = connection;
-  const { name, snapshot } = configuration;
+  const { name, file } = configuration;
   const textOf = (revision: bigint) => revisionIn(connection, revision);
   const tooltip = new vscode.MarkdownString('**');
   appendPlainText(tooltip, name).appendMarkdown('**');
-  tooltip.appendCodeblock(snapshot?.path ?? '', 'text');
+  tooltip.appendCodeblock(file?.path ?? '', 'text');
   for (const note of problem === undefined
-    ? [...pastNote(browsedRevision, textOf), ...notesOf(state, snapshot?.log !== undefined, textOf)]
+    ? [...pastNote(browsedRevision, textOf), ...notesOf(state, file?.kind === 'log', textOf)]
     : [problem]) {
     appendPlainText(tooltip.appendMarkdown('\n\n'), note);
   }

@@ -4,9 +4,10 @@
  */
 
 import { createHash } from 'node:crypto';
-import { hexFromBytes } from '../../core/base/bytes';
+import type { ObjectDetails } from '../../capabilities/keys/objectDetails';
+import { compareBytes, equalBytes, hexFromBytes, startsWithBytes } from '../../core/base/bytes';
+import { firstNotBefore } from '../../core/base/collections';
 import type { EtcdscopeError } from '../../core/base/errors';
-import type { ObjectDetails } from '../../host/keys/objectDetails';
 
 /** VS Code's type for dragged rows of this view: its id, which must be in lower case. */
 export const rowMimeType = 'application/vnd.code.tree.etcdscope.keyspace';
@@ -39,6 +40,8 @@ export interface PrefixNode extends NodeOfConnection {
   mark?: RowMark | undefined;
   /** True for the only row of a connection, which is expanded automatically. */
   isAlone: boolean;
+  /** True if it is named after its resource, in the tree by namespace. */
+  isResource?: boolean;
 }
 
 export interface KeyNode extends NodeOfConnection {
@@ -66,6 +69,8 @@ export interface LoadMoreNode extends NodeOfConnection {
 export interface ProblemNode extends NodeOfConnection {
   readonly kind: 'problem';
   readonly parent: ParentNode;
+  /** Set if it is shown below the row of a namespace. */
+  readonly scope?: Scope;
   readonly error: EtcdscopeError;
 }
 
@@ -80,19 +85,41 @@ export interface NoticeNode extends NodeOfConnection {
   readonly kind: 'notice';
   readonly parent: ParentNode;
   /** `unreadableKeyspace` is for a corrupted snapshot, which can have keys that are no longer reachable. */
-  readonly notice: 'emptyKeyspace' | 'unreadableKeyspace';
+  readonly notice: 'emptyKeyspace' | 'unreadableKeyspace' | 'partlyGrouped';
+}
+
+/** Contains the connections that name it, or the rows of a scope. It is no target of commands about keys: {@link isTreeNode} is false for it. */
+export interface GroupNode {
+  readonly kind: 'group';
+  readonly connectionId: '';
+  readonly group: string;
+  readonly scope?: Scope;
+}
+
+/** A part of the tree by namespace. Its keys have no common prefix. */
+export interface Scope {
+  readonly kind: 'namespace' | 'clusterWide' | 'others';
+  /** The namespace; otherwise empty. */
+  readonly name: string;
+  readonly parent: ConnectionNode;
+  /** Returns true if objects are left in a namespace that no longer exists. */
+  isGone(): boolean;
+  /** @throws what listing throws. */
+  children(): Promise<readonly LevelNode[]>;
 }
 
 /** A row of the keyspace itself. */
 export type LevelNode = PrefixNode | KeyNode;
 export type ParentNode = ConnectionNode | PrefixNode;
-export type TreeNode = ParentNode | KeyNode | LoadMoreNode | ProblemNode | ActionNode | NoticeNode;
+export type TreeNode = ParentNode | KeyNode | LoadMoreNode | ProblemNode | ActionNode | NoticeNode | GroupNode;
 
 /** Returns the ID of a row, which is always the same for a row and different for any other row. */
 export function nodeId(node: TreeNode): string {
   switch (node.kind) {
     case 'connection':
       return `${node.connectionId} connection ${node.disconnects}`;
+    case 'group':
+      return ` group ${node.group}`;
     case 'prefix':
       return `${node.connectionId} prefix ${idOfBytes(node.prefix)}`;
     case 'key':
@@ -131,4 +158,17 @@ const nodeKinds: ReadonlySet<unknown> = new Set<TreeNode['kind']>([
 /** Returns true if a value is a row of this tree. */
 export function isTreeNode(value: unknown): value is TreeNode {
   return typeof value === 'object' && value !== null && 'kind' in value && nodeKinds.has(value.kind);
+}
+
+/** Returns true if a row can have children. */
+export function isParentNode(node: TreeNode): node is ParentNode {
+  return node.kind === 'connection' || node.kind === 'prefix';
+}
+
+/** Returns the row of a key in a level, or that of the directory that contains it. The rows must be sorted by their bytes. */
+export function rowOfKey(rows: readonly LevelNode[], key: Uint8Array): LevelNode | undefined {
+  const next = firstNotBefore(index => compareBytes(bytesOfNode(rows[index] as LevelNode), key) <= 0, rows.length);
+  const row = rows[next - 1];
+  const isRow = row && (row.kind === 'key' ? equalBytes(row.key, key) : startsWithBytes(key, row.prefix));
+  return isRow ? row : undefined;
 }

@@ -3,7 +3,7 @@ import type { EtcdStore } from '../../core/etcd';
 import { liveStore } from '../../host/connections/liveStore';
 import { chooseConnection } from '../../host/dialogs/chooseConnection';
 import type { Services } from '../../host/services';
-import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+import { type ConnectionConfiguration, isCluster } from '../../report/connectionConfiguration';
 
 export interface LiveCluster {
   readonly configuration: ConnectionConfiguration;
@@ -18,7 +18,7 @@ export async function chooseCluster(
 ): Promise<LiveCluster | undefined> {
   const connection = await chooseConnection(services, target, {
     title,
-    applies: ({ configuration }) => configuration.snapshot === undefined,
+    applies: isCluster,
     none: l10n.t('There is no connection to a cluster. Add one first.'),
   });
   return (

@@ -1,20 +1,20 @@
 import * as l10n from '@vscode/l10n';
+import { type ClusterChange, questionOf } from '../../capabilities/clusterChange';
+import type { ChangedCluster } from '../../capabilities/keys/changedCluster';
+import { connectionLine, kubernetesLine } from '../../capabilities/keys/changeLines';
+import { errorAbout } from '../../capabilities/keys/errorAbout';
+import { singleWrite } from '../../capabilities/keys/undoableWrite';
 import { EtcdscopeError } from '../../core/base/errors';
+import type { KeyValue } from '../../core/base/keyValue';
 import { readKey } from '../../core/keyspace/readKey';
 import { parseDuration } from '../../core/kubernetes/encode/readTime';
-import { liveStore } from '../../host/connections/liveStore';
-import { writerOf } from '../../host/connections/writePermissions';
-import { confirmDanger } from '../../host/dialogs/confirmation';
 import { showInformationMessage, showInputBox } from '../../host/dialogs/dialogs';
+import { changeCluster, clusterToChange } from '../../host/keys/clusterChanges';
 import { givenTarget } from '../../host/keys/commandTarget';
-import { confirmChange } from '../../host/keys/confirmChange';
-import { connectionLine, kubernetesLine } from '../../host/keys/deletionQuestion';
-import { errorAbout } from '../../host/keys/errorAbout';
-import { quoted } from '../../host/keys/keyInput';
 import type { KeyTarget } from '../../host/keys/keyTarget';
-import { durationText } from '../../host/keys/objectDetailTexts';
-import { singleWrite } from '../../host/keys/recentWrites';
 import type { Services } from '../../host/services';
+import { durationText } from '../../report/durationText';
+import { quoted } from '../../report/keyInput';
 
 /** Seconds. etcd refuses longer leases (etcd-io/etcd, server/lease/lessor.go, MaxLeaseTTL). */
 const maxSeconds = 9_000_000_000;
@@ -34,13 +34,11 @@ export async function setTimeToLive(services: Services, row: unknown): Promise<v
 }
 
 async function askAndWrite(services: Services, { connectionId, key }: KeyTarget): Promise<void> {
-  const { connections, keyChanges, log } = services;
   // Fails before the user types anything.
-  const writer = await writerOf(connections, connectionId, [{ key }]);
-  const store = await liveStore(connections, connectionId);
-  const { configuration, generation } = connections.find(connectionId) ?? {};
+  const cluster = await clusterToChange(services, connectionId, [{ key }]);
+  const { store } = cluster;
   const current = await readKey(store, key);
-  if (!current || !configuration) {
+  if (!current) {
     throw new EtcdscopeError('key.notFound', { key: quoted(key) });
   }
   const lease = current.lease === 0n ? undefined : await store.leases.read(current.lease);
@@ -58,42 +56,44 @@ async function askAndWrite(services: Services, { connectionId, key }: KeyTarget)
   if (typed === undefined || (typed === '' && !lease)) {
     return;
   }
-  const seconds = secondsFrom(typed);
-  const question =
-    seconds === undefined
-      ? l10n.t('Keep {0} until it is deleted?', quoted(key))
-      : l10n.t('Delete {0} in {1}?', quoted(key), durationText(seconds * 1000));
-  const kubernetes = kubernetesLine(key);
-  const isConfirmed =
-    !kubernetes ||
-    (await confirmDanger({
-      message: question,
-      detail: [connectionLine(configuration), kubernetes].join('\n'),
-      confirmLabel: l10n.t('Set Time to Live'),
-    }));
-  if (!isConfirmed || !(await confirmChange(question, configuration, { existingKeys: 1 }))) {
-    return;
-  }
-  const granted = seconds === undefined ? 0n : await store.leases.grant(seconds);
-  const { modRevision: expectedModRevision, value } = current;
-  const { revision } = await writer
-    .put(key, value, { expectedModRevision, expectedValue: value, lease: granted })
-    .catch(async error => {
-      // Nothing else uses the new lease. If this fails as well, it expires.
-      await (granted === 0n ? undefined : store.leases.revoke(granted).catch(() => undefined));
-      throw error;
-    });
-  log.info(`Set the time to live of a key on ${connectionId}: ${seconds ?? 'none'}, revision ${revision}`);
-  keyChanges.fire({ connectionId, key });
-  void (await services.recentWrites()).announce({
-    connectionId,
-    generation,
-    sentence:
-      seconds === undefined
-        ? l10n.t('{0} no longer expires.', quoted(key))
-        : l10n.t('{0} expires in {1}.', quoted(key), durationText(seconds * 1000)),
-    ...singleWrite(key, { before: current, value, revision }),
+  await changeCluster(services, cluster, expiry(cluster, current, secondsFrom(typed)), {
+    skipsDialog: !kubernetesLine(key),
   });
+}
+
+function expiry(cluster: ChangedCluster, before: KeyValue, seconds: number | undefined): ClusterChange {
+  const { configuration, store } = cluster;
+  const { key, value, modRevision: expectedModRevision } = before;
+  const time = seconds === undefined ? undefined : durationText(seconds * 1000);
+  return {
+    ...questionOf(configuration, {
+      question: time
+        ? l10n.t('Delete {0} in {1}?', quoted(key), time)
+        : l10n.t('Keep {0} until it is deleted?', quoted(key)),
+      confirmLabel: l10n.t('Set Time to Live'),
+      lines: [connectionLine(configuration), kubernetesLine(key)],
+      extent: { existingKeys: 1 },
+    }),
+    apply: async () => {
+      const lease = seconds === undefined ? 0n : await store.leases.grant(seconds);
+      const { revision } = await store
+        .put(key, value, { expectedModRevision, expectedValue: value, lease })
+        .catch(async error => {
+          // Nothing else uses the new lease. If this fails as well, it expires.
+          await (lease === 0n ? undefined : store.leases.revoke(lease).catch(() => undefined));
+          throw error;
+        });
+      return {
+        level: 'good',
+        sentence: time
+          ? l10n.t('{0} expires in {1}.', quoted(key), time)
+          : l10n.t('{0} no longer expires.', quoted(key)),
+        logLine: `Set the time to live of a key on ${configuration.id}: ${seconds ?? 'none'}, revision ${revision}`,
+        changed: [{ key }],
+        undo: singleWrite(key, { before, value, revision }),
+      };
+    },
+  };
 }
 
 /** Returns whole seconds; undefined for a text that is not a time. A number alone means seconds. */

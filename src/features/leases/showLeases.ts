@@ -1,26 +1,23 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { type ClusterChange, noChange, questionOf } from '../../capabilities/clusterChange';
+import { connectionLine, deletedList, kubernetesLine } from '../../capabilities/keys/changeLines';
 import { hexFromBytes } from '../../core/base/bytes';
 import { leaseText } from '../../core/base/keyValue';
 import type { Lease } from '../../core/etcd/leases';
 import { keyText } from '../../core/keyspace/keyText';
-import { confirmDanger } from '../../host/dialogs/confirmation';
 import { showInformationMessage, showQuickPick } from '../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../host/dialogs/progress';
 import { commands } from '../../host/ids';
-import { confirmChange } from '../../host/keys/confirmChange';
-import { connectionLine, kubernetesLine } from '../../host/keys/deletionQuestion';
-import { quoted } from '../../host/keys/keyInput';
-import { durationText, keysText } from '../../host/keys/objectDetailTexts';
+import { changeCluster, clusterToChange } from '../../host/keys/clusterChanges';
 import type { Services } from '../../host/services';
+import { durationText } from '../../report/durationText';
 import { shortened } from '../../report/messageText';
-import { numberText } from '../../report/numberText';
+import { keysText, numberText } from '../../report/numberText';
 import { chooseCluster, type LiveCluster } from './liveCluster';
 
 /** The maximum number of keys of a lease in a list. */
 const maxListed = 1000;
-/** The maximum number of keys that a question names. */
-const maxNamed = 10;
 
 /** Lists the leases of a cluster, those that expire first at the top, with the keys that expire with them. */
 export async function showLeases(services: Services, target: unknown): Promise<void> {
@@ -99,48 +96,45 @@ async function showKeys(services: Services, cluster: LiveCluster, lease: Lease):
   if (chosen?.key) {
     await vscode.commands.executeCommand(commands.openKey, { connectionId: configuration.id, key: chosen.key });
   } else if (chosen) {
-    await revokeLease(services, cluster, lease.id);
+    await changeCluster(
+      services,
+      await clusterToChange(services, configuration.id),
+      await revocation(cluster, lease.id),
+    );
   }
 }
 
 /** Reads the keys of the lease again, because clients can have attached others since it was shown. */
-async function revokeLease(
-  { keyChanges, log }: Services,
-  { configuration, store }: LiveCluster,
-  id: bigint,
-): Promise<void> {
-  const lease = await store.leases.read(id, { withKeys: true });
-  if (!lease) {
-    void showInformationMessage(l10n.t('The lease has already expired.'));
-    return;
+async function revocation({ configuration, store }: LiveCluster, id: bigint): Promise<ClusterChange> {
+  const { keys } = (await store.leases.read(id, { withKeys: true })) ?? {};
+  if (!keys) {
+    return noChange(l10n.t('The lease has already expired.'));
   }
-  const { keys } = lease;
-  const question = l10n.t('Revoke lease {0} and delete {1}?', leaseText(id), keysText(keys.length));
-  const detail = [
-    connectionLine(configuration),
-    keys.map(kubernetesLine).find(Boolean),
-    l10n.t('The client that has this lease is not asked. This cannot be undone.'),
-    ...keys.slice(0, maxNamed).map(quoted),
-    keys.length > maxNamed ? l10n.t('and {0} more', numberText(keys.length - maxNamed)) : undefined,
-  ];
-  const isConfirmed =
-    (await confirmDanger({
-      message: question,
-      detail: detail.filter(line => line !== undefined).join('\n'),
+  return {
+    ...questionOf(configuration, {
+      question: l10n.t('Revoke lease {0} and delete {1}?', leaseText(id), keysText(keys.length)),
       confirmLabel: l10n.t('Revoke'),
-    })) && (await confirmChange(question, configuration, { existingKeys: keys.length }));
-  if (isConfirmed) {
-    const confirmed = new Set(keys.map(hexFromBytes));
-    const now = await store.leases.read(id, { withKeys: true });
-    if (now?.keys.some(key => !confirmed.has(hexFromBytes(key)))) {
-      void showInformationMessage(l10n.t('Nothing was deleted: keys were written in the meantime.'));
-      return;
-    }
-    await store.leases.revoke(id);
-    log.info(`Revoked lease ${leaseText(id)} on ${configuration.id}, ${keys.length} keys`);
-    for (const key of keys) {
-      keyChanges.fire({ connectionId: configuration.id, key });
-    }
-    void showInformationMessage(l10n.t('Revoked the lease and deleted {0}.', keysText(keys.length)));
-  }
+      lines: [
+        connectionLine(configuration),
+        keys.map(kubernetesLine).find(Boolean),
+        l10n.t('The client that has this lease is not asked. This cannot be undone.'),
+      ],
+      list: keys.length > 0 ? deletedList(keys) : undefined,
+      extent: { existingKeys: keys.length },
+    }),
+    apply: async () => {
+      const known = new Set(keys.map(hexFromBytes));
+      const now = await store.leases.read(id, { withKeys: true });
+      if (now?.keys.some(key => !known.has(hexFromBytes(key)))) {
+        return { level: 'warning', sentence: l10n.t('Nothing was deleted: keys were written in the meantime.') };
+      }
+      await store.leases.revoke(id);
+      return {
+        level: 'good',
+        sentence: l10n.t('Revoked the lease and deleted {0}.', keysText(keys.length)),
+        logLine: `Revoked lease ${leaseText(id)} on ${configuration.id}, ${keys.length} keys`,
+        changed: keys.map(key => ({ key })),
+      };
+    },
+  };
 }

@@ -1,19 +1,19 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { type ClusterChange, questionOf } from '../../capabilities/clusterChange';
+import { connectionLine } from '../../capabilities/keys/changeLines';
 import { leaseText } from '../../core/base/keyValue';
 import { keyText } from '../../core/keyspace/keyText';
 import { findLocks, isElection, type Lock } from '../../core/keyspace/locks';
 import { readableReader } from '../../host/connections/shownKeyspace';
-import { confirmDanger } from '../../host/dialogs/confirmation';
 import { showInformationMessage, showQuickPick } from '../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../host/dialogs/progress';
 import { commands } from '../../host/ids';
-import { confirmChange } from '../../host/keys/confirmChange';
-import { connectionLine } from '../../host/keys/deletionQuestion';
-import { quoted } from '../../host/keys/keyInput';
+import { changeCluster, clusterToChange } from '../../host/keys/clusterChanges';
 import { isPrefixTarget } from '../../host/keys/keyTarget';
-import { durationText } from '../../host/keys/objectDetailTexts';
 import type { Services } from '../../host/services';
+import { durationText } from '../../report/durationText';
+import { quoted } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
 import { numberText } from '../../report/numberText';
 import { chooseCluster, type LiveCluster } from './liveCluster';
@@ -147,7 +147,11 @@ async function showClients(services: Services, cluster: LiveCluster, held: HeldL
   if (chosen?.key) {
     await vscode.commands.executeCommand(commands.openKey, { connectionId, key: chosen.key });
   } else if (chosen) {
-    await releaseLock(services, cluster, { ...held, holder }, clients[1]);
+    await changeCluster(
+      services,
+      await clusterToChange(services, connectionId),
+      lockRelease(cluster, { ...held, holder }, clients[1]),
+    );
   }
 }
 
@@ -162,31 +166,33 @@ function clientDetail(client: LockClient): string {
   ].join(' · ');
 }
 
-async function releaseLock(
-  { keyChanges, log }: Services,
+function lockRelease(
   { configuration, store }: LiveCluster,
   { lock, holder, isElection }: HeldLock,
   next: LockClient | undefined,
-): Promise<void> {
+): ClusterChange {
   const name = quoted(lock.name);
-  const question = isElection
-    ? l10n.t('End the leadership of {0} in {1}?', clientText(holder), name)
-    : l10n.t('Release the lock {0}?', name);
-  const detail = [connectionLine(configuration), ...consequences(isElection, next)].join('\n');
-  const confirmLabel = isElection ? l10n.t('End Leadership') : l10n.t('Release');
-  const isConfirmed =
-    (await confirmDanger({ message: question, detail, confirmLabel })) &&
-    (await confirmChange(question, configuration, { existingKeys: 1 }));
-  if (isConfirmed) {
-    const { key, modRevision } = holder.keyValue;
-    // Only if the same client still holds it.
-    await store.delete(key, { expectedModRevision: modRevision });
-    log.info(`Released the lock ${keyText(lock.name)} on ${configuration.id}`);
-    keyChanges.fire({ connectionId: configuration.id, key });
-    void showInformationMessage(
-      isElection ? l10n.t('Ended the leadership in {0}.', name) : l10n.t('Released the lock {0}.', name),
-    );
-  }
+  const { key, modRevision } = holder.keyValue;
+  return {
+    ...questionOf(configuration, {
+      question: isElection
+        ? l10n.t('End the leadership of {0} in {1}?', clientText(holder), name)
+        : l10n.t('Release the lock {0}?', name),
+      confirmLabel: isElection ? l10n.t('End Leadership') : l10n.t('Release'),
+      lines: [connectionLine(configuration), ...consequences(isElection, next)],
+      extent: { existingKeys: 1 },
+    }),
+    apply: async () => {
+      // Only if the same client still holds it.
+      await store.delete(key, { expectedModRevision: modRevision });
+      return {
+        level: 'good',
+        sentence: isElection ? l10n.t('Ended the leadership in {0}.', name) : l10n.t('Released the lock {0}.', name),
+        logLine: `Released the lock ${keyText(lock.name)} on ${configuration.id}`,
+        changed: [{ key }],
+      };
+    },
+  };
 }
 
 function consequences(isElection: boolean, next: LockClient | undefined): readonly string[] {

@@ -1,18 +1,18 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { decrypting } from '../../capabilities/atRest/decrypting';
+import type { RunContext } from '../../capabilities/capability';
+import { headerOf, omissionLines } from '../../capabilities/export/manifestHeader';
+import { collectManifests, type ReadObjects } from '../../capabilities/export/manifestSource';
+import { errorAbout } from '../../capabilities/keys/errorAbout';
+import { knownRegistries } from '../../capabilities/knownRegistries';
 import { emptyBytes } from '../../core/base/bytes';
-import { throwIfAborted } from '../../core/base/limiter';
-import { yieldIfDue } from '../../core/base/yieldIfDue';
 import type { ManifestList } from '../../core/kubernetes';
-import { loadKubernetes } from '../../core/lazy';
-import { knownRegistries } from '../../host/connections/knownRegistries';
 import { shownKeyspace } from '../../host/connections/shownKeyspace';
 import { chooseConnection } from '../../host/dialogs/chooseConnection';
 import { showInformationMessage, showWarningMessage } from '../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../host/dialogs/progress';
 import { askForFile, writeChosenFile } from '../../host/dialogs/saveText';
-import { errorAbout } from '../../host/keys/errorAbout';
-import { lastSegment } from '../../host/keys/keyInput';
 import {
   type ConnectionTarget,
   isConnectionTarget,
@@ -22,15 +22,9 @@ import {
 } from '../../host/keys/keyTarget';
 import { connectionIdOf, givenRows, keyRowsOf } from '../../host/keys/selectedRows';
 import type { Services } from '../../host/services';
+import { lastSegment } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
 import { numberText } from '../../report/numberText';
-import { headerOf, omissionLines } from './manifestHeader';
-import { readTarget } from './manifestSource';
-
-/** The maximum number of calls to the plugins of KMS providers. */
-const maxPluginCalls = 1000;
-/** The keys without a value that the file names. */
-const maxNamed = 100;
 
 /**
  * Exports Kubernetes objects as a YAML file for `kubectl apply`: those of the selected rows, of a namespace, or those that another
@@ -47,7 +41,7 @@ export async function exportManifests(services: Services, given: unknown, select
   const targets = rows.length > 1 ? rows : [target];
   try {
     const objects = await withCancellableProgress(l10n.t('Reading objects'), undefined, (report, signal) =>
-      collect(services, targets, { report: share => report({ share }), signal }),
+      collect(services, targets, { progress: share => report({ share }), signal }),
     );
     await save(services, target, { title, ...objects });
   } catch (error) {
@@ -64,45 +58,21 @@ async function chosenTarget(services: Services, title: string): Promise<Connecti
   return connection && { connectionId: connection.configuration.id };
 }
 
-interface Collecting {
-  readonly report: (share: number) => void;
-  readonly signal: AbortSignal;
-}
-
-interface ReadObjects {
-  readonly list: ManifestList;
-  /** The first keys whose values can no longer be read. */
-  readonly withoutValue: readonly Uint8Array[];
-}
-
 async function collect(
-  { atRest, connections }: Services,
+  services: Services,
   targets: readonly ConnectionTarget[],
-  { report, signal }: Collecting,
+  context: RunContext,
 ): Promise<ReadObjects> {
+  const { connections } = services;
   const [{ connectionId }] = targets as [ConnectionTarget];
-  const { decodeValue, ManifestList } = await loadKubernetes();
   // Listed keys have revisions of their own; everything else is exported as the tree shows it.
   const { reader: shown } = await shownKeyspace(connections, connectionId);
   const reader = targets.some(isKeysTarget) ? await connections.reader(connectionId) : shown;
   await knownRegistries(shown);
-  const list = new ManifestList();
-  const named: Uint8Array[] = [];
-  const budget = { pluginCalls: maxPluginCalls };
-  for (const [index, target] of targets.entries()) {
-    for await (const { keyValues, withoutValue, share } of readTarget(reader, target, signal)) {
-      for (const { key, value } of keyValues) {
-        const { plaintext } = await atRest.open({ connectionId, key }, value, { signal, budget });
-        list.add(key, decodeValue(key, plaintext));
-        await yieldIfDue();
-        throwIfAborted(signal);
-      }
-      list.omit('compacted', withoutValue.length);
-      named.push(...withoutValue.slice(0, maxNamed - named.length));
-      report((index + share) / targets.length);
-    }
-  }
-  return { list, withoutValue: named };
+  const wanted = targets.map(target =>
+    isKeysTarget(target) || isKeyTarget(target) || isPrefixTarget(target) ? target : { prefix: emptyBytes },
+  );
+  return collectManifests(reader, wanted, { ...context, decrypt: decrypting(services, connectionId, context.signal) });
 }
 
 async function save(

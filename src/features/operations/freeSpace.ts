@@ -1,17 +1,21 @@
 import * as l10n from '@vscode/l10n';
 import type * as vscode from 'vscode';
+import {
+  type FreeSpaceChoices,
+  freeSpaceTexts,
+  makeFreeSpacePlan,
+} from '../../capabilities/operations/freeSpaceCapability';
+import { freeSpaceActions } from '../../capabilities/operations/freeSpaceView';
 import type { Disposable } from '../../core/base/disposable';
-import { loadHealth, loadOperations } from '../../core/lazy';
-import type { FreeSpaceOptions, FreeSpacePlan } from '../../core/operations';
+import type { FreeSpacePlan } from '../../core/operations';
 import { liveStore } from '../../host/connections/liveStore';
 import { chooseConnection } from '../../host/dialogs/chooseConnection';
 import { showInputBox } from '../../host/dialogs/dialogs';
 import type { Services } from '../../host/services';
+import { isCluster } from '../../report/connectionConfiguration';
 import { shortened } from '../../report/messageText';
-import { freeSpaceActions, freeSpaceView } from './freeSpaceView';
 import { askHistoryToKeep } from './historyQuestion';
 import { OperationTabs } from './operationTabs';
-import { differentDataWarnings } from './stepTexts';
 
 const gibibyte = 1024 ** 3;
 
@@ -19,31 +23,14 @@ const gibibyte = 1024 ** 3;
 export class FreeSpace implements Disposable {
   private readonly tabs: OperationTabs<FreeSpacePlan>;
   /** What the user has entered, by connection ID. */
-  private readonly options = new Map<string, FreeSpaceOptions>();
+  private readonly options = new Map<string, FreeSpaceChoices>();
 
   constructor(private readonly services: Services) {
     this.tabs = new OperationTabs(services, {
       panel: 'freeSpace',
       icon: 'archive',
       title: name => l10n.t('Free Space: {0}', name),
-      view: freeSpaceView,
-      question: (plan, name) => ({
-        message: l10n.t("Free space in '{0}'?", name),
-        warning: [
-          ...differentDataWarnings(plan),
-          ...(plan.steps.some(({ kind }) => kind === 'compact')
-            ? [l10n.t('Earlier revisions can no longer be read, and deleted keys can no longer be restored from them.')]
-            : []),
-          plan.members.length === 1
-            ? l10n.t('The cluster does not answer requests while it is defragmented.')
-            : plan.members.some(({ isAbsent }) => isAbsent)
-              ? l10n.t(
-                  'One member at a time does not answer requests. Because a different one is down, requests to the whole cluster can wait until then.',
-                )
-              : l10n.t('One member at a time does not answer requests.'),
-        ].join(' '),
-        confirmLabel: l10n.t('Free Space'),
-      }),
+      ...freeSpaceTexts,
       act: async (action, { connectionId, name }) => {
         if (action === freeSpaceActions.keepHistory) {
           await this.askHistory(connectionId, name);
@@ -63,7 +50,7 @@ export class FreeSpace implements Disposable {
   async show(target: unknown): Promise<void> {
     const connection = await chooseConnection(this.services, target, {
       title: l10n.t('Free Space'),
-      applies: ({ configuration }) => configuration.snapshot === undefined,
+      applies: isCluster,
       none: l10n.t('There is no connection to a cluster. Add one first.'),
     });
     if (connection) {
@@ -81,25 +68,18 @@ export class FreeSpace implements Disposable {
   }
 
   /** @param more What the user has entered for this plan. */
-  private plan(id: string, name: string, more: FreeSpaceOptions = {}): Promise<void> {
+  private plan(id: string, name: string, more: FreeSpaceChoices = {}): Promise<void> {
     const options = { ...this.options.get(id), ...more };
     this.options.set(id, options);
     const progress = l10n.t("Checking what fills '{0}'", shortened(name));
-    return this.tabs.plan({ id, name }, progress, async (store, signal) => {
-      const [{ collectFacts }, { planFreeSpace }] = await Promise.all([loadHealth(), loadOperations()]);
-      const facts = await collectFacts(store, { signal });
-      return { plan: planFreeSpace(facts, options), takenAt: facts.takenAt };
-    });
+    return this.tabs.plan({ id, name }, progress, (store, signal) => makeFreeSpacePlan(store, options, signal));
   }
 
   private async askHistory(connectionId: string, name: string): Promise<void> {
     const store = await liveStore(this.services.connections, connectionId);
     const kept = await askHistoryToKeep(store, l10n.t('Keep History'));
     if (kept) {
-      const { revision: compactRevision, age: keptHistory } = kept;
-      const { quota } = this.options.get(connectionId) ?? {};
-      this.options.set(connectionId, { ...(quota !== undefined && { quota }) });
-      await this.plan(connectionId, name, { compactRevision, ...(keptHistory !== undefined && { keptHistory }) });
+      await this.plan(connectionId, name, { kept });
     }
   }
 

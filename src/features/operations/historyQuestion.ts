@@ -1,34 +1,23 @@
 import * as l10n from '@vscode/l10n';
+import { revisionAgo } from '../../capabilities/history/revisionTimes';
+import { historyBounds, type KeptHistory } from '../../capabilities/operations/keptHistory';
 import type { EtcdStore } from '../../core/etcd';
-import { oldestRevision } from '../../core/keyspace/history/oldestRevision';
 import { showInputBox, showQuickPick } from '../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../host/dialogs/progress';
-import { revisionAgo } from '../../host/keys/revisionTimes';
 import { numberText } from '../../report/numberText';
-
-export interface KeptHistory {
-  /** The first revision to keep. */
-  readonly revision: bigint;
-  /** How far that reaches back, in milliseconds; absent if unknown. */
-  readonly age?: number;
-}
-
-/** Reading a single key costs the server almost nothing, whether it exists or not. */
-const anyKey = Uint8Array.of(0);
 
 /** Milliseconds. Kubernetes keeps five minutes itself. */
 const offered = [5 * 60_000, 60 * 60_000] as const;
 
 /** Asks how much history a compaction keeps. Returns undefined if the user closes the question. */
 export async function askHistoryToKeep(store: EtcdStore, title: string): Promise<KeptHistory | undefined> {
-  const [oldest, current, recent] = await withCancellableProgress(
+  const [{ oldest, current }, recent] = await withCancellableProgress(
     l10n.t('Finding out how old the revisions are'),
     undefined,
     async (_report, signal) => {
-      const { header } = await store.status({ signal });
-      const first = await oldestRevision(store, anyKey, header.revision, { signal });
+      const bounds = await historyBounds(store, signal);
       const find = (age: number) => revisionAgo(store, age, signal).catch(() => undefined);
-      return [first, header.revision, await Promise.all(offered.map(find))] as const;
+      return [bounds, await Promise.all(offered.map(find))] as const;
     },
   );
   const labels = [l10n.t('The Last 5 Minutes'), l10n.t('The Last Hour')];

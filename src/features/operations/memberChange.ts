@@ -1,8 +1,15 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import {
+  type ChangeFacts,
+  collectChangeFacts,
+  memberChangeTexts,
+} from '../../capabilities/operations/memberCapabilities';
+import { memberActions } from '../../capabilities/operations/memberChangeView';
+import { changeLabel } from '../../capabilities/operations/memberTexts';
+import type { OperationState } from '../../capabilities/operations/operationView';
 import type { Disposable } from '../../core/base/disposable';
-import type { EtcdStore } from '../../core/etcd';
-import { loadHealth, loadOperations } from '../../core/lazy';
+import { loadOperations } from '../../core/lazy';
 import type { MemberChange, MemberPlan } from '../../core/operations';
 import { liveStore } from '../../host/connections/liveStore';
 import { chooseConnection } from '../../host/dialogs/chooseConnection';
@@ -11,12 +18,10 @@ import { withCancellableProgress } from '../../host/dialogs/progress';
 import { commands } from '../../host/ids';
 import { isMemberTarget } from '../../host/keys/keyTarget';
 import type { Services } from '../../host/services';
+import { isCluster } from '../../report/connectionConfiguration';
 import { shortened } from '../../report/messageText';
-import { memberActions, memberChangeView } from './memberChangeView';
-import { askForChange, type ChangeFacts } from './memberQuestions';
-import { changeLabel, changeQuestion } from './memberTexts';
+import { askForChange } from './memberQuestions';
 import { OperationTabs } from './operationTabs';
-import type { OperationState } from './operationView';
 
 /** Adds, replaces, promotes and removes members: asks what to change, shows the plan in a tab, and carries it out there. */
 export class MemberChanges implements Disposable {
@@ -27,12 +32,7 @@ export class MemberChanges implements Disposable {
       panel: 'memberChange',
       icon: 'server',
       title: name => l10n.t('Change Members: {0}', name),
-      view: memberChangeView,
-      question: (plan, name) => ({
-        message: changeQuestion(plan, name),
-        warning: l10n.t('Each step begins only if the cluster keeps its quorum.'),
-        confirmLabel: changeLabel(plan.change),
-      }),
+      ...memberChangeTexts,
       act: async (action, { connectionId, name }) => {
         const change = continuedChange(this.tabs.stateOf(connectionId));
         // The plan of an earlier window is forgotten.
@@ -51,7 +51,7 @@ export class MemberChanges implements Disposable {
   async ask(kind: MemberChange['kind'], target: unknown): Promise<void> {
     const connection = await chooseConnection(this.services, target, {
       title: changeLabel({ kind }),
-      applies: ({ configuration }) => configuration.snapshot === undefined,
+      applies: isCluster,
       none: l10n.t('There is no connection to a cluster. Add one first.'),
     });
     if (!connection) {
@@ -110,12 +110,4 @@ function continuedChange(state: OperationState<MemberPlan> | undefined): MemberC
   const { name, peerUrls } = change;
   const remaining: MemberChange = isRemoved ? { kind: 'add', name, peerUrls, isLearner: true } : change;
   return joined === undefined ? remaining : { ...remaining, joined };
-}
-
-async function collectChangeFacts(store: EtcdStore, signal: AbortSignal): Promise<ChangeFacts> {
-  const { collectMembers, factOf, membersWithoutNode } = await loadHealth();
-  const facts = await collectMembers(store, { signal });
-  // Without a quorum, or without the permission, it stays unknown.
-  const { value } = await factOf(membersWithoutNode(store, facts.members, { signal }));
-  return { ...facts, ...(value && { membersWithoutNode: value }) };
 }

@@ -1,11 +1,10 @@
 import * as l10n from '@vscode/l10n';
-import type { ClusterFacts, HealthFacts, MemberFacts } from '../../core/health';
+import type { ChangeFacts } from '../../capabilities/operations/memberCapabilities';
+import { changeLabel } from '../../capabilities/operations/memberTexts';
+import type { MemberFacts } from '../../core/health';
 import type { MemberChange } from '../../core/operations';
 import { showInformationMessage, showInputBox, showQuickPick } from '../../host/dialogs/dialogs';
 import { nameText } from '../../report/messageText';
-import { changeLabel } from './memberTexts';
-
-export type ChangeFacts = ClusterFacts & Pick<HealthFacts, 'membersWithoutNode'>;
 
 /**
  * Asks everything that a change of the members requires. Returns undefined if the user closes one of the questions.

@@ -1,6 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { type Disposable, DisposableStore } from '../../core/base/disposable';
+import { type MadePlan, maxPlanAge, type OperationTexts } from '../../capabilities/operations/changeOfPlan';
+import { type OperationState, operationActions } from '../../capabilities/operations/operationView';
+import { stepView } from '../../capabilities/operations/stepTexts';
+import type { Disposable } from '../../core/base/disposable';
 import { EtcdscopeError } from '../../core/base/errors';
 import type { EtcdStore } from '../../core/etcd';
 import { loadOperations } from '../../core/lazy';
@@ -9,7 +12,6 @@ import { liveStore } from '../../host/connections/liveStore';
 import { confirmDanger } from '../../host/dialogs/confirmation';
 import { showInformationMessage, showWarningMessage } from '../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../host/dialogs/progress';
-import { saveText } from '../../host/dialogs/saveText';
 import { commands, type PanelName } from '../../host/ids';
 import { confirmChange } from '../../host/keys/confirmChange';
 import { type ReportTab, ReportTabs } from '../../host/panels/reportTabs';
@@ -17,36 +19,22 @@ import type { Services } from '../../host/services';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { errorSentence } from '../../report/errors/errorSentences';
 import { shortened } from '../../report/messageText';
-import type { ReportView } from '../../report/reportView';
-import { markdownOfReport } from '../../report/writers/reportMarkdown';
-import { type OperationState, operationActions, type ViewWords } from './operationView';
-import { stepView } from './stepTexts';
 
 /** What distinguishes one kind of guided operation from the others. */
-export interface Operation<P extends Plan> {
+export interface Operation<P extends Plan> extends OperationTexts<P> {
   readonly panel: PanelName;
   readonly icon: string;
   /** The title of the tab for a connection of this name. */
   readonly title: (name: string) => string;
-  readonly view: (state: OperationState<P> | undefined, words: ViewWords) => ReportView;
-  /** The question before the plan is carried out. Its steps are listed below it, then the warning. */
-  readonly question: (
-    plan: P,
-    name: string,
-  ) => { readonly message: string; readonly warning: string; readonly confirmLabel: string };
   /** Called for the actions that only this operation has, and to check the cluster again. */
-  readonly act: (action: string, tab: ReportTab<'planned'>) => unknown;
+  readonly act: (action: string, tab: Pick<ReportTab<void>, 'connectionId' | 'name'>) => unknown;
 }
 
-type MakePlan<P> = (store: EtcdStore, signal: AbortSignal) => Promise<{ readonly plan: P; readonly takenAt: number }>;
-
-/** Milliseconds after which a plan is made again before it is carried out. */
-const maxAge = 10 * 60 * 1000;
+type MakePlan<P extends Plan> = (store: EtcdStore, signal: AbortSignal) => Promise<MadePlan<P>>;
 
 /** Shows plans in tabs, one per connection, and carries them out there. */
 export class OperationTabs<P extends Plan> implements Disposable {
-  private readonly disposables = new DisposableStore();
-  private readonly tabs: ReportTabs<'planned'>;
+  private readonly tabs: ReportTabs<void>;
   /** By connection ID. Each state replaces the one before. */
   private readonly states = new Map<string, OperationState<P>>();
   private readonly stops = new Map<string, AbortController>();
@@ -56,15 +44,14 @@ export class OperationTabs<P extends Plan> implements Disposable {
     private readonly operation: Operation<P>,
   ) {
     const { panel, icon, title } = operation;
-    this.tabs = this.disposables.add(
-      new ReportTabs<'planned'>(services, {
-        panel,
-        icon,
-        title,
-        view: tab => this.viewOf(tab),
-        act: (action, tab) => this.act(action, tab),
-      }),
-    );
+    this.tabs = new ReportTabs<void>(services, panel, {
+      icon,
+      tabTitle: title,
+      exported: { title: l10n.t('Export the Log'), suffix: panel },
+      view: ({ connectionId, name }) => operation.view(this.states.get(connectionId), { name }),
+      act: (action, tab) => this.act(action, tab),
+      restore: () => undefined,
+    });
   }
 
   /** Returns true while a plan for the cluster of this connection is being carried out. */
@@ -92,9 +79,8 @@ export class OperationTabs<P extends Plan> implements Disposable {
   }
 
   /** Shows the tab of a connection. */
-  show({ id: connectionId, name }: Pick<ConnectionConfiguration, 'id' | 'name'>): void {
-    const takenAt = this.states.get(connectionId)?.takenAt ?? Date.now();
-    this.tabs.show({ connectionId, name, takenAt, content: 'planned' });
+  show(connection: Pick<ConnectionConfiguration, 'id' | 'name'>): void {
+    this.tabs.show(connection, undefined, this.states.get(connection.id)?.takenAt);
   }
 
   /** Restores a tab of an earlier window. Returns false if its connection no longer exists. */
@@ -106,7 +92,7 @@ export class OperationTabs<P extends Plan> implements Disposable {
     for (const stop of this.stops.values()) {
       stop.abort();
     }
-    this.disposables.dispose();
+    this.tabs.dispose();
   }
 
   private async prepare(connectionId: string, progress: string, make: MakePlan<P>): Promise<void> {
@@ -129,11 +115,7 @@ export class OperationTabs<P extends Plan> implements Disposable {
     });
   }
 
-  private viewOf({ connectionId, name, content }: ReportTab<'planned'>): ReportView {
-    return this.operation.view(content && this.states.get(connectionId), wordsFor(name));
-  }
-
-  private async act(action: string, tab: ReportTab<'planned'>): Promise<void> {
+  private async act(action: string, tab: ReportTab<void>): Promise<void> {
     const { connectionId, name } = tab;
     switch (action) {
       case operationActions.run:
@@ -144,12 +126,6 @@ export class OperationTabs<P extends Plan> implements Disposable {
       case operationActions.saveSnapshot:
         await vscode.commands.executeCommand(commands.saveSnapshot, { connectionId });
         return;
-      case operationActions.export: {
-        const title = l10n.t('Export the Log');
-        const question = { title, name: `${name}-${this.operation.panel}`, ending: 'md', format: 'Markdown' };
-        await saveText(question, () => markdownOfReport(this.viewOf(tab)));
-        return;
-      }
       default:
         await this.operation.act(action, tab);
     }
@@ -161,25 +137,20 @@ export class OperationTabs<P extends Plan> implements Disposable {
     if (!state || this.isRunning(connectionId)) {
       return;
     }
-    if (Date.now() - state.takenAt > maxAge) {
-      await this.operation.act(operationActions.again, {
-        connectionId,
-        name,
-        takenAt: state.takenAt,
-        content: 'planned',
-      });
+    if (Date.now() - state.takenAt > maxPlanAge) {
+      await this.operation.act(operationActions.again, { connectionId, name });
       void showInformationMessage(
         l10n.t('The plan was older than 10 minutes, so it was made again. Check it before you carry it out.'),
       );
       return;
     }
     const { confirmLabel, message, warning } = this.operation.question(state.plan, shortened(name));
-    const words = { plan: state.plan, ...wordsFor(name) };
+    const words = { plan: state.plan, name };
     const steps = state.plan.steps.map(
       (step, index) => `${index + 1}. ${stepView(step, undefined, words).title.join('')}`,
     );
     if (
-      !(await confirmDanger({ message, detail: [...steps, '', warning].join('\n'), confirmLabel })) ||
+      !(await confirmDanger({ message, detail: [...steps, '', warning].join('\n').trimEnd(), confirmLabel })) ||
       !(await confirmChange(confirmLabel, connection?.configuration))
     ) {
       return;
@@ -203,7 +174,9 @@ export class OperationTabs<P extends Plan> implements Disposable {
       const { runPlan } = await loadOperations();
       const report = await runPlan(store, plan, {
         signal: stop.signal,
-        onEvent: ({ index, state, report: step }) => {
+        onEvent: event => {
+          const { index, state, report: step } = event;
+          void this.services.incidents().then(journal => journal.ranStep(connectionId, plan, event));
           steps[index] = step;
           if (state === 'ended') {
             this.services.log.info(`${this.operation.panel}: ${step.step.kind} ${step.outcome}`);
@@ -236,7 +209,7 @@ export class OperationTabs<P extends Plan> implements Disposable {
     if (name === undefined || this.tabs.isOpen(connectionId)) {
       return;
     }
-    const { title, verdict } = this.operation.view(this.states.get(connectionId), wordsFor(name));
+    const { title, verdict } = this.operation.view(this.states.get(connectionId), { name });
     const showMessage = verdict.level === 'good' ? showInformationMessage : showWarningMessage;
     const show = l10n.t('Show Result');
     const text = l10n.t("{0} in '{1}': {2}", title, shortened(name), verdict.sentence);
@@ -257,8 +230,4 @@ export class OperationTabs<P extends Plan> implements Disposable {
       this.tabs.update(connectionId);
     }
   }
-}
-
-function wordsFor(name: string): ViewWords {
-  return { name };
 }

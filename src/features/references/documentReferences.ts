@@ -1,13 +1,6 @@
 import type * as vscode from 'vscode';
 import { hasCode } from '../../core/base/errors';
-import {
-  type FieldPlace,
-  type LocatedReferences,
-  maxLocated,
-  placeAt,
-  type Reference,
-  referencesAt,
-} from '../../core/kubernetes/references';
+import type { FieldPlace, LocatedReferences, Reference } from '../../core/kubernetes/references';
 import { loadKubernetesThread } from '../../core/lazy';
 import { type DocumentTarget, targetFromUri } from '../../host/keys/keyUri';
 
@@ -27,6 +20,9 @@ interface ParsedDocument {
 /** Returns true for languages that can contain references. Other documents show bytes or plain text, and are not parsed. */
 const isReadable = (languageId: string) => /yaml|json|compose|workflow/.test(languageId);
 
+/** Loads the YAML parser, which the documents of other values than objects do not require. */
+const loadReferences = () => import('../../core/kubernetes/references');
+
 /** The latest parsed version of each document, kept for as long as VS Code keeps the document. */
 const parsed = new WeakMap<vscode.TextDocument, ParsedDocument>();
 
@@ -36,34 +32,33 @@ export async function referencesAtPosition(
   position: vscode.Position,
 ): Promise<PointedReferences | undefined> {
   const target = targetOf(document.uri);
-  if (!target || !isReadable(document.languageId)) {
+  if (!target || target.entry || !isReadable(document.languageId)) {
     return undefined;
   }
   const offset = document.offsetAt(position);
-  const located = await parse(document, target);
+  const [located, { placeAt, referencesAt }] = await Promise.all([parse(document, target), loadReferences()]);
   const place = located && placeAt(located, offset);
   const meant = place ? referencesAt(located.references, place) : [];
   return place && meant.length > 0 ? { target, place, references: meant } : undefined;
 }
 
 /** Parses each version only once, because every mouse movement requests the references again. */
-function parse(document: vscode.TextDocument, { key }: DocumentTarget): Promise<LocatedReferences | undefined> {
+export function parse(document: vscode.TextDocument, { key }: DocumentTarget): Promise<LocatedReferences | undefined> {
   const { version } = document;
   const known = parsed.get(document);
   if (known?.version === version) {
     return known.located;
   }
   const text = document.getText();
-  const located =
-    text.length > maxLocated
-      ? Promise.resolve(undefined)
-      : loadKubernetesThread().then(({ findReferencesInThread }) => findReferencesInThread(text, key));
+  const located = Promise.all([loadReferences(), loadKubernetesThread()]).then(([{ maxLocated }, thread]) =>
+    text.length > maxLocated ? undefined : thread.findReferencesInThread(text, key),
+  );
   parsed.set(document, { version, located });
   return located;
 }
 
 /** Returns undefined for a URI that is not valid. */
-function targetOf(uri: vscode.Uri): DocumentTarget | undefined {
+export function targetOf(uri: vscode.Uri): DocumentTarget | undefined {
   try {
     return targetFromUri(uri);
   } catch (error) {

@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import type { ObjectDetails } from '../../capabilities/keys/objectDetails';
+import { detailSentences } from '../../capabilities/keys/objectDetailTexts';
 import { keyText } from '../../core/keyspace/keyText';
 import type { Reference } from '../../core/kubernetes/references';
 import { appendPlainText } from '../../host/dialogs/inertText';
-import type { ObjectDetails } from '../../host/keys/objectDetails';
-import { detailSentences } from '../../host/keys/objectDetailTexts';
 import { shortened } from '../../report/messageText';
 import { numberText } from '../../report/numberText';
 

@@ -3,13 +3,13 @@
  * connections.
  */
 import * as vscode from 'vscode';
+import { openDetails } from '../../capabilities/keys/objectDetails';
 import { hasCode } from '../../core/base/errors';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { readKey } from '../../core/keyspace/readKey';
 import { loadKubernetes } from '../../core/lazy';
 import { signalOf } from '../../host/dialogs/progress';
 import { uriFromKey } from '../../host/keys/keyUri';
-import { openDetails } from '../../host/keys/objectDetails';
 import type { Services } from '../../host/services';
 import { errorSummary } from '../../report/errors/errorSentences';
 import { type PointedReferences, referencesAtPosition } from './documentReferences';

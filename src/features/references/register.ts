@@ -3,7 +3,7 @@ import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { keyScheme } from '../../host/ids';
 import type { Services } from '../../host/services';
 
-/** Registers hovers and "Go to Definition" for the fields of an object that refer to other keys. */
+/** Registers what follows the references between objects. Its code loads with the first document of a key. */
 export function register(services: Services): Disposable {
   const disposables = new DisposableStore();
   // The YAML parser and the rules load with the first hover or definition.
@@ -26,5 +26,17 @@ export function register(services: Services): Disposable {
       },
     ),
   );
+  let isFollowing = false;
+  const look = ({ uri }: vscode.TextDocument) => {
+    if (uri.scheme === keyScheme && !isFollowing) {
+      isFollowing = true;
+      import('./followReferences').then(
+        ({ followReferences }) => disposables.add(followReferences(services)),
+        error => services.log.error('Loading references', error),
+      );
+    }
+  };
+  disposables.add(vscode.workspace.onDidOpenTextDocument(look));
+  vscode.workspace.textDocuments.forEach(look);
   return disposables;
 }

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { removeOwnFolder } from '../../core/base/ownNames';
-import { makeTemporaryFolder, type TemporaryFolder } from '../../host/connections/snapshot/temporaryFolder';
+import { makeTemporaryFolder, type TemporaryFolder } from '../../sources/files/temporaryFolder';
 
 /**
  * Creates a temporary folder that is deleted as soon as this process ends, also if it is killed. The process that works in the folder ends

@@ -1,10 +1,8 @@
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { registerCommand } from '../../host/commandRegistry';
 import { type CommandId, commands } from '../../host/ids';
-import { restorePanels } from '../../host/panels/restorePanels';
-import type { RestorePlans } from './restorePlans';
+import { registerReport } from '../../host/panels/registerTabs';
 import type { SnapshotServices } from './snapshotEntry';
-import type { SnapshotStatus } from './snapshotStatus';
 
 /** Registers the commands for snapshot files: opening, closing, and showing their status. */
 export function register(services: SnapshotServices): Disposable {
@@ -13,26 +11,20 @@ export function register(services: SnapshotServices): Disposable {
     disposables.add(registerCommand(services, id, handler));
 
   add(commands.openSnapshot, async (file, files) => (await import('./snapshotCommands')).open(services, file, files));
+  add(commands.openSample, async kind => (await import('./sampleCluster')).openSample(services, kind));
   add(commands.closeSnapshot, async target => (await import('./snapshotCommands')).close(services, target));
   add(commands.reopenSnapshot, async target => (await import('./snapshotCommands')).reopen(services, target));
   add(commands.saveSnapshot, async target => (await import('./saveSnapshotCommand')).save(services, target));
-
-  let status: Promise<SnapshotStatus> | undefined;
-  const loadStatus = () => {
-    status ??= import('./snapshotStatus').then(part => disposables.add(new part.SnapshotStatus(services)));
-    return status;
-  };
-  add(commands.showSnapshotStatus, async target => (await loadStatus()).show(target));
-  disposables.add(
-    restorePanels(services, 'snapshotStatus', async (tab, kept) => (await loadStatus()).restore(tab, kept)),
-  );
   add(commands.startLocalMember, async target => (await import('./localMember')).startLocalMember(services, target));
-  let plans: Promise<RestorePlans> | undefined;
-  const loadPlans = () => {
-    plans ??= import('./restorePlans').then(part => disposables.add(new part.RestorePlans(services)));
-    return plans;
-  };
-  add(commands.planRestore, async target => (await loadPlans()).show(target));
-  disposables.add(restorePanels(services, 'restorePlan', async (tab, kept) => (await loadPlans()).restore(tab, kept)));
+  disposables.add(
+    registerReport(services, 'showSnapshotStatus', 'snapshotStatus', async () =>
+      (await import('./snapshotStatus')).statusReportKind(services),
+    ),
+  );
+  disposables.add(
+    registerReport(services, 'planRestore', 'restorePlan', async () =>
+      (await import('./restorePlans')).restorePlanKind(services),
+    ),
+  );
   return disposables;
 }

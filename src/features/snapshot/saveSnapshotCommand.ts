@@ -1,15 +1,13 @@
 import { homedir } from 'node:os';
+import { basename } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { ageText, type SavedResult, savedText } from '../../capabilities/saveSnapshot/savedSnapshotText';
+import { membersToSaveFrom, saveAndAudit } from '../../capabilities/saveSnapshot/saveSnapshotCapability';
 import { hasCode } from '../../core/base/errors';
-import type { AuditReport } from '../../core/encryption';
 import type { EtcdStore } from '../../core/etcd';
 import type { ClusterFacts } from '../../core/health';
-import { findRegistries } from '../../core/health/kubernetes/findRegistries';
-import { loadEncryption, loadHealth, loadOperations, loadSnapshot } from '../../core/lazy';
-import type { SavedSnapshot, SaveProgress } from '../../core/operations';
-import { readConfiguration } from '../../host/atRest/readConfiguration';
-import type { Connection } from '../../host/connections/connection';
+import { loadHealth, loadOperations } from '../../core/lazy';
 import { liveStore } from '../../host/connections/liveStore';
 import { chooseConnection } from '../../host/dialogs/chooseConnection';
 import {
@@ -22,11 +20,10 @@ import { withCancellableProgress } from '../../host/dialogs/progress';
 import { askForFile } from '../../host/dialogs/saveText';
 import { commands } from '../../host/ids';
 import type { Services } from '../../host/services';
+import { isCluster } from '../../report/connectionConfiguration';
 import { errorSentence } from '../../report/errors/errorSentences';
 import { shortened } from '../../report/messageText';
-import { numberText, textLanguage } from '../../report/numberText';
-import { quantityText } from '../../report/quantityText';
-import { ageText, type SavedResult, savedText } from './savedSnapshotText';
+import { numberText } from '../../report/numberText';
 
 type Source = ReturnType<Awaited<ReturnType<typeof loadOperations>>['snapshotSources']>[number];
 
@@ -35,7 +32,7 @@ export async function save(services: Services, target: unknown): Promise<void> {
   const title = l10n.t('Save Snapshot');
   const connection = await chooseConnection(services, target, {
     title,
-    applies: ({ configuration }) => configuration.snapshot === undefined,
+    applies: isCluster,
   });
   if (!connection) {
     return;
@@ -50,23 +47,19 @@ export async function save(services: Services, target: unknown): Promise<void> {
   if (!member || path === undefined) {
     return;
   }
-  let audit: AuditReport | undefined;
   const saving = withCancellableProgress(
     l10n.t("Saving a snapshot of '{0}' from {1}", shortened(name), shortened(member.name || member.endpoint)),
     undefined,
-    async (report, signal): Promise<SavedSnapshot> => {
-      const { saveSnapshot } = await loadOperations();
-      return saveSnapshot(store, path, {
-        member: member.endpoint,
+    (onProgress, signal) =>
+      saveAndAudit({ configuration: connection.configuration, store }, path, {
+        facts,
+        member,
         signal,
-        onProgress: progress => report(progressOf(progress, path.endsWith('.gz'))),
-        inspect: async databasePath => {
-          audit = await auditSecrets(services, connection, databasePath, signal);
-        },
-      });
-    },
+        onProgress,
+        onProblem: error => services.log.error('Checking the Secrets of a saved snapshot', error),
+      }),
   );
-  let saved: SavedSnapshot;
+  let saved: SavedResult;
   try {
     saved = await saving;
   } catch (error) {
@@ -78,19 +71,17 @@ export async function save(services: Services, target: unknown): Promise<void> {
     void showErrorMessage(l10n.t('The snapshot was not saved. {0}', reason));
     return;
   }
-  await showResult({
-    saved,
-    audit,
-    isQuorumLost,
-    differingSource: facts.revisionGap && (member.name || member.endpoint),
-  });
+  const isDoubtful = saved.isQuorumLost || saved.differingSource !== undefined || !!saved.saved.disagreement;
+  const kept = { level: isDoubtful ? 'warning' : 'good', sentence: basename(path) } as const;
+  (await services.clusterStatus()).keep(connection.configuration, 'backup', kept);
+  await showResult(saved);
 }
 
 function membersOf(store: EtcdStore, name: string): Promise<ClusterFacts> {
   return withCancellableProgress(
     l10n.t("Checking the members of '{0}'", shortened(name)),
     undefined,
-    async (_report, signal) => (await loadHealth()).collectMembers(store, { isBrief: true, isCompared: true, signal }),
+    (_report, signal) => membersToSaveFrom(store, signal),
   );
 }
 
@@ -142,58 +133,9 @@ async function choosePath(title: string, name: string): Promise<string | undefin
   return uri?.fsPath;
 }
 
-/** The shares of the progress bar at which a step ends, for an uncompressed and for a compressed file. */
-const stepEnds = { receive: [0.75, 0.4], check: [1, 0.5], compress: [1, 1] } as const;
-
-function progressOf({ step, done, total }: SaveProgress, isPacked: boolean) {
-  const column = isPacked ? 1 : 0;
-  const start = { receive: 0, check: stepEnds.receive[column], compress: stepEnds.check[column] }[step];
-  const part = done / Math.max(1, total);
-  // In whole percent, so that the text does not change with each of thousands of chunks.
-  const shown = (Math.floor(part * 100) / 100) * total;
-  const amount = [shown, total].map(bytes => quantityText(bytes, 'bytes', textLanguage)) as [string, string];
-  const text = {
-    receive: l10n.t('{0} of {1}', ...amount),
-    check: l10n.t('Checking {0} of {1}', ...amount),
-    compress: l10n.t('Compressing {0} of {1}', ...amount),
-  }[step];
-  return { share: start + part * (stepEnds[step][column] - start), step: text, hasAmount: true };
-}
-
-/** Returns how the Secrets in a database are encrypted; undefined if that cannot be determined. */
-async function auditSecrets(
-  { log }: Services,
-  { configuration }: Connection,
-  databasePath: string,
-  signal: AbortSignal,
-): Promise<AuditReport | undefined> {
-  const logProblem = (error: unknown) => log.error('Checking the Secrets of a saved snapshot', error);
-  try {
-    const { encryptionConfigurationFile: file } = configuration;
-    // Plaintext is recognized without the keys, too.
-    const keys = file === undefined ? undefined : await readConfiguration(file).catch(logProblem);
-    const [{ auditEncryption }, { openSnapshot }] = await Promise.all([loadEncryption(), loadSnapshot()]);
-    const database = await openSnapshot(databasePath, { signal });
-    try {
-      const registries = await findRegistries(database, { signal });
-      return await auditEncryption(database, {
-        signal,
-        registries,
-        prefixes: registries.found.map(registry => `${registry}/secrets/`),
-        ...(keys && { configuration: keys }),
-      });
-    } finally {
-      await database.close();
-    }
-  } catch (error) {
-    // The snapshot is good, whatever this says. If it was cancelled, saving it ends as well.
-    logProblem(error);
-    return undefined;
-  }
-}
-
 async function showResult(result: SavedResult): Promise<void> {
-  const { text, isWarning } = savedText(result);
+  const { sentence, detail, isWarning } = savedText(result);
+  const text = `${sentence} ${detail}`.trim();
   const status = l10n.t('Show Status');
   const open = l10n.t('Open');
   const answer = await (isWarning ? showWarningMessage : showInformationMessage)(text, status, open);

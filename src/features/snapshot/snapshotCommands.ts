@@ -8,11 +8,12 @@ import { pickConnection } from '../../host/dialogs/chooseConnection';
 import { showErrorMessage, showWarningMessage } from '../../host/dialogs/dialogs';
 import { commands, views } from '../../host/ids';
 import { isConnectionTarget } from '../../host/keys/keyTarget';
-import type { LogSources } from '../../report/connectionConfiguration';
+import { connectionOfActiveTab } from '../../host/panels/openTabs';
+import { isFile, type LogSources, sourceKind } from '../../report/connectionConfiguration';
 import { errorSentence } from '../../report/errors/errorSentences';
 import { shortened } from '../../report/messageText';
+import { type FileKind, looksLikeLog, otherKind } from '../../sources/files/fileKind';
 import { chooseFile, rememberSnapshot } from './chooseFile';
-import { type FileKind, looksLikeLog, otherKind } from './fileKind';
 import { offerLaterChanges } from './laterChanges';
 import { type SnapshotServices, snapshotEntry } from './snapshotEntry';
 
@@ -86,7 +87,7 @@ async function openAs(services: SnapshotServices, { path, isLog }: FileKind, may
 function logSources({ connections }: SnapshotServices, path: string): LogSources {
   // What open files have from before the log completes it. Those of a different cluster do not fit, and are not used.
   const open = connections.all.flatMap(({ configuration, state }) =>
-    state.kind === 'connected' && configuration.snapshot?.path !== path ? [state] : [],
+    state.kind === 'connected' && configuration.file?.path !== path ? [state] : [],
   );
   return {
     databases: open.flatMap(({ snapshot }) => snapshot?.databasePath ?? []),
@@ -145,7 +146,7 @@ export async function close(services: SnapshotServices, target: unknown): Promis
 export async function reopen(services: SnapshotServices, target: unknown): Promise<void> {
   const snapshot = await chooseSnapshot(services, target, l10n.t('Open File Again'), { canBeBroken: true });
   if (snapshot) {
-    const { id, snapshot: file } = snapshot.configuration;
+    const { id, file } = snapshot.configuration;
     await requireFile(file?.path ?? '');
     await services.connections.disconnect(id);
     await services.connections.connect(id);
@@ -177,12 +178,18 @@ export async function chooseSnapshot(
 ): Promise<Connection | undefined> {
   if (isConnectionTarget(target)) {
     const connection = connections.find(target.connectionId);
-    return connection?.configuration.snapshot && connection;
+    return connection?.configuration.file && connection;
   }
-  return pickConnection(connections, {
-    title,
-    applies: ({ configuration, state }) =>
-      configuration.snapshot !== undefined && (canBeBroken || (state.kind !== 'failed' && !configuration.snapshot.log)),
-    none: l10n.t('No snapshot is open.'),
-  });
+  const applies = (each: Connection) =>
+    canBeBroken ? isFile(each) : sourceKind(each) === 'snapshot' && each.state.kind !== 'failed';
+  const active = connections.all.find(each => each.configuration.id === connectionOfActiveTab() && applies(each));
+  return (
+    active ??
+    pickConnection(connections, {
+      title,
+      applies,
+      none: l10n.t('No snapshot is open.'),
+      remedies: [[l10n.t('Open Snapshot File…'), commands.openSnapshot]],
+    })
+  );
 }

@@ -33,4 +33,5 @@ function nameOf(path: string, takenNames: readonly string[]): string {
 export type SnapshotServices = Services & {
   readonly openSnapshots: OpenSnapshots;
   readonly memory: vscode.Memento;
+  readonly storageUri: vscode.Uri;
 };

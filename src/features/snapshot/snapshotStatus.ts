@@ -1,58 +1,47 @@
+import { stat } from 'node:fs/promises';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { fileOverview } from '../../capabilities/overview/fileOverview';
 import { type Status, snapshotStatusCapability } from '../../capabilities/snapshotStatus/snapshotStatusCapability';
 import { statusActions } from '../../capabilities/snapshotStatus/statusReport';
 import { hasCode } from '../../core/base/errors';
 import type { Connection } from '../../host/connections/connection';
 import { withCancellableProgress } from '../../host/dialogs/progress';
-import { saveText } from '../../host/dialogs/saveText';
-import { commands } from '../../host/ids';
-import type { ConnectionTarget } from '../../host/keys/keyTarget';
-import { type ResultTab, ResultTabs } from '../../host/panels/resultTabs';
+import type { ReportKind } from '../../host/panels/reportTabs';
+import { runTask } from '../../host/panels/runTask';
 import { shortened } from '../../report/messageText';
-import type { ReportView } from '../../report/reportView';
-import { markdownOfReport } from '../../report/writers/reportMarkdown';
 import { chooseSnapshot, open } from './snapshotCommands';
 import { type SnapshotServices, snapshotEntry } from './snapshotEntry';
 
-/** The status of snapshot files, one tab per file. */
-export class SnapshotStatus extends ResultTabs<Status> {
-  constructor(private readonly entries: SnapshotServices) {
-    super(entries, {
-      panel: 'snapshotStatus',
-      icon: 'archive',
-      title: snapshotStatusCapability.title,
-      tabTitle: name => l10n.t('Status: {0}', name),
-    });
-  }
+interface FileStatus extends Status {
+  readonly modifiedAt: number | undefined;
+}
 
-  /**
-   * Reads a complete snapshot file and shows its status. The file is that of a row or of the Explorer, or the one that the user
-   * picks. Returns what the tab shows; undefined if the user picked none.
-   */
-  async show(target: unknown): Promise<ReportView | undefined> {
-    const { entries } = this;
-    const snapshot = await chosen(entries, target);
-    return snapshot && this.showResult(snapshot.configuration, await readStatus(entries, snapshot));
-  }
-
-  protected viewOf(status: Status): ReportView {
-    return snapshotStatusCapability.report(status);
-  }
-
-  protected again(target: ConnectionTarget): Promise<unknown> {
-    return this.show(target);
-  }
-
-  protected async act(action: string, { connectionId, content, name }: ResultTab<Status>): Promise<undefined> {
-    if (action === statusActions.audit) {
-      await vscode.commands.executeCommand(commands.auditEncryption, { connectionId });
-    } else {
-      const title = l10n.t('Export the Snapshot Status');
-      const question = { title, name: `${name}-status`, ending: 'md', format: 'Markdown' };
-      await saveText(question, () => markdownOfReport(this.viewOf(content)));
-    }
-  }
+/** Reads a complete snapshot file and shows its Overview. The file is that of a row or of the Explorer, or the one that the user picks. */
+export async function statusReportKind(services: SnapshotServices): Promise<ReportKind<FileStatus>> {
+  const results = await services.clusterStatus();
+  return {
+    icon: 'archive',
+    title: snapshotStatusCapability.title,
+    tabTitle: name => l10n.t('Overview: {0}', name),
+    exported: { title: l10n.t('Export the Snapshot Status'), suffix: 'status' },
+    view: ({ connectionId, content }) => {
+      const configuration = services.connections.find(connectionId)?.configuration;
+      const kept = configuration ? results.kept(configuration) : {};
+      return fileOverview(snapshotStatusCapability.report(content), { ...content, kept, now: Date.now() });
+    },
+    run: async target => {
+      const snapshot = await chosen(services, target);
+      if (!snapshot) {
+        return undefined;
+      }
+      const status = await readStatus(services, snapshot);
+      const modifiedAt = (await stat(status.subject.path).catch(() => undefined))?.mtimeMs;
+      return { configuration: snapshot.configuration, content: { ...status, modifiedAt } };
+    },
+    act: (action, tab) =>
+      runTask(action === statusActions.audit ? 'auditEncryption' : action, tab.connectionId, 'file'),
+  };
 }
 
 async function chosen(services: SnapshotServices, target: unknown): Promise<Connection | undefined> {
@@ -83,7 +72,7 @@ export async function readStatus(services: SnapshotServices, snapshot: Connectio
  * cannot be opened, but its status can still be read.
  */
 async function databaseOf({ connections }: SnapshotServices, { configuration }: Connection): Promise<string> {
-  const path = configuration.snapshot?.path ?? '';
+  const path = configuration.file?.path ?? '';
   try {
     await connections.connect(configuration.id);
   } catch (error) {

@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { commands } from '../../host/ids';
-import { lastSegment } from '../../host/keys/keyInput';
 import type { KeyTarget } from '../../host/keys/keyTarget';
 import { missingUri, uriFromKey } from '../../host/keys/keyUri';
 import type { Services } from '../../host/services';
 import type { KeyAction } from '../../protocol/watch';
+import { lastSegment } from '../../report/keyInput';
 import { numberText } from '../../report/numberText';
 import type { EventEntry } from './listEntry';
 

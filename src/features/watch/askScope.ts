@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { errorAbout } from '../../capabilities/keys/errorAbout';
 import { emptyBytes } from '../../core/base/bytes';
 import { EtcdscopeError, hasCode } from '../../core/base/errors';
 import type { KeyRange } from '../../core/base/keyValue';
@@ -9,12 +10,11 @@ import { chooseConnection } from '../../host/dialogs/chooseConnection';
 import { showInputBox, showQuickPick } from '../../host/dialogs/dialogs';
 import { keyScheme } from '../../host/ids';
 import { selectedTarget } from '../../host/keys/commandTarget';
-import { errorAbout } from '../../host/keys/errorAbout';
-import { prefixFromInput, prefixProblem } from '../../host/keys/keyInput';
 import { isConnectionTarget, isKeyTarget, isPrefixTarget } from '../../host/keys/keyTarget';
 import { targetFromUri } from '../../host/keys/keyUri';
 import type { Services } from '../../host/services';
-import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+import { type ConnectionConfiguration, isCluster } from '../../report/connectionConfiguration';
+import { prefixFromInput, prefixProblem } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
 import { rangeOfScope, scopeText, type WatchScope } from './watchScope';
 
@@ -35,7 +35,7 @@ export async function askScope(services: Services, target: unknown): Promise<Wat
   }
   const connection = await chooseConnection(services, undefined, {
     title: l10n.t('Watch'),
-    applies: ({ configuration }) => configuration.snapshot === undefined,
+    applies: isCluster,
     none: l10n.t('There is no connection to a cluster. Add one first.'),
   });
   return connection && askPrefix(services, connection.configuration);

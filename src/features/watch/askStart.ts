@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { timesSince } from '../../capabilities/history/revisionTimes';
+import { timeBefore } from '../../capabilities/history/timeBefore';
 import { readableReader } from '../../host/connections/shownKeyspace';
 import { showInformationMessage, showInputBox, showQuickPick } from '../../host/dialogs/dialogs';
 import { findRevision, timeProblem } from '../../host/keys/askRevision';
-import { timesSince } from '../../host/keys/revisionTimes';
-import { timeBefore } from '../../host/keys/timeBefore';
 import type { Services } from '../../host/services';
 import type { WatchStart } from './watchRun';
 import { scopeText, type WatchScope } from './watchScope';

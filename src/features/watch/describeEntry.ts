@@ -1,8 +1,8 @@
+import type { OpenedValue, OpenOptions } from '../../capabilities/atRest/atRestValues';
 import { hasCode, isEtcdscopeError } from '../../core/base/errors';
 import type { describeChange, describeDecryptedChange } from '../../core/kubernetes';
 import { isEncryptedAtRest } from '../../core/kubernetes/atRest/atRestNames';
 import type { DescribedChange, WriteOrigin } from '../../core/kubernetes/changes';
-import type { OpenedValue, OpenOptions } from '../../host/atRest/atRestValues';
 import type { EventEntry } from './listEntry';
 
 export interface DescribeTools {

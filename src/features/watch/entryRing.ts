@@ -1,3 +1,4 @@
+import { keyQuery } from '../../capabilities/search/keyQuery';
 import { equalBytes } from '../../core/base/bytes';
 import { keyText } from '../../core/keyspace/keyText';
 import type { EventFilter } from '../../protocol/watch';
@@ -166,6 +167,8 @@ export function matchesFilter({
   hasRenewals,
 }: EventFilter): (entry: ListEntry) => boolean {
   const wanted = text.toLowerCase();
+  const query = keyQuery(text);
+  const hasText = query.isForKubectl ? query.matches : (key: Uint8Array) => keyText(key).toLowerCase().includes(wanted);
   return entry => {
     if (entry.kind === 'mark') {
       return true;
@@ -181,7 +184,7 @@ export function matchesFilter({
     return (
       (resource === undefined || name?.resource === resource) &&
       (namespace === undefined || name?.namespace === namespace) &&
-      (wanted === '' || keyText(entry.key.subarray(0, maxSearched)).toLowerCase().includes(wanted))
+      (wanted === '' || hasText(entry.key.subarray(0, maxSearched)))
     );
   };
 }

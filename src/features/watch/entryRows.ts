@@ -3,6 +3,7 @@ import { hasCode } from '../../core/base/errors';
 import type { DescribedChange } from '../../core/kubernetes/changes';
 import type { EventView, RowView } from '../../protocol/watch';
 import { changeWords, unreadText, writerWords } from '../../report/changeWords';
+import { millisecondsText } from '../../report/durationText';
 import { numberText, numberTexts, textLanguage } from '../../report/numberText';
 import {
   type DescribeTools,
@@ -13,11 +14,13 @@ import {
   originOf,
   withBefore,
 } from './describeEntry';
+import type { EarlierTimes } from './earlierTimes';
 import { type EventEntry, isAboutLease, isBreak, type ListEntry, type Mark, nameOfKey } from './listEntry';
 
 export interface RowTools extends DescribeTools {
   /** Returns what happened to the lease of a key. Never rejects. */
   readonly leaseWords?: (entry: EventEntry) => Promise<string | undefined>;
+  readonly earlierTimes?: EarlierTimes;
   /** Returns milliseconds of a monotonic clock. */
   readonly clock: () => number;
 }
@@ -71,6 +74,8 @@ export class EntryRows {
     const start = clock();
     const unopened: EventEntry[] = [];
     let isComplete = true;
+    const earlier = entries.flatMap(entry => (entry.kind !== 'mark' && entry.isEarlier ? [entry.modRevision] : []));
+    const estimates = this.tools.earlierTimes?.textsOf(earlier);
     // The newest entries are at the end. They are described first, because users read them first.
     const rows = [...entries].reverse().map((entry): RowView => {
       const { id, time } = entry;
@@ -82,7 +87,9 @@ export class EntryRows {
       if (this.unopened.has(entry)) {
         unopened.push(entry);
       }
-      return { id, time, event: eventView(entry, words ?? { words: '', by: '' }) };
+      const event = eventView(entry, words ?? { words: '', by: '' });
+      const estimate = entry.isEarlier && estimates?.get(entry.modRevision);
+      return { id, time, event: estimate ? { ...event, estimate } : event };
     });
     if (unopened.length > 0 && !this.isOpening) {
       void this.open(unopened.slice(0, maxOpened));
@@ -165,12 +172,11 @@ export class EntryRows {
 }
 
 function eventView(entry: EventEntry, words: Words): EventView {
-  const { modRevision, change, size, isEarlier } = entry;
+  const { modRevision, change, isEarlier } = entry;
   return {
     revision: modRevision.toLocaleString(textLanguage),
     change,
     ...nameOfKey(entry.key),
-    size,
     isEarlier,
     ...words,
   };
@@ -189,9 +195,9 @@ export function markText(mark: Mark): string {
         revision: numberText(Number(mark.revision)),
       });
     case 'reconnected':
-      return l10n.t('Reconnected to {endpoint} after {seconds} s. No events were missed', {
+      return l10n.t('Reconnected to {endpoint} after {time}. No events were missed', {
         endpoint: mark.endpoint,
-        seconds: secondsText(mark.milliseconds),
+        time: millisecondsText(mark.milliseconds),
       });
     case 'gap':
       return mark.from >= mark.to
@@ -210,10 +216,4 @@ export function markText(mark: Mark): string {
     case 'ended':
       return l10n.t('The watch ended');
   }
-}
-
-/** Returns seconds, with one decimal place below ten. */
-function secondsText(milliseconds: number): string {
-  const seconds = milliseconds / 1000;
-  return seconds < 10 ? seconds.toFixed(1) : String(Math.round(seconds));
 }

@@ -57,7 +57,7 @@ function factsOf(entry: EventEntry): DetailsView['facts'] {
       ? []
       : [
           { name: l10n.t('created at'), value: createRevision.toLocaleString(textLanguage) },
-          { name: l10n.t('version'), value: version.toLocaleString(textLanguage) },
+          ...(version === 0n ? [] : [{ name: l10n.t('version'), value: version.toLocaleString(textLanguage) }]),
           { name: l10n.t('value'), value: before ? `${bytes(before.length)} → ${bytes(size)}` : bytes(size) },
         ]),
     ...(change === 'deleted' && before ? [{ name: l10n.t('value'), value: bytes(before.length) }] : []),

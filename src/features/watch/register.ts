@@ -1,9 +1,8 @@
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { registerCommand } from '../../host/commandRegistry';
 import { commands } from '../../host/ids';
-import { restorePanels } from '../../host/panels/restorePanels';
+import { registerTabs } from '../../host/panels/registerTabs';
 import type { Services } from '../../host/services';
-import type { Watches } from './watches';
 
 /** The commands in the context menu of an event. */
 const eventCommands = [
@@ -20,15 +19,10 @@ const eventCommands = [
 /** Registers the commands that watch a key, a prefix or a whole store. */
 export function register(services: Services): Disposable {
   const disposables = new DisposableStore();
-  let watches: Promise<Watches> | undefined;
-  const load = () => {
-    watches ??= import('./watches').then(({ Watches }) => disposables.add(new Watches(services)));
-    return watches;
-  };
-  disposables.add(
-    registerCommand(services, commands.watch, async (target, selected) => (await load()).ask(target, selected)),
+  const create = async () => new (await import('./watches')).Watches(services);
+  const { load } = disposables.add(
+    registerTabs(services, 'watch', create, { watch: (watches, target, selected) => watches.ask(target, selected) }),
   );
-  disposables.add(restorePanels(services, 'watch', async (tab, kept) => (await load()).restore(tab, kept)));
   for (const [id, action] of eventCommands) {
     disposables.add(registerCommand(services, id, async context => (await load()).act(context, action)));
   }

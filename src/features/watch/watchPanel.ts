@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { timeOfRevision } from '../../capabilities/history/revisionTimes';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { EtcdscopeError, hasCode } from '../../core/base/errors';
 import { loadKubernetes } from '../../core/lazy';
@@ -16,6 +17,7 @@ import { maxRows, type WatchStart as StartData, watch } from '../../protocol/wat
 import { textLanguage } from '../../report/numberText';
 import { actOnKey, type EventAction } from './actOnKey';
 import { Batcher } from './batcher';
+import { EarlierTimes } from './earlierTimes';
 import { noFilter } from './entryRing';
 import { EntryRows, type RowTools } from './entryRows';
 import { eventDetails } from './eventDetails';
@@ -79,6 +81,7 @@ export class WatchPanel implements Disposable {
     this.panel = this.disposables.add(
       new Panel(services, {
         name: 'watch',
+        connectionId: scope.connectionId,
         title: l10n.t('Watch: {0}', scopeName(scope) || this.connectionName),
         icon: 'eye',
         contract: watch,
@@ -141,6 +144,11 @@ export class WatchPanel implements Disposable {
     const { atRest } = this.services;
     const { connectionId } = this.scope;
     const leases = new LeaseWords(() => this.connectedStore());
+    const generation = () => this.services.connections.find(connectionId)?.generation;
+    const firstGeneration = generation();
+    // A restored cluster uses the same revisions for other writes.
+    const timeOf = async (revision: bigint) =>
+      generation() === firstGeneration ? timeOfRevision(this.connectedStore(), revision) : undefined;
     this.tools = {
       describeChange,
       describeDecryptedChange,
@@ -151,7 +159,7 @@ export class WatchPanel implements Disposable {
       },
       openValue: (key, value, options) => atRest.open({ connectionId, key }, value, options),
       leaseWords: entry => leases.wordsOf(entry),
-
+      earlierTimes: new EarlierTimes(timeOf, () => this.askForRows()),
       clock: () => performance.now(),
     };
     const rows = new EntryRows(

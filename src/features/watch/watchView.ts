@@ -1,4 +1,7 @@
-import { errorAbout } from '../../host/keys/errorAbout';
+import * as l10n from '@vscode/l10n';
+import { errorAbout } from '../../capabilities/keys/errorAbout';
+import { isReadOnly } from '../../host/connections/connection';
+import { isKeyTarget } from '../../host/keys/keyTarget';
 import type { Services } from '../../host/services';
 import type { PinView, WatchView } from '../../protocol/watch';
 import { errorSentence, errorSummary } from '../../report/errors/errorSentences';
@@ -25,7 +28,7 @@ export function watchView({ model, state, scope, services, rows }: ViewParts): W
   const configuration = connections.find(scope.connectionId)?.configuration;
   return {
     name: shortened(configuration?.name ?? scope.connectionId),
-    scope: scopeText(scope),
+    scope: !isKeyTarget(scope) && scope.prefix.length === 0 ? l10n.t('All keys') : scopeText(scope),
     state: stateView(state, {
       now: Date.now(),
       sentence: error => errorSentence(errorAbout(error, scope), connections),
@@ -33,7 +36,7 @@ export function watchView({ model, state, scope, services, rows }: ViewParts): W
     }),
     filter: model.filter,
     isPaused: model.isPaused,
-    isWritable: configuration !== undefined && configuration.readOnly !== true,
+    isWritable: configuration !== undefined && !isReadOnly(connections.find(scope.connectionId)),
     resources: model.resources,
     namespaces: model.namespaces,
     pins: model.pins.map(pin => pinView(pin, rows)),

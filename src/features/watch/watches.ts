@@ -40,7 +40,7 @@ export class Watches implements Disposable {
     if (!asked) {
       return;
     }
-    if (this.services.connections.find(asked.connectionId)?.configuration.snapshot) {
+    if (this.services.connections.find(asked.connectionId)?.configuration.file) {
       void showInformationMessage(l10n.t('A snapshot file does not change, so there is nothing to watch.'));
       return;
     }

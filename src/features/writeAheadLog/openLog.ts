@@ -13,7 +13,7 @@ export async function openLog({ connections }: Pick<Services, 'connections'>, gi
   if (!file || !(await vscode.commands.executeCommand(commands.openSnapshot, file))) {
     return false;
   }
-  const log = connections.all.find(({ configuration }) => configuration.snapshot?.path === file.fsPath);
+  const log = connections.all.find(({ configuration }) => configuration.file?.path === file.fsPath);
   await vscode.commands.executeCommand(commands.showTimeline, log && { connectionId: log.configuration.id });
   return true;
 }

@@ -1,9 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import { keyText } from '../../core/keyspace/keyText';
+import { andMore } from '../../report/firstTexts';
+import { counted } from '../../report/foundObjects';
 import { nameText, shortened } from '../../report/messageText';
-import { textLanguage } from '../../report/numberText';
+import { numberText, textLanguage } from '../../report/numberText';
 import { againAction } from '../../report/reportActions';
-import { prose, type ReportFinding, type ReportView } from '../../report/reportView';
+import { prose, type ReportAction, type ReportFinding, type ReportView } from '../../report/reportView';
 import { dateTimeText } from '../../report/timeText';
 import type { LogCopy } from './logCopy';
 import type { ExistingKeys, SearchedSource } from './searchDeleted';
@@ -30,7 +32,8 @@ export const recoveryActions = {
 } as const;
 
 export function recoveryView(content: RecoveryContent): ReportView {
-  const { name, text, sources, existing } = content;
+  const { name, text, sources } = content;
+  const answer = answerOf(content);
   return {
     title: l10n.t('Recover Deleted Keys'),
     facts: [
@@ -38,13 +41,15 @@ export function recoveryView(content: RecoveryContent): ReportView {
       text === '' ? l10n.t('all deleted keys') : l10n.t("keys that contain '{text}'", { text: shortened(text) }),
     ],
     verdict: verdictOf(content),
+    verdictActions: answer ? [answer] : [],
     sections: [
       {
         title: l10n.t('Where They Were Searched'),
-        findings: sources.map((source, index) => findingOf(source, index)),
+        findings: sources.map((source, index) => findingOf(source, index, answer === undefined)),
       },
       {
         title: l10n.t('Copy the Write-Ahead Log'),
+        isFolded: true,
         text: [
           content.reach === undefined
             ? l10n.t('The log has the last 256 MB of writes or more: a day in a small cluster, an hour in a large one.')
@@ -60,12 +65,23 @@ export function recoveryView(content: RecoveryContent): ReportView {
       { id: againAction, label: l10n.t('Search Again…') },
       { id: recoveryActions.openSnapshot, label: l10n.t('Open Snapshot File…') },
       { id: recoveryActions.saveSnapshot, label: l10n.t('Save Snapshot…') },
-      { id: recoveryActions.openLog, label: l10n.t('Open Write-Ahead Log…'), isPrimary: !existing },
-      ...(existing?.count === 1
-        ? [{ id: recoveryActions.openExisting, label: l10n.t('Open Existing Key'), isPrimary: true }]
-        : []),
+      { id: recoveryActions.openLog, label: l10n.t('Open Write-Ahead Log…') },
     ],
   };
+}
+
+/** Returns the button for what the verdict names, unless that is only a doubt or has to be compared first. */
+function answerOf({ sources, existing }: RecoveryContent): ReportAction | undefined {
+  const best = bestOf(sources.filter(({ relation }) => relation === 'same'));
+  if (best && best.kind !== 'snapshot') {
+    const label = counted(best.found, l10n.t('Show 1 Deleted Key'), count =>
+      l10n.t('Show {count} Deleted Keys', { count: numberText(count) }),
+    );
+    return { id: `${recoveryActions.show}${sources.indexOf(best)}`, label, isPrimary: true };
+  }
+  return existing?.count === 1
+    ? { id: recoveryActions.openExisting, label: l10n.t('Open Existing Key'), isPrimary: true }
+    : undefined;
 }
 
 function verdictOf(content: RecoveryContent): ReportView['verdict'] {
@@ -101,20 +117,26 @@ function verdictOf(content: RecoveryContent): ReportView['verdict'] {
     return {
       // Whether these are all is not known.
       level: 'information',
-      sentence: l10n.t("{count} deleted keys can be read in '{name}'", {
-        count: number(best.found),
-        name: shortened(best.name),
-      }),
+      sentence:
+        best.found === 1
+          ? l10n.t("1 deleted key can be read in '{name}'", { name: shortened(best.name) })
+          : l10n.t("{count} deleted keys can be read in '{name}'", {
+              count: number(best.found),
+              name: shortened(best.name),
+            }),
       detail: [detail, ...(other === undefined ? [] : [other])].join(' '),
     };
   }
   if (doubtful) {
     return {
       level: 'warning',
-      sentence: l10n.t("'{name}' has {count} keys that this cluster does not have", {
-        name: shortened(doubtful.name),
-        count: number(doubtful.found),
-      }),
+      sentence:
+        doubtful.found === 1
+          ? l10n.t("'{name}' has 1 key that this cluster does not have", { name: shortened(doubtful.name) })
+          : l10n.t("'{name}' has {count} keys that this cluster does not have", {
+              name: shortened(doubtful.name),
+              count: number(doubtful.found),
+            }),
       detail: doubtText(doubtful) ?? '',
     };
   }
@@ -122,10 +144,13 @@ function verdictOf(content: RecoveryContent): ReportView['verdict'] {
   if (file) {
     return {
       level: 'information',
-      sentence: l10n.t("{count} deleted keys are still in unused parts of '{name}'", {
-        count: number(file.remnants),
-        name: shortened(file.name),
-      }),
+      sentence:
+        file.remnants === 1
+          ? l10n.t("1 deleted key is still in unused parts of '{name}'", { name: shortened(file.name) })
+          : l10n.t("{count} deleted keys are still in unused parts of '{name}'", {
+              count: number(file.remnants),
+              name: shortened(file.name),
+            }),
       detail: [
         l10n.t('Show them, and check their values before you restore them: later ones can be missing.'),
         doubtText(file),
@@ -147,9 +172,12 @@ function nothingFound({ text, sources, existing }: RecoveryContent, since: strin
   if (withoutValue > 0) {
     return {
       level: 'warning',
-      sentence: l10n.t('{count} deleted keys were found, but not their values', {
-        count: withoutValue.toLocaleString(textLanguage),
-      }),
+      sentence:
+        withoutValue === 1
+          ? l10n.t('1 deleted key was found, but not its value')
+          : l10n.t('{count} deleted keys were found, but not their values', {
+              count: withoutValue.toLocaleString(textLanguage),
+            }),
       detail: l10n.t('Open an older snapshot, or the write-ahead log of a member.'),
     };
   }
@@ -208,49 +236,51 @@ function doubtText({ relation }: SearchedSource): string | undefined {
   }[relation];
 }
 
-function findingOf(source: SearchedSource, index: number): ReportFinding {
+function findingOf(source: SearchedSource, index: number, isPrimary: boolean): ReportFinding {
   const { name, kind, found, outdated, deletedLater, isParted, remnants, withoutValue, expired, since } = source;
+  const { firstKeys } = source;
   const doubt = doubtText(source);
   const titles = {
     history: l10n.t('History of the cluster'),
     log: l10n.t('Write-ahead log {name}', { name: nameText(name) }),
     snapshot: l10n.t('Snapshot {name}', { name: nameText(name) }),
   };
-  const number = (value: number) => value.toLocaleString(textLanguage);
+  const some = (count: number, one: string, more: (count: string) => string) =>
+    count === 0 ? undefined : counted(count, one, () => more(numberText(count)));
   const sentences = [
-    found === 0
-      ? remnants === 0
-        ? l10n.t('None of the deleted keys.')
-        : undefined
-      : doubt === undefined
-        ? l10n.t('{count} deleted keys.', { count: number(found) })
-        : l10n.t('{count} keys that this cluster does not have.', { count: number(found) }),
-    remnants > 0
-      ? l10n.t(
-          'Unused parts of this file still have values of {count} deleted keys. Later values of them can be missing.',
-          { count: number(remnants) },
-        )
-      : undefined,
+    found + remnants === 0 ? l10n.t('None of the deleted keys.') : undefined,
+    doubt === undefined
+      ? some(found, l10n.t('1 deleted key.'), count => l10n.t('{0} deleted keys.', count))
+      : some(found, l10n.t('1 key that this cluster does not have.'), count =>
+          l10n.t('{0} keys that this cluster does not have.', count),
+        ),
+    some(
+      remnants,
+      l10n.t('Unused parts of this file still have a value of 1 deleted key. Later values of it can be missing.'),
+      count =>
+        l10n.t(
+          'Unused parts of this file still have values of {0} deleted keys. Later values of them can be missing.',
+          count,
+        ),
+    ),
     doubt,
     isParted && doubt === undefined
       ? l10n.t('The cluster was restored since then: these can be keys that it never had. Compare them first.')
       : undefined,
-    outdated > 0
-      ? l10n.t('{count} of them are outdated: a different source here has later values.', { count: number(outdated) })
-      : undefined,
-    deletedLater > 0
-      ? l10n.t('Deleted after it was made, so that it lacks what was changed in between: {count}.', {
-          count: number(deletedLater),
-        })
-      : undefined,
-    withoutValue > 0
-      ? l10n.t('Of {count} others it has only the names. Open an older snapshot, then the log again.', {
-          count: number(withoutValue),
-        })
-      : undefined,
-    expired > 0
-      ? l10n.t('Not counted: {count} Events and other keys that expire.', { count: number(expired) })
-      : undefined,
+    some(outdated, l10n.t('1 key is outdated: a different source here has a later value.'), count =>
+      l10n.t('{0} keys are outdated: a different source here has later values.', count),
+    ),
+    some(deletedLater, l10n.t('1 key was deleted after this file was saved. Its last changes can be missing.'), count =>
+      l10n.t('{0} keys were deleted after this file was saved. Their last changes can be missing.', count),
+    ),
+    some(
+      withoutValue,
+      l10n.t('It has only the name of 1 other key. Open an older snapshot, then the log again.'),
+      count => l10n.t('It has only the names of {0} other keys. Open an older snapshot, then the log again.', count),
+    ),
+    some(expired, l10n.t('Not counted: 1 Event or other key that expires.'), count =>
+      l10n.t('Not counted: {0} Events and other keys that expire.', count),
+    ),
     since === undefined ? undefined : l10n.t('It reaches back to {time}.', { time: dateTimeText(since, textLanguage) }),
   ];
   return {
@@ -261,7 +291,10 @@ function findingOf(source: SearchedSource, index: number): ReportFinding {
           ? 'good'
           : 'information',
     title: titles[kind],
-    items: [],
+    items: [
+      ...firstKeys.map(key => [{ code: shortened(key) }]),
+      ...andMore(found - firstKeys.length).map(text => [text]),
+    ],
     paragraphs: sentences.filter(text => text !== undefined).map(text => ({ text: [text] })),
     commands: [],
     ...(found + remnants + withoutValue > 0 && {
@@ -269,7 +302,7 @@ function findingOf(source: SearchedSource, index: number): ReportFinding {
         id: `${recoveryActions.show}${index}`,
         label:
           kind === 'snapshot' && remnants === 0 ? l10n.t('Compare With the Cluster…') : l10n.t('Show Deleted Keys'),
-        isPrimary: true,
+        isPrimary,
       },
     }),
   };

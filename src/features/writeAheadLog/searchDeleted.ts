@@ -1,3 +1,7 @@
+import { timeOfRevision } from '../../capabilities/history/revisionTimes';
+import { areSameClusters, type ClusterRelation, relationOf } from '../../capabilities/sameCluster';
+import { keyQuery } from '../../capabilities/search/keyQuery';
+import { readKnownTimes } from '../../capabilities/timeline/knownTimes';
 import { emptyBytes } from '../../core/base/bytes';
 import type { CallOptions } from '../../core/base/keyValue';
 import type { CompareProgress } from '../../core/keyspace/compare/compareKeyspaces';
@@ -9,18 +13,14 @@ import {
   hasRemnants,
   keysDeletedLater,
 } from '../../core/keyspace/history/deletedKeys';
-import { keyPattern } from '../../core/keyspace/keyPattern';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { keyText } from '../../core/keyspace/keyText';
 import { limitedReader } from '../../core/keyspace/limitedReader';
 import { searchKeys } from '../../core/keyspace/searchKeys';
 import { isShortLived } from '../../core/kubernetes/registryObjects';
 import type { Connection } from '../../host/connections/connection';
-import { areSameClusters, type ClusterRelation, relationOf } from '../../host/connections/sameCluster';
 import { readableParts } from '../../host/connections/shownKeyspace';
-import { timeOfRevision } from '../../host/keys/revisionTimes';
 import type { Services } from '../../host/services';
-import { readKnownTimes } from './knownTimes';
 
 /** Where deleted keys were searched for, and how many can come back from there. */
 export interface SearchedSource {
@@ -28,6 +28,8 @@ export interface SearchedSource {
   readonly name: string;
   readonly kind: 'history' | 'log' | 'snapshot';
   readonly found: number;
+  /** The first of them, by `keyText`. */
+  readonly firstKeys: readonly string[];
   /** The number of those of which another source has a later value. */
   readonly outdated: number;
   /** The number of those that were deleted after a file was made, so that it can lack later changes. */
@@ -50,6 +52,8 @@ export interface SearchedSource {
   /** How far back the source reaches, in milliseconds since 1970; absent if unknown. */
   readonly since?: number;
 }
+
+const maxNamed = 5;
 
 /** What a source has of the keys that somebody searches for. */
 class FoundKeys {
@@ -84,7 +88,7 @@ class FoundKeys {
 
 /**
  * Searches for keys that a cluster no longer has: in its history, then in the open logs and snapshots.
- * @param text A pattern for `keyPattern`.
+ * @param text A text for `keyQuery`.
  * @throws EtcdscopeError what the cluster throws; `cancelled`. Files that cannot be read are left out.
  */
 export async function searchDeleted(
@@ -98,8 +102,8 @@ export async function searchDeleted(
   // What the user cannot read would look deleted.
   const limited = (reader: KeyspaceReader) => (parts ? limitedReader(reader, parts) : reader);
   const current = limited(whole);
-  const pattern = keyPattern(text);
-  const newFound = () => new FoundKeys(key => pattern(keyText(key)));
+  const { matches } = keyQuery(text);
+  const newFound = () => new FoundKeys(matches);
   const history = newFound();
   const firstRevision = await searchHistory(whole, current, history, { ...options, parts });
   const since = (await timeOfRevision(whole, firstRevision, options))?.to;
@@ -110,7 +114,7 @@ export async function searchDeleted(
     },
   ];
   for (const { configuration, state } of connections.all) {
-    if (!configuration.snapshot || state.kind !== 'connected') {
+    if (!configuration.file || state.kind !== 'connected') {
       continue;
     }
     const source = { connectionId: configuration.id, name: configuration.name, keys: newFound() };
@@ -153,6 +157,7 @@ export async function searchDeleted(
       const outdated = outdatedIn(revisions, await ofSameCluster(source, sources));
       const counts = {
         found: revisions.size,
+        firstKeys: [...revisions.keys()].slice(0, maxNamed),
         outdated,
         deletedLater,
         isParted,
@@ -215,7 +220,7 @@ export interface ExistingKeys {
 
 const maxExisting = 100;
 
-/** Returns the existing keys that match a pattern for `keyPattern`, without Events and the like; undefined if there are none. */
+/** Returns the existing keys that match a text for `keyQuery`, without Events and the like; undefined if there are none. */
 export async function findExisting(
   reader: KeyspaceReader,
   text: string,
@@ -223,7 +228,7 @@ export async function findExisting(
 ): Promise<ExistingKeys | undefined> {
   let count = 0;
   let first: Uint8Array | undefined;
-  for await (const { key } of searchKeys(reader, text, options)) {
+  for await (const { key } of searchKeys(reader, keyQuery(text).matches, options)) {
     if (isShortLived(key)) {
       continue;
     }

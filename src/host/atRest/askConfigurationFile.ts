@@ -1,11 +1,11 @@
 import { homedir } from 'node:os';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { readConfiguration } from '../../capabilities/atRest/readConfiguration';
 import { isConfigurationError } from '../../core/encryption';
 import { errorSentence } from '../../report/errors/errorSentences';
 import { showErrorMessage, showQuickPick } from '../dialogs/dialogs';
 import { findConfigurations } from './foundConfigurations';
-import { readConfiguration } from './readConfiguration';
 
 export interface ConfigurationQuestion {
   readonly title: string;

@@ -1,8 +1,8 @@
+import type { AtRestValues } from '../../capabilities/atRest/atRestValues';
 import { DisposableStore } from '../../core/base/disposable';
 import { Emitter } from '../../core/base/emitter';
 import type { Connections } from '../connections/connection';
 import type { Log } from '../log';
-import type { AtRestValues } from './atRestValues';
 
 /** Creates a wrapper that loads the decryption code when it is first used. */
 export function createAtRestValues(services: { readonly connections: Connections; readonly log: Log }): AtRestValues {
@@ -11,7 +11,7 @@ export function createAtRestValues(services: { readonly connections: Connections
   let loading: Promise<Omit<AtRestValues, 'onDidChange'>> | undefined;
   const create = async () => {
     const [{ ConnectionVaults }, { watchFile }] = await Promise.all([
-      import('./connectionVaults'),
+      import('../../capabilities/atRest/connectionVaults'),
       import('../watchFile'),
     ]);
     return disposables.add(new ConnectionVaults({ ...services, watchFile }, id => changes.fire(id)));

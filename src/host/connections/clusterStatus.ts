@@ -1,24 +1,38 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import {
+  bySeverity,
+  byUrgency,
+  type CheckResult,
+  isAboutAvailability,
+  type Standing,
+  standingOf,
+} from '../../capabilities/overview/clusterStanding';
+import {
+  type KeptResult,
+  type KeptSubject,
+  type ResultsOfCluster,
+  resultsOf,
+  withResult,
+} from '../../capabilities/overview/keptResults';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
+import { Emitter } from '../../core/base/emitter';
+import { type ConnectionConfiguration, isCluster } from '../../report/connectionConfiguration';
+import { ageText } from '../../report/durationText';
+import { errorSummary } from '../../report/errors/errorSentences';
+import { firstTexts } from '../../report/firstTexts';
 import { shortened } from '../../report/messageText';
 import { numberText, textLanguage } from '../../report/numberText';
+import { timeText } from '../../report/timeText';
+import { commandLink } from '../dialogs/commandLink';
 import { StatusBarEntry } from '../dialogs/dialogs';
 import { appendPlainText } from '../dialogs/inertText';
-import type { Connections } from './connection';
+import { commands } from '../ids';
+import type { Connection, Connections } from './connection';
 
-/** The last result of one kind of check of a cluster. All texts can come from the cluster. */
-export interface ClusterVerdict {
+export interface ClusterVerdict extends CheckResult {
   /** What was checked, for example "Health". */
   readonly subject: string;
-  /** A few words, for example "9 Secrets in plaintext". */
-  readonly summary: string;
-  /** A problem that can become an outage, in a few words. It is named, also if there are others that can wait. */
-  readonly threat?: string | undefined;
-  /** One sentence each, the most severe first. */
-  readonly problems: readonly string[];
-  /** Lost quorum or an alarm: etcd does not accept writes, or must not be trusted. Nothing else is red. */
-  readonly isOutage: boolean;
   readonly icon: string;
   /** Milliseconds since 1970. */
   readonly checkedAt: number;
@@ -26,30 +40,52 @@ export interface ClusterVerdict {
   readonly command: vscode.Command;
 }
 
+/** How a cluster is doing, by its connection and by the checks that were run. */
+export interface ClusterStanding extends Standing {
+  readonly connection: Connection;
+  readonly name: string;
+  /** The most severe first. */
+  readonly verdicts: readonly ClusterVerdict[];
+}
+
 /** To the left of the items for the active document. */
 const priority = 90;
-/** The maximum number of problems per verdict in a tooltip. */
+/** The maximum number of problems per verdict, and of clusters, in a tooltip. */
 const maxNamed = 5;
-/** Characters. A longer summary is replaced with the number of problems. */
-const maxSummary = 30;
 /** Milliseconds between two updates of the ages in tooltips. */
 const ageInterval = 60_000;
+/** Its name in the data that VS Code stores between windows. */
+const memoryKey = 'keptResults';
 
 /**
- * One status bar entry for each checked cluster, with the results of all kinds of checks. A click opens the details of the
- * most severe one.
+ * What checks have found out about the clusters, and one status bar entry for all of them, which names the one that needs somebody
+ * first. It never connects.
  */
 export class ClusterStatus implements Disposable {
   private readonly disposables = new DisposableStore();
-  private readonly entries = new Map<string, StatusBarEntry>();
+  private readonly changes = this.disposables.add(new Emitter<void>());
+  private readonly entry = this.disposables.add(
+    new StatusBarEntry('etcdscope.clusters', l10n.t('etcd Clusters'), vscode.StatusBarAlignment.Left, priority),
+  );
   /** By connection, then by subject. */
   private readonly verdicts = new Map<string, Map<string, ClusterVerdict>>();
 
-  constructor(private readonly connections: Connections) {
+  readonly onDidChange = this.changes.event;
+
+  constructor(
+    private readonly connections: Connections,
+    private readonly memory?: Pick<vscode.Memento, 'get' | 'update'>,
+  ) {
     const timer = setInterval(() => this.refresh(), ageInterval);
     this.disposables.add({ dispose: () => clearInterval(timer) });
     this.disposables.add(connections.onDidChangeList(() => this.refresh()));
     this.disposables.add(connections.onDidChangeState(() => this.refresh()));
+    this.disposables.add(connections.onDidChangeCondition(() => this.refresh()));
+  }
+
+  /** All clusters, the most urgent first. */
+  get clusters(): readonly ClusterStanding[] {
+    return byUrgency(this.connections.all.filter(isCluster).map(connection => this.standingOf(connection)));
   }
 
   has(connectionId: string, subject: string): boolean {
@@ -67,72 +103,92 @@ export class ClusterStatus implements Disposable {
     this.refresh();
   }
 
+  /** Returns the results for the Overview of a connection, also those of earlier windows. */
+  kept(configuration: ConnectionConfiguration): ResultsOfCluster {
+    return resultsOf(this.memory?.get(memoryKey), configuration);
+  }
+
+  /** Keeps a result of this moment for the Overview. */
+  keep(configuration: ConnectionConfiguration, subject: KeptSubject, result: Omit<KeptResult, 'at'>): void {
+    const stored = withResult(this.memory?.get(memoryKey), configuration, subject, { ...result, at: Date.now() });
+    // If it cannot be written, the next window says that this was not checked.
+    this.memory?.update(memoryKey, stored).then(undefined, () => undefined);
+    this.changes.fire();
+  }
+
   dispose(): void {
     this.disposables.dispose();
   }
 
+  private standingOf(connection: Connection): ClusterStanding {
+    const { configuration, state, condition } = connection;
+    const verdicts = bySeverity([...(this.verdicts.get(configuration.id)?.values() ?? [])]);
+    const outage = condition?.outage ?? condition?.alarm;
+    const signs = {
+      isClosed: state.kind === 'disconnected',
+      outage: outage && errorSummary(outage),
+      failure: state.kind === 'failed' ? errorSummary(state.error) : undefined,
+      unreachable: condition?.unreachable ?? [],
+    };
+    return { ...standingOf(signs, verdicts), connection, name: configuration.name, verdicts };
+  }
+
   private refresh(): void {
-    for (const [connectionId, ofConnection] of this.verdicts) {
-      const connection = this.connections.find(connectionId);
-      const verdicts = [...ofConnection.values()].sort((a, b) => severity(b) - severity(a));
-      const [worst] = verdicts;
-      if (connection === undefined || worst === undefined) {
-        this.verdicts.delete(connectionId);
-        this.removeEntry(connectionId);
-        continue;
-      }
-      const name = shortened(connection.configuration.name);
-      const isCurrent = connection.state.kind !== 'disconnected';
-      const summary = summaryOf(verdicts, worst);
-      const text = isCurrent ? `${name}: ${summary}` : `${name}: ${summary} (${ageText(worst.checkedAt)})`;
+    for (const id of [...this.verdicts.keys()].filter(each => !this.connections.find(each))) {
+      this.verdicts.delete(id);
+    }
+    // Files are audited, too.
+    const all = this.connections.all.map(connection => this.standingOf(connection));
+    const known = all.filter(
+      each => each.verdicts.length > 0 || (isCluster(each.connection) && isAboutAvailability(each)),
+    );
+    this.show(byUrgency(known));
+    this.changes.fire();
+  }
+
+  private show(standings: readonly ClusterStanding[]): void {
+    const [first, ...others] = standings;
+    if (!first) {
+      this.entry.hide();
+      return;
+    }
+    const { name, summary, urgency, verdicts, connection } = first;
+    const [worst] = verdicts;
+    const more = others.filter(each => isAboutAvailability(each) || each.urgency === 'findings').length;
+    const text = [
+      `${shortened(name)}: ${summary}`,
+      ...(urgency === 'closed' && worst ? [`(${ageText(worst.checkedAt)})`] : []),
+      ...(more > 0
+        ? [`· ${more === 1 ? l10n.t('1 more cluster') : l10n.t('{0} more clusters', numberText(more))}`]
+        : []),
+    ].join(' ');
+    const overview = {
+      command: commands.showOverview,
+      title: l10n.t('Open Overview'),
+      arguments: [{ connectionId: connection.configuration.id }],
+    };
+    const details = isAboutAvailability(first) ? overview : (worst?.command ?? overview);
+    this.entry.show({
+      icon: urgency === 'outage' ? 'error' : urgency === 'threat' ? 'warning' : (worst?.icon ?? 'question'),
+      text,
+      tooltip: others.length > 0 ? listTooltip(standings) : tooltipOf(verdicts),
+      label: l10n.t('etcd cluster {0}', text),
+      command: more > 0 ? { command: commands.showAllClusters, title: l10n.t('All Clusters') } : details,
       // The result of a closed connection is outdated, so it has no color.
-      const background = worst.isOutage ? 'error' : worst.problems.length > 0 ? 'warning' : undefined;
-      this.entryOf(connectionId).show({
-        icon: worst.icon,
-        text,
-        tooltip: tooltipOf(verdicts),
-        label: l10n.t('etcd cluster {0}', text),
-        command: worst.command,
-        background: isCurrent ? background : undefined,
-      });
-    }
-  }
-
-  private entryOf(connectionId: string): StatusBarEntry {
-    const existing = this.entries.get(connectionId);
-    if (existing) {
-      return existing;
-    }
-    const id = `etcdscope.cluster.${connectionId}`;
-    const name = l10n.t('etcd Cluster');
-    const entry = this.disposables.add(new StatusBarEntry(id, name, vscode.StatusBarAlignment.Left, priority));
-    this.entries.set(connectionId, entry);
-    return entry;
-  }
-
-  private removeEntry(connectionId: string): void {
-    const entry = this.entries.get(connectionId);
-    if (entry) {
-      this.entries.delete(connectionId);
-      this.disposables.delete(entry);
-    }
+      background: urgency === 'outage' ? 'error' : ['threat', 'findings'].includes(urgency) ? 'warning' : undefined,
+    });
   }
 }
 
-function severity({ isOutage, problems }: ClusterVerdict): number {
-  return isOutage ? 2 : problems.length > 0 ? 1 : 0;
-}
-
-function summaryOf(verdicts: readonly ClusterVerdict[], worst: ClusterVerdict): string {
-  const count = verdicts.reduce((sum, { problems }) => sum + problems.length, 0);
-  if (worst.isOutage || count === 0 || (count === 1 && !worst.threat && worst.summary.length <= maxSummary)) {
-    return shortened(worst.summary);
+function listTooltip(standings: readonly ClusterStanding[]): vscode.MarkdownString {
+  const tooltip = new vscode.MarkdownString('', true);
+  tooltip.isTrusted = { enabledCommands: [commands.showAllClusters] };
+  for (const line of firstTexts(standings, maxNamed, ({ name, summary }) => `${shortened(name)}: ${summary}`)) {
+    appendPlainText(tooltip.appendMarkdown('- '), line).appendMarkdown('\n');
   }
-  const threat = verdicts.find(verdict => verdict.threat)?.threat;
-  if (threat) {
-    return count === 1 ? threat : l10n.t('{0}, {1} more', threat, numberText(count - 1));
-  }
-  return count === 1 ? l10n.t('1 problem') : l10n.t('{0} problems', numberText(count));
+  return tooltip.appendMarkdown(
+    `\n${commandLink({ command: commands.showAllClusters, title: l10n.t('All Clusters') })}`,
+  );
 }
 
 function tooltipOf(verdicts: readonly ClusterVerdict[]): vscode.MarkdownString {
@@ -146,33 +202,9 @@ function tooltipOf(verdicts: readonly ClusterVerdict[]): vscode.MarkdownString {
     if (problems.length > maxNamed) {
       appendPlainText(tooltip.appendMarkdown('- '), l10n.t('{0} more', numberText(problems.length - maxNamed)));
     }
-    const time = new Date(checkedAt).toLocaleTimeString(textLanguage);
+    const time = timeText(checkedAt, textLanguage);
     const checked = l10n.t('Checked {0}, at {1}', ageText(checkedAt), time);
     appendPlainText(tooltip.appendMarkdown('\n\n'), checked).appendMarkdown(` · ${commandLink(command)}\n\n`);
   }
   return tooltip;
-}
-
-/** Returns a Markdown link that runs a command. Its title must be a text of etcdscope. */
-function commandLink({ title, command, arguments: values = [] }: vscode.Command): string {
-  // Parentheses would end the address of the link.
-  const query = encodeURIComponent(JSON.stringify(values)).replace(/[()]/g, character =>
-    character === '(' ? '%28' : '%29',
-  );
-  return `[${title}](command:${command}?${query})`;
-}
-
-/** Returns how long ago something was checked, in the largest fitting unit. */
-function ageText(checkedAt: number): string {
-  const minutes = Math.floor((Date.now() - checkedAt) / 60_000);
-  if (minutes < 1) {
-    return l10n.t('just now');
-  }
-  const [amount, unit] =
-    minutes < 60
-      ? ([minutes, 'minute'] as const)
-      : minutes < 24 * 60
-        ? ([Math.floor(minutes / 60), 'hour'] as const)
-        : ([Math.floor(minutes / (24 * 60)), 'day'] as const);
-  return new Intl.RelativeTimeFormat(textLanguage, { style: 'short' }).format(-amount, unit);
 }

@@ -3,9 +3,9 @@ import * as vscode from 'vscode';
 import { connectionColors } from '../../report/connectionConfiguration';
 import { shortened } from '../../report/messageText';
 import { numberText } from '../../report/numberText';
+import type { ConfigurationProblem, ParsedConnections } from '../../sources/settings/parseConnections';
 import { showWarningMessage } from '../dialogs/dialogs';
 import { commands } from '../ids';
-import type { ConfigurationProblem, ParsedConnections } from './parseConnections';
 
 /** Reports problems in the setting when there are new ones, with a button that opens the settings. */
 export class ConfigurationProblemNotice {
@@ -85,6 +85,11 @@ const problemTexts: Readonly<Record<ConfigurationProblem['kind'], (place: string
   relativePath: place => l10n.t('{0} must be an absolute path, or begin with ~/.', place),
   certificateWithoutKey: place => l10n.t('{0} requires a "keyFile".', place),
   keyWithoutCertificate: place => l10n.t('{0} requires a "certificateFile".', place),
+  unclearWay: place =>
+    l10n.t(
+      '{0} does not say how to reach the cluster. Set either "ssh", or "kubectl" with "context", "namespace" and "selector". "tls.source" is the one that is set, or "talosctl".',
+      place,
+    ),
   unknownColor: place =>
     l10n.t('{0} must be one of {1}.', place, connectionColors.map(color => `"${color}"`).join(', ')),
   unknownField: place => l10n.t('{0} is not a known setting.', place),

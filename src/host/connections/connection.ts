@@ -7,7 +7,7 @@ import { isIncompleteAt, type KeyspaceReader, type KeyWriter } from '../../core/
 import type { ReadableKeyspace, WritableKeys } from '../../core/keyspace/readableKeyspace';
 import type { SnapshotStore, WriteAheadLog } from '../../core/snapshot';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
-import type { OpenedSnapshot } from './snapshot/snapshotFile';
+import type { OpenedSnapshot } from '../../sources/files/snapshotFile';
 
 export type ConnectionState =
   | { readonly kind: 'disconnected' }
@@ -94,6 +94,16 @@ export interface Connections {
 /** Returns true if the connection is connected to a cluster. A snapshot file has no members. */
 export function isLive({ state }: Pick<Connection, 'state'>): boolean {
   return state.kind === 'connected' && state.store !== undefined;
+}
+
+/** Returns true if the connection is connected to kine, which can only be read and watched. */
+export function isKine(connection: Pick<Connection, 'state'> | undefined): boolean {
+  return connection?.state.kind === 'connected' && connection.state.store?.isKine === true;
+}
+
+/** Returns true if the connection is marked as read-only, or is connected to kine. */
+export function isReadOnly(connection: Connection | undefined): boolean {
+  return connection?.configuration.readOnly === true || isKine(connection);
 }
 
 /** Returns the open snapshot or write-ahead log of a connection; undefined for a cluster, and before the file was read. */

@@ -3,9 +3,10 @@ import { Emitter } from '../../core/base/emitter';
 import { EtcdscopeError, hasCode } from '../../core/base/errors';
 import type { KeyspaceReader, KeyWriter } from '../../core/keyspace/keyspaceReader';
 import { type ConnectionConfiguration, placeOf } from '../../report/connectionConfiguration';
+import type { OpenConnection } from '../../sources/openedConnection';
 import type { Connection, ConnectionIntent, Connections, ConnectOptions } from './connection';
 import { ConnectionChecks } from './connectionChecks';
-import { ConnectionSession, type OpenConnection, type SessionListener } from './connectionSession';
+import { ConnectionSession, type SessionListener } from './connectionSession';
 
 /** Receives the messages of the manager, such as the log of the window. */
 export interface ConnectionLog {
@@ -35,6 +36,8 @@ export class ConnectionManager implements Connections, Disposable {
     private readonly log: ConnectionLog,
     /** What the user last did with a connection, in earlier windows of the workspace. */
     private readonly intentOf: (id: string) => ConnectionIntent | undefined = () => undefined,
+    /** Rejects unless the user allows changes on a connection with `askBeforeFirstChange`. */
+    private readonly allow?: (configuration: ConnectionConfiguration, reader: KeyspaceReader) => Promise<void>,
   ) {}
 
   get all(): readonly Connection[] {
@@ -89,17 +92,21 @@ export class ConnectionManager implements Connections, Disposable {
   }
 
   async writer(id: string): Promise<KeyWriter> {
-    const { readOnly, snapshot } = this.session(id).configuration;
+    const { readOnly, file } = this.session(id).configuration;
     if (readOnly) {
-      throw new EtcdscopeError('store.readOnly', { connectionId: id, ...(snapshot && { reason: 'snapshot' }) });
+      throw new EtcdscopeError('store.readOnly', { connectionId: id, ...(file && { reason: 'snapshot' }) });
     }
     const { store, readable, reader } = await this.connected(id);
-    if (store === undefined) {
-      throw new EtcdscopeError('store.readOnly', { connectionId: id });
+    if (store === undefined || store.isKine) {
+      throw new EtcdscopeError('store.readOnly', { connectionId: id, ...(store && { reason: 'kine' }) });
     }
     // Whoever writes warns of what this does to Kubernetes.
-    const { knownRegistries } = await import('./knownRegistries');
+    const { knownRegistries } = await import('../../capabilities/knownRegistries');
     await knownRegistries(readable ?? reader).catch(error => this.log.error('Looking for Kubernetes', error));
+    const { configuration } = this.session(id);
+    if (configuration.askBeforeFirstChange) {
+      await this.allow?.(configuration, readable ?? reader);
+    }
     return store;
   }
 
@@ -212,12 +219,9 @@ function isSame(a: unknown, b: unknown): boolean {
 }
 
 function isReachedTheSameWay(a: ConnectionConfiguration, b: ConnectionConfiguration): boolean {
-  const way = ({ endpoints, tls, username, readOnly, snapshot }: ConnectionConfiguration) => [
-    endpoints,
-    tls,
-    username,
-    readOnly,
-    snapshot,
-  ];
+  const way = (configuration: ConnectionConfiguration) =>
+    (['endpoints', 'ssh', 'kubectl', 'tls', 'username', 'readOnly', 'file'] as const).map(
+      field => configuration[field],
+    );
   return isSame(way(a), way(b));
 }

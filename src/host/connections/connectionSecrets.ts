@@ -3,14 +3,13 @@ import type { ConnectionConfiguration } from '../../report/connectionConfigurati
 
 /**
  * `consent` is the user's permission to send the password without TLS. `neverSave` means that the user does not want to
- * be asked again whether to save the password or the passphrase.
+ * be asked again whether to save the password or the passphrase. `credentials` are what ssh, kubectl or talosctl have read.
  */
-const kinds = ['password', 'passphrase', 'consent', 'neverSave'] as const;
+const kinds = ['password', 'passphrase', 'consent', 'neverSave', 'credentials'] as const;
 type Kind = (typeof kinds)[number];
-export type SecretKind = Exclude<Kind, 'consent' | 'neverSave'>;
 
 /** The owner of a secret. The secret is never used for a connection that differs in any of these fields. */
-export type SecretOwner = Pick<ConnectionConfiguration, 'id' | 'endpoints' | 'username' | 'tls'>;
+export type SecretOwner = Pick<ConnectionConfiguration, 'id' | 'endpoints' | 'ssh' | 'kubectl' | 'username' | 'tls'>;
 
 /**
  * The password of a connection's user, the passphrase of its key, and what the user has allowed to do with the
@@ -86,7 +85,15 @@ export class ConnectionSecrets {
 }
 
 /** Returns the name under which a secret is stored. The order of endpoints does not matter, and neither do duplicates. */
-function secretName({ id, endpoints, username, tls }: SecretOwner, kind: Kind): string {
-  const owner = [id, [...new Set(endpoints)].sort(), username ?? ''];
-  return `etcdscope.${kind} ${JSON.stringify(kind === 'passphrase' ? [...owner, tls?.keyFile ?? ''] : owner)}`;
+function secretName({ id, endpoints, ssh, kubectl, username, tls }: SecretOwner, kind: Kind): string {
+  // Behind a different host or context, the same endpoint is a different cluster.
+  const way = ssh ?? (kubectl && [kubectl.context, kubectl.namespace, kubectl.selector]);
+  const files =
+    kind === 'credentials'
+      ? [tls?.source, tls?.caFile, tls?.certificateFile, tls?.keyFile, kubectl?.passwordFrom]
+      : kind === 'passphrase'
+        ? [tls?.keyFile ?? '']
+        : [];
+  const owner = [id, [...new Set(endpoints)].sort(), username ?? '', ...(way ? [way] : []), ...files];
+  return `etcdscope.${kind} ${JSON.stringify(owner)}`;
 }

@@ -1,43 +1,11 @@
 import type { Disposable } from '../../core/base/disposable';
 import { EtcdscopeError, hasCode, isEtcdscopeError, isOutage } from '../../core/base/errors';
 import { throwIfAborted } from '../../core/base/limiter';
-import type { EtcdStore, HistoryMark } from '../../core/etcd';
+import type { HistoryMark } from '../../core/etcd';
 import type { ClusterCondition } from '../../core/health';
-import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
-import type { ReadableKeyspace, WritableKeys } from '../../core/keyspace/readableKeyspace';
-import type { WriteAheadLog } from '../../core/snapshot';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+import type { OpenConnection, OpenedConnection } from '../../sources/openedConnection';
 import type { Connection, ConnectionIntent, ConnectionState, ConnectOptions } from './connection';
-import type { OpenedSnapshot } from './snapshot/snapshotFile';
-
-/** An open source, and how to close it. */
-export interface OpenedConnection {
-  readonly reader: KeyspaceReader;
-  readonly store?: EtcdStore;
-  readonly readable?: ReadableKeyspace;
-  readonly writable?: WritableKeys;
-  readonly snapshot?: OpenedSnapshot;
-  readonly log?: WriteAheadLog;
-  readonly version: string;
-  /** Checks the members of a live cluster. Rejects only with `cancelled`. */
-  findCondition?(signal: AbortSignal): Promise<ClusterCondition>;
-  /** Also ends running calls. */
-  close(): void;
-}
-
-/** Opens the source that a configuration describes, and may ask the user for secrets. Throws `cancelled` if the user declines. */
-export type OpenConnection = (
-  configuration: ConnectionConfiguration,
-  options: {
-    readonly signal: AbortSignal;
-    /** Called when there is new information about the open source. */
-    readonly changed?: () => void;
-    /** Returns false if no caller expects a question to the user. If opening requires one, it throws `cancelled`. */
-    readonly mayAsk?: () => boolean;
-    /** What the last connection knew about the cluster. Opening throws `cluster.replaced` if it is a different cluster. */
-    readonly history?: HistoryMark | undefined;
-  },
-) => Promise<OpenedConnection>;
 
 type ConnectedState = Extract<ConnectionState, { kind: 'connected' }>;
 

@@ -4,8 +4,8 @@ import { Emitter } from '../../core/base/emitter';
 import { EtcdscopeError } from '../../core/base/errors';
 import { isRecord } from '../../core/base/isRecord';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+import { makeConnectionId, type ParsedConnections, parseConnections } from '../../sources/settings/parseConnections';
 import { settings } from '../ids';
-import { makeConnectionId, type ParsedConnections, parseConnections } from './parseConnections';
 
 /** The fields of a connection that can be changed. Fields that are present but undefined are removed. */
 export type ConnectionPatch = {

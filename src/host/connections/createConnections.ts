@@ -2,6 +2,9 @@ import { hostname } from 'node:os';
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { loadEtcd } from '../../core/lazy';
+import { isCluster } from '../../report/connectionConfiguration';
+import type { OpenConnection } from '../../sources/openedConnection';
+import type { ParsedConnections } from '../../sources/settings/parseConnections';
 import { setContext, showError } from '../commandRegistry';
 import { contextKeys } from '../ids';
 import type { Log } from '../log';
@@ -11,9 +14,7 @@ import type { Connections } from './connection';
 import { storedIntents, storeIntents } from './connectionIntents';
 import { ConnectionManager } from './connectionManager';
 import { ConnectionSecrets } from './connectionSecrets';
-import type { OpenConnection } from './connectionSession';
 import { ConnectionSettings } from './connectionSettings';
-import type { ParsedConnections } from './parseConnections';
 import { OpenSnapshots } from './snapshot/snapshotList';
 
 /** The connections of the window, and what is required to change their configuration. */
@@ -41,7 +42,11 @@ export function createConnections(log: Log, context: ConnectionStorages): Connec
   const openSnapshots = disposables.add(new OpenSnapshots(context.workspaceState));
   const openConnection = opening(log, connectionSecrets, context);
   const { workspaceState } = context;
-  const connections = disposables.add(new ConnectionManager(openConnection, log, storedIntents(workspaceState)));
+  const connections = disposables.add(
+    new ConnectionManager(openConnection, log, storedIntents(workspaceState), async (...args) =>
+      (await import('./firstChange')).allowFirstChange(connectionSettings, ...args),
+    ),
+  );
   disposables.add(
     connections.onDidChangeState(() => {
       storeIntents(workspaceState, connections.all).then(undefined, error => log.error('Storing connections', error));
@@ -80,10 +85,7 @@ export function createConnections(log: Log, context: ConnectionStorages): Connec
 /** Sets the context keys that `when` clauses in package.json use. */
 function setContexts({ all }: Connections): void {
   void setContext(contextKeys.noConnections, all.length === 0);
-  void setContext(
-    contextKeys.noSnapshots,
-    all.every(({ configuration }) => configuration.snapshot === undefined),
-  );
+  void setContext(contextKeys.noSnapshots, all.every(isCluster));
   void setContext(
     contextKeys.isBrowsingRevision,
     all.some(({ browsedRevision }) => browsedRevision !== undefined),
@@ -97,16 +99,12 @@ function opening(
   { globalStorageUri, globalState }: ConnectionStorages,
 ): OpenConnection {
   return async (configuration, options) => {
-    if (configuration.snapshot) {
-      const { openLogFolder, openSnapshotFile } = await import('./snapshot');
+    if (configuration.file) {
+      const { openFileConnection } = await import('./snapshot/openFileConnection');
       const unpackingDirectory = vscode.Uri.joinPath(globalStorageUri, 'unpacked').fsPath;
-      const { path, log: sources } = configuration.snapshot;
-      const opening = { ...options, unpackingDirectory, log };
-      return sources
-        ? openLogFolder(configuration, { path, ...sources }, opening)
-        : openSnapshotFile(configuration, path, opening);
+      return openFileConnection(configuration, configuration.file, { ...options, unpackingDirectory, log });
     }
-    const { createOpenConnection } = await import('./openConnection');
+    const { createOpenConnection } = await import('../../sources/openConnection');
     const { askSecret, confirmUnencrypted, offerToStore } = await import('./secretPrompts');
     const { openEtcd } = await loadEtcd();
     const store: ConnectionSecrets['store'] = (owner, kind, secret) =>
@@ -118,6 +116,7 @@ function opening(
       maySendPassword: (checked, mayAsk) => confirmUnencrypted(secrets, store, checked, mayAsk),
       onSecretProved: (proved, kind, secret) => void offerToStore(secrets, store, proved, kind, secret),
       callTimeoutSeconds,
+      remoteTools: async remote => (await import('./remotePrompts')).remoteTools(remote, log, secrets, store),
     });
     const { keepClock } = await import('./keptClock');
     return keepClock(globalState, configuration.id, await open(configuration, options));

@@ -1,7 +1,7 @@
 import type * as vscode from 'vscode';
 import { isRecord } from '../../core/base/isRecord';
 import type { EtcdStore, HistoryMark } from '../../core/etcd';
-import type { OpenedConnection } from './connectionSession';
+import type { OpenedConnection } from '../../sources/openedConnection';
 import { Poller } from './poller';
 
 const memoryKey = 'revisionClocks';

@@ -4,7 +4,7 @@ import type { Connections } from './connection';
 
 /**
  * Returns the store of a live cluster, for calls about its members. Connects first if necessary.
- * @throws {EtcdscopeError} the errors of connecting; `store.notLive` for a snapshot.
+ * @throws {EtcdscopeError} the errors of connecting; `store.notLive` for a snapshot; `call.unsupported` for kine.
  */
 export async function liveStore(connections: Connections, connectionId: string): Promise<EtcdStore> {
   await connections.connect(connectionId);
@@ -15,5 +15,6 @@ export async function liveStore(connections: Connections, connectionId: string):
   if (state.store === undefined) {
     throw new EtcdscopeError('store.notLive', { connectionId });
   }
+  state.store.requireEtcd();
   return state.store;
 }

@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
 import { hasCode } from '../../core/base/errors';
+import { isCluster } from '../../report/connectionConfiguration';
 import type { Connections } from './connection';
 import type { ConnectionLog } from './connectionManager';
 
@@ -28,7 +29,7 @@ export async function resumeConnection(connections: Connections, id: string): Pr
  * is shown.
  */
 export function connectOnStart(connections: Connections, log: ConnectionLog): void {
-  for (const { configuration, state } of connections.all.filter(({ configuration }) => !configuration.snapshot)) {
+  for (const { configuration, state } of connections.all.filter(isCluster)) {
     const { id } = configuration;
     const isToConnect = configuration.connectOnStart && state.kind === 'disconnected';
     const connecting = isToConnect ? connections.connect(id) : resumeConnection(connections, id);

@@ -3,10 +3,11 @@ import * as vscode from 'vscode';
 import { Limiter } from '../../core/base/limiter';
 import { isUnencrypted } from '../../core/base/loopback';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+import type { SecretRequest } from '../../sources/openConnection';
+import type { SecretKind } from '../../sources/openedConnection';
 import { confirmDanger } from '../dialogs/confirmation';
 import { showInformationMessage, showInputBox } from '../dialogs/dialogs';
-import type { ConnectionSecrets, SecretKind } from './connectionSecrets';
-import type { SecretRequest } from './openConnection';
+import type { ConnectionSecrets } from './connectionSecrets';
 
 /**
  * VS Code shows one input box at a time and closes the previous one, so connections that open at the same time ask one
@@ -20,12 +21,17 @@ export function askSecret(
   request: SecretRequest,
   signal: AbortSignal,
 ): Promise<string | undefined> {
+  return askHidden(wording(configuration, request), signal);
+}
+
+/** Like {@link askSecret}, with any wording. */
+export function askHidden(options: vscode.InputBoxOptions, signal: AbortSignal): Promise<string | undefined> {
   return onePrompt.run(async () => {
     const source = new vscode.CancellationTokenSource();
     const cancel = () => source.cancel();
     signal.addEventListener('abort', cancel, { once: true });
     try {
-      return await showInputBox({ ...wording(configuration, request), password: true }, source.token);
+      return await showInputBox({ ...options, password: true }, source.token);
     } finally {
       signal.removeEventListener('abort', cancel);
       source.dispose();
@@ -73,7 +79,8 @@ export async function confirmUnencrypted(
   mayAsk: boolean,
 ): Promise<boolean> {
   const { endpoints, name, username = '' } = configuration;
-  const unencrypted = endpoints.filter(isUnencrypted);
+  // A port forward is encrypted up to the node of the pod.
+  const unencrypted = configuration.kubectl ? [] : endpoints.filter(isUnencrypted);
   if (unencrypted.length === 0 || (await secrets.get(configuration, 'consent')) !== undefined) {
     return true;
   }

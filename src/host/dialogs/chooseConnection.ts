@@ -1,14 +1,17 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { EtcdscopeError } from '../../core/base/errors';
-import { placeOf } from '../../report/connectionConfiguration';
+import { isFile, placeOf } from '../../report/connectionConfiguration';
 import { shortened } from '../../report/messageText';
 import type { Connection, Connections } from '../connections/connection';
 import { commands } from '../ids';
 import { selectedTarget } from '../keys/commandTarget';
 import { isConnectionTarget } from '../keys/keyTarget';
+import { connectionOfActiveTab } from '../panels/openTabs';
 import type { Services } from '../services';
 import { showInformationMessage, showQuickPick } from './dialogs';
+
+type Remedies = readonly (readonly [label: string, command: string])[];
 
 export interface ConnectionQuestion {
   readonly title: string;
@@ -16,11 +19,13 @@ export interface ConnectionQuestion {
   readonly applies?: (connection: Connection) => boolean;
   /** The message to show if there is no such connection. */
   readonly none?: string;
+  /** The buttons of that message, as label and command. By default, the ways to a first connection. */
+  readonly remedies?: Remedies;
 }
 
 /**
- * Returns the connection for a command: that of the tree item it was called on, the selected one, or the one that the
- * user picks. Connections that are closed are only used if none is open. Returns undefined if the user closes the list.
+ * Returns the connection for a command: that of the tree item it was called on, that of the active tab, the selected one,
+ * or the one that the user picks. The last two are only closed connections if none is open. Returns undefined if the user closes the list.
  *
  * @throws EtcdscopeError `configuration.invalid` if the tree item's connection was removed.
  */
@@ -37,6 +42,7 @@ export async function chooseConnection(
   const selected = selectedId === undefined ? undefined : connections.find(selectedId);
   return (
     connectionOfRow(connections, target) ??
+    connections.all.find(each => each.configuration.id === connectionOfActiveTab() && applies(each)) ??
     (selected && isOffered(selected) ? selected : pickConnection(connections, { ...question, applies: isOffered }))
   );
 }
@@ -63,11 +69,14 @@ export function connectionOfRow(connections: Pick<Connections, 'find'>, target: 
  */
 export async function pickConnection(
   connections: Pick<Connections, 'all'>,
-  { title, applies = () => true, none }: ConnectionQuestion,
+  { title, applies = () => true, none, remedies }: ConnectionQuestion,
 ): Promise<Connection | undefined> {
   const candidates = connections.all.filter(applies);
   if (candidates.length === 0) {
-    void sayNone(none ?? l10n.t('There is no connection to a cluster. Add one first.'), connections.all.length === 0);
+    void sayNone(
+      none ?? l10n.t('There is no connection to a cluster. Add one first.'),
+      remedies ?? (connections.all.some(each => !isFile(each)) ? [] : firstSteps()),
+    );
   }
   if (candidates.length <= 1) {
     return candidates[0];
@@ -77,16 +86,22 @@ export async function pickConnection(
     description: placeOf(connection.configuration),
     connection,
   }));
-  const placeHolder = candidates.every(({ configuration }) => configuration.snapshot)
-    ? l10n.t('Choose a snapshot')
-    : l10n.t('Choose a connection');
+  const placeHolder = candidates.every(isFile) ? l10n.t('Choose a snapshot') : l10n.t('Choose a connection');
   return (await showQuickPick(items, { title, placeHolder, matchOnDescription: true }))?.connection;
 }
 
-async function sayNone(none: string, offersToAdd: boolean): Promise<void> {
-  const add = l10n.t('Add Connection…');
-  if ((await showInformationMessage(none, ...(offersToAdd ? [add] : []))) === add) {
-    await vscode.commands.executeCommand(commands.addConnection);
+function firstSteps(): Remedies {
+  return [
+    [l10n.t('Add Connection…'), commands.addConnection],
+    [l10n.t('Explore a Sample Cluster'), commands.openSample],
+  ];
+}
+
+async function sayNone(none: string, remedies: Remedies): Promise<void> {
+  const chosen = await showInformationMessage(none, ...remedies.map(([label]) => label));
+  const [, command] = remedies.find(([label]) => label === chosen) ?? [];
+  if (command) {
+    await vscode.commands.executeCommand(command);
   }
 }
 
@@ -104,7 +119,7 @@ export function pickWritableConnection(
     applies: ({ configuration, state }) =>
       configuration.readOnly !== true &&
       configuration.id !== except?.configuration.id &&
-      (state.kind !== 'connected' || state.store !== undefined),
+      (state.kind !== 'connected' || state.store?.isReadOnly === false),
     none: l10n.t('There is no connection that allows writes.'),
   });
 }

@@ -4,7 +4,9 @@ import type { ReportView } from '../../report/reportView';
 import { htmlOfReport } from '../../report/writers/reportHtml';
 import { markdownOfReport } from '../../report/writers/reportMarkdown';
 import { showQuickPick } from './dialogs';
-import { saveText } from './saveText';
+import { type SaveQuestion, saveText } from './saveText';
+
+type ReportQuestion = Pick<SaveQuestion, 'title' | 'name'> & { readonly placeHolder?: string };
 
 export interface ReportFormat {
   readonly label: string;
@@ -19,7 +21,7 @@ export interface ReportFormat {
  * @param others Formats that only this report has.
  */
 export async function saveReport(
-  { title, name }: { readonly title: string; readonly name: string },
+  { title, name, placeHolder = l10n.t('Choose a format') }: ReportQuestion,
   view: () => ReportView,
   others: readonly ReportFormat[] = [],
 ): Promise<boolean> {
@@ -38,13 +40,13 @@ export async function saveReport(
     },
     ...others,
   ];
-  const chosen = await showQuickPick(formats, { title, placeHolder: l10n.t('Choose a format') });
+  const chosen = await showQuickPick(formats, { title, placeHolder });
   return chosen !== undefined && saveText({ title, name, ending: chosen.ending, format: chosen.label }, chosen.write);
 }
 
 /** Like {@link saveReport}, for the result of a capability, in all of its formats. */
 export function saveResult<Result>(
-  question: { readonly title: string; readonly name: string },
+  question: ReportQuestion,
   { report, formats = [] }: Pick<Capability<never, never, Result>, 'report' | 'formats'>,
   result: Result,
 ): Promise<boolean> {

@@ -1,46 +1,41 @@
-import * as l10n from '@vscode/l10n';
+import { keyDeletion } from '../../capabilities/keys/deletionChanges';
 import type { KeyValue } from '../../core/base/keyValue';
-import type { KeyWriter } from '../../core/keyspace/keyspaceReader';
 import { keyText } from '../../core/keyspace/keyText';
 import type { Services } from '../services';
-import { confirmKeyDeletion } from './deletionQuestion';
-import { quoted } from './keyInput';
-import { singleWrite } from './recentWrites';
-import { recoveryNote } from './recoveryNote';
+import { type ConnectedCluster, changeCluster } from './clusterChanges';
 
-export interface KeyDeletion {
-  readonly connectionId: string;
-  /** The key in the state that the user knows. */
-  readonly current: KeyValue;
-  /** True if the key was changed since the last question. */
-  readonly isAskedAgain?: boolean;
-  /** The argument of the command, see `KeyChange`. */
-  readonly calledOn?: unknown;
-}
+/** Maximum length in characters of a line that a dialog shows completely. It cuts off longer text that it cannot wrap. */
+const lineLength = 60;
+/** Maximum number of lines for one key. */
+const maxLines = 20;
 
 /**
  * Asks, then deletes a key if it is still in the given state, and says so with a button that undoes it.
- * @param writer That of the connection, from before the state was read.
- * @throws EtcdscopeError `key.conflict` if the key is in a different state, and whatever the writer throws.
+ * @throws EtcdscopeError `key.conflict` if the key is in a different state, and whatever the store throws.
  */
 export async function askAndDelete(
-  { connections, keyChanges, log, recentWrites }: Services,
-  writer: KeyWriter,
-  { connectionId, current, isAskedAgain = false, calledOn }: KeyDeletion,
+  services: Services,
+  cluster: ConnectedCluster,
+  current: KeyValue,
+  { isAskedAgain, calledOn }: { readonly isAskedAgain?: boolean; readonly calledOn?: unknown } = {},
 ): Promise<void> {
-  const { key } = current;
-  if (!(await confirmKeyDeletion(current, connections.find(connectionId)?.configuration, { isAskedAgain }))) {
-    return;
+  await changeCluster(services, cluster, keyDeletion(cluster, current, isAskedAgain), {
+    intro: exactKey(current.key),
+    calledOn,
+  });
+}
+
+/**
+ * Returns a key that is too long for the message, split into lines. Includes its end, which may be the only difference
+ * from other keys.
+ */
+export function exactKey(key: Uint8Array): readonly string[] {
+  const text = keyText(key);
+  if (text.length <= lineLength) {
+    return [];
   }
-  const { modRevision: expectedModRevision, value: expectedValue } = current;
-  const { revision } = await writer.delete(key, { expectedModRevision, expectedValue });
-  log.info(`Deleted ${keyText(key)} on ${connectionId}, revision ${revision}`);
-  keyChanges.fire({ connectionId, key, calledOn });
-  const write = {
-    connectionId,
-    generation: connections.find(connectionId)?.generation,
-    sentence: l10n.t('Deleted {0}.', quoted(key)),
-    ...singleWrite(key, { before: current, revision }),
-  };
-  void (await recentWrites()).announce(write, await recoveryNote([current]));
+  const lines = text.slice(0, (maxLines + 1) * lineLength).match(/.{1,60}/gu) ?? [];
+  const isCut = lines.length > maxLines;
+  const shown = isCut ? [...lines.slice(0, maxLines - 2), '…', text.slice(-lineLength)] : lines;
+  return [...shown, ''];
 }

@@ -1,4 +1,7 @@
 import * as l10n from '@vscode/l10n';
+import { historyStart, momentText, withTime } from '../../capabilities/history/historyStart';
+import { type RevisionOfTime, revisionAgo, timesSince } from '../../capabilities/history/revisionTimes';
+import { timeBefore } from '../../capabilities/history/timeBefore';
 import { hasCode } from '../../core/base/errors';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { errorSentence } from '../../report/errors/errorSentences';
@@ -8,9 +11,6 @@ import type { Connections } from '../connections/connection';
 import { readableReader } from '../connections/shownKeyspace';
 import { showInformationMessage, showInputBox } from '../dialogs/dialogs';
 import { withCancellableProgress } from '../dialogs/progress';
-import { historyStart, momentText, withTime } from './historyStart';
-import { type RevisionOfTime, revisionAgo, timesSince } from './revisionTimes';
-import { timeBefore } from './timeBefore';
 
 /** The maximum time to find out how far the history goes back, in milliseconds. */
 const maxWait = 1500;
@@ -37,7 +37,7 @@ export async function askRevision(
   // etcd denies a request for a key that the user cannot read.
   const key = parts?.[0]?.key ?? anyKey;
   const { revision: current } = await reader.range({ key, countOnly: true });
-  const isSnapshot = configuration?.snapshot !== undefined;
+  const isSnapshot = configuration?.file !== undefined;
   // On a slow connection, the question does not wait for these.
   const options = { signal: AbortSignal.timeout(maxWait) };
   const [oldest, timed] = await Promise.all([

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
+import { lastSegment } from '../../report/keyInput';
 import { atRevision } from '../../report/numberText';
 import { withoutLinks } from '../dialogs/inertText';
-import { lastSegment } from './keyInput';
 import type { DocumentTarget } from './keyUri';
 
 /**

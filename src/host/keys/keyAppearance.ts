@@ -1,6 +1,6 @@
+import type { ObjectDetails } from '../../capabilities/keys/objectDetails';
 import { textFromBytes } from '../../core/base/bytes';
 import { describeRegistryKey, type ObjectClass, registryDirectoryName } from '../../core/kubernetes/registryPath';
-import type { ObjectDetails } from './objectDetails';
 
 /** How a tree item shows the meaning of its key in Kubernetes. Icons are names of codicons. */
 export interface KeyAppearance {
@@ -51,6 +51,11 @@ export function appearanceOfDirectory(prefix: Uint8Array): KeyAppearance {
     icon: isResource && described.what !== 'other' ? iconsOfKeys[described.what] : iconOfDirectory,
     ...(note !== undefined && { note }),
   };
+}
+
+/** Returns the icon of a directory that is named after its resource, whichever namespace it is for. */
+export function appearanceOfResource(prefix: Uint8Array): KeyAppearance {
+  return { icon: iconsOfKeys[describeRegistryKey(prefix)?.what ?? 'other'] };
 }
 
 /**

@@ -26,7 +26,7 @@ export interface DeletionTarget extends PrefixTarget {
   readonly keys?: readonly Uint8Array[];
   /** Leaves out Events, Leases, and keys that had a lease of etcd. */
   readonly omitsExpired?: boolean;
-  /** A pattern for `keyPattern`, which the user can change. */
+  /** A text for `keyQuery`, which the user can change. */
   readonly text?: string;
 }
 

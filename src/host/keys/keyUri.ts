@@ -2,6 +2,7 @@ import * as vscode from 'vscode';
 import type { Disposable } from '../../core/base/disposable';
 import { EtcdscopeError } from '../../core/base/errors';
 import { keyFromPath, maxDocumentKey, pathFromKey, prefixFromFolder } from '../../core/keyspace/keyPath';
+import type { ShownEntry } from '../../core/kubernetes/dataEntries';
 import { keyScheme } from '../ids';
 import type { KeyTarget, PrefixTarget } from './keyTarget';
 
@@ -13,7 +14,9 @@ export interface DocumentOptions {
   /** The revision at which to show the key; absent for the current one. */
   readonly revision?: bigint | undefined;
   /** Absent for the default format of the value, the only one that can be edited. */
-  readonly format?: DocumentFormat;
+  readonly format?: DocumentFormat | undefined;
+  /** Present for the document of one entry of a Secret or a ConfigMap. */
+  readonly entry?: ShownEntry | undefined;
 }
 
 /** Maximum length in characters. A byte has at most three in a path; the rest is for markers of empty segments. */
@@ -25,7 +28,8 @@ export interface DocumentTarget extends KeyTarget, DocumentOptions {}
 /**
  * Returns the URI of a key's document. Each key has one document that can be edited: the authority is the connection's
  * id, and the path is the key's canonical path (core/keyspace/keyPath.ts). A query makes the document read-only:
- * `revision=N` for the key at a revision, `format=F` for a different format of its value, in this order.
+ * `revision=N` for the key at a revision, `format=F` for a different format of its value, in this order. Instead of a format,
+ * `text=NAME` and `bytes=NAME` are for one entry of a Secret or a ConfigMap, which can be edited.
  * @throws EtcdscopeError `key.tooLong` for a key of more than {@link maxDocumentKey} bytes.
  */
 export function uriFromKey({ connectionId, key }: KeyTarget, options: DocumentOptions = {}): vscode.Uri {
@@ -65,10 +69,11 @@ export function directoryFromUri({ scheme, authority: connectionId, path }: vsco
   return prefix && { connectionId, prefix };
 }
 
-function queryFromOptions({ revision, format }: DocumentOptions): string {
+function queryFromOptions({ revision, format, entry }: DocumentOptions): string {
   const parameters = [
     ...(revision === undefined ? [] : [`revision=${revision}`]),
     ...(format === undefined ? [] : [`format=${format}`]),
+    ...(entry && !format ? [`${entry.isBinary ? 'bytes' : 'text'}=${entry.name}`] : []),
   ];
   return parameters.join('&');
 }
@@ -77,7 +82,9 @@ function queryFromOptions({ revision, format }: DocumentOptions): string {
 function optionsFromQuery(query: string): DocumentOptions {
   const [, revision] = /^revision=([1-9]\d{0,18})(?:&|$)/.exec(query) ?? [];
   const format = documentFormats.find(name => query.endsWith(`format=${name}`));
+  const [, form, name] = /(text|bytes)=([\w.-]{1,253})$/.exec(query) ?? [];
   return {
+    ...(name && { entry: { name, isBinary: form === 'bytes' } }),
     ...(revision !== undefined && { revision: BigInt(revision) }),
     ...(format !== undefined && { format }),
   };

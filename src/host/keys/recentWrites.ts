@@ -1,59 +1,24 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import type { UndoableWrite } from '../../capabilities/keys/undoableWrite';
 import { equalBytes } from '../../core/base/bytes';
-import type { KeyRange, KeyValue } from '../../core/base/keyValue';
-import type {
-  AppliedChange,
-  KnownState,
-  MoveReport,
-  MoveRequest,
-  RewriteReport,
-  RewriteRequest,
-  SparedKeys,
-} from '../../core/changes';
+import { Emitter } from '../../core/base/emitter';
+import type { KeyRange } from '../../core/base/keyValue';
 import { FormerStates } from '../../core/changes/formerStates';
 import { showInformationMessage } from '../dialogs/dialogs';
 import { commands } from '../ids';
 
 /** A write of this window that can be undone. */
-export interface RecentWrite {
+export interface RecentWrite extends UndoableWrite {
   readonly connectionId: string;
   /** See `Connection.generation`: after a restore, there is nothing to undo. */
   readonly generation: number | undefined;
   /** What was done, as a sentence. */
   readonly sentence: string;
-  readonly range: KeyRange;
-  /** The revision of the write. */
-  readonly revision: bigint;
-  /** What the keys were, and what was written. */
-  readonly applied?: readonly AppliedChange[];
-  /** The prefix of keys that were deleted together. Their values are read from history. */
-  readonly deletedPrefix?: Uint8Array;
-  /** Some of these keys: they show whether it is the history of the same cluster. */
-  readonly deletedSample?: readonly KnownState[];
-  /** Keys with this prefix that were not deleted. */
-  readonly deletionSpared?: SparedKeys;
-  /** The keys that got new names, or were copied. */
-  readonly move?: { readonly request: MoveRequest; readonly report: MoveReport };
-  /** The keys that got new values, if there are too many to keep the former ones. They are read from history. */
-  readonly rewrite?: { readonly request: RewriteRequest; readonly report: Omit<RewriteReport, 'applied'> };
   /** True if a part of it could not be undone before. */
   readonly isRest?: boolean;
   /** True while it is unknown whether the cluster has carried it out, see `settleWrites.ts`. */
   readonly isPending?: boolean;
-}
-
-/** Returns the write of a single key, with its former state; absent states mean that there was no such key, or is none now. */
-export function singleWrite(
-  key: Uint8Array,
-  {
-    before,
-    value,
-    revision,
-  }: { readonly before?: KeyValue | undefined; readonly value?: Uint8Array; readonly revision: bigint },
-): Pick<RecentWrite, 'range' | 'revision' | 'applied'> {
-  const change = { key, lease: before?.lease ?? 0n, ...(before && { before }), ...(value && { value }) };
-  return { range: { key }, revision, applied: [{ change, outcome: 'done', revision }] };
 }
 
 /** The maximum number of writes to remember. Most keep two values, of 1.5 MiB at most by default. */
@@ -67,6 +32,11 @@ export class RecentWrites {
   private readonly states = new Map<string, FormerStates>();
   /** True while many keys are written that become one write. */
   private isJoining = false;
+  private readonly marks = new WeakMap<RecentWrite, { readonly id: number; readonly at: number }>();
+  private lastId = 0;
+  private readonly changes = new Emitter<void>();
+
+  readonly onDidChange = this.changes.event;
 
   add(write: RecentWrite): void {
     this.writes.push(write);
@@ -74,11 +44,28 @@ export class RecentWrites {
     if (!this.isJoining) {
       this.writes.splice(0, this.writes.length - maxWrites);
     }
+    this.mark(write);
   }
 
   /** Makes a write the last one that is offered, so that it does not prevent others from being undone. */
   postpone(write: RecentWrite): void {
     this.writes.unshift(write);
+    this.mark(write);
+  }
+
+  /** Returns the writes of a connection, the newest first, each with a number and its time in milliseconds since 1970. */
+  of(connectionId: string): readonly { readonly write: RecentWrite; readonly id: number; readonly at: number }[] {
+    return this.writes.toReversed().flatMap(write => {
+      const mark = write.connectionId === connectionId && this.marks.get(write);
+      return mark ? [{ write, ...mark }] : [];
+    });
+  }
+
+  private mark(write: RecentWrite): void {
+    this.marks.set(write, this.marks.get(write) ?? { id: ++this.lastId, at: Date.now() });
+    if (!this.isJoining) {
+      this.changes.fire();
+    }
   }
 
   /** Returns the newest write, or the newest of a connection. */
@@ -92,6 +79,7 @@ export class RecentWrites {
     const [taken] = index < 0 ? [] : this.writes.splice(index, 1);
     if (taken) {
       this.taken.add(taken);
+      this.mark(taken);
     }
     return taken;
   }

@@ -5,6 +5,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as l10n from '@vscode/l10n';
+import { singleWrite } from '../../capabilities/keys/undoableWrite';
 import { emptyBytes, equalBytes } from '../../core/base/bytes';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { hasCode, isOutage } from '../../core/base/errors';
@@ -13,13 +14,13 @@ import type { EtcdStore, GuardedWrite, LostWrite } from '../../core/etcd';
 import { sampleKeys } from '../../core/keyspace/countKeys';
 import { readPast } from '../../core/keyspace/readKey';
 import { loadChanges } from '../../core/lazy';
+import { quoted } from '../../report/keyInput';
+import { keysText } from '../../report/numberText';
 import type { Connection } from '../connections/connection';
 import { showInformationMessage, showWarningMessage } from '../dialogs/dialogs';
 import { withCancellableProgress } from '../dialogs/progress';
 import type { Services } from '../services';
-import { quoted } from './keyInput';
-import { keysText } from './objectDetailTexts';
-import { type RecentWrite, singleWrite } from './recentWrites';
+import type { RecentWrite } from './recentWrites';
 
 /** Milliseconds between two attempts to find out, and how long it is tried. */
 const pauseTime = 1000;

@@ -5,15 +5,19 @@ import { Emitter } from '../../core/base/emitter';
 import { hasCode } from '../../core/base/errors';
 import type { Contract, EventData, EventName, Handlers } from '../../protocol/contract';
 import type { Failure } from '../../protocol/messages';
+import type { PagePlace } from '../../protocol/navigation';
 import { Peer } from '../../protocol/peer';
 import { errorSentence } from '../../report/errors/errorSentences';
 import { textLanguage } from '../../report/numberText';
-import { type PanelName, panels } from '../ids';
+import type { PanelName } from '../ids';
 import type { Services } from '../services';
 import { panelPage } from './panelPage';
+import { mediaFolder, Tab, type TabPage } from './tab';
 
 export interface PanelOptions<C extends Contract> {
   readonly name: PanelName;
+  /** The connection that it is about. Commands apply to it while its tab is active. */
+  readonly connectionId: string;
   /** The name of its bundle in dist/media, if it is not that of the panel. */
   readonly page?: string;
   readonly title: string;
@@ -23,21 +27,23 @@ export interface PanelOptions<C extends Contract> {
   /** The handler of `ready` sends the complete state. */
   readonly handlers: Handlers<C['toHost']>;
   /** The data that the page contains from the start, including its strings. */
-  readonly startData: unknown;
+  readonly startData: object;
   /** Returns what a later window needs to show the panel again: only ids, keys and revisions. */
   readonly kept: () => unknown;
-  /** The tab that VS Code has restored after a reload. If it is absent, a new tab opens. */
+  /** The tab that VS Code has restored after a reload. If it is absent, {@link Tab} chooses one. */
   readonly restoredTab?: vscode.WebviewPanel | undefined;
+  /** True if a new tab must not take the focus. */
+  readonly preserveFocus?: boolean;
 }
 
 /**
- * A webview in an editor tab. It only displays the state of its owner: VS Code discards the page while the tab is
- * hidden, and creates it again afterwards. Each new page reports that it is ready, and receives the current state.
+ * A page in an editor tab. It only displays the state of its owner: the page is discarded while the tab is hidden or
+ * shows a different one, and created again afterwards. Each new page reports that it is ready, and receives the current state.
  */
-export class Panel<C extends Contract> implements Disposable {
+export class Panel<C extends Contract> implements Disposable, TabPage {
   private readonly disposables = new DisposableStore();
   private readonly disposed = this.disposables.add(new Emitter<void>());
-  private readonly webviewPanel: vscode.WebviewPanel;
+  private readonly messages = this.disposables.add(new Emitter<unknown>());
   private readonly peer: Peer<C['toPanel'], C['toHost']>;
   private isReady = false;
   private isDisposed = false;
@@ -45,6 +51,7 @@ export class Panel<C extends Contract> implements Disposable {
   private readonly visibility = this.disposables.add(new Emitter<boolean>());
   private wasVisible = true;
 
+  readonly tab: Tab;
   readonly onDidDispose = this.disposed.event;
   /** Fires when the page becomes visible or hidden. A hidden page no longer exists, so messages to it are lost. */
   readonly onDidChangeVisibility = this.visibility.event;
@@ -53,33 +60,40 @@ export class Panel<C extends Contract> implements Disposable {
     private readonly services: Services,
     private readonly options: PanelOptions<C>,
   ) {
-    const folder = vscode.Uri.joinPath(services.extensionUri, 'dist', 'media');
-    const webviewOptions = { enableScripts: true, localResourceRoots: [folder] };
-    this.webviewPanel =
-      options.restoredTab ??
-      vscode.window.createWebviewPanel(panels[options.name], options.title, vscode.ViewColumn.Active, {
-        ...webviewOptions,
-        enableFindWidget: true,
-      });
-    this.webviewPanel.title = options.title;
-    this.webviewPanel.webview.options = webviewOptions;
-    this.webviewPanel.iconPath = iconIn(folder, options.icon);
+    this.tab = Tab.for(services, options, options.restoredTab);
     this.peer = this.disposables.add(this.createPeer());
-    this.webviewPanel.onDidDispose(() => this.dispose());
-    this.webviewPanel.onDidChangeViewState(() => this.sendVisibility());
-    this.webviewPanel.webview.html = this.page(folder);
+    this.tab.show(this);
+  }
+
+  get name(): PanelName {
+    return this.options.name;
   }
 
   get isVisible(): boolean {
-    return this.webviewPanel.visible;
+    return this.tab.current === this && this.tab.webviewPanel.visible;
   }
 
-  get isActive(): boolean {
-    return this.webviewPanel.active;
+  /** False while messages to the page would be lost. */
+  get hasPage(): boolean {
+    return this.isReady;
   }
 
   reveal(): void {
-    this.webviewPanel.reveal();
+    this.tab.show(this);
+    this.tab.webviewPanel.reveal();
+  }
+
+  draw(place: PagePlace): void {
+    const { webviewPanel } = this.tab;
+    const folder = mediaFolder(this.services);
+    webviewPanel.title = this.options.title;
+    webviewPanel.iconPath = iconIn(folder, this.options.icon);
+    webviewPanel.webview.options = { enableScripts: true, localResourceRoots: [folder] };
+    webviewPanel.webview.html = this.page(folder, place);
+  }
+
+  receive(message: unknown): void {
+    this.messages.fire(message);
   }
 
   /** Sends an event to the page if it is ready. A new page receives the complete state instead. */
@@ -103,12 +117,17 @@ export class Panel<C extends Contract> implements Disposable {
       this.isDisposed = true;
       this.disposed.fire();
       this.disposables.dispose();
-      this.webviewPanel.dispose();
+      this.tab.remove(this);
     }
   }
 
   /** Fires an event only if the visibility has changed, because VS Code also reports changes of focus. */
-  private sendVisibility(): void {
+  updateVisibility(): void {
+    if (this.tab.current !== this) {
+      // Nothing may reach the page that has taken its place.
+      this.isReady = false;
+      this.peer.reset();
+    }
     if (this.wasVisible !== this.isVisible) {
       this.wasVisible = this.isVisible;
       this.isReady &&= this.isVisible;
@@ -117,14 +136,14 @@ export class Panel<C extends Contract> implements Disposable {
   }
 
   private createPeer(): Peer<C['toPanel'], C['toHost']> {
-    const { webview } = this.webviewPanel;
+    const { webview } = this.tab.webviewPanel;
     const { contract, handlers, name } = this.options;
     const { log } = this.services;
     return new Peer<C['toPanel'], C['toHost']>({
       port: {
         // VS Code drops messages to a hidden page. The next page receives the complete state.
         post: message => void webview.postMessage(message).then(undefined, error => log.error(`${name}: post`, error)),
-        onMessage: listener => webview.onDidReceiveMessage(listener),
+        onMessage: this.messages.event,
       },
       sends: contract.toPanel,
       receives: contract.toHost,
@@ -152,8 +171,8 @@ export class Panel<C extends Contract> implements Disposable {
     return { code: 'failed', message: errorSentence(error, this.services.connections) };
   }
 
-  private page(folder: vscode.Uri): string {
-    const { webview } = this.webviewPanel;
+  private page(folder: vscode.Uri, place: PagePlace): string {
+    const { webview } = this.tab.webviewPanel;
     const { name, page = name, title, startData } = this.options;
     return panelPage({
       script: webview.asWebviewUri(vscode.Uri.joinPath(folder, `${page}.js`)).toString(),
@@ -162,7 +181,7 @@ export class Panel<C extends Contract> implements Disposable {
       nonce: randomBytes(16).toString('base64url'),
       language: textLanguage,
       title,
-      startData,
+      startData: { ...startData, ...place },
     });
   }
 }

@@ -1,5 +1,5 @@
+import { loadCodec, type ValueCodec } from '../../capabilities/values/encodeDocument';
 import type { DecodedValue } from '../../core/kubernetes';
-import { loadCodec, type ValueCodec } from '../values/encodeDocument';
 
 /**
  * Returns the codec of this window, which then remembers the last value that it has decoded. Encoding a changed value decodes the former one

@@ -1,4 +1,7 @@
 /** The only place where a text is replaced in a value: turns the value into the text that its document shows, and back. */
+
+import { editModeOf, isKubernetesObject, isSecret, type ObjectForm } from '../../capabilities/values/documentFormat';
+import { encodeDocument, type ValueCodec } from '../../capabilities/values/encodeDocument';
 import { bytesFromText, equalBytes, textFromBytes } from '../../core/base/bytes';
 import { hasCode } from '../../core/base/errors';
 import type { KeyValue } from '../../core/base/keyValue';
@@ -10,8 +13,6 @@ import type { LayerKind } from '../../core/kubernetes/layers/layer';
 import type { MessageTypeOf } from '../../core/kubernetes/messages/messageType';
 import type { Replacement } from '../../core/kubernetes/search/replaceText';
 import { loadKubernetes, loadKubernetesThread } from '../../core/lazy';
-import { editModeOf, isKubernetesObject, isSecret, type ObjectForm } from '../values/documentFormat';
-import { encodeDocument, type ValueCodec } from '../values/encodeDocument';
 import { loadRememberingCodec as loadCodec } from './rememberingCodec';
 
 const yamlForm: ObjectForm = { language: 'yaml', hideManagedFields: true };

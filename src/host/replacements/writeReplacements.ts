@@ -1,18 +1,15 @@
 import * as l10n from '@vscode/l10n';
-import { type KeyRange, prefixRange } from '../../core/base/keyValue';
+import type { RunContext } from '../../capabilities/capability';
+import { type ChangeOutcome, type ClusterChange, type Lines, questionOf } from '../../capabilities/clusterChange';
+import { type ChangedCluster, undoLine, withReason } from '../../capabilities/keys/changedCluster';
+import { bypassLine, connectionLine } from '../../capabilities/keys/changeLines';
+import { groupSentences, type OutcomeGroup } from '../../capabilities/keys/outcomeSentences';
+import { maxUndoBytes, rangeAround } from '../../capabilities/keys/undoableWrite';
+import { prefixRange } from '../../core/base/keyValue';
 import type { AppliedChange, Rewrite, RewriteReport, RewriteRequest } from '../../core/changes';
+import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { loadChanges } from '../../core/lazy';
-import { errorSentence } from '../../report/errors/errorSentences';
-import { numberText } from '../../report/numberText';
-import { liveStore } from '../connections/liveStore';
-import { readableReader } from '../connections/shownKeyspace';
-import { showInformationMessage } from '../dialogs/dialogs';
-import { withCancellableProgress } from '../dialogs/progress';
-import { maxUndoBytes, rangeAround } from '../keys/applyAndReport';
-import { kubernetesLine } from '../keys/deletionQuestion';
-import { keysText } from '../keys/objectDetailTexts';
-import { groupSentences, type OutcomeGroup } from '../keys/outcomeSentences';
-import type { Services } from '../services';
+import { keysText, numberText } from '../../report/numberText';
 import { keptSentences } from './keptSentences';
 
 export interface ConfirmedReplacements extends RewriteRequest {
@@ -25,62 +22,66 @@ function keepsValues({ keys, count, bytes }: ConfirmedReplacements): boolean {
   return count === keys.length && bytes <= maxUndoBytes;
 }
 
-/** Returns how long the replacements can be undone. */
-export function undoReplacementsText(request: ConfirmedReplacements): string {
-  if (keepsValues(request)) {
-    return l10n.t('You can undo this until you close the window.');
-  }
-  return request.keys.some(({ key }) => kubernetesLine(key))
-    ? l10n.t(
-        'You can undo this until you close the window or the cluster is compacted. Kubernetes compacts it every 5 minutes by default.',
-      )
-    : l10n.t('You can undo this until you close the window or the cluster is compacted.');
-}
-
-/** Writes the new values of keys that the user has confirmed, and says what happened, with a button that undoes it. */
-export async function writeReplacements(
-  services: Services,
-  connectionId: string,
+/**
+ * Returns the change that writes the new values of keys that the user has reviewed.
+ * @param reader returns the reader of the keys that the user can read.
+ */
+export function replacementChange(
+  cluster: ChangedCluster,
   request: ConfirmedReplacements,
-  rewrite: Rewrite,
-): Promise<void> {
-  const { connections, keyChanges, log } = services;
+  {
+    rewrite,
+    reader,
+    notes,
+  }: { readonly rewrite: Rewrite; readonly reader: () => Promise<KeyspaceReader>; readonly notes: Lines },
+): ClusterChange {
   const { keys, prefix, count } = request;
-  const store = await liveStore(connections, connectionId);
-  const reader = await readableReader(connections, connectionId);
-  const { generation } = connections.find(connectionId) ?? {};
-  const { journaled, rewriteValues } = await loadChanges();
+  const { configuration } = cluster;
+  const bypass = bypassLine(keys);
   const task = l10n.t('Replacing in values');
-  const range: KeyRange = prefix ? prefixRange(prefix) : rangeAround(keys);
-  const report = await withCancellableProgress(task, undefined, (show, signal) =>
-    journaled(store, { connectionId, task, keys, count }, () =>
-      rewriteValues({ reader, store }, request, rewrite, {
+  const question = questionOf(configuration, {
+    question: l10n.t('Replace in {0}?', keysText(count)),
+    confirmLabel: l10n.t('Replace'),
+    lines: [
+      connectionLine(configuration),
+      bypass,
+      ...notes,
+      undoLine(cluster, keepsValues(request) ? 'memory' : 'history', bypass !== undefined),
+    ],
+    extent: { existingKeys: count },
+  });
+  const apply = async ({ signal, progress }: RunContext): Promise<ChangeOutcome> => {
+    const sides = { store: await cluster.currentStore(), reader: await reader() };
+    const { journaled, rewriteValues } = await loadChanges();
+    const report = await journaled(sides.store, { connectionId: configuration.id, task, keys, count }, () =>
+      rewriteValues(sides, request, rewrite, {
         signal,
         keepsValues: keepsValues(request),
-        onProgress: changed => show({ share: Math.min(1, changed / count) }),
+        onProgress: changed => progress?.(Math.min(1, changed / count)),
       }),
-    ),
-  ).finally(() => keyChanges.fire({ connectionId, ...range }));
-  const { changed, unknown, applied, revisions, reason } = report;
-  log.info(`Replaced in ${changed} of ${count} values on ${connectionId}`);
-  const skipped = report.left.find(({ why }) => why === 'skipped');
-  const sentence = [
-    ...groupSentences(
-      outcomesOf(report, count),
-      count,
-      l10n.t('Replaced in {0} of {1}.', numberText(changed), keysText(count)),
-    ),
-    ...(skipped ? keptSentences(new Map([['skipped', { count: skipped.count, first: [skipped.first] }]])) : []),
-    ...(reason ? [errorSentence(reason, connections)] : []),
-  ].join(' ');
-  // Undo finds out whether the unknown ones were written.
-  if (changed + unknown.length === 0) {
-    void showInformationMessage(sentence);
-    return;
-  }
-  const written = keepsValues(request) ? { applied } : { rewrite: { request, report } };
-  const revision = [...revisions].at(-1) ?? 0n;
-  void (await services.recentWrites()).announce({ connectionId, generation, sentence, range, revision, ...written });
+    );
+    const { changed, unknown, applied, revisions, reason } = report;
+    const skipped = report.left.find(({ why }) => why === 'skipped');
+    const sentences = [
+      ...groupSentences(
+        outcomesOf(report, count),
+        count,
+        l10n.t('Replaced in {0} of {1}.', numberText(changed), keysText(count)),
+      ),
+      ...(skipped ? keptSentences(new Map([['skipped', { count: skipped.count, first: [skipped.first] }]])) : []),
+    ];
+    const range = prefix ? prefixRange(prefix) : rangeAround(keys);
+    const written = keepsValues(request) ? { applied } : { rewrite: { request, report } };
+    return {
+      level: changed === count ? 'good' : 'warning',
+      sentence: withReason(cluster, sentences, reason),
+      logLine: `Replaced in ${changed} of ${count} values on ${configuration.id}`,
+      changed: [range],
+      // Undo finds out whether the unknown ones were written.
+      undo: changed + unknown.length > 0 ? { range, revision: [...revisions].at(-1) ?? 0n, ...written } : undefined,
+    };
+  };
+  return { ...question, task, apply };
 }
 
 /** Keys that are missing at the end were deleted by other clients, or no longer have the text. */

@@ -5,8 +5,9 @@ import { nextKey, prefixEnd } from '../../core/base/keyValue';
 import { keyText } from '../../core/keyspace/keyText';
 import type { Span } from '../../core/keyspace/partition';
 import { placeOf } from '../connectionConfiguration';
+import { firstNames } from '../firstTexts';
 import { shortened } from '../messageText';
-import { numberText, textLanguage } from '../numberText';
+import { textLanguage } from '../numberText';
 import type { ErrorSubject } from './errorTexts';
 import type { KnownConnection, KnownConnections } from './knownConnections';
 
@@ -94,10 +95,7 @@ function partsText(parts: readonly Span[] | undefined): string | undefined {
   if (parts.length === 0) {
     return l10n.t('none');
   }
-  const named = parts.slice(0, maxPartsNamed).map(part => shortened(partText(part)));
-  const others = parts.length - named.length;
-  const text = named.join(', ');
-  return others > 0 ? l10n.t('{keys} and {count} more', { keys: text, count: numberText(others) }) : text;
+  return firstNames(parts, maxPartsNamed, part => shortened(partText(part)));
 }
 
 function partText({ key, rangeEnd }: Span): string {

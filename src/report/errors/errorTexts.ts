@@ -1,6 +1,7 @@
 import type { ErrorCode } from '../../core/base/errors';
 import { encryptionTexts } from './texts/encryptionTexts';
 import type { ErrorText } from './texts/errorText';
+import { inputTexts } from './texts/inputTexts';
 import { logTexts } from './texts/logTexts';
 import { operationTexts } from './texts/operationTexts';
 import { reachingTexts } from './texts/reachingTexts';
@@ -20,5 +21,6 @@ export function errorTexts(): Readonly<Record<ErrorCode, ErrorText>> {
     ...operationTexts(),
     ...encryptionTexts(),
     ...userTexts(),
+    ...inputTexts(),
   };
 }

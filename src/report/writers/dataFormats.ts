@@ -5,7 +5,20 @@ const maxKeyLength = 16 * 1024;
 
 /** Returns data from a cluster as JSON. Keys are text, and 64-bit numbers are strings. */
 export function jsonText(data: unknown): string {
-  return `${JSON.stringify(data, plainValue, 2)}\n`;
+  return `${inert(JSON.stringify(data, plainValue, 2))}\n`;
+}
+
+/** Like {@link jsonText}, in one line. */
+export function jsonLine(data: unknown): string {
+  return `${inert(JSON.stringify(data, plainValue))}\n`;
+}
+
+/** Escapes the controls that `JSON.stringify` keeps, which a terminal at the end of a pipe would obey: C1, and those of the writing direction. */
+function inert(json: string): string {
+  return json.replace(
+    /[\x7f-\x9f\p{Bidi_C}]/gu,
+    control => `\\u${control.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  );
 }
 
 function plainValue(_name: string, value: unknown): unknown {

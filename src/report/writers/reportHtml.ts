@@ -1,3 +1,4 @@
+import { levelSymbols } from '../levels';
 import type { Prose, ReportFinding, ReportSection, ReportTable, ReportView } from '../reportView';
 import { visible } from './markdownText';
 import { stepSymbols, treemapTable } from './reportMarkdown';
@@ -15,13 +16,6 @@ const style = `
   code, pre { font: 13px/1.45 ui-monospace, monospace; } pre { background: #f4f4f4; padding: 0.8em; white-space: pre-wrap; }
   li { overflow-wrap: anywhere; }
   @media print { body { max-width: none; margin: 0; } section.finding, tr, pre { break-inside: avoid; } h2, h3 { break-after: avoid; } }`;
-
-const levelNames: Readonly<Record<ReportView['verdict']['level'], string>> = {
-  good: '✓',
-  information: '•',
-  warning: '▲',
-  bad: '✕',
-};
 
 /**
  * Returns a report as one HTML file without scripts and without anything to load, for auditors and printers. Text from a cluster stays
@@ -43,7 +37,7 @@ export function htmlOfReport({ title, facts, notice, verdict, sections }: Report
     `<h1>${textHtml(title)}</h1>`,
     `<p class="facts">${facts.map(textHtml).join(' · ')}</p>`,
     ...(notice ? [`<p>${proseHtml(notice)}</p>`] : []),
-    `<div class="verdict ${level}"><strong>${levelNames[level]} ${textHtml(sentence)}</strong><br>${textHtml(detail)}</div>`,
+    `<div class="verdict ${level}"><strong>${levelSymbols[level]} ${textHtml(sentence)}</strong><br>${textHtml(detail)}</div>`,
     ...sections.flatMap(sectionHtml),
     '</body>',
     '</html>',
@@ -80,7 +74,7 @@ function sectionHtml(section: ReportSection): readonly string[] {
 function findingHtml({ level, title, items, paragraphs, commands }: ReportFinding): readonly string[] {
   return [
     '<section class="finding">',
-    `<h3>${levelNames[level]} ${textHtml(title)}</h3>`,
+    `<h3>${levelSymbols[level]} ${textHtml(title)}</h3>`,
     ...listHtml(items),
     ...paragraphs.map(
       ({ label, text }) =>

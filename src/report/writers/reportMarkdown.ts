@@ -1,3 +1,5 @@
+import { levelSymbols } from '../levels';
+import { textLanguage } from '../numberText';
 import { quantityText } from '../quantityText';
 import type {
   Prose,
@@ -11,14 +13,6 @@ import type {
 } from '../reportView';
 import { markdownCode, markdownCodeBlock, markdownTable, markdownText } from './markdownText';
 
-/** One symbol per level, for readers who cannot rely on color. All systems have a font for them, and none shows them as emoji. */
-const symbols: Readonly<Record<ReportView['verdict']['level'], string>> = {
-  good: '✓',
-  information: '•',
-  warning: '▲',
-  bad: '✕',
-};
-
 /** Returns a report as Markdown, for files, tickets and chats. Text from a cluster stays text. */
 export function markdownOfReport({ title, facts, notice, verdict, sections }: ReportView): string {
   const { level, sentence, detail } = verdict;
@@ -26,7 +20,7 @@ export function markdownOfReport({ title, facts, notice, verdict, sections }: Re
     `# ${markdownText(title)}`,
     facts.map(markdownText).join(' · '),
     ...(notice ? [proseMarkdown(notice)] : []),
-    `**${symbols[level]} ${markdownText(sentence)}**`,
+    `**${levelSymbols[level]} ${markdownText(sentence)}**`,
     ...(detail === '' ? [] : [markdownText(detail)]),
     ...sections.flatMap(sectionMarkdown),
     '',
@@ -68,7 +62,7 @@ export function treemapTable({ measures, root }: ReportTreemap): ReportTable {
     head: [['Name'], ...measures.map(({ name }) => [name])],
     rows: areas.map(([name, { values }]) => [
       [{ code: name }],
-      ...measures.map(({ unit }, index) => [quantityText(values[index] ?? 0, unit, 'en')]),
+      ...measures.map(({ unit }, index) => [quantityText(values[index] ?? 0, unit, textLanguage)]),
     ]),
     numbers: measures.map((_, index) => index + 1),
   };
@@ -95,7 +89,7 @@ function stepMarkdown({ state, title, detail }: ReportStep, index: number): stri
 
 function findingMarkdown({ level, title, items, paragraphs, commands }: ReportFinding): string[] {
   return [
-    `### ${symbols[level]} ${markdownText(title)}`,
+    `### ${levelSymbols[level]} ${markdownText(title)}`,
     ...itemsMarkdown(items),
     ...paragraphs.map(
       ({ label, text }) => `${label === undefined ? '' : `**${markdownText(label)}:** `}${proseMarkdown(text)}`,

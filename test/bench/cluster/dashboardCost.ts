@@ -3,13 +3,13 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Browser, Page } from 'playwright-core';
+import { clusterView } from '../../../src/capabilities/members/dashboardView';
 import type { EtcdStore } from '../../../src/core/etcd';
 import { collectMembers } from '../../../src/core/health';
 import { thresholdsWith } from '../../../src/core/health/thresholds';
 import { ClusterWatch } from '../../../src/features/dashboard/clusterWatch';
-import { clusterView } from '../../../src/features/dashboard/dashboardView';
 import { panelPage } from '../../../src/host/panels/panelPage';
-import type { HistoryView, SampleView } from '../../../src/protocol/dashboard';
+import type { HistoryView, SampleView } from '../../../src/report/membersView';
 import { launchChromium } from '../../support/browser/chromium';
 import { repositoryRoot } from '../../support/repositoryRoot';
 

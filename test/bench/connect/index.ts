@@ -1,68 +1,42 @@
 /**
- * What the first connection of a window costs the extension host, beside the same connection with etcd3 loaded for it, as it was before
- * etcd3 became a part that loads on first use. Each time in a fresh process.
+ * How long the first connection of a window blocks the extension host: in all, and at most at a time. Each time in a new process.
  *
- *   npm run bench -- connect [repetitions] [dist folder of a different build]…
+ *   npm run bench -- connect [rounds] [--beside FOLDER]
  */
-import { execFile } from 'node:child_process';
-import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
+import { fileOfPart, loadedWith, readOutputs } from '../../support/builtFiles';
 import { startEtcd } from '../../support/etcd';
-import { repositoryRoot } from '../../support/repositoryRoot';
-import type { Costs } from './connectOnce';
+import { compare, inOwnProcess } from '../../support/sideBySide';
+import type { Connecting } from './connectOnce';
 
-const costNames = ['total', 'blocked', 'thread'] as const;
+/** What the extension host of VS Code 1.139 imports at its start (out/vs/workbench/api/node/extensionHostProcess.js). */
+const ofHost = 'assert child_process crypto events fs fs/promises http net os stream url util zlib'
+  .split(' ')
+  .map(name => `node:${name}`);
 
-export async function run([repetitions = '15', ...otherBuilds]: readonly string[]): Promise<void> {
-  const builds = [join(repositoryRoot, 'dist'), ...otherBuilds].map(folder => ({
-    folder,
-    direct: [] as Costs[],
-    withEtcd3: [] as Costs[],
-  }));
+export async function run([rounds = '15']: readonly string[]): Promise<void> {
   const etcd = await startEtcd();
+  const connect = (build: string, { isActivated = true, usesEtcd3 = false }) => {
+    const outputs = readOutputs(build);
+    const file = fileOfPart(outputs, 'etcd');
+    const ofActivation = loadedWith(outputs, 'dist/extension.mjs');
+    const shared = loadedWith(outputs, file).filter(name => ofActivation.includes(name));
+    const loaded = isActivated ? [...ofHost, ...shared] : [];
+    const connecting: Connecting = { endpoint: etcd.endpoints[0] as string, file, loaded, usesEtcd3 };
+    return inOwnProcess(join(__dirname, 'connectOnce.js'), build, JSON.stringify(connecting));
+  };
   try {
-    for (let repetition = 0; repetition < Number(repetitions); repetition++) {
-      for (const { folder, direct, withEtcd3 } of builds) {
-        const [connection, etcd3] = await connectOnce(folder, etcd.endpoints[0] as string);
-        direct.push(connection);
-        withEtcd3.push(add(connection, etcd3));
-      }
-    }
+    await compare({
+      bench: 'connect',
+      rounds: Number(rounds),
+      works: [
+        // This one also starts Node's loader of modules, and loads what a window already has.
+        { name: 'first connection', aim: { milliseconds: 45 }, run: build => connect(build, { isActivated: false }) },
+        { name: 'first connection after activation', run: build => connect(build, {}) },
+        { name: 'the same, and the first call of etcd3', run: build => connect(build, { usesEtcd3: true }) },
+      ],
+    });
   } finally {
     await etcd.stop();
   }
-  for (const { folder, direct, withEtcd3 } of builds) {
-    print('first connection', folder, direct);
-    print('first connection and etcd3', folder, withEtcd3);
-  }
-}
-
-async function connectOnce(folder: string, endpoint: string): Promise<readonly [Costs, Costs]> {
-  const chunk = readdirSync(folder).find(name => /^etcd-\w+\.mjs$/.test(name)) ?? '';
-  const { stdout } = await promisify(execFile)(process.execPath, [
-    join(__dirname, 'connectOnce.js'),
-    join(folder, chunk),
-    endpoint,
-  ]);
-  return JSON.parse(stdout);
-}
-
-function add(one: Costs, other: Costs): Costs {
-  return {
-    total: one.total + other.total,
-    blocked: one.blocked + other.blocked,
-    thread: one.thread + other.thread,
-  };
-}
-
-/** Prints milliseconds. */
-function print(name: string, build: string, costs: readonly Costs[]): void {
-  const summary = (choose: (numbers: readonly number[]) => number) =>
-    Object.fromEntries(costNames.map(cost => [cost, Math.round(choose(costs.map(each => each[cost])))]));
-  console.log(JSON.stringify({ name, build, median: summary(median), least: summary(all => Math.min(...all)) }));
-}
-
-function median(numbers: readonly number[]): number {
-  return numbers.toSorted((a, b) => a - b)[Math.floor(numbers.length / 2)] ?? Number.NaN;
 }

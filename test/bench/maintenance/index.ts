@@ -1,91 +1,78 @@
 /**
- * Frees the space of old revisions in a cluster of three members with 500 MB each, beside the same by `etcdctl` in a loop. Prints
+ * Frees the space of old revisions in a cluster of three members with 500 MB each, beside the same by `etcdctl`. Prints
  * the time of both, and the longest pause of a client that writes meanwhile.
  *
- *   npm run bench -- maintenance [rounds]
+ *   npm run bench -- maintenance [rounds] [keys] [--beside FOLDER]
  */
+import { join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
-import { collectFacts } from '../../../src/core/health';
-import { planFreeSpace, runPlan } from '../../../src/core/operations';
+import { openEtcd } from '../../../src/core/etcd';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
+import { repositoryRoot } from '../../support/repositoryRoot';
+import { compare, type Figures, inOwnProcess, timed } from '../../support/sideBySide';
 import { loadKeys } from '../snapshot/loadKeys';
 
-/** Written twice, so that half of the database is old revisions. */
-const keys = 60_000;
 const valueBytes = 4000;
 
-/** Times the time of etcdctl. */
-const aim = 1.1;
-
-interface Measurement {
-  readonly milliseconds: number;
-  readonly longestPause: number;
+export async function run([rounds = '3', keys = '60000']: readonly string[]): Promise<void> {
+  // Not the `rival` of the comparison, whose time would include that of filling the cluster.
+  let byEtcdctl: Figures | undefined;
+  await compare({
+    bench: 'maintenance',
+    rounds: Number(rounds),
+    works: [
+      {
+        name: 'etcdctl compaction and defrag',
+        run: async build => {
+          if (build !== repositoryRoot) {
+            return undefined;
+          }
+          byEtcdctl = await measure(Number(keys), etcd => timed(() => freeByEtcdctl(etcd)));
+          return byEtcdctl;
+        },
+      },
+      {
+        name: 'runPlan',
+        aim: { ratio: 1.1 },
+        run: async build => {
+          const figures = await measure(Number(keys), ({ endpoints }) =>
+            inOwnProcess(join(__dirname, 'freeOnce.js'), build, ...endpoints),
+          );
+          return figures && byEtcdctl && { ...figures, ratio: figures.milliseconds / byEtcdctl.milliseconds };
+        },
+      },
+    ],
+  });
 }
 
-export async function run(args: readonly string[]): Promise<void> {
-  const rounds = Number(args[0] ?? 2);
-  const byLoop: Measurement[] = [];
-  const byPlan: Measurement[] = [];
-  for (let round = 0; round < rounds; round++) {
-    byLoop.push(await measure(freeByLoop));
-    byPlan.push(await measure(freeByPlan));
-  }
-  const best = (measurements: readonly Measurement[], name: keyof Measurement) =>
-    Math.round(Math.min(...measurements.map(each => each[name])));
-  const print = (measured: string, measurements: readonly Measurement[], more = {}) =>
-    console.log(
-      JSON.stringify({
-        bench: 'maintenance',
-        measured,
-        milliseconds: best(measurements, 'milliseconds'),
-        longestPause: best(measurements, 'longestPause'),
-        ...more,
-      }),
-    );
-  print('etcdctl in a loop', byLoop);
-  const ratio = best(byPlan, 'milliseconds') / best(byLoop, 'milliseconds');
-  print('runPlan', byPlan, { ratio: Number(ratio.toPrecision(3)), aim });
-}
-
-type Free = (etcd: RunningEtcd, store: EtcdStore) => Promise<void>;
-
-async function measure(free: Free): Promise<Measurement> {
+async function measure(
+  keys: number,
+  free: (etcd: RunningEtcd) => Promise<Figures | undefined>,
+): Promise<Figures | undefined> {
   const etcd = await startEtcd({ members: 3, quota: 4 * 1024 ** 3 });
-  const store = await openEtcd({ endpoints: etcd.endpoints });
   try {
+    // Twice, so that half of the database is old revisions.
     for (let time = 0; time < 2; time++) {
       await loadKeys(etcd.endpoints[0] as string, keys, valueBytes);
     }
     const client = await writeAndWatchPauses(etcd.endpoints);
-    const start = performance.now();
-    await free(etcd, store);
-    const milliseconds = performance.now() - start;
-    return { milliseconds, longestPause: await client.stop() };
+    const figures = await free(etcd).finally(client.stop);
+    return figures && { ...figures, longestPause: client.longestPause() };
   } finally {
-    store.close();
     await etcd.stop();
   }
 }
 
-async function freeByLoop({ endpoints, etcdctl }: RunningEtcd, store: EtcdStore): Promise<void> {
-  const { header } = await store.status();
-  await etcdctl(['compaction', '--physical', String(header.revision)]);
-  for (const endpoint of endpoints) {
-    await etcdctl([`--endpoints=${endpoint}`, '--command-timeout=60s', 'defrag']);
-  }
+async function freeByEtcdctl({ etcdctl }: RunningEtcd): Promise<void> {
+  // The default is 5 s.
+  const patience = '--command-timeout=300s';
+  const { header } = JSON.parse(await etcdctl([patience, 'get', '/written', '--write-out=json']));
+  await etcdctl([patience, 'compaction', '--physical', String(header.revision)]);
+  // One member after another. A second `--endpoints` would add to those of the cluster, and not replace them.
+  await etcdctl([patience, 'defrag']);
 }
 
-async function freeByPlan(_etcd: RunningEtcd, store: EtcdStore): Promise<void> {
-  const facts = await collectFacts(store);
-  const plan = planFreeSpace(facts, { compactRevision: facts.compaction.value?.currentRevision ?? 0n });
-  const { outcome, reason } = await runPlan(store, plan);
-  if (outcome !== 'done') {
-    throw reason ?? new Error(outcome);
-  }
-}
-
-/** Writes one key after another. `stop` returns the longest time between two successful writes, in milliseconds. */
+/** Writes one key after another. `longestPause` returns the longest time between two successful writes, in milliseconds. */
 async function writeAndWatchPauses(endpoints: readonly string[]) {
   const store = await openEtcd({ endpoints });
   let isStopped = false;
@@ -108,7 +95,7 @@ async function writeAndWatchPauses(endpoints: readonly string[]) {
       isStopped = true;
       await writing;
       store.close();
-      return longest;
     },
+    longestPause: () => longest,
   };
 }

@@ -1,34 +1,66 @@
-/** One search in a process of its own, so that its memory is its own too: `node searchOnce.js ENDPOINT TEXT`. Prints one line of JSON. */
-import { createRequire } from 'node:module';
-import { join } from 'node:path';
-import { repositoryRoot } from '../../support/repositoryRoot';
+/** One search that finds the first and the last key: `keys|values ENDPOINT TEXT`. */
+import assert from 'node:assert/strict';
+import { RankedKeys } from '../../../src/capabilities/search/rankedKeys';
+import { emptyBytes } from '../../../src/core/base/bytes';
+import { prefixRange } from '../../../src/core/base/keyValue';
+import { KeptReadings } from '../../../src/core/keyspace/kept/keptReadings';
+import { readKept } from '../../../src/core/keyspace/kept/readKept';
+import type { KeyspaceReader } from '../../../src/core/keyspace/keyspaceReader';
+import { type Figures, measureOnce, median, peakMegabytes, timed } from '../../support/sideBySide';
 
-type Core = typeof import('../../../src/core');
-const core = createRequire(__filename)(join(repositoryRoot, 'dist/core.cjs')) as Core;
+/** Each is searched for after each of its letters. */
+const typed = [
+  'needle',
+  'object-0777777',
+  'ns-7 777',
+  'kubectl get resource-c15 -n ns-15 99',
+  'ns-1?/*-07*77',
+  'po web',
+];
 
-/** Node counts in kilobytes. */
-const peakMegabytes = (): number => process.resourceUsage().maxRSS / 1024;
-
-async function measure(endpoint = '', text = ''): Promise<object> {
+measureOnce(async (core, what, endpoint = '', text = '') => {
   const store = await core.openEtcd({ endpoints: [endpoint] });
   const before = peakMegabytes();
+  const figures =
+    what === 'values'
+      ? await twoHits(core.searchValues(store, { kind: 'text', text }))
+      : 'KeptReadings' in core
+        ? await searchKept(store, text)
+        : await twoHits((core as typeof import('../../../src/core')).searchKeys(store, text));
+  store.close();
+  return { ...figures, megabytes: peakMegabytes() - before };
+});
+
+async function twoHits(found: AsyncIterable<unknown>): Promise<Figures> {
   const start = performance.now();
   const hits: number[] = [];
-  for await (const _ of core.searchValues(store, { kind: 'text', text })) {
+  for await (const _ of found) {
     hits.push(performance.now() - start);
   }
-  const milliseconds = performance.now() - start;
-  store.close();
-  if (hits.length !== 2) {
-    throw new Error(`Found ${hits.length} keys.`);
-  }
-  return { milliseconds, firstHit: hits[0], megabytes: peakMegabytes() - before };
+  assert.equal(hits.length, 2);
+  return { milliseconds: performance.now() - start, firstHit: hits[0] as number };
 }
 
-measure(...process.argv.slice(2)).then(
-  result => console.log(JSON.stringify(result)),
-  (error: unknown) => {
-    console.error(error);
-    process.exitCode = 1;
-  },
-);
+/** As Search Keys… does it. */
+async function searchKept(reader: KeyspaceReader, text: string): Promise<Figures> {
+  const { keys: kept } = new KeptReadings();
+  const found = new RankedKeys(text);
+  const first = await timed(async () => {
+    for await (const { page } of readKept(reader, kept, [prefixRange(emptyBytes)])) {
+      found.add(page);
+    }
+  });
+  assert.equal(found.keys.length, 2);
+  const letters: number[] = [];
+  for (const query of typed) {
+    for (let length = 1; length <= query.length; length++) {
+      letters.push((await timed(() => new RankedKeys(query.slice(0, length)).addKept(kept, emptyBytes))).milliseconds);
+    }
+  }
+  return {
+    ...first,
+    usualLetter: median(letters),
+    slowestLetter: Math.max(...letters),
+    keptMegabytes: kept.bytes / 2 ** 20,
+  };
+}

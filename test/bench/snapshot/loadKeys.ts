@@ -39,7 +39,7 @@ function scattered(index: number, count: number): number {
   return Number((BigInt(index) * 736_338_717n) % BigInt(count));
 }
 
-function keyOf(index: number): string {
+export function keyOf(index: number): string {
   const directory = index % 70;
   const letter = String.fromCharCode(97 + (directory % 13));
   const name = String(index).padStart(7, '0');

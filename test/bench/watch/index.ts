@@ -19,6 +19,7 @@ import { type EtcdStore, openEtcd, type WatchEvent } from '../../../src/core/etc
 import { watchKeys } from '../../../src/core/etcd/watch/watchKeys';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { putTogether } from '../../support/putTogether';
+import { median } from '../../support/sideBySide';
 import { painted } from './painted';
 import { throughModel } from './throughModel';
 
@@ -256,11 +257,6 @@ function report(
     };
     console.log(JSON.stringify({ name: `${name}, ${who}`, etcd: etcd.binaries.version, events, ...line, ...more }));
   }
-}
-
-function median(values: readonly number[]): number {
-  const sorted = [...values].sort((a, b) => a - b);
-  return sorted[Math.floor(sorted.length / 2)] ?? Number.NaN;
 }
 
 function perSecond(events: number, milliseconds: number): number {

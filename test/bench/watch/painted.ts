@@ -11,7 +11,9 @@ import { enterText, pick, quickInput, runCommand } from '../../e2e/support/quick
 import { openViewContainer, treeRow } from '../../e2e/support/tree';
 import { openWorkbench } from '../../e2e/support/workbench';
 import { startEtcd } from '../../support/etcd';
+import { run } from '../../support/processes';
 import { putTogether } from '../../support/putTogether';
+import { repositoryRoot } from '../../support/repositoryRoot';
 
 export interface PaintedOptions {
   /** Puts a second. */
@@ -29,6 +31,8 @@ const pace = 20;
 const settle = 2500;
 
 export async function painted({ rate, seconds }: PaintedOptions): Promise<void> {
+  // The window installs the package. One that is already there can be of older code.
+  await run('npm', ['run', 'package'], { cwd: repositoryRoot });
   const etcd = await startEtcd({ arguments: ['--snapshot-count=100000'] });
   try {
     const store = await openEtcd({ endpoints: etcd.endpoints });

@@ -12,8 +12,8 @@ export async function assertAccessible(page: Page, part = 'html'): Promise<void>
   assert.deepEqual(await findProblems(page, part), []);
 }
 
-/** A Markdown preview replaces its frame soon after a setting changed, the theme included: then the new one is checked. */
-async function findProblems(page: Page, part: string): Promise<readonly string[]> {
+/** Returns the rules that the webview on screen breaks. A Markdown preview replaces its frame soon after a setting changed, the theme included: then the new one is checked. */
+export async function findProblems(page: Page, part = 'html'): Promise<readonly string[]> {
   for (;;) {
     const frame = await activeFrame(page);
     try {

@@ -1,4 +1,5 @@
 import { errors, type Locator, type Page } from 'playwright-core';
+import { taskOf } from '../../support/declaredCommands';
 import { escapePattern } from './patterns';
 
 /** The open quick pick or input box. */
@@ -10,20 +11,21 @@ export function quickInput(page: Page): Locator {
 const attemptTimeouts = [10_000, 10_000, undefined];
 
 /**
- * Runs a command from the palette, by its title or by `Category: Title`. A panel takes the focus some time after it appears, which closes
- * the palette. Like a person, this then opens it again.
+ * Runs a command from the palette, by its title or by `Category: Title`; through All Tasks… if the palette leaves it to that. A panel takes
+ * the focus some time after it appears, which closes the palette. Like a person, this then opens it again.
  */
 export async function runCommand(page: Page, title: string): Promise<void> {
-  // The row whose whole label it is, since the palette also lists what merely resembles it.
-  const label = quickInput(page)
-    .locator('.monaco-list-row .label-name')
-    .filter({ hasText: new RegExp(`(^|: )${escapePattern(title)}$`) });
+  const task = taskOf(title);
   for (const timeout of attemptTimeouts) {
     try {
       await page.keyboard.press('F1');
-      await quickInput(page).locator('input').first().fill(`>${title}`, { timeout });
-      // Not waiting for a navigation: a click that has run the command must never fail.
-      await label.first().click({ timeout, noWaitAfter: true });
+      if (task && task.paletteTitle === undefined) {
+        await chooseCommand(page, '>', `${taskOf('All Tasks…')?.paletteTitle}`, timeout);
+        await quickInput(page).getByPlaceholder('What do you want to do?').waitFor({ timeout });
+        await chooseCommand(page, '', task.title, timeout);
+      } else {
+        await chooseCommand(page, '>', task?.paletteTitle ?? title, timeout);
+      }
       return;
     } catch (error) {
       if (timeout === undefined || !(error instanceof errors.TimeoutError)) {
@@ -31,6 +33,16 @@ export async function runCommand(page: Page, title: string): Promise<void> {
       }
     }
   }
+}
+
+async function chooseCommand(page: Page, mode: '>' | '', title: string, timeout: number | undefined): Promise<void> {
+  await quickInput(page).locator('input').first().fill(`${mode}${title}`, { timeout });
+  // The row whose whole label it is, since the list also has what merely resembles it.
+  const label = quickInput(page)
+    .locator('.monaco-list-row .label-name')
+    .filter({ hasText: new RegExp(`(^|: )${escapePattern(title)}$`) });
+  // Not waiting for a navigation: a click that has run the command must never fail.
+  await label.first().click({ timeout, noWaitAfter: true });
 }
 
 /** Types into the open input box, or filters the open quick pick, and accepts. */
@@ -67,9 +79,4 @@ export async function pickLabels(page: Page): Promise<string[]> {
   const rows = quickInput(page).locator('.monaco-list-row .label-name');
   await rows.first().waitFor();
   return await rows.allTextContents();
-}
-
-/** The sentence by which the open input box refuses its text, or what it asks for. */
-export async function quickInputMessage(page: Page): Promise<string> {
-  return (await quickInput(page).locator('.quick-input-message').textContent()) ?? '';
 }

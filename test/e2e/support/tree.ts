@@ -1,4 +1,5 @@
 import type { Locator, Page } from 'playwright-core';
+import { submenus } from '../../support/declaredCommands';
 import { escapePattern, exactly } from './patterns';
 
 /** The icon of a view container in the activity bar, by its title. */
@@ -26,20 +27,35 @@ export function treeRow(page: Page, label: string, under?: { readonly level: num
   return rows.filter({ has: name }).first();
 }
 
-/** Opens a row's children and waits until they are there. */
-export async function expandRow(row: Locator): Promise<void> {
-  await row.waitFor();
-  if ((await row.getAttribute('aria-expanded')) === 'true') {
-    return;
-  }
-  await row.locator('.monaco-tl-twistie').click();
-  await row.and(row.page().locator('[aria-expanded="true"]')).waitFor();
-  await row.locator('.monaco-tl-twistie:not(.codicon-tree-item-loading)').waitFor();
+/** The row of the history that has this revision, such as `1,314`. */
+export function historyRow(page: Page, revision: string): Locator {
+  return treeRows(page).and(page.locator(`[aria-label^="Revision ${revision}, "]`));
 }
 
-/** How long a row can take to be selected after a click, and how often a click can miss it. */
+/** How long a row can take to be selected or expanded after a click, and how often a click can miss it. */
 const selectionMilliseconds = 5000;
 const maxClicks = 3;
+
+/**
+ * Opens a row's children and waits until they are there. A connection expands by itself once it is connected, and a click at that moment
+ * collapses it. Then it is repeated, as a person would.
+ */
+export async function expandRow(row: Locator): Promise<void> {
+  await row.waitFor();
+  const expanded = row.and(row.page().locator('[aria-expanded="true"]'));
+  if ((await expanded.count()) > 0) {
+    return;
+  }
+  for (let clicks = 1; (await expanded.count()) === 0; clicks++) {
+    await row.locator('.monaco-tl-twistie').click();
+    if (clicks === maxClicks) {
+      await expanded.waitFor();
+    } else {
+      await expanded.waitFor({ timeout: selectionMilliseconds }).catch(() => undefined);
+    }
+  }
+  await row.locator('.monaco-tl-twistie:not(.codicon-tree-item-loading)').waitFor();
+}
 
 /**
  * Opens the key of a row with a click. If the tree is drawn again at that moment, as when the details of its rows arrive, the click can reach
@@ -94,29 +110,29 @@ const menuMilliseconds = 15_000;
 const maxMenus = 3;
 
 /**
- * Chooses an entry of a row's context menu by its title, or by the title of its submenu and its own. VS Code closes the menu if the row
- * changes at that moment, as the count of a directory does after a save. Then it is opened again, as a person would.
+ * Chooses an entry of a row's context menu or of one of its submenus by its title. VS Code closes the menu if the row changes at that
+ * moment, as the count of a directory does after a save. Then it is opened again, as a person would.
  */
-export async function chooseFromContextMenu(
-  row: Locator,
-  ...titles: readonly [title: string, inSubmenu?: string]
-): Promise<void> {
+export async function chooseFromContextMenu(row: Locator, title: string): Promise<void> {
   const page = row.page();
+  const submenu = submenus.find(({ titles }) => titles.includes(title));
   for (let menus = 1; ; menus++) {
     await row.click({ button: 'right' });
     try {
-      const [title, inSubmenu] = titles;
-      if (inSubmenu !== undefined) {
-        // The pointer opens the submenu after a moment.
-        await menuEntry(page, title).hover({ timeout: menuMilliseconds });
+      if (submenu) {
+        // Other kinds of row have the entry in the menu itself. The pointer opens a submenu after a moment.
+        await menuEntry(page, title, submenu.label).hover({ timeout: menuMilliseconds });
       }
-      await chooseFromMenu(page, inSubmenu ?? title, menuMilliseconds);
+      await chooseFromMenu(page, title, menuMilliseconds);
       return;
     } catch (error) {
       const isOpen = (await page.locator('.monaco-menu').count()) > 0;
-      if (isOpen || menus === maxMenus) {
+      // The list reuses its elements: if it is redrawn during the click, the menu is that of a different row.
+      const isOfRow = (await row.and(page.locator('.focused')).count()) > 0;
+      if ((isOpen && isOfRow) || menus === maxMenus) {
         throw error;
       }
+      await closeMenus(page);
     }
   }
 }
@@ -130,20 +146,34 @@ export async function chooseFromMenu(page: Page, title: string, timeout?: number
   await page.locator('.monaco-menu').first().waitFor({ state: 'detached' });
 }
 
-function menuEntry(page: Page, title: string): Locator {
+/** Each Escape closes one menu: first the submenu. */
+async function closeMenus(page: Page): Promise<void> {
+  for (let presses = 0; presses < maxMenus && (await page.locator('.monaco-menu').count()) > 0; presses++) {
+    await page.keyboard.press('Escape');
+  }
+}
+
+/** The first entry that has one of the titles. */
+function menuEntry(page: Page, ...titles: readonly string[]): Locator {
+  const hasText = new RegExp(titles.map(title => exactly(title).source).join('|'));
   // Not `.action-item`, which also contains the submenu of an entry.
   return page
     .locator('.monaco-menu .action-menu-item')
-    .filter({ has: page.locator('.action-label', { hasText: exactly(title) }) })
+    .filter({ has: page.locator('.action-label', { hasText }) })
     .first();
 }
 
-/** The titles in a row's context menu, which is closed again. */
+/** The titles in a row's context menu and its submenus. It is closed again. */
 export async function contextMenuTitles(row: Locator): Promise<string[]> {
   await row.click({ button: 'right' });
   const labels = row.page().locator('.monaco-menu .action-label:not(.separator)');
   await labels.first().waitFor();
-  const titles = await labels.allTextContents();
-  await row.page().keyboard.press('Escape');
+  const titles = (await labels.allTextContents()).map(title => title.trim());
+  for (const { label, titles: possible } of submenus.filter(({ label }) => titles.includes(label))) {
+    await menuEntry(row.page(), label).hover();
+    await menuEntry(row.page(), ...possible).waitFor();
+    titles.push(...(await row.page().locator('.monaco-submenu .action-label:not(.separator)').allTextContents()));
+  }
+  await closeMenus(row.page());
   return titles.map(title => title.trim());
 }

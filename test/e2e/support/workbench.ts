@@ -1,17 +1,20 @@
+import assert from 'node:assert/strict';
 import { copyFile, mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import type { Page } from 'playwright-core';
-import { launchChromium } from '../../support/browser/chromium';
+import { launchChromium, openStillPage } from '../../support/browser/chromium';
 import { repositoryRoot } from '../../support/repositoryRoot';
 import { skip } from '../../support/skip';
 import { testResultsDirectory } from '../../support/testResults';
 import { UnavailableError } from '../../support/unavailableError';
 import { linkExtension } from '../../support/vscode/linkedExtension';
 import { machineSettingsFile, startVscodeServer } from '../../support/vscode/vscodeServer';
+import { findProblems } from './accessibility';
 import { installedPackage } from './installedPackage';
 import { notificationTexts } from './messages';
-import { panelPage, visibleWebview } from './panel';
+import { inSizes, stickingOut } from './pageSizes';
+import { activeFrame, panelPage, visibleWebview } from './panel';
 import { viewContainerTab } from './tree';
 
 /** Opening a window may install a server and a browser first. */
@@ -34,9 +37,17 @@ const themes = {
   dark: { name: 'Dark Modern', workbench: 'vs-dark', webview: 'vscode-dark' },
   light: { name: 'Light Modern', workbench: 'vs', webview: 'vscode-light' },
   highContrast: { name: 'Default High Contrast', workbench: 'hc-black', webview: 'vscode-high-contrast' },
+  highContrastLight: {
+    name: 'Default High Contrast Light',
+    workbench: 'hc-light',
+    webview: 'vscode-high-contrast-light',
+  },
 } as const;
 
 export type Theme = keyof typeof themes;
+
+/** The themes of docs/views.md. */
+const picturedThemes: readonly Theme[] = ['dark', 'light', 'highContrast'];
 
 export interface WorkbenchOptions {
   readonly settings?: Readonly<Record<string, unknown>>;
@@ -45,6 +56,8 @@ export interface WorkbenchOptions {
   /** A `.code-workspace` among these files, to open instead of the folder. */
   readonly workspace?: string;
   readonly theme?: Theme;
+  /** The display language, such as `de`. VS Code itself stays English, because it has no language pack. */
+  readonly language?: string;
   readonly size?: { readonly width: number; readonly height: number };
 }
 
@@ -54,12 +67,17 @@ export interface Workbench {
   readonly folder: string;
   /** Keeps a picture in test-results, if pictures are asked for (`npm test -- e2e --pictures`). */
   screenshot(name: string): Promise<void>;
-  /** Checks a view in each theme. Takes its pictures for docs/views.md, if pictures are asked for. */
+  /**
+   * Checks a view in each theme. If pictures are asked for, takes those for docs/views.md, and also examines a page that has a check in
+   * the fourth theme and in four sizes.
+   */
   pictures(name: string, check?: () => Promise<void>): Promise<void>;
   /**
    * Switches to each theme in turn, then back to the window's own. A journey runs once: this is for pictures and contrast.
    */
   inThemes(themes: readonly Theme[], show: (theme: Theme) => Promise<void>): Promise<void>;
+  /** What `pictures` has found in other sizes and the fourth theme. It fails a journey only at its end, so that all pictures are taken. */
+  readonly flaws: readonly string[];
   close(): Promise<void>;
 }
 
@@ -67,7 +85,7 @@ export interface Workbench {
 export async function openWorkbench(options: WorkbenchOptions = {}): Promise<Workbench> {
   const directory = await mkdtemp(join(tmpdir(), 'etcdscope-e2e-'));
   const undo: (() => Promise<unknown>)[] = [
-    () => rm(directory, { recursive: true, force: true, maxRetries: 5, retryDelay: 200 }),
+    () => rm(directory, { recursive: true, force: true, maxRetries: 10, retryDelay: 200 }),
   ];
   const close = async () => {
     for (let step = undo.pop(); step; step = undo.pop()) {
@@ -95,8 +113,13 @@ export async function openWorkbench(options: WorkbenchOptions = {}): Promise<Wor
     undo.push(() => server.stop());
     const browser = await launchChromium();
     undo.push(() => browser.close());
-    const page = await browser.newPage({ viewport: options.size ?? { width: 1280, height: 800 } });
+    const page = await openStillPage(browser, options.size ?? { width: 1280, height: 800 });
     page.setDefaultTimeout(waitTimeoutMilliseconds);
+    if (options.language) {
+      await page.addInitScript(
+        `Object.defineProperty(globalThis, '_VSCODE_NLS_LANGUAGE', { get: () => ${JSON.stringify(options.language)}, set() {} })`,
+      );
+    }
     await page.goto(
       server.windowUrl({ folder, ...(options.workspace && { workspace: join(folder, options.workspace) }) }),
     );
@@ -114,20 +137,38 @@ export async function openWorkbench(options: WorkbenchOptions = {}): Promise<Wor
       }
       await switchTheme(page, settingsFile, ownTheme);
     };
+    const flaws: string[] = [];
+    const note = (place: string, found: readonly string[]) =>
+      void flaws.push(...found.map(text => `${place}: ${text}`));
+    const examine = async (name: string) => {
+      await inThemes(['highContrastLight'], async theme => {
+        await screenshot(page, `${name} ${theme}`);
+        note(`${name}, ${theme}`, await findProblems(page));
+      });
+      await inSizes(page, async width => {
+        await screenshot(page, `${name} ${width}`);
+        note(`${name}, ${width} px`, [...(await stickingOut(await activeFrame(page))), ...(await findProblems(page))]);
+      });
+    };
     return {
       page,
+      flaws,
       folder,
       close,
       inThemes,
       screenshot: async name => void (isRenewingPictures && (await screenshot(page, name))),
-      pictures: (name, check) =>
-        inThemes(check || isRenewingPictures ? (Object.keys(themes) as Theme[]) : [], async theme => {
+      pictures: async (name, check) => {
+        await inThemes(check || isRenewingPictures ? picturedThemes : [], async theme => {
           if (isRenewingPictures) {
             const file = await screenshot(page, `${name} ${theme}`);
             await copyFile(file, join(repositoryRoot, 'docs', basename(file)));
           }
           await check?.();
-        }),
+        });
+        if (check && isRenewingPictures && (await page.locator(visibleWebview).count()) === 1) {
+          await examine(name);
+        }
+      },
     };
   } catch (error) {
     await close();
@@ -170,6 +211,8 @@ export function useWorkbench(options: WorkbenchOptions | (() => WorkbenchOptions
   });
   after(async () => {
     await workbench?.close();
+    const flaws = workbench?.flaws ?? [];
+    assert.ok(flaws.length === 0, flaws.join('\n'));
   });
   return () => {
     if (!workbench) {

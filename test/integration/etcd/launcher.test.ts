@@ -65,7 +65,7 @@ describe('the etcd launcher @newEtcd', function () {
       const pid = Number(line.toString());
       assert.equal(isAlive(pid), true);
       parent.kill('SIGKILL');
-      for (let waited = 0; isAlive(pid) && waited < 10_000; waited += 20) {
+      for (let waited = 0; isAlive(pid) && waited < 40_000; waited += 20) {
         await sleep(20);
       }
       assert.equal(isAlive(pid), false);

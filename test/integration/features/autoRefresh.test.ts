@@ -6,6 +6,7 @@ import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import type { KeyspaceReader } from '../../../src/core/keyspace/keyspaceReader';
 import { ReadableKeyspace } from '../../../src/core/keyspace/readableKeyspace';
 import { TreeFollower } from '../../../src/features/keyspace/autoRefresh/treeFollower';
+import { NamespaceLayout } from '../../../src/features/keyspace/byNamespace/namespaceLayout';
 import { KeyspaceModel } from '../../../src/features/keyspace/keyspaceModel';
 import type { ParentNode, TreeNode } from '../../../src/features/keyspace/treeNode';
 import { type RunningEtcd, startEtcd, withEtcd } from '../../support/etcd';
@@ -121,6 +122,20 @@ describe('auto-refresh @anyEtcd', function () {
     await shown.until(level, ['aa', 'b']);
     await shown.until(pods, ['default ▸ 2 (changed)', 'other ▸ 1']);
     await shown.until(shown.model.connectionNode('a'), ['/registry ▸ 4 (changed)']);
+  });
+
+  it('follows namespaces and their resources in the tree by namespace', async () => {
+    await put('/registry/namespaces/default');
+    shown.model.setLayout(NamespaceLayout);
+    const root = shown.model.connectionNode('a');
+    await shown.until(root, ['default', 'kube-system', 'clusterWide', 'others']);
+    const [first] = await shown.model.children(root);
+    assert.ok(first?.kind === 'group' && first.scope);
+    assert.deepEqual((await first.scope.children()).map(rowText), ['pods ▸ 2']);
+    await put('/registry/configmaps/default/new');
+    await put('/registry/namespaces/empty');
+    await shown.until(root, ['default', 'empty', 'kube-system', 'clusterWide', 'others']);
+    assert.deepEqual((await first.scope.children()).map(rowText), ['pods ▸ 2', 'configmaps ▸ 1']);
   });
 
   it('takes a directory away with its last key', async () => {

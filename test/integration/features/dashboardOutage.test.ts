@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { type ClusterView, clusterView } from '../../../src/capabilities/members/dashboardView';
+import type { ViewContext } from '../../../src/capabilities/members/viewContext';
 import { collectFacts, collectMembers, evaluateHealth } from '../../../src/core/health';
 import { thresholdsWith } from '../../../src/core/health/thresholds';
 import { ClusterWatch } from '../../../src/features/dashboard/clusterWatch';
-import { type ClusterView, clusterView } from '../../../src/features/dashboard/dashboardView';
-import type { ViewContext } from '../../../src/features/dashboard/viewContext';
 import { type EtcdMember, withEtcd } from '../../support/etcd';
 
 const interval = 200;

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import type { ObjectForm } from '../../../src/capabilities/values/documentFormat';
+import { loadCodec } from '../../../src/capabilities/values/encodeDocument';
 import { bytesFromText, concatBytes } from '../../../src/core/base/bytes';
 import { EtcdscopeError, hasCode } from '../../../src/core/base/errors';
 import type { KeyValue } from '../../../src/core/base/keyValue';
@@ -13,8 +15,6 @@ import {
 } from '../../../src/features/documents/saving/documentSaver';
 import { digestOfContent, digestOfText, stateOf } from '../../../src/features/documents/saving/edition';
 import type { KeyTarget } from '../../../src/host/keys/keyTarget';
-import type { ObjectForm } from '../../../src/host/values/documentFormat';
-import { loadCodec } from '../../../src/host/values/encodeDocument';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { storedKeys } from '../../support/kubernetesA';
 

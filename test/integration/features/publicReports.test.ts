@@ -7,7 +7,13 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { healthReport } from '../../../src/capabilities/health/healthReportView';
+import { revisionRows } from '../../../src/capabilities/history/revisionRow';
 import { leftoverView } from '../../../src/capabilities/leftovers/leftoverView';
+import { quorumView } from '../../../src/capabilities/members/quorumView';
+import { freeSpaceView } from '../../../src/capabilities/operations/freeSpaceView';
+import { differentDataWarnings } from '../../../src/capabilities/operations/stepTexts';
+import { restorePlanView } from '../../../src/capabilities/restorePlan/restorePlanView';
+import { savedText } from '../../../src/capabilities/saveSnapshot/savedSnapshotText';
 import { statusReport } from '../../../src/capabilities/snapshotStatus/statusReport';
 import { spaceView } from '../../../src/capabilities/space/spaceView';
 import { bytesFromText } from '../../../src/core/base/bytes';
@@ -36,12 +42,6 @@ import {
 } from '../../../src/core/operations';
 import { describeSnapshot, openSnapshot } from '../../../src/core/snapshot';
 import { GapMemory } from '../../../src/features/dashboard/clusterMemory';
-import { quorumView } from '../../../src/features/dashboard/quorumView';
-import { revisionRows } from '../../../src/features/history/revisionRow';
-import { freeSpaceView } from '../../../src/features/operations/freeSpaceView';
-import { differentDataWarnings } from '../../../src/features/operations/stepTexts';
-import { restorePlanView } from '../../../src/features/snapshot/restorePlanView';
-import { savedText } from '../../../src/features/snapshot/savedSnapshotText';
 import { problemText } from '../../../src/report/errors/problemText';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
 import { startEtcd, withEtcd } from '../../support/etcd';
@@ -161,12 +161,34 @@ describe('a situation from a public report @anyEtcd', function () {
   it('rancher/rke2#1140: the second of two servers is gone, and with it the quorum', () =>
     withEtcd({}, async ({ etcd, open }) => {
       const store = await open();
+      await put(store, '/kept', '');
       await addMember(etcd.etcdctl);
       const { text, verdict } = await healthOf(store, etcd.endpoints);
       assert.match(verdict.sentence, /^Quorum is lost: 1 of 2 voting members reachable/);
       assert.match(text, /Until then, it cannot be removed\. If it cannot be started, save a snapshot/);
       assert.match(text, /These members answer, and only wait for a quorum\./);
       assert.doesNotMatch(text, /member remove/, 'etcd would refuse it');
+      assert.match(text, /start it once with `--force-new-cluster`/);
+
+      const [member = assert.fail()] = etcd.members;
+      await member.terminate();
+      const urls = [`--listen-client-urls=${member.endpoint}`, `--advertise-client-urls=${member.endpoint}`];
+      const args = [
+        `--data-dir=${member.dataDirectory}`,
+        '--name=member1',
+        ...urls,
+        '--listen-peer-urls=http://127.0.0.1:0',
+      ];
+      const server = await startGuarded(etcd.binaries.etcd, [...args, '--force-new-cluster']);
+      try {
+        const alone = await openSoon(member.endpoint);
+        const { count } = await alone.range({ key: bytesFromText('/kept') });
+        const { quorum } = await collectMembers(alone);
+        alone.close();
+        assert.deepEqual([count, quorum?.voters], [1, 1]);
+      } finally {
+        await server.kill();
+      }
     }));
 
   it('etcd-io/etcd#20753: the quota was raised, and etcd still refuses writes', async () => {
@@ -357,7 +379,7 @@ describe('a situation from a public report @anyEtcd', function () {
       const saved = await saveSnapshot(store, join(folder, 'a.db'));
       assert.equal(saved.status.keys, 20);
       const differingSource = snapshotSources(facts)[0].name;
-      const { text, isWarning } = savedText({ saved, isQuorumLost: false, differingSource });
+      const { detail: text, isWarning } = savedText({ saved, isQuorumLost: false, differingSource });
       assert.match(text, /The members hold different data, and the file has the data of member[12]\./);
       assert.ok(isWarning);
 

@@ -5,12 +5,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { healthReport } from '../../../src/capabilities/health/healthReportView';
+import { freeSpaceView } from '../../../src/capabilities/operations/freeSpaceView';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { type EtcdscopeError, hasCode } from '../../../src/core/base/errors';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { collectFacts, evaluateHealth, type HealthFacts } from '../../../src/core/health';
 import { planFreeSpace } from '../../../src/core/operations';
-import { freeSpaceView } from '../../../src/features/operations/freeSpaceView';
 import { problemText } from '../../../src/report/errors/problemText';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
 import { fillQuota, findEtcd, freePorts, withEtcd } from '../../support/etcd';
@@ -86,7 +86,10 @@ describe('a public report about a quota, a user or a certificate @anyEtcd', func
       const raised = await factsOnce(store, isAlarmed);
       assert.doesNotMatch(healthText(raised), /different quotas/);
       assert.match(freeSpaceVerdict(raised).sentence, /^The NOSPACE alarm is still active, although all databases/);
-      assert.match(freeSpaceVerdict(raised).detail ?? '', /Disarm Alarm is enough/);
+      assert.match(freeSpaceVerdict(raised).detail ?? '', /Nothing has to be freed/);
+      const kinds = (options = {}) => new Set(planFreeSpace(raised, options).steps.map(({ kind }) => kind));
+      assert.deepEqual([...kinds()], ['disarmAlarm', 'proveWrites']);
+      assert.ok(kinds({ compactRevision: 0n }).has('defragment'), 'with a choice of history');
     } finally {
       store?.close();
       await Promise.all(servers.map(server => server.kill()));

@@ -4,12 +4,12 @@ import { chmod, mkdtemp, readdir, rm, symlink, writeFile } from 'node:fs/promise
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { revisionBump } from '../../../src/capabilities/restorePlan/restorePlanView';
+import { type RestoreStep, restoreSteps } from '../../../src/capabilities/restorePlan/restoreSteps';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { openEtcd } from '../../../src/core/etcd';
 import { collectMembers } from '../../../src/core/health';
 import { describeSnapshot } from '../../../src/core/snapshot';
-import { revisionBump } from '../../../src/features/snapshot/restorePlanView';
-import { type RestoreStep, restoreSteps } from '../../../src/features/snapshot/restoreSteps';
 import { type EtcdMember, type RunningEtcd, rejectsWith, startEtcd } from '../../support/etcd';
 
 const run = promisify(execFile);

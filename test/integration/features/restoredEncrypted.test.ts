@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
+import type { AtRestValues } from '../../../src/capabilities/atRest/atRestValues';
+import { valueCodec } from '../../../src/capabilities/atRest/connectionCodec';
+import { Comparison } from '../../../src/capabilities/compare/comparison';
 import { emptyBytes } from '../../../src/core/base/bytes';
 import { carryOutRestoration, planRestoration, type ValueCodec } from '../../../src/core/changes';
 import { plainCodec } from '../../../src/core/changes/restoration/valueCodec';
 import { openEtcd } from '../../../src/core/etcd';
-import { Comparison } from '../../../src/features/compare/comparison';
-import type { AtRestValues } from '../../../src/host/atRest/atRestValues';
-import { valueCodec } from '../../../src/host/atRest/connectionCodec';
 import { startEtcd } from '../../support/etcd';
 import { ownedObjects } from '../../support/ownedObjects';
 import { sealedValues } from '../../support/sealedValues';

@@ -9,9 +9,10 @@ import { type ErrorCode, hasCode, isEtcdscopeError } from '../../../src/core/bas
 import { prefixRange } from '../../../src/core/base/keyValue';
 import { openEtcd } from '../../../src/core/etcd';
 import { ConnectionManager } from '../../../src/host/connections/connectionManager';
-import { ConnectionSecrets, type SecretKind } from '../../../src/host/connections/connectionSecrets';
-import { createOpenConnection, type SecretRequest } from '../../../src/host/connections/openConnection';
+import { ConnectionSecrets } from '../../../src/host/connections/connectionSecrets';
 import type { ConnectionConfiguration } from '../../../src/report/connectionConfiguration';
+import { createOpenConnection, type SecretRequest } from '../../../src/sources/openConnection';
+import type { SecretKind } from '../../../src/sources/openedConnection';
 import { freePorts, type RunningEtcd, startEtcd } from '../../support/etcd';
 import { memoryStorage } from '../../support/memoryStorage';
 

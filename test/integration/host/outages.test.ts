@@ -4,8 +4,8 @@ import type { EtcdscopeError } from '../../../src/core/base/errors';
 import { openEtcd } from '../../../src/core/etcd';
 import type { Connection } from '../../../src/host/connections/connection';
 import { ConnectionManager } from '../../../src/host/connections/connectionManager';
-import { createOpenConnection } from '../../../src/host/connections/openConnection';
 import type { ConnectionConfiguration } from '../../../src/report/connectionConfiguration';
+import { createOpenConnection } from '../../../src/sources/openConnection';
 import { type RunningEtcd, withEtcd } from '../../support/etcd';
 
 const id = 'a';

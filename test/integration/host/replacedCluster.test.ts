@@ -8,7 +8,7 @@ import { KeyspaceModel } from '../../../src/features/keyspace/keyspaceModel';
 import { WatchModel } from '../../../src/features/watch/watchModel';
 import { WatchRun } from '../../../src/features/watch/watchRun';
 import { ConnectionManager } from '../../../src/host/connections/connectionManager';
-import { createOpenConnection } from '../../../src/host/connections/openConnection';
+import { createOpenConnection } from '../../../src/sources/openConnection';
 import { type RestorableEtcd, rejectsWith, startRestorableEtcd } from '../../support/etcd';
 import { rowText } from '../../unit/features/keyspace/treeText';
 

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
+import { revisionAgo, timeOfRevision, timesSince } from '../../../src/capabilities/history/revisionTimes';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { ReadableKeyspace } from '../../../src/core/keyspace/readableKeyspace';
-import type { OpenedConnection } from '../../../src/host/connections/connectionSession';
 import { keepClock } from '../../../src/host/connections/keptClock';
-import { revisionAgo, timeOfRevision, timesSince } from '../../../src/host/keys/revisionTimes';
+import type { OpenedConnection } from '../../../src/sources/openedConnection';
 import { type RestorableEtcd, startRestorableEtcd } from '../../support/etcd';
 import { memoryStorage } from '../../support/memoryStorage';
 

@@ -85,6 +85,17 @@ describe('listing a real keyspace @anyEtcd', function () {
     }
   });
 
+  it('shows the same in concurrent calls if many keys are expected', async () => {
+    await putAll(awkwardKeys);
+    const plain = new MemoryReader(awkwardKeys);
+    for (const from of [undefined, bytesFromText('a'), Uint8Array.of(0xc2), Uint8Array.of(0xff)]) {
+      assert.deepEqual(
+        await listAll(store, nothing, { from, expectedKeys: 1_000_000 }),
+        await listAll(plain, nothing, { from }),
+      );
+    }
+  });
+
   it('shows what etcdctl put', async () => {
     for (const key of ['/one/a', '/one/b', 'two']) {
       await etcd.etcdctl(['put', key, 'value']);

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
+import { freeSpaceView } from '../../../src/capabilities/operations/freeSpaceView';
+import { defragmentCapability } from '../../../src/capabilities/operations/stepCapabilities';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { collectFacts } from '../../../src/core/health';
 import { checkPlan, planFreeSpace, planOf, runPlan } from '../../../src/core/operations';
-import { freeSpaceView } from '../../../src/features/operations/freeSpaceView';
 import { fillQuota, rejectsWith, type StartEtcdOptions, startEtcd } from '../../support/etcd';
 import { keepWriting } from '../../support/etcd/keepWriting';
 
@@ -108,6 +109,10 @@ describe('freeing space', function () {
         plan.members.filter(({ isAbsent }) => isAbsent).map(({ id }) => id),
         [dead?.id],
       );
+      const source = { configuration: { id: 'test', name: 'test', endpoints: etcd.endpoints }, store, reader: store };
+      const whileFull = await defragmentCapability.run(source, {}, {});
+      assert.equal(whileFull.question, "Defragment the reachable members of 'test'?");
+      assert.match(JSON.stringify(whileFull.consequences), /permitted only because etcd is out of space/);
       const report = await runPlan(store, plan);
       assert.deepEqual([report.outcome, report.reason], ['done', undefined]);
       await store.put(bytesFromText('/accepted'), value);

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { dirname, join } from 'node:path';
+import { startCommand } from '../../../src/capabilities/operations/startCommand';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { collectMembers } from '../../../src/core/health';
 import {
@@ -9,7 +10,6 @@ import {
   type RunPlanOptions,
   runPlan,
 } from '../../../src/core/operations';
-import { startCommand } from '../../../src/features/operations/startCommand';
 import { fillQuota, type RunningEtcd, type StartEtcdOptions, startEtcd } from '../../support/etcd';
 import { freePorts } from '../../support/etcd/freePorts';
 import type { GuardedProcess } from '../../support/etcd/guardedProcess';

@@ -92,6 +92,14 @@ describe('saving a snapshot @newEtcd', () => {
     }
   });
 
+  it('checks the file in one thread', async () => {
+    let threads = 0;
+    const count = () => threads++;
+    process.on('worker', count);
+    await saveSnapshot(store, join(folder, 'backup.db')).finally(() => process.off('worker', count));
+    assert.equal(threads, 1);
+  });
+
   it('is compressed if the name ends in .gz', async () => {
     const path = join(folder, 'backup.db.gz');
     const saved = await saveSnapshot(store, path);

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
+import { recentRevision } from '../../../src/capabilities/history/recentRevision';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { prefixRange } from '../../../src/core/base/keyValue';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
@@ -12,7 +13,6 @@ import { decodeValue, describeChange, describeDecryptedChange } from '../../../s
 import { EntryRows } from '../../../src/features/watch/entryRows';
 import { WatchModel } from '../../../src/features/watch/watchModel';
 import { WatchRun, type WatchStart } from '../../../src/features/watch/watchRun';
-import { recentRevision } from '../../../src/host/keys/recentRevision';
 import { startDemoEtcd } from '../../support/demo/demoEtcd';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { watchersOf } from '../../support/etcd/watchers';

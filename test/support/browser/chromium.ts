@@ -1,11 +1,19 @@
 import { access } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
-import { type Browser, chromium } from 'playwright-core';
+import { type Browser, chromium, type Page, type ViewportSize } from 'playwright-core';
 import { exclusively } from '../cache';
 import { run } from '../processes';
 import { UnavailableError } from '../unavailableError';
 
-const names = ['chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable', 'microsoft-edge'];
+/** The first has no user interface to start and to draw. */
+const names = [
+  'chromium-headless-shell',
+  'chromium',
+  'chromium-browser',
+  'google-chrome',
+  'google-chrome-stable',
+  'microsoft-edge',
+];
 
 const applications = [
   '/Applications/Google Chrome.app/Contents/MacOS/Google Chrome',
@@ -21,11 +29,27 @@ const flags = [
   '--disable-background-networking',
   '--disable-component-update',
   '--disable-sync',
+  // A page lives for seconds: optimizing its code and collecting its garbage early take more processor time than they save.
+  '--js-flags=--no-turbofan --min-semi-space-size=64 --max-semi-space-size=128 --initial-old-space-size=1024',
 ];
 
 /** A Chromium without a window. Throws UnavailableError, with the reason, where none can be had. */
 export async function launchChromium(): Promise<Browser> {
   return await chromium.launch({ executablePath: await findChromium(), args: flags });
+}
+
+/** VS Code's progress bars and spinners, which move whatever its settings say. */
+const spinners = '.progress-bit, .codicon-loading, .codicon-modifier-spin, .codicon-tree-item-loading';
+
+/** Opens a page in which they do not move. Without a graphics card, drawing them takes processor time from what a test waits for. */
+export async function openStillPage(browser: Browser, viewport?: ViewportSize): Promise<Page> {
+  const page = await browser.newPage(viewport && { viewport });
+  await page.addInitScript(`if (window === top) {
+    const sheet = new CSSStyleSheet();
+    sheet.replaceSync(':is(${spinners}), :is(${spinners})::before { animation: none !important }');
+    document.adoptedStyleSheets.push(sheet);
+  }`);
+  return page;
 }
 
 /** `CHROMIUM_BIN`, else one that is installed, else Debian's, which root can install. */
@@ -93,7 +117,6 @@ async function exists(file: string): Promise<boolean> {
 async function installFromDebian(): Promise<void> {
   const environment = { ...process.env, DEBIAN_FRONTEND: 'noninteractive' };
   await run('apt-get', ['update', '-qq'], { environment });
-  await run('apt-get', ['install', '-y', '-qq', '--no-install-recommends', 'chromium', 'fonts-dejavu-core'], {
-    environment,
-  });
+  const packages = ['chromium-headless-shell', 'fonts-dejavu-core'];
+  await run('apt-get', ['install', '-y', '-qq', '--no-install-recommends', ...packages], { environment });
 }

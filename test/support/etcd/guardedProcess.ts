@@ -19,8 +19,12 @@ const maxOutput = 64 * 1024;
 const timeToTerminate = 5000;
 
 /** @throws {Error} when the command cannot be started. */
-export async function startGuarded(command: string, args: readonly string[]): Promise<GuardedProcess> {
-  const child = spawn(command, args, { stdio: ['ignore', 'pipe', 'pipe'] });
+export async function startGuarded(
+  command: string,
+  args: readonly string[],
+  environment: NodeJS.ProcessEnv = {},
+): Promise<GuardedProcess> {
+  const child = spawn(command, args, { env: { ...process.env, ...environment }, stdio: ['ignore', 'pipe', 'pipe'] });
   let output = '';
   for (const stream of [child.stdout, child.stderr]) {
     stream.setEncoding('utf8');

@@ -22,6 +22,8 @@ export interface EtcdMember {
 
 const timeToAnswer = 30_000;
 const timeToStop = 5000;
+/** The heap of a member in a test is so small that Go would collect its garbage all the time (https://go.dev/doc/gc-guide). */
+const environment = { GOGC: '400' };
 
 export interface MemberLayout {
   readonly clientPort: number;
@@ -56,7 +58,7 @@ export class Member implements EtcdMember {
     if (this.process && !this.process.hasExited()) {
       throw new Error(`${this.endpoint} runs already`);
     }
-    const server = await startGuarded(this.command, this.args);
+    const server = await startGuarded(this.command, this.args, environment);
     this.process = server;
     const deadline = Date.now() + timeToAnswer;
     while (!(await (asVoter ? isHealthy : answers)(this.metricsUrl))) {

@@ -19,7 +19,7 @@ async function main([version = '', option]: readonly string[]): Promise<void> {
   }
   const binaries = await findEtcd(series);
   console.log(`etcd ${binaries.version}: ${binaries.etcd}`);
-  writeSuiteReport({ passed: 1, failed: 0, failures: [], skipped: [] });
+  writeSuiteReport({ passed: 1, failed: 0, failures: [], skipped: [], version: binaries.version });
 }
 
 main(process.argv.slice(2)).catch(error => {

@@ -114,6 +114,7 @@ async function startCluster(binaries: EtcdBinaries, options: StartEtcdOptions): 
     const launch = { binaries, folder, options };
     members.push(...layouts.map(layout => memberOf(launch, layout, layouts, 'new')));
     await Promise.all(members.map(member => member.start()));
+    await Promise.all(layouts.map(untilVersionIsDecided));
     const etcdctl = controlTool(binaries, folder, options, members);
     if (options.auth) {
       await enableAuthentication(args => etcdctl(args, false), options.auth);
@@ -224,6 +225,17 @@ function memberOf(
   };
   const args = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
   return new Member(binaries.etcd, [...args, ...(options.arguments ?? [])], client, layout);
+}
+
+/** A cluster is healthy before its leader has decided on its version. Until then, a member that joins ends with "incompatible". */
+async function untilVersionIsDecided({ peerPort }: Layout): Promise<void> {
+  for (const deadline = Date.now() + timeToChange; ; await sleep(20)) {
+    const response = await fetch(`http://127.0.0.1:${peerPort}/version`);
+    if (!(await response.text()).includes('not_decided')) {
+      return;
+    }
+    assert.ok(Date.now() < deadline, 'etcd decides on no cluster version');
+  }
 }
 
 /** etcd changes no membership before its members have been connected for five seconds. */

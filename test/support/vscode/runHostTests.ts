@@ -1,14 +1,14 @@
 /**
  * Runs the host suites inside a real extension host:
  *
- *   node dist/tests/test/support/vscode/runHostTests.js [--packaged]
+ *   node dist/tests/test/support/vscode/runHostTests.js [--packaged] [compiled test file…]
  *
  * With `--packaged` the extension is the .vsix as users install it. `ETCDSCOPE_HOST=desktop` takes the desktop VS Code
  * instead of the server and Chromium.
  */
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { repositoryRoot } from '../repositoryRoot';
 import { writeSuiteReport } from '../suiteReport';
 import { UnavailableError, unavailableExitCode } from '../unavailableError';
@@ -35,12 +35,19 @@ async function main(): Promise<void> {
       // A test module only runs beside an extension under development; for the packaged one that is an empty extension.
       extensionDevelopmentPath: packaged ? await makeTestsCarrier(directory) : repositoryRoot,
       extensionTestsPath: join(__dirname, '../../host/index'),
-      environment: { ...process.env, ETCDSCOPE_HOST_EXTENSION: packaged ? 'packaged' : 'development' },
+      environment: {
+        ...process.env,
+        ETCDSCOPE_HOST_EXTENSION: packaged ? 'packaged' : 'development',
+        ETCDSCOPE_HOST_FILES: process.argv
+          .filter(name => name.endsWith('.test.js'))
+          .map(name => basename(name))
+          .join(),
+      },
     };
     const runner = process.env.ETCDSCOPE_HOST === 'desktop' ? runInDesktop : runInServer;
     process.exitCode = await runner(hostRun);
   } finally {
-    await rm(directory, { recursive: true, force: true, maxRetries: 5 });
+    await rm(directory, { recursive: true, force: true, maxRetries: 10, retryDelay: 200 });
   }
 }
 

@@ -1,7 +1,7 @@
 import { createWriteStream, mkdirSync, type WriteStream } from 'node:fs';
 import { join } from 'node:path';
 import { format } from 'node:util';
-import { launchChromium } from '../browser/chromium';
+import { launchChromium, openStillPage } from '../browser/chromium';
 import { outputMark } from '../outputMark';
 import { testResultsDirectory } from '../testResults';
 import type { HostRun } from './hostRun';
@@ -29,7 +29,7 @@ export async function runInServer(run: HostRun): Promise<number> {
       automation: true,
     });
     try {
-      const page = await browser.newPage();
+      const page = await openStillPage(browser);
       const ended = new Promise<number>((resolve, reject) => {
         const timer = setTimeout(
           () => reject(new Error('The host tests did not end in time.')),

@@ -1,5 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { mkdir, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { endWithThisProcess, stopProcess } from '../processes';
@@ -7,8 +7,17 @@ import { calmSettings } from './calmSettings';
 import { installVscodeServer } from './vscodeInstallation';
 
 const startTimeoutMilliseconds = 60_000;
-/** Without a graphics card, every frame of an animation takes processor time. */
-const stillSettings = { 'workbench.reduceMotion': 'on', 'editor.cursorBlinking': 'solid' };
+/**
+ * Without a graphics card, every frame of an animation takes processor time. The lens of blame moves a text some time after it opens,
+ * when a journey can be about to click it: only the tests of blame turn that on.
+ */
+const stillSettings = { 'workbench.reduceMotion': 'on', 'editor.cursorBlinking': 'solid', 'etcdscope.blame': false };
+/**
+ * Built-in extensions for programmers, which never meet a key or a panel. Each window would read their manifests, half a megabyte, send them
+ * between its processes several times, and activate some of them.
+ */
+const unusedExtensions =
+  /^(ms-vscode\..*|debug-.*|git|github|(css|php|typescript)-language-features|emmet|extension-editing|grunt|gulp|jake|merge-conflict|microsoft-authentication|npm|terminal-suggest|tunnel-forwarding)$/;
 /** As many lines of the server's log as an error message shows. */
 const keptLines = 50;
 
@@ -64,7 +73,7 @@ export async function startVscodeServer(options: VscodeServerOptions): Promise<V
       `--server-data-dir=${options.serverDataDirectory}`,
       `--extensions-dir=${options.extensionsDirectory}`,
       ...(options.folder ? [`--default-folder=${options.folder}`] : []),
-      ...(options.automation ? ['--enable-smoke-test-driver'] : []),
+      ...(options.automation ? await automationArguments(directory, options) : []),
     ],
     // Without a gallery the server asks nothing outside this machine.
     { env: { ...(options.environment ?? process.env), EXTENSIONS_GALLERY: '{}' }, stdio: ['ignore', 'pipe', 'pipe'] },
@@ -84,6 +93,19 @@ export async function startVscodeServer(options: VscodeServerOptions): Promise<V
     await stopProcess(child);
     throw error;
   }
+}
+
+async function automationArguments(installation: string, options: VscodeServerOptions): Promise<string[]> {
+  const all = join(installation, 'extensions');
+  const used = join(options.serverDataDirectory, 'builtin');
+  await mkdir(used);
+  for (const entry of await readdir(all, { withFileTypes: true })) {
+    if (entry.isDirectory() && !unusedExtensions.test(entry.name)) {
+      await symlink(join(all, entry.name), join(used, entry.name), 'junction');
+    }
+  }
+  // On loopback, compression only takes processor time.
+  return ['--enable-smoke-test-driver', '--disable-websocket-compression', `--builtin-extensions-dir=${used}`];
 }
 
 /** Waits for the line in which the server names its port, and keeps reading so that the pipe never fills. */

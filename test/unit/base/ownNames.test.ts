@@ -41,10 +41,11 @@ describe('folders that name their process', () => {
 
   it('take only the process with them that works in them', async () => {
     const folder = await makeOwnFolder(parent);
-    const wait = 'setInterval(() => undefined, 1000)';
+    const wait = 'console.log(); setInterval(() => undefined, 1000)';
     const [stranger, worker] = [parent, folder].map(argument => spawn(process.execPath, ['-e', wait, argument]));
     try {
-      await Promise.all([stranger, worker].map(child => child && once(child, 'spawn')));
+      // Node reports `spawn` while Linux is still loading the program, which has no command line until then.
+      await Promise.all([stranger, worker].map(child => child && once(child.stdout, 'data')));
       await noteProcess(folder, stranger?.pid);
       await removeOwnFolder(folder);
       assert.deepEqual(await readdir(parent), []);

@@ -3,14 +3,14 @@ import { execFileSync } from 'node:child_process';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { homedir, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { readConfiguration } from '../../../src/capabilities/atRest/readConfiguration';
 import { hasCode } from '../../../src/core/base/errors';
 import { fullPath, openRegularFile, readRegularFile, statRegularFile } from '../../../src/core/base/regularFile';
 import { openSnapshot } from '../../../src/core/snapshot';
 import { readFormat } from '../../../src/core/snapshot/archive/unpacking';
 import { findConfigurations } from '../../../src/host/atRest/foundConfigurations';
-import { readConfiguration } from '../../../src/host/atRest/readConfiguration';
-import { readTlsFiles } from '../../../src/host/connections/openConnection';
-import { unpackSnapshot } from '../../../src/host/connections/snapshot/unpackSnapshot';
+import { unpackSnapshot } from '../../../src/sources/files/unpackSnapshot';
+import { readTlsFiles } from '../../../src/sources/openConnection';
 import { skip } from '../../support/skip';
 
 describe('regular files', () => {

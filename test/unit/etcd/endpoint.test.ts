@@ -65,7 +65,7 @@ describe('endpoints', () => {
     ]) {
       refused([text], 'malformed');
     }
-    for (const text of ['unix:///tmp/etcd', 'ftp://a:1', 'grpc://a:1']) {
+    for (const text of ['unix://tmp/etcd', 'ftp://a:1', 'grpc://a:1']) {
       refused([text], text.startsWith('unix') ? 'malformed' : 'scheme');
     }
     refused(['http://a:0'], 'port');

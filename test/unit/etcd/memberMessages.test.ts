@@ -74,6 +74,7 @@ describe('advertisedAddress', () => {
   const urlOf = (address: Endpoint | string) => (typeof address === 'string' ? address : address.url);
 
   it('dials what can be dialed', () => {
+    assert.equal(advertisedAddress('unix:///run/docker.sock', away), 'malformedAddress');
     assert.equal(urlOf(advertisedAddress('http://10.0.0.2:2379', away)), 'http://10.0.0.2:2379');
     assert.equal(urlOf(advertisedAddress('https://etcd-1.etcd:2379', away)), 'https://etcd-1.etcd:2379');
     assert.equal(urlOf(advertisedAddress('http://[fd00::2]:2379', away)), 'http://[fd00::2]:2379');

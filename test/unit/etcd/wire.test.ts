@@ -2,13 +2,14 @@ import assert from 'node:assert/strict';
 import { bytesFromText, concatBytes } from '../../../src/core/base/bytes';
 import { authenticateMethod, memberListMethod, statusMethod } from '../../../src/core/etcd/clusterMessages';
 import {
-  decodeKeyValue,
   deleteRangeMethod,
   rangeMethod,
+  readKeyValue,
   readTransactionMethod,
   sharingRangeMethod,
   transactionMethod,
 } from '../../../src/core/etcd/keyValueMessages';
+import { BinaryReader, BinaryWriter } from '../../../src/core/etcd/wire';
 
 const bytes = bytesFromText;
 const hex = (...parts: string[]) => new Uint8Array(Buffer.from(parts.join('').replaceAll(' ', ''), 'hex'));
@@ -95,7 +96,7 @@ describe('messages of etcd', () => {
     const keyValue = hex('0a016b', '1002', '18ffffffffffffffff7f', '2003', '2a0176', '30feffffffffffffff7f');
 
     it('reads a key and its value with numbers of 64 bits', () => {
-      assert.deepEqual(decodeKeyValue(keyValue), {
+      assert.deepEqual(readKeyValue(new BinaryReader(new BinaryWriter().bytes(keyValue).finish())), {
         key: bytes('k'),
         value: bytes('v'),
         createRevision: 2n,

@@ -7,6 +7,7 @@ import type { ReadableKeyspace, WritableKeys } from '../../../src/core/keyspace/
 import type { Connection } from '../../../src/host/connections/connection';
 import { errorSubject } from '../../../src/report/errors/errorSubject';
 import { errorTexts } from '../../../src/report/errors/errorTexts';
+import { plainSentence } from '../../../src/report/errors/plainSentence';
 
 const endpoint = 'https://10.0.0.1:2379';
 const production: Connection = {
@@ -64,6 +65,7 @@ const factsByCode: Partial<Record<ErrorCode, ErrorFacts>> = {
   'file.unreadable': { path: '/pki/ca.crt', reason: 'ENOENT' },
   'file.notAnExport': { line: 7 },
   'edit.invalid': { key: '/registry/pods/a', line: 7 },
+  'input.badTime': { time: '02:40', oldest: '2026-12-24 03:00:00 UTC' },
   'search.badPattern': { reason: 'Unterminated group' },
   'snapshot.unreadable': { path: '/backup/etcd.db', reason: 'ENOENT' },
   'snapshot.notDatabase': { path: '/backup/etcd.db', reason: 'magic' },
@@ -82,6 +84,9 @@ const withoutCluster: readonly ErrorCode[] = [
   'key.invalid',
   'edit.invalid',
   'file.notAnExport',
+  'operation.badInput',
+  'encryption.locked',
+  ...codes.filter(code => code.startsWith('input.')),
   'cancelled',
   ...codes.filter(code => /^(snapshot|log|encryption|search)\./.test(code)),
 ];
@@ -107,6 +112,13 @@ describe('error sentences', () => {
         const text = typeof value === 'bigint' ? value.toLocaleString('en') : String(value);
         assert.ok(name === 'reason' || sentence.includes(text), `${code} lacks ${name}: ${sentence}`);
       }
+    }
+  });
+
+  it('give no advice about a window in a terminal', () => {
+    for (const code of codes) {
+      const error = new EtcdscopeError(code, { connectionId: 'prod', ...factsByCode[code] });
+      assert.doesNotMatch(plainSentence(error, connections), /Refresh|the log for|[Ee]dit the connection|…"/, code);
     }
   });
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { hasCode } from '../../../src/core/base/errors';
 import { keyText } from '../../../src/core/keyspace/keyText';
-import { keyFromInput } from '../../../src/host/keys/keyInput';
+import { keyFromInput } from '../../../src/report/keyInput';
 import { seededRandom } from '../../support/seededRandom';
 
 describe('keyFromInput', () => {

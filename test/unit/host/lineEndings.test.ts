@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { keepLineEndings } from '../../../src/host/values/lineEndings';
-import { positionOfByte } from '../../../src/host/values/textPosition';
+import { keepLineEndings } from '../../../src/capabilities/values/lineEndings';
+import { positionOfByte } from '../../../src/capabilities/values/textPosition';
 import { type SeededRandom, seededRandom } from '../../support/seededRandom';
 
 describe('keepLineEndings', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
+import { detailsOfValue } from '../../../src/capabilities/keys/objectDetails';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import * as kubernetes from '../../../src/core/kubernetes';
-import { detailsOfValue } from '../../../src/host/keys/objectDetails';
 import { storedKeys } from '../../support/kubernetesA';
 
 const stored = new Map(storedKeys().map(({ key, value }) => [Buffer.from(key).toString(), value]));

@@ -15,6 +15,7 @@ import { MemoryReader } from '../../support/memoryReader';
 import { type SeededRandom, seededRandom } from '../../support/seededRandom';
 
 const nothing = new Uint8Array(0);
+const manyKeys = 1_000_000;
 
 describe('listLevel', function () {
   this.timeout(120_000);
@@ -63,7 +64,7 @@ describe('listLevel', function () {
       ]);
       for (const prefix of [nothing, ...Array.from({ length: 3 }, () => randomPrefix(random, keys, delimiter))]) {
         const limit = random.pick([1, 2, 3, 7, 50, 500, 10_000]);
-        const { children } = await listAll(reader, prefix, { delimiter, limit });
+        const { children } = await listAll(reader, prefix, { delimiter, limit, expectedKeys: (seed % 2) * manyKeys });
         assertSameChildren(
           children,
           groupPlainly(keys, prefix, delimiter),
@@ -112,6 +113,64 @@ describe('listLevel', function () {
       assert.ok(keysReturned <= 10 * resourceNames.length, `${keysReturned} keys returned`);
       assert.ok(keysWalked <= 5 * keys.length, `${keysWalked} keys walked of ${keys.length}`);
     }
+  });
+
+  it('separates names that begin alike in one more walk over their keys', async () => {
+    const names = ['worker-a', 'worker-h', 'worker-p', 'worker-z', 'workerA', 'workerZ', 'workers1', 'workers5'];
+    const keys = names.flatMap(name => Array.from({ length: 5_000 }, (_, index) => `/${name}/${index}`));
+    const reader = new MemoryReader(keys);
+    const { children } = await listLevel(reader, bytesFromText('/'));
+    assert.deepEqual(
+      children.map(brief),
+      names.map(name => `directory "${name}" 5000`),
+    );
+    // All names; those after the first; those after workerA, which has a letter where the first has none; and that after workers1.
+    assert.ok(reader.work.keysWalked <= (8 + 7 + 3 + 1) * 5_000, `${reader.work.keysWalked} keys walked`);
+  });
+
+  it('cuts a large part between long names, and between delimiters that are letters, within one transaction', async () => {
+    const random = seededRandom(3);
+    const keys = [
+      ...new Set(
+        Array.from(
+          { length: 25_000 },
+          (_, index) => `${'a'.repeat(1 + random.below(40))}${random.pick(['m', 'z', '0', 'Q'])}/${index}`,
+        ),
+      ),
+    ]
+      .map(bytesFromText)
+      .sort(compareBytes);
+    const reader = new MemoryReader(keys);
+    for (const delimiter of ['/', 'm', 'aam', '0'].map(bytesFromText)) {
+      const { children } = await listAll(reader, nothing, { delimiter, limit: 10_000 });
+      assertSameChildren(children, groupPlainly(keys, nothing, delimiter), keyText(delimiter));
+    }
+  });
+
+  it('divides the first walk over many expected keys among concurrent calls, at one revision', async () => {
+    const keys = [...'abcdefgh'].flatMap(name => Array.from({ length: 3 }, (_, index) => `/${name}/${index}`));
+    const reader = new MemoryReader(keys);
+    const walked: number[] = [];
+    const begun: number[] = [];
+    const watched = {
+      range: reader.range.bind(reader),
+      ranges: async (...given: Parameters<MemoryReader['ranges']>) => {
+        reader.put([`/a/new-${reader.work.calls}`]);
+        const results = await reader.ranges(...given);
+        begun.push(reader.work.calls);
+        walked.push(results.reduce((sum, { count }) => sum + count, 0));
+        return results;
+      },
+    };
+    const { children, revision } = await listLevel(watched, bytesFromText('/'), { expectedKeys: manyKeys });
+    assert.deepEqual(
+      children.map(brief),
+      [...'abcdefgh'].map(name => `directory "${name}" 3`),
+    );
+    assert.equal(revision, 2n);
+    assert.deepEqual(walked, [6, 6, 6, 6]);
+    // All had begun before the first one was answered.
+    assert.deepEqual(begun, [5, 5, 5, 5]);
   });
 
   it('costs a page, not the level: 20,000 directories, and 60,000 leaves', async () => {

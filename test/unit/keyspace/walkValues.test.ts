@@ -69,6 +69,41 @@ describe('walking over values', () => {
     assert.ok(reader.work.keysReturned === keys.length, String(reader.work.keysReturned));
   });
 
+  it('has two requests under way if it reads ahead, otherwise one, and gives the same keys', async () => {
+    const keys = Array.from({ length: 30_000 }, (_, index) => `/app/${index % 7}/${index}`);
+    for (const readsAhead of [false, true]) {
+      const reader = new MemoryReader(keys);
+      let [running, most] = [0, 0];
+      reader.beforeCall = async () => {
+        most = Math.max(most, ++running);
+        await new Promise(setImmediate);
+        running--;
+      };
+      const walked: string[] = [];
+      for await (const { keyValues } of walkValues(reader, [new Uint8Array(0)], { readsAhead })) {
+        walked.push(...keyValues.map(({ key }) => Buffer.from(key).toString()));
+      }
+      assert.deepEqual([walked, most], [keys.toSorted(), readsAhead ? 2 : 1]);
+      assert.ok(reader.work.calls < 70, String(reader.work.calls));
+    }
+  });
+
+  it('reads at most twelve pages ahead, however often a range is cut', async () => {
+    const value = new Uint8Array(1024 * 1024);
+    const names = ['a', 'n'].flatMap(letter => [...'01234567'].map(digit => letter + digit));
+    const reader = new MemoryReader();
+    reader.put(
+      ...Array.from({ length: 60 }, (_, depth) => names.map(name => ['m'.repeat(depth) + name, value] as const)).flat(),
+    );
+    let most = 0;
+    for await (const { walked } of walkValues(reader, [new Uint8Array(0)], { readsAhead: true })) {
+      await new Promise(setImmediate);
+      // The first page has 64 keys, and the others 2.
+      most = Math.max(most, walked > 64 ? reader.work.keysReturned - walked : 0);
+    }
+    assert.ok(most > 2 && most <= 12 * 2, String(most));
+  });
+
   it('reads at one revision, and goes on behind the last key where that is gone', async () => {
     const keys = manyKeys(3000);
     const reader = readerOf(keys, 20_000);

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { gzipSync } from 'node:zlib';
+import { isSecret } from '../../../src/capabilities/values/documentFormat';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { searchValues } from '../../../src/core/inspection';
 import { decodeValue, encodeNew } from '../../../src/core/kubernetes';
@@ -8,7 +9,6 @@ import { ManifestList } from '../../../src/core/kubernetes/manifests';
 import { aboutValue } from '../../../src/features/documents/opening/renderDocument';
 import { secretEntries } from '../../../src/features/documents/secrets/secretEntries';
 import { valueReplacer } from '../../../src/host/replacements/replaceInValue';
-import { isSecret } from '../../../src/host/values/documentFormat';
 import { MemoryReader } from '../../support/memoryReader';
 
 const name = 'sh.helm.release.v1.web.v3';

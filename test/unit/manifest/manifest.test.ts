@@ -1,15 +1,9 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { commands, extensionId, keyScheme, panels, replacementScheme, settings, views } from '../../../src/host/ids';
+import { commands, extensionId, keyScheme, replacementScheme, settings, views } from '../../../src/host/ids';
+import { generateManifest, generateTexts, type MenuItem } from '../../../src/manifest/generateManifest';
 import { repositoryRoot } from '../../support/repositoryRoot';
-
-interface MenuItem {
-  readonly command?: string;
-  readonly submenu?: string;
-  readonly when?: string;
-  readonly group?: string;
-}
 
 interface Manifest {
   readonly name: string;
@@ -18,13 +12,7 @@ interface Manifest {
   readonly icon: string;
   readonly main: string;
   readonly contributes: {
-    readonly commands: readonly {
-      readonly command: string;
-      readonly title: string;
-      readonly category?: string;
-      readonly icon?: string;
-    }[];
-    readonly submenus: readonly { readonly id: string }[];
+    readonly commands: readonly { readonly command: string; readonly title: string }[];
     readonly menus: Readonly<Record<string, readonly MenuItem[]>>;
     readonly views: Readonly<Record<string, readonly { readonly id: string; readonly icon?: string }[]>>;
     readonly configuration: {
@@ -44,8 +32,9 @@ function textOf(title: string): string {
 }
 
 describe('manifest', () => {
-  it('declares exactly the commands that the code knows', () => {
-    assert.deepEqual(contributed.commands.map(entry => entry.command).sort(), Object.values(commands).sort());
+  it('is what `npm run generate:manifest` makes of the list of commands', async () => {
+    assert.deepEqual(manifest, await generateManifest(manifest));
+    assert.deepEqual(texts, generateTexts(texts));
   });
 
   it('declares the views, the scheme and the identity that the code knows', () => {
@@ -59,13 +48,6 @@ describe('manifest', () => {
     );
     assert.ok(manifest.activationEvents.includes(`onFileSystem:${keyScheme}`));
     assert.equal(`${manifest.publisher}.${manifest.name}`, extensionId);
-  });
-
-  it('activates for each panel that VS Code restores', () => {
-    assert.deepEqual(
-      manifest.activationEvents.filter(event => event.startsWith('onWebviewPanel:')),
-      Object.values(panels).map(panel => `onWebviewPanel:${panel}`),
-    );
   });
 
   it('declares exactly the settings that the code knows', () => {
@@ -89,21 +71,9 @@ describe('manifest', () => {
     assert.deepEqual([...used].sort(), Object.keys(texts).sort());
   });
 
-  it('puts every command under the category etcd', () => {
-    for (const command of contributed.commands) {
-      assert.equal(command.category, 'etcd', command.command);
-      assert.match(command.command, /^etcdscope\.\w+$/);
-      assert.doesNotMatch(textOf(command.title), /\.\.\.|etcd:/, command.command);
-    }
-  });
-
-  it('names only its own commands in menus', () => {
-    const known = new Set<string | undefined>([
-      ...Object.values(commands),
-      ...contributed.submenus.map(({ id }) => id),
-    ]);
-    for (const { command, submenu } of Object.values(contributed.menus).flat()) {
-      assert.ok(known.has(command ?? submenu), command);
+  it('has titles without three dots, and without the category', () => {
+    for (const { command, title } of contributed.commands) {
+      assert.doesNotMatch(textOf(title), /\.\.\.|etcd:/, command);
     }
   });
 
@@ -126,7 +96,8 @@ describe('manifest', () => {
   });
 
   it('leaves the top of the Explorer menu to what opens any file', () => {
-    const items = contributed.menus['explorer/context'] ?? [];
+    const items =
+      contributed.menus['explorer/context']?.toSorted((a, b) => `${a.group}`.localeCompare(`${b.group}`)) ?? [];
     assert.deepEqual(
       items.map(item => [item.command, item.group]),
       [

@@ -1,15 +1,13 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { contextKeys } from '../../../src/host/ids';
+import { offeredTasks } from '../../../src/features/tasks/taskList';
+import { commands, contextKeys } from '../../../src/host/ids';
+import { commandList } from '../../../src/manifest/commandList';
+import type { CommandEntry } from '../../../src/manifest/menuPlaces';
+import { onlyInAllTasks } from '../../../src/manifest/paletteList';
+import { declaredCommands, paletteCommands, taskOf } from '../../support/declaredCommands';
 import { repositoryRoot } from '../../support/repositoryRoot';
-
-const read = (name: string) => JSON.parse(readFileSync(join(repositoryRoot, name), 'utf8'));
-const { commands, menus } = read('package.json').contributes as {
-  readonly commands: readonly { readonly command: string; readonly title: string }[];
-  readonly menus: { readonly commandPalette: readonly { readonly command: string; readonly when: string }[] };
-};
-const texts = read('package.nls.json') as Readonly<Record<string, string>>;
 
 /** Evaluates what `when` clauses of the palette consist of: `&&` and `!`. */
 function holds(when: string, context: readonly string[]): boolean {
@@ -19,70 +17,125 @@ function holds(when: string, context: readonly string[]): boolean {
 }
 
 function palette(...context: readonly string[]): readonly string[] {
-  return commands
-    .filter(({ command }) => {
-      const entry = menus.commandPalette.find(each => each.command === command);
-      return entry === undefined || holds(entry.when, context);
-    })
-    .map(({ title }) => texts[title.replaceAll('%', '')] ?? title);
+  return paletteCommands.filter(({ when }) => when === undefined || holds(when, context)).map(({ title }) => title);
 }
 
-function without(titles: readonly string[], others: readonly string[]): readonly string[] {
-  return titles.filter(title => !others.includes(title));
+const allTasks = (context: Readonly<Record<string, unknown>>) =>
+  offeredTasks(declaredCommands, name => context[name]).flatMap(({ tasks }) => tasks);
+
+/** The first group of each match in the files of some folders, with the name of the file. */
+function matchesIn(folders: readonly string[], pattern: RegExp): readonly (readonly [string, string])[] {
+  return folders.flatMap(folder =>
+    readdirSync(join(repositoryRoot, folder), { recursive: true, encoding: 'utf8' })
+      .filter(name => /\.(ts|md)$/.test(name))
+      .flatMap(name =>
+        [...readFileSync(join(repositoryRoot, folder, name), 'utf8').matchAll(pattern)].map(
+          ([, found = '']) => [found, name] as const,
+        ),
+      ),
+  );
 }
 
 describe('the command palette', () => {
-  const kubernetes = palette(contextKeys.noSnapshots);
+  it('has at most 45 commands; `onlyInAllTasks` takes the others', () => {
+    assert.ok(paletteCommands.length <= 45, `${paletteCommands.length} commands`);
+  });
 
-  it('shows what etcdscope can do before there is a connection', () => {
-    assert.deepEqual(palette(contextKeys.noConnections, contextKeys.noSnapshots), [
-      'Add Connection…',
-      'Show Log',
-      'Open Settings',
-      'Go to Key…',
-      'Search Keys…',
-      'Search Values…',
-      'New Key…',
-      'Audit Encryption at Rest…',
-      'Create EncryptionConfiguration…',
-      'Analyze Space…',
-      'Check Kubernetes Upgrade…',
-      'Find Leftovers…',
-      'Run Health Check',
-      'Show Member Dashboard',
-      'Open Snapshot File…',
-      'Open Write-Ahead Log…',
-      'Watch…',
-      'Show History…',
-      'Browse at Revision…',
-      'Compare With…',
-    ]);
+  it('finds each task by the words of users, before the first connection too', () => {
+    const meant = {
+      backup: 'Save Snapshot…',
+      restore: 'Restore Plan…',
+      undelete: 'Recover Deleted Keys…',
+      'who changed': 'Show History…',
+      members: 'Show Member Dashboard',
+      quota: 'Free Space…',
+      'disk full': 'Free Space…',
+      certificate: 'Run Health Check',
+      slow: 'Run Health Check',
+      secret: 'Audit Encryption at Rest…',
+    };
+    const titles = palette(contextKeys.noConnections, contextKeys.noSnapshots);
+    const tasks = allTasks({ [contextKeys.noConnections]: true, [contextKeys.noSnapshots]: true });
+    for (const [typed, title] of Object.entries(meant)) {
+      assert.ok(
+        titles.some(each => each.startsWith(title) && each.includes(typed)),
+        typed,
+      );
+      assert.ok(
+        tasks.some(each => each.title === title && each.words.includes(typed)),
+        typed,
+      );
+    }
   });
 
   it('omits what only makes sense with Kubernetes for an etcd without it', () => {
-    const plain = palette(contextKeys.noSnapshots, contextKeys.onlyPlainKeyspaces);
-    assert.deepEqual(without(kubernetes, plain), [
-      'Set EncryptionConfiguration…',
-      'Set KMS Plugin…',
-      'Audit Encryption at Rest…',
-      'Create EncryptionConfiguration…',
-      'Rotate Encryption Key…',
-      'Check Kubernetes Upgrade…',
-      'Find Leftovers…',
-      'Export as YAML for kubectl apply…',
-    ]);
-    assert.deepEqual(without(plain, kubernetes), []);
+    const isOfKubernetes = (title: string) => /Encryption|Kubernetes|Leftovers/.test(title);
+    assert.ok(palette().some(isOfKubernetes));
+    assert.deepEqual(palette(contextKeys.onlyPlainKeyspaces).filter(isOfKubernetes), []);
+  });
+});
+
+describe('All Tasks…', () => {
+  const offered = (context: Readonly<Record<string, unknown>>) => allTasks(context).map(({ command }) => command);
+
+  it('has every command that the palette leaves to it, once', () => {
+    const everything = {
+      ...Object.fromEntries(Object.values(contextKeys).map(key => [key, ['etcd://a/b']])),
+      resource: 'etcd://a/b',
+      resourceScheme: 'etcd',
+    };
+    for (const name of onlyInAllTasks) {
+      const { palette }: CommandEntry = commandList[name];
+      const conditions = palette || [];
+      const context = {
+        ...everything,
+        ...Object.fromEntries(conditions.map(each => [each.replace('!', ''), !each.startsWith('!')])),
+      };
+      assert.equal(offered(context).filter(id => id === commands[name]).length, 1, name);
+    }
   });
 
-  it('adds what is about snapshots and earlier revisions while there are any', () => {
-    const more = palette(contextKeys.isBrowsingRevision);
-    assert.deepEqual(without(more, kubernetes), [
-      'Close File',
-      'Show Timeline',
-      'Restore Plan…',
-      'Start Local Member…',
-      'Back to Current Revision',
-      'Snapshot Status',
-    ]);
+  it('omits what does not apply to the active editor or to the views', () => {
+    const context = {
+      resource: 'file:///a',
+      resourceScheme: 'file',
+      [contextKeys.documentsHidingFields]: ['etcd://a/b'],
+    };
+    const ids = offered({ ...context, [contextKeys.noSnapshots]: true });
+    assert.ok(ids.includes(commands.compact));
+    for (const name of ['openAs', 'showManagedFields', 'clearComparison', 'closeSnapshot', 'copyKey'] as const) {
+      assert.ok(!ids.includes(commands[name]), name);
+    }
+  });
+});
+
+describe('the titles of commands', () => {
+  /** `etcd: Title` between quotes, backticks or asterisks. */
+  const quoted = /['"`*](etcd(?:scope)?: [A-Z][^'"`*\n]*)['"`*]/g;
+
+  it('exist if a test or a document names them', () => {
+    const named = matchesIn(['test/e2e', 'test/support/demo', 'docs'], quoted);
+    assert.ok(named.length > 50);
+    assert.deepEqual(
+      named.filter(([title]) => !taskOf(title)),
+      [],
+    );
+  });
+
+  it('are in the palette or in All Tasks… if a journey runs them', () => {
+    const entries: readonly CommandEntry[] = Object.values(commandList);
+    const isHidden = (title?: string) => entries.every(each => each.title !== title || each.palette === false);
+    const run = matchesIn(['test/e2e'], /runCommand\([\w.()]+, '([^']+)'/g);
+    assert.deepEqual(
+      run.filter(([title]) => taskOf(title) && isHidden(taskOf(title)?.title)),
+      [],
+    );
+  });
+
+  it('are in the palette if the extension asks the user to run them', () => {
+    assert.deepEqual(
+      matchesIn(['src', 'media'], quoted).filter(([title]) => !taskOf(title)?.paletteTitle),
+      [],
+    );
   });
 });

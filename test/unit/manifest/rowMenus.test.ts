@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { contextKeys } from '../../../src/host/ids';
+import { submenus as declaredSubmenus } from '../../support/declaredCommands';
 import { assertGolden } from '../../support/goldenFile';
 import { repositoryRoot } from '../../support/repositoryRoot';
 
@@ -44,6 +45,7 @@ function applies(when: string | undefined, view: string, viewItem: string): bool
 function menuOf(view: string, viewItem: string, menu = 'view/item/context'): readonly string[] {
   const entries = (menus[menu] ?? [])
     .filter(({ group, when }) => !group.startsWith('inline') && applies(when, view, viewItem))
+    .filter(({ submenu }) => submenu === undefined || menuOf(view, viewItem, submenu).length > 0)
     .map(({ command, submenu, group }) => {
       const [name = '', order = '0'] = group.split('@');
       const named =
@@ -63,6 +65,7 @@ const rows = [
   'connection live connected writable (plain)',
   'connection live disconnected writable',
   'connection live connected past',
+  'connection live connected kine',
   'connection snapshot connected',
   'connection snapshot connected log',
   'prefix writable live',
@@ -78,27 +81,34 @@ const rows = [
   'key former (several)',
 ];
 
+const entriesOf = (row: string, menu?: string) =>
+  menuOf('etcdscope.keyspace', row, menu).filter(title => title !== '-');
+
 describe('the context menu of a row', () => {
   it('has the commands that rowMenus.md lists', () => {
     const sections = rows.map(row => {
       const titles = menuOf('etcdscope.keyspace', row).join(' · ');
-      return `## ${row}\n\n- ${titles.replaceAll(' · - · ', '\n- ')}\n`;
+      const inner = submenus.flatMap(({ id, label }) => {
+        const entries = entriesOf(row, id);
+        return entries.length > 0 ? [`\n${texts[label.replaceAll('%', '')]} ▸ ${entries.join(' · ')}\n`] : [];
+      });
+      return `## ${row}\n\n- ${titles.replaceAll(' · - · ', '\n- ')}\n${inner.join('')}`;
     });
     const head = '# The context menu of each kind of row\n\nMade by `rowMenus.test.ts`. Each line is a group.\n';
     assertGolden('test/unit/manifest/rowMenus.md', [head, ...sections].join('\n'));
   });
 
-  it('has the inspections in a menu of their own', () => {
-    const inspections = (viewItem: string) => menuOf('etcdscope.keyspace', viewItem, 'etcdscope.inspect');
-    const [space, leftovers, kubernetes, etcd] = [
-      'Analyze Space…',
-      'Find Leftovers…',
-      'Check Kubernetes Upgrade…',
-      'Check etcd Upgrade…',
-    ];
-    const expiring = ['-', 'Show Leases…', 'Show Locks and Elections…'];
-    assert.deepEqual(inspections('connection live connected'), [space, leftovers, '-', kubernetes, etcd, ...expiring]);
-    assert.deepEqual(inspections('connection live connected (plain)'), [space, '-', etcd, ...expiring]);
-    assert.deepEqual(inspections('connection snapshot connected'), [space, leftovers, '-', kubernetes]);
+  it('has at most 13 entries, and so has each submenu', () => {
+    for (const row of rows) {
+      for (const menu of [undefined, ...submenus.map(({ id }) => id)]) {
+        const entries = entriesOf(row, menu);
+        assert.ok(entries.length <= 13, `${row}: ${entries.join(' · ')}`);
+      }
+    }
+  });
+
+  it('has each command in one submenu at most, where journeys look for it', () => {
+    const titles = declaredSubmenus.flatMap(({ titles }) => [...new Set(titles)]);
+    assert.deepEqual(titles, [...new Set(titles)]);
   });
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { HealthFacts, MemberFacts } from '../../../src/core/health';
-import { type FreeSpaceOptions, type PlanStep, planFreeSpace } from '../../../src/core/operations';
+import { type FreeSpaceOptions, maintenancePlanOf, type PlanStep, planFreeSpace } from '../../../src/core/operations';
 import { conditionOfStep } from '../../../src/core/operations/conditions';
 import { healthFacts, memberFacts, metricsFacts, statusFacts, takenAt, unreachable } from '../../support/healthFacts';
 
@@ -39,6 +39,22 @@ describe('a plan to free space', () => {
       'defragment 1',
       'proveWrites',
     ]);
+  });
+
+  it('agrees with Defragment: a member that is down prevents both, unless etcd is out of space', () => {
+    const members = [sized(1n, 80, 20), sized(2n, 80, 20), unreachable(3n)];
+    const outcomes = (changes: Partial<HealthFacts>, member: bigint) => {
+      const facts = healthFacts({ members, ...changes });
+      const step = { kind: 'defragment', member } as const;
+      return [
+        planFreeSpace(facts).obstacles[0] ?? 'ready',
+        conditionOfStep(step, maintenancePlanOf(facts, [step]), facts),
+      ];
+    };
+    const refused = { reason: 'memberUnreachable', member: 3n };
+    assert.deepEqual(outcomes({}, 2n), [refused, refused]);
+    assert.deepEqual(outcomes({ alarmList }, 2n), ['ready', 'ready']);
+    assert.deepEqual(outcomes({ alarmList }, 3n)[1], refused);
   });
 
   it('compacts first and disarms last when etcd is out of space', () => {

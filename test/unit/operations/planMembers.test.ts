@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
+import { startCommand } from '../../../src/capabilities/operations/startCommand';
 import type { ClusterFacts, MemberFacts } from '../../../src/core/health';
 import { type MemberChange, planMemberChange, votesOf } from '../../../src/core/operations';
-import { startCommand } from '../../../src/features/operations/startCommand';
 import { healthFacts, memberFacts, metricsFacts, unreachable } from '../../support/healthFacts';
 
 const peerUrls = ['https://10.0.0.9:2380'];

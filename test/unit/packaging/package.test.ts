@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { execFileSync } from 'node:child_process';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { fileOfPart, loadedWith, readOutputs } from '../../support/builtFiles';
 import { repositoryRoot } from '../../support/repositoryRoot';
 import { skip } from '../../support/skip';
 import { readZipDirectory, type ZipEntry } from './zipDirectory';
@@ -18,7 +21,10 @@ const required = [
   'LICENSE.txt',
   'NOTICE',
   'dist/extension.mjs',
+  'dist/etcdscope.mjs',
   'dist/folderGuard.mjs',
+  'dist/sample-cluster.db.gz',
+  'dist/sample-incident.tar.gz',
   'dist/snapshot.js',
   'dist/kubernetesThread.js',
   'dist/ThirdPartyNotices.txt',
@@ -36,42 +42,11 @@ const required = [
 const allowed = [
   /^dist\/[\w-]+\.mjs$/,
   /^media\/[\w-]+\.(png|svg|css)$/,
-  /^media\/walkthrough\//,
+  /^media\/(walkthrough|skills)\//,
   /^dist\/media\/.*(?<!\.map)$/,
   /^l10n\/.*\.json$/,
+  /^package\.nls\.[\w-]+\.json$/,
 ];
-
-/** esbuild's account of what it wrote: each file with what it imports. */
-type Outputs = Readonly<
-  Record<
-    string,
-    {
-      readonly imports: readonly { readonly path: string; readonly kind: string; readonly external?: true }[];
-      readonly inputs: Readonly<Record<string, unknown>>;
-    }
-  >
->;
-
-/** A file of the extension, and all that it loads at once. */
-function loadedWith(outputs: Outputs, entry: string): readonly string[] {
-  const loaded = new Set<string>();
-  const load = (name: string) => {
-    if (!loaded.has(name)) {
-      loaded.add(name);
-      for (const { path, kind, external } of outputs[name]?.imports ?? []) {
-        if (kind === 'import-statement' && !external) {
-          load(path);
-        }
-      }
-    }
-  };
-  load(entry);
-  return [...loaded];
-}
-
-function readOutputs(): Outputs {
-  return JSON.parse(readFileSync(join(repositoryRoot, 'dist/extension.meta.json'), 'utf8'));
-}
 
 describe('the package that users install', () => {
   let files: ZipEntry[];
@@ -115,13 +90,43 @@ describe('the package that users install', () => {
 
   it('introduces the extension, not the checkout', () => {
     const readme = textOf('readme.md');
-    assert.match(readme, /^# etcdscope\n\n\w/);
-    assert.match(readme, /^## What it does$/m);
+    assert.match(readme, /^# etcdscope\n\n\*\*\w/);
+    assert.match(readme, /^## Where is your etcd\?$/m);
     assert.doesNotMatch(readme, /npm (start|test)|checkout only/);
   });
 
-  it('is smaller than 2 MB', () => {
-    assert.ok(statSync(packageFile).size < 2 * megabyte, `${statSync(packageFile).size} bytes`);
+  it('has a command line that runs from its own package, with nothing else', function () {
+    this.timeout(60_000);
+    const folder = mkdtempSync(join(tmpdir(), 'etcdscope-package-'));
+    try {
+      const unpacked = join(folder, 'extension');
+      for (const file of files.filter(({ name }) => /^(dist\/[^/]+|proto\/.+|package\.json|NOTICE)$/.test(name))) {
+        mkdirSync(dirname(join(unpacked, file.name)), { recursive: true });
+        writeFileSync(join(unpacked, file.name), file.text());
+      }
+      for (const name of [
+        'scripts/packageCommandLine.mjs',
+        'dist/extension.meta.json',
+        'docs/command-line.md',
+        'LICENSE',
+      ]) {
+        cpSync(join(repositoryRoot, name), join(unpacked, name));
+      }
+      execFileSync(process.execPath, [join(unpacked, 'scripts/packageCommandLine.mjs'), join(folder, 'package')]);
+      rmSync(unpacked, { recursive: true });
+      const snapshot = join(repositoryRoot, 'test/fixtures/kubernetes-a/snapshot.db.gz');
+      const program = join(folder, 'package/bin/etcdscope.mjs');
+      assert.match(
+        execFileSync(process.execPath, [program, 'snapshot', 'status', snapshot]).toString(),
+        /The snapshot is intact/,
+      );
+    } finally {
+      rmSync(folder, { recursive: true });
+    }
+  });
+
+  it('is smaller than 4 MB, with the samples and the translations', () => {
+    assert.ok(statSync(packageFile).size < 4 * megabyte, `${statSync(packageFile).size} bytes`);
   });
 
   it('loads less than 100 KB when it activates', () => {
@@ -141,11 +146,23 @@ describe('the package that users install', () => {
     }
   });
 
+  it('loads what reads the history and walks over values with the first call that needs it', () => {
+    const outputs = readOutputs();
+    const inputs = loadedWith(outputs, fileOfPart(outputs, 'etcd')).flatMap(name =>
+      Object.keys(outputs[name]?.inputs ?? {}),
+    );
+    assert.deepEqual(
+      inputs.filter(input => /\/(etcdStore|pastEvents|walkValues)\.ts$/.test(input)),
+      ['src/core/etcd/etcdStore.ts'],
+    );
+  });
+
   it('loads etcd3 with the first call that needs it, not with the first connection', () => {
     const outputs = readOutputs();
     const packagesOf = (part: string) => {
-      const entry = Object.keys(outputs).find(name => name.startsWith(`dist/${part}-`)) ?? '';
-      const inputs = loadedWith(outputs, entry).flatMap(name => Object.keys(outputs[name]?.inputs ?? {}));
+      const inputs = loadedWith(outputs, fileOfPart(outputs, part)).flatMap(name =>
+        Object.keys(outputs[name]?.inputs ?? {}),
+      );
       return ['@grpc/grpc-js', 'etcd3', 'protobufjs'].filter(name =>
         inputs.some(input => input.includes(`node_modules/${name}/`)),
       );

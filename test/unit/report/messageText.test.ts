@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { documentName, withoutLinks } from '../../../src/host/dialogs/inertText';
-import { nameText, shortened } from '../../../src/report/messageText';
+import { nameText, shortened, withoutControls } from '../../../src/report/messageText';
 
 /** What VS Code takes for a link in a message: text in brackets, right before an address in parentheses. */
 const link = /\[[^\]]+\]\((?:https?:\/\/|command:|file:)[^)\s]+/i;
@@ -46,5 +46,12 @@ describe('shortened', () => {
   it('cuts what is long, never inside a character', () => {
     assert.equal(shortened('🙂'.repeat(201)), `${'🙂'.repeat(200)}…`);
     assert.equal(shortened('k'.repeat(1 << 20)).length, 201);
+  });
+});
+
+describe('withoutControls', () => {
+  it('keeps a text of any length on one line and in its order', () => {
+    const long = 'a'.repeat(500);
+    assert.equal(withoutControls(`${long}\rb\u202ec`), `${long}\uFFFDb\uFFFDc`);
   });
 });

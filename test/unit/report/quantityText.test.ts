@@ -12,7 +12,7 @@ describe('quantities in words', () => {
     [0.0421, 'milliseconds', '0.042 ms'],
     [0.4213, 'milliseconds', '0.42 ms'],
     [12.34, 'milliseconds', '12.3 ms'],
-    [1234.5, 'milliseconds', '1,235 ms'],
+    [1234.5, 'milliseconds', '1.23 s'],
     [12_340, 'milliseconds', '12.3 s'],
     [1204, 'count', '1,204'],
     [3.2199, 'perSecond', '3.22/s'],

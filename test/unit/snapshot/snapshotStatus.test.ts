@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
+import fs from 'node:fs';
+import { mock } from 'node:test';
 import { bytesFromText, compareBytes, concatBytes } from '../../../src/core/base/bytes';
 import { crc32c } from '../../../src/core/base/crc32c';
 import { describeSnapshot, snapshotStatus } from '../../../src/core/snapshot';
@@ -55,6 +57,34 @@ describe('snapshotStatus and describeSnapshot', () => {
       });
     }
   }
+
+  it('reads the file once if it is sequential, with the same result', async () => {
+    // Large enough to be read in parts, and small enough to be read in this thread.
+    const keys = Array.from({ length: 500 }, (_, index) => `/${index % 7}/${index}`);
+    const database = writeDatabase(etcdContent(randomHistory(seededRandom(3), 3000, keys)));
+    const path = files.write(database);
+    const read = async (isSequential: boolean) => {
+      const { mock: reads } = mock.method(fs, 'readSync');
+      const status = await snapshotStatus(path, { isSequential }).finally(() => reads.restore());
+      return { status, bytes: reads.calls.reduce((sum, { result = 0 }) => sum + result, 0) };
+    };
+    const [once, twice] = [await read(true), await read(false)];
+    assert.deepEqual(once.status, twice.status);
+    assert.ok(once.bytes > database.length / 2 && once.bytes < 0.55 * twice.bytes, `${once.bytes} and ${twice.bytes}`);
+  });
+
+  it('finds a malformed record in one pass and in two', async () => {
+    const content = new Map(etcdContent(events));
+    content.set('key', new Map([...(content.get('key') as Content), [revisionKey(5000n), Uint8Array.of(0x0a, 9)]]));
+    const path = files.write(writeDatabase(content));
+    for (const isSequential of [true, false]) {
+      const { damage } = await describeSnapshot(path, { isSequential });
+      assert.deepEqual(
+        damage.firstPages.map(({ reason }) => reason),
+        ['badRecord'],
+      );
+    }
+  });
 
   it('tells what a server has written beside the keys', async () => {
     const content = new Map(etcdContent(events, 7n));

@@ -5,10 +5,9 @@ import { repositoryRoot } from '../../support/repositoryRoot';
 
 /** How code outside `core` changes a cluster, or makes sure that it may. */
 const writer =
-  /\b(connections\.writer|writerOf|leases\.revoke|runPlan|applyAndReport|applyChanges|deleteObjects|carryOutRestoration|moveAndReport)\(/;
-/** `confirmChange`, and what calls it. */
-const question =
-  /\b(askAndDelete|askAndMove|askWhatToRestore|confirmChange|confirmKeyDeletion|confirmMove|writeKeys)\(/;
+  /\b(connections\.writer|writerOf|leases\.revoke|runPlan|clusterToChange|applyChanges|carryOutRestoration)\(/;
+/** What asks for the text that must be typed. */
+const question = /\b(askAndDelete|askAndMove|askToMove|changeCluster|confirmChange|confirmed|writeKeys)\(/;
 
 /** Files that write without a question of their own. */
 const exceptions = [
@@ -19,7 +18,7 @@ const exceptions = [
 ];
 
 describe('commands that write to a cluster', () => {
-  it('ask with host/keys/confirmChange, which knows what must be typed', () => {
+  it('ask for what must be typed', () => {
     const folder = join(repositoryRoot, 'src/features');
     const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter(name => name.endsWith('.ts'));
     const silent = files.filter(name => {

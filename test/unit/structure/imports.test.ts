@@ -6,12 +6,14 @@ import { repositoryRoot } from '../../support/repositoryRoot';
 const base = ['src/core/base'];
 const sources = [...base, 'src/core/keyspace', 'src/core/kubernetes'];
 const judges = [...sources, 'src/core/etcd', 'src/core/snapshot'];
-const belowHost = ['src/core', 'src/report', 'src/capabilities', 'src/protocol'];
+const belowHost = ['src/core', 'src/report', 'src/capabilities', 'src/sources', 'src/protocol'];
 /** A page has neither Node nor the translations of `@vscode/l10n`. */
 const forPages = [
   'src/protocol',
   'src/core/base/shape',
-  ...['auditView', 'quantityText', 'reportView', 'timeText', 'verdict'].map(name => `src/report/${name}`),
+  ...['membersView', 'quantityText', 'reportView', 'sentences', 'timeText', 'verdict'].map(
+    name => `src/report/${name}`,
+  ),
 ];
 
 /** What the files of a folder may import besides those of the same folder. Of several that match, the longest counts. */
@@ -30,10 +32,15 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   'src/core': ['src/core'],
   'src/report': ['src/core'],
   'src/capabilities': ['src/core', 'src/report'],
+  'src/sources': ['src/core', 'src/report', 'src/capabilities'],
   'src/protocol': ['src/core', 'src/report'],
-  'src/host': belowHost,
+  'src/agents': ['src/core', 'src/report', 'src/capabilities', 'src/sources'],
+  'src/cli': ['src/core', 'src/report', 'src/capabilities', 'src/sources', 'src/agents', 'package.json'],
+  'src/host': [...belowHost, 'src/manifest'],
+  'src/manifest': ['src/host/ids', 'src/agents/toolList'],
   // Features do not import each other; they share through host.
-  'src/features/*': [...belowHost, 'src/host'],
+  'src/features/*': [...belowHost, 'src/host', 'src/agents'],
+  'src/features/tasks': ['src/core', 'src/host', 'src/manifest'],
   src: ['src'],
   'media/ui': forPages,
   'media/*': [...forPages, 'media/ui'],
@@ -44,6 +51,8 @@ const importersOfPackage: Readonly<Record<string, readonly string[]>> = {
   vscode: ['src/extension.ts', 'src/host/', 'src/features/'],
   etcd3: ['src/core/etcd/'],
   '@grpc/grpc-js': ['src/core/etcd/'],
+  commander: ['src/cli/'],
+  '@modelcontextprotocol/server': ['src/cli/'],
   '@vscode/webview-ui-toolkit': ['media/ui/'],
 };
 
@@ -98,12 +107,16 @@ describe('the imports', () => {
     assert.deepEqual(wrong.map(described), []);
   });
 
-  it('reach features only from the files that put the extension together', () => {
+  it('reach features only from extension.ts', () => {
     const importers = imports.filter(({ from, to = '' }) => isIn(to, 'src/features') && !isIn(from, 'src/features'));
-    assert.deepEqual([...new Set(importers.map(({ from }) => from))].sort(), [
-      'src/earlierWindows.ts',
-      'src/extension.ts',
-    ]);
+    assert.deepEqual([...new Set(importers.map(({ from }) => from))], ['src/extension.ts']);
+  });
+
+  it('take only types from the list of commands, so that only All Tasks… loads it', () => {
+    const wrong = imports.filter(
+      ({ from, to = '', isType }) => isIn(to, 'src/manifest') && !isIn(from, 'src/manifest') && !isType,
+    );
+    assert.deepEqual(wrong.map(described), ['src/features/tasks/taskList.ts imports ../../manifest/commandList']);
   });
 
   it('keep each package in its place', () => {

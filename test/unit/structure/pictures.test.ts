@@ -1,18 +1,28 @@
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { repositoryRoot } from '../../support/repositoryRoot';
 
-it('the documentation shows every picture in docs/, and no other', () => {
-  const docs = join(repositoryRoot, 'docs');
-  const views = readFileSync(join(docs, 'views.md'), 'utf8');
-  const readme = readFileSync(join(repositoryRoot, 'README.md'), 'utf8');
-  const pictures = new Set(readdirSync(docs).filter(name => name.endsWith('.png')));
-  const inViews = new Set([...views.matchAll(/\(([\w-]+\.png)\)/g)].map(([, name]) => name));
-  const inReadme = [...readme.matchAll(/\(docs\/([\w-]+\.png)\)/g)].map(([, name]) => name);
-  assert.deepEqual([...inViews].sort(), [...pictures].sort());
-  assert.deepEqual(
-    inReadme.filter(name => !inViews.has(name)),
-    [],
-  );
+describe('the documentation', () => {
+  const read = (path: string) => readFileSync(join(repositoryRoot, path), 'utf8');
+  const inDocs = (suffix: string) => readdirSync(join(repositoryRoot, 'docs')).filter(name => name.endsWith(suffix));
+
+  it('shows every picture in docs/, and no other', () => {
+    const shown = new Set([...read('docs/views.md').matchAll(/\(([\w-]+\.png)\)/g)].map(([, name]) => name));
+    assert.deepEqual([...shown].sort(), inDocs('.png').sort());
+  });
+
+  it('links only to files that exist', () => {
+    const broken = ['README.md', ...inDocs('.md').map(name => `docs/${name}`)].flatMap(page =>
+      [...read(page).matchAll(/\]\(([\w./-]+)[#)]/g)]
+        .filter(([, link = '']) => !existsSync(join(repositoryRoot, dirname(page), link)))
+        .map(([, link]) => `${page}: ${link}`),
+    );
+    assert.deepEqual(broken, []);
+  });
+
+  it('begins with a README of at most 80 lines, which has one picture', () => {
+    assert.ok(read('README.md').split('\n').length <= 80);
+    assert.equal(read('README.md').match(/!\[/g)?.length, 1);
+  });
 });

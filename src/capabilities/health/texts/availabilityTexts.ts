@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import type { UnusableAddress } from '../../../core/etcd';
 import type { CheckMeasures, CheckOf, MemberFinding } from '../../../core/health/healthReport';
 import { numberText, numberTexts } from '../../../report/numberText';
-import { onlyEndpointAdvice } from '../healthVerdict';
+import { forceNewClusterAdvice, onlyEndpointAdvice, quorumText } from '../../../report/quorumText';
 import type { TextsOf } from './checkText';
 import { failing, inspectMembers } from './operatorCommands';
 
@@ -155,7 +155,7 @@ export const availabilityTexts: TextsOf<
   },
   quorum: {
     name: l10n.t('Quorum'),
-    found: measured => quorumText(measured),
+    found: quorumText,
     why: l10n.t(
       'Without a quorum, etcd blocks all writes and linearizable reads. In Kubernetes, running pods keep running, but nothing is scheduled, changed or repaired.',
     ),
@@ -185,9 +185,7 @@ export const availabilityTexts: TextsOf<
                 )
             : measured?.unstarted !== undefined &&
                 measured.reachable + measured.notAsked + measured.unstarted >= measured.quorum
-              ? l10n.t(
-                  'A member was added and has never started, and without it there is no quorum. Start it on its machine with an empty data directory and `--initial-cluster-state=existing`: that solves the problem without data loss. Until then, it cannot be removed. If it cannot be started, save a snapshot from a member that is left, open the file, and follow its restore plan.',
-                )
+              ? unstartedAdvice(measured.voters - measured.unstarted)
               : cluster.hasInvalidCertificate
                 ? certificateAdvice()
                 : l10n.t(
@@ -288,6 +286,16 @@ function certificateAdvice(): string {
   );
 }
 
+/** @param started The number of voting members that have started at some time. */
+function unstartedAdvice(started: number): string {
+  const start = l10n.t(
+    'A member was added and has never started, and without it there is no quorum. Start it on its machine with an empty data directory and `--initial-cluster-state=existing`: that solves the problem without data loss. Until then, it cannot be removed.',
+  );
+  return started === 1
+    ? `${start} ${l10n.t('If it cannot be started, save a snapshot first.')} ${forceNewClusterAdvice()}`
+    : `${start} ${l10n.t('If it cannot be started, save a snapshot from a member that is left, open the file, and follow its restore plan.')}`;
+}
+
 function isQuorumLost(measured: CheckMeasures['quorum'] | undefined): boolean {
   return measured !== undefined && !measured.isProven && measured.reachable + measured.notAsked < measured.quorum;
 }
@@ -316,54 +324,4 @@ function unknownHealth(unknown: readonly MemberFinding[], members: number): stri
         '{count} of {members} members were not asked, so their health is unknown. Add their endpoints to this connection.',
         numberTexts({ count, members }),
       );
-}
-
-function quorumText(measured: CheckMeasures['quorum']): string {
-  const { voters, quorum, reachable, notAsked, tolerance, isProven } = measured;
-  const counts = numberTexts({ voters, quorum, reachable, notAsked, tolerance });
-  if (!isProven && reachable + notAsked < quorum) {
-    return l10n.t('Quorum is lost: {reachable} of {voters} voting members reachable, {quorum} needed', counts);
-  }
-  if (!isProven) {
-    return notAsked > 0
-      ? l10n.t(
-          'Linearizable reads fail: {reachable} of {voters} voting members reachable, {notAsked} not asked',
-          counts,
-        )
-      : l10n.t('Linearizable reads fail, although {reachable} of {voters} voting members are reachable', counts);
-  }
-  if (notAsked > 0) {
-    return l10n.t(
-      'The cluster has a quorum: {reachable} of {voters} voting members reachable, {notAsked} not asked',
-      counts,
-    );
-  }
-  if (tolerance < 0) {
-    return l10n.t(
-      'The cluster has a quorum, although only {reachable} of {voters} voting members are reachable from this machine',
-      counts,
-    );
-  }
-  if (voters === 1) {
-    return l10n.t('The only voting member is reachable');
-  }
-  if (reachable === voters) {
-    switch (tolerance) {
-      case 0:
-        // Only two members have no tolerance while both are reachable.
-        return l10n.t('Both voting members reachable; if one fails, quorum is lost');
-      case 1:
-        return l10n.t('All {voters} voting members reachable; one can fail', counts);
-      default:
-        return l10n.t('All {voters} voting members reachable; {tolerance} can fail', counts);
-    }
-  }
-  switch (tolerance) {
-    case 0:
-      return l10n.t('{reachable} of {voters} voting members reachable; if one more fails, quorum is lost', counts);
-    case 1:
-      return l10n.t('{reachable} of {voters} voting members reachable; one more can fail', counts);
-    default:
-      return l10n.t('{reachable} of {voters} voting members reachable; {tolerance} more can fail', counts);
-  }
 }

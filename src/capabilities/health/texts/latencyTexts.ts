@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
+import { millisecondsText } from '../../../report/durationText';
 import type { TextsOf } from './checkText';
-import { millisecondsText, quantityText } from './measureText';
+import { quantityText } from './measureText';
 
 /** Texts about the latency of requests, of the network and of the disks. */
 export const latencyTexts: TextsOf<

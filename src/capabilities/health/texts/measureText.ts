@@ -1,11 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import type { Limit, Unit } from '../../../core/health/healthReport';
-import { numberText } from '../../../report/numberText';
+import { durationText, millisecondsText } from '../../../report/durationText';
+import { numberText, textLanguage } from '../../../report/numberText';
 import * as quantity from '../../../report/quantityText';
-
-const minute = 60;
-const hour = 60 * minute;
-const day = 24 * hour;
 
 /** Returns a value with its unit, rounded for readability: `12.4 ms`, `1.9 GiB`, `37 %`. */
 export function quantityText(value: number, unit: Unit): string {
@@ -13,7 +10,7 @@ export function quantityText(value: number, unit: Unit): string {
     case 'milliseconds':
       return millisecondsText(value);
     case 'seconds':
-      return durationText(value);
+      return durationText(value * 1000);
     case 'days':
       return Math.floor(value) === 1
         ? l10n.t('1 day')
@@ -46,35 +43,15 @@ export function limitText({ unit, bad, warning, critical }: Limit, allowance: st
 }
 
 export function bytesText(bytes: number): string {
-  return quantity.quantityText(bytes, 'bytes', 'en');
+  return quantity.quantityText(bytes, 'bytes', textLanguage);
 }
 
 /** Returns a share in percent. A partial share is never rounded to 0% or 100%. */
 export function shareText(share: number): string {
-  return quantity.shareText(share, 'en');
-}
-
-/** Returns a duration in milliseconds if it is below one second, otherwise in seconds. */
-export function millisecondsText(milliseconds: number): string {
-  return Math.abs(milliseconds) >= 1000
-    ? l10n.t('{count} s', { count: decimals(milliseconds / 1000, 1) })
-    : l10n.t('{count} ms', { count: decimals(milliseconds, Math.abs(milliseconds) < 10 ? 1 : 0) });
-}
-
-/** Returns a duration in the largest unit that gives a value of at least two. */
-export function durationText(seconds: number): string {
-  if (seconds >= 2 * day) {
-    return l10n.t('{count} days', { count: decimals(seconds / day, 0) });
-  }
-  if (seconds >= 2 * hour) {
-    return l10n.t('{count} hours', { count: decimals(seconds / hour, 0) });
-  }
-  return seconds >= 2 * minute
-    ? l10n.t('{count} min', { count: decimals(seconds / minute, 0) })
-    : l10n.t('{count} s', { count: decimals(seconds, 0) });
+  return quantity.shareText(share, textLanguage);
 }
 
 /** Returns a number with thousands separators. Always in English, like the output of etcd. */
 function decimals(value: number, places: number): string {
-  return value.toLocaleString('en-US', { maximumFractionDigits: places });
+  return value.toLocaleString(textLanguage, { maximumFractionDigits: places });
 }

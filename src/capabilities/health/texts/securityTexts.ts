@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
+import { millisecondsText } from '../../../report/durationText';
 import { numberText } from '../../../report/numberText';
 import type { TextsOf } from './checkText';
-import { millisecondsText } from './measureText';
 
 /** Texts about access, certificates and clocks. */
 export const securityTexts: TextsOf<

@@ -1,9 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import type { CheckMeasures, SpaceUse } from '../../../core/health/healthReport';
+import { durationText } from '../../../report/durationText';
 import { patient } from '../../../report/etcdctlCommand';
 import { numberText } from '../../../report/numberText';
 import type { CheckItem, Cluster, TextsOf } from './checkText';
-import { bytesText, durationText, quantityText, shareText } from './measureText';
+import { bytesText, quantityText, shareText } from './measureText';
 import { defragmentOneByOne, failing } from './operatorCommands';
 
 /** Texts about the size of the database, and about what keeps it small. */
@@ -74,9 +75,9 @@ export const spaceTexts: TextsOf<
             ? l10n.t('1 revision is kept')
             : l10n.t('{count} revisions are kept', { count: quantityText(revisions, 'count') });
         return oldestAge !== undefined
-          ? l10n.t('{kept}, the oldest is {age} old', { kept, age: durationText(oldestAge) })
+          ? l10n.t('{kept}, the oldest is {age} old', { kept, age: durationText(oldestAge * 1000) })
           : lastCompactionAge !== undefined
-            ? l10n.t('{kept}, last compaction {age} ago', { kept, age: durationText(lastCompactionAge) })
+            ? l10n.t('{kept}, last compaction {age} ago', { kept, age: durationText(lastCompactionAge * 1000) })
             : kept;
       },
       allowance: count => l10n.t('{count} revisions', { count }),

@@ -28,7 +28,8 @@ export function advertisedAddress(url: string, own: readonly Endpoint[]): Endpoi
     // The list can contain any string. The exact problem does not matter.
     return 'malformedAddress';
   }
-  if (!endpoint) {
+  // A cluster must not make us dial a socket of this machine.
+  if (!endpoint || endpoint.socketPath) {
     return 'malformedAddress';
   }
   if (isUnspecified(endpoint.host)) {

@@ -4,8 +4,8 @@ import { connect, type TLSSocket } from 'node:tls';
 import { EtcdscopeError, isEtcdscopeError } from '../../base/errors';
 import { throwIfAborted } from '../../base/limiter';
 import { onAbort } from '../abort';
-import type { Endpoint } from '../endpoint';
 import type { TlsMaterial } from '../tlsMaterial';
+import { addressOf, identityCheckOf, type Target } from '../way';
 
 /** The details of a certificate. Those of a server are untrusted text unless the connection was authorized. */
 export interface CertificateDetails {
@@ -30,16 +30,16 @@ const maxCharacters = 200;
  * @throws {EtcdscopeError} `connection.…`, `tls.other` with fact `reason`, `cancelled` after the signal fires.
  */
 export async function certificateOf(
-  endpoint: Endpoint,
+  endpoint: Target,
   { ca, certificate: cert, key, serverName }: TlsMaterial,
   signal: AbortSignal,
 ): Promise<CertificateDetails | undefined> {
   throwIfAborted(signal);
   return new Promise((resolve, reject) => {
-    const { host, port, url } = endpoint;
+    const { url } = endpoint;
     const socket = connect({
-      host,
-      port,
+      ...addressOf(endpoint),
+      ...identityCheckOf(endpoint, serverName),
       ca,
       cert,
       key,
@@ -73,7 +73,7 @@ export async function certificateOf(
  * Returns the name to send to the server and to compare with the certificate. An address is compared but not sent (RFC
  * 6066, 3).
  */
-export function nameToAskFor({ host }: Endpoint, serverName: string | undefined): { readonly servername?: string } {
+export function nameToAskFor({ host }: Target, serverName: string | undefined): { readonly servername?: string } {
   const name = serverName ?? (isIP(host) === 0 ? host : undefined);
   return name === undefined ? {} : { servername: name };
 }
@@ -110,7 +110,7 @@ function commonName(name: string | undefined): string {
 }
 
 /** Translates Node's code of a failed connection to `connection.…`, or `tls.other` with fact `reason`. */
-export function httpProblem(endpoint: Endpoint, cause: NodeJS.ErrnoException): EtcdscopeError {
+export function httpProblem(endpoint: Target, cause: NodeJS.ErrnoException): EtcdscopeError {
   const facts = { endpoint: endpoint.url, reason: cause.code?.slice(0, 100) };
   switch (cause.code) {
     case 'ECONNREFUSED':

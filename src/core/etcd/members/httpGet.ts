@@ -4,8 +4,8 @@ import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
 import type { Duplex } from 'node:stream';
 import { TLSSocket } from 'node:tls';
 import { EtcdscopeError } from '../../base/errors';
-import type { Endpoint } from '../endpoint';
 import type { TlsMaterial } from '../tlsMaterial';
+import { identityCheckOf, requestAddressOf, type Target } from '../way';
 import { type CertificateDetails, httpProblem, nameToAskFor, serverCertificate } from './handshake';
 
 export interface HttpAnswer {
@@ -73,7 +73,7 @@ export class HttpReader {
    * @param path Begins with a slash.
    * @throws {EtcdscopeError} `connection.…`, `tls.other` with fact `reason`, `message.tooLarge` with fact `limit`, `cancelled`.
    */
-  async get(endpoint: Endpoint, path: string, options: HttpGetOptions): Promise<HttpAnswer> {
+  async get(endpoint: Target, path: string, options: HttpGetOptions): Promise<HttpAnswer> {
     for (let attempts = 1; ; attempts++) {
       try {
         return await this.attempt(endpoint, path, options);
@@ -94,7 +94,7 @@ export class HttpReader {
     this.secure.destroy();
   }
 
-  private attempt(endpoint: Endpoint, path: string, { maxBytes, signal }: HttpGetOptions): Promise<HttpAnswer> {
+  private attempt(endpoint: Target, path: string, { maxBytes, signal }: HttpGetOptions): Promise<HttpAnswer> {
     return new Promise((resolve, reject) => {
       const sentAt = Date.now();
       const call = this.open(endpoint, path, signal);
@@ -153,8 +153,8 @@ export class HttpReader {
     return certificate;
   }
 
-  private open(endpoint: Endpoint, path: string, signal: AbortSignal): ClientRequest {
-    const target = { host: endpoint.host, port: endpoint.port, path, method: 'GET', signal };
+  private open(endpoint: Target, path: string, signal: AbortSignal): ClientRequest {
+    const target = { ...requestAddressOf(endpoint), path, method: 'GET', signal };
     if (!endpoint.isSecure) {
       return httpRequest({ ...target, agent: this.plain });
     }
@@ -166,6 +166,7 @@ export class HttpReader {
       cert: certificate,
       key,
       ...nameToAskFor(endpoint, serverName),
+      ...identityCheckOf(endpoint, serverName),
     });
   }
 }

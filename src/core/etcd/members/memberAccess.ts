@@ -1,7 +1,7 @@
 import { emptyBytes } from '../../base/bytes';
 import { EtcdscopeError, hasCode } from '../../base/errors';
 import { type CallOptions, prefixRange, type RangeRequest, type RangeResult } from '../../base/keyValue';
-import { type MemberCallOptions, withinDeadline } from '../abort';
+import { type MemberCallOptions, pause, withinDeadline, withSignal } from '../abort';
 import type { CallSettings, Cluster } from '../cluster';
 import { type MemberStatus, type Members, memberListMethod, statusMethod } from '../clusterMessages';
 import type { Endpoint } from '../endpoint';
@@ -9,6 +9,7 @@ import type { ResponseHeader } from '../header';
 import { rangeMethod, rangeOf, rangeResult, readTransactionMethod } from '../keyValueMessages';
 import { type ChannelOptions, MemberChannel } from '../memberChannel';
 import { reach } from '../reach';
+import type { Target } from '../way';
 import type { Method } from '../wire';
 import { advertisedAddress, type UnusableAddress } from './advertisedAddress';
 import { type CertificateDetails, certificateOf, clientCertificate } from './handshake';
@@ -42,6 +43,9 @@ const maxAdvertisedAddresses = 16;
 /** The maximum size of a response from an advertised address: a malicious member list can make many of them respond at once. */
 const maxBytesFromAdvertised = 16 * 1024 * 1024;
 
+/** The time to wait for the routes to all members, in milliseconds. */
+const maxPreparationMilliseconds = 10_000;
+
 const defaultMostBytes = 4 * 1024 * 1024;
 
 /**
@@ -58,6 +62,7 @@ export class MemberAccess {
   /** The URLs of advertised addresses that can be used. */
   private readonly accepted = new Set<string>();
   private readonly http: HttpReader;
+  private prepared: Promise<unknown> | undefined;
 
   constructor(
     private readonly cluster: Cluster,
@@ -88,6 +93,30 @@ export class MemberAccess {
   resolve(advertisedUrl: string): { readonly endpoint: string } | { readonly reason: UnusableAddress } {
     const address = this.advertised(advertisedUrl);
     return typeof address === 'string' ? { reason: address } : { endpoint: address.url };
+  }
+
+  /**
+   * Sets up the routes to all members once, if the connection has a way. That can take longer than the deadline of a call.
+   * @throws {EtcdscopeError} `cancelled`; nothing else.
+   */
+  async prepare(signal?: AbortSignal): Promise<void> {
+    const { way, connectMilliseconds: timeoutMilliseconds } = this.channelOptions;
+    if (!way) {
+      return;
+    }
+    const routeToAll = async () => {
+      const list = await this.cluster.call(memberListMethod, undefined, { timeoutMilliseconds }).catch(() => undefined);
+      const others = list?.members.filter(({ id }) => id !== list.header.memberId) ?? [];
+      const advertised = others.map(({ clientUrls: [url = ''] }) => this.advertised(url));
+      const endpoints = [...this.own, ...advertised.filter(address => typeof address !== 'string')];
+      await Promise.allSettled(endpoints.map(endpoint => way.routeTo(endpoint)));
+    };
+    const done = new AbortController();
+    this.prepared ??= Promise.race([
+      routeToAll().finally(() => done.abort()),
+      pause(maxPreparationMilliseconds, done.signal),
+    ]);
+    await withSignal(this.prepared, signal);
   }
 
   status(endpoint: string, options: MemberCallOptions): Promise<MemberStatus> {
@@ -165,7 +194,9 @@ export class MemberAccess {
   httpGet(endpoint: string, path: string, options: HttpOptions): Promise<HttpAnswer> {
     const target = this.endpointOf(endpoint);
     const { maxBytes = defaultMostBytes } = options;
-    return withinDeadline(endpoint, options, signal => this.http.get(target, path, { maxBytes, signal }));
+    return withinDeadline(endpoint, options, async signal =>
+      this.http.get(await this.routed(target), path, { maxBytes, signal }),
+    );
   }
 
   /**
@@ -174,7 +205,9 @@ export class MemberAccess {
    */
   certificate(endpoint: string, options: MemberCallOptions): Promise<CertificateDetails | undefined> {
     const target = this.endpointOf(endpoint);
-    return withinDeadline(endpoint, options, signal => certificateOf(target, this.channelOptions.tls, signal));
+    return withinDeadline(endpoint, options, async signal =>
+      certificateOf(await this.routed(target), this.channelOptions.tls, signal),
+    );
   }
 
   /**
@@ -187,7 +220,11 @@ export class MemberAccess {
     const { timeoutMilliseconds } = options;
     return withinDeadline(endpoint, options, async signal => {
       try {
-        await reach(target, { ...(ca && { ca }), ...(serverName && { serverName }) }, { timeoutMilliseconds, signal });
+        await reach(
+          await this.routed(target),
+          { ...(ca && { ca }), ...(serverName && { serverName }) },
+          { timeoutMilliseconds, signal },
+        );
         return true;
       } catch (error) {
         if (hasCode(error, 'tls.clientCertificateRequired')) {
@@ -230,6 +267,11 @@ export class MemberAccess {
     return withinDeadline(endpoint, options, signal =>
       this.cluster.callOver(channel, method, request, { timeoutMilliseconds, signal }),
     );
+  }
+
+  private async routed(endpoint: Endpoint): Promise<Target> {
+    const route = await this.channelOptions.way?.routeTo(endpoint);
+    return route ? { ...endpoint, address: route.address } : endpoint;
   }
 
   private channelTo(endpoint: string): MemberChannel {

@@ -193,6 +193,9 @@ export class WatchSession {
       };
     }
     this.isBehind = false;
+    if (this.options.isProgressEarly) {
+      return { type: 'progress', revision: later(revision, this.position.completeRevision ?? 0n) };
+    }
     // The progress notifications that a server sends on its own have always been reliable.
     if (isProgressReliable || answer.watchId !== watchIdOfAll) {
       this.position.progressed(revision);

@@ -54,4 +54,6 @@ export interface WatchOptions extends KeyRange, CallOptions {
    * of the connection. For a watch that ends at a known revision.
    */
   readonly silentMilliseconds?: number;
+  /** True if the server can report progress shortly before the events up to it, which must not be skipped then. */
+  readonly isProgressEarly?: boolean;
 }

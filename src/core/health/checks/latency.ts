@@ -63,9 +63,9 @@ function p99(metric: string, first: Histogram | undefined, whole: Histogram | un
 
 /**
  * The latency of a linearizable read from this machine. Learners do not serve such reads. If the leader delays the reads of all
- * others, the finding is about the leader.
+ * others, the finding is about the leader. Not in a light check: it has one reading, taken while this machine is busy opening a tab.
  */
-export const readLatency: Check<'readLatency'> = ({ members, leader }, thresholds) => {
+export const readLatency: Check<'readLatency'> = ({ members, leader, isLight }, thresholds) => {
   const limit = thresholds.readLatency;
   const check = worstOfMembers('readLatency', 'latency', limit, members, ({ linearizableRead, isLearner }) =>
     isLearner ? undefined : mapFact(linearizableRead, value => known({ value })),
@@ -75,7 +75,7 @@ export const readLatency: Check<'readLatency'> = ({ members, leader }, threshold
       .filter(({ id, isLearner }) => !isLearner && (id === leader) === isLeader)
       .flatMap(({ linearizableRead: { value } }) => (value === undefined ? [] : [[value]]));
   const cause = members.find(({ id }) => id === leader);
-  if (!check?.measured || !cause || !isLeaderSlow(latencies(true).flat(), latencies(false), limit)) {
+  if (isLight || !check?.measured || !cause || !isLeaderSlow(latencies(true).flat(), latencies(false), limit)) {
     return check;
   }
   // Without its own latency, which is low.

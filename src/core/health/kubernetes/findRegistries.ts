@@ -34,9 +34,9 @@ const markers = { 'namespaces/': 'Namespace', 'secrets/': 'Secret' } as const;
  */
 export async function findRegistries(reader: KeyspaceReader, options: SamplingOptions = {}): Promise<Registries> {
   const { signal } = options;
-  const inner = await registriesInUsual(reader, signal);
+  const [inner, large] = await Promise.all([registriesInUsual(reader, signal), largeRegistries(reader, signal)]);
   // The inner ones come first, because a key belongs to the first prefix that it has.
-  const known = [...inner, ...registryPrefixes, ...(await largeRegistries(reader, signal))];
+  const known = [...inner, ...registryPrefixes, ...large];
   const { directories, isComplete } = await directoriesWithMarkers(reader, known, options);
   const added = await registriesAmong(reader, directories, signal);
   // Encrypted objects of a namespace with the name `namespaces` look like one.

@@ -31,21 +31,26 @@ export interface SampledKeyspace {
  * Reads samples of the keyspace within the deadline.
  *
  * @param reader uses a member that is known to answer. The store might choose a different one.
+ * @param maxBytes of values to read in search of large ones.
  */
 export async function sampleKeyspace(
   reader: KeyspaceReader,
   deadline: Deadline,
   signal?: AbortSignal,
+  maxBytes?: number,
 ): Promise<SampledKeyspace> {
   const enough = deadline.left * (1 - shareForSampling);
   const isOver = () => deadline.left < enough;
-  const kubernetes = await factOf(kubernetesFacts(reader, { signal, isOver }));
-  const registries = kubernetes.value?.prefixes ?? [];
-  const others: Fact<readonly ResourceFacts[]> = kubernetes.problem
-    ? { problem: kubernetes.problem }
-    : await factOf(otherPrefixes(reader, registries, { signal, isOver }));
-  const sizes = await factOf(valueSizes(reader, kubernetes.value, { signal, isOver }));
-  return { reader, kubernetes, otherPrefixes: others, valueSizes: sizes };
+  const measuring = factOf(kubernetesFacts(reader, { signal, isOver }));
+  const registries = measuring.then(({ value }) => value?.prefixes ?? []);
+  const [kubernetes, others, sizes] = await Promise.all([
+    measuring,
+    factOf(otherPrefixes(reader, registries, { signal, isOver })),
+    measuring.then(({ value }) => factOf(valueSizes(reader, value, { signal, isOver, maxBytes }))),
+  ]);
+  // Without the registries, Kubernetes is among the others.
+  const { problem } = kubernetes;
+  return { reader, kubernetes, otherPrefixes: problem ? { problem } : others, valueSizes: sizes };
 }
 
 /** Adds the sampled facts to those of the members. */
@@ -63,15 +68,16 @@ export async function withKeyspace(
     return facts;
   }
   const [registry] = kubernetes.value.prefixes;
-  // Not permitted for every user.
-  const { value: withoutNode } = await factOf(
-    membersWithoutNode(reader, known.members, { ...(registry && { registry }), ...(signal && { signal }) }),
-  );
+  const [{ value: withoutNode }, compaction] = await Promise.all([
+    // Not permitted for every user.
+    factOf(membersWithoutNode(reader, known.members, { ...(registry && { registry }), ...(signal && { signal }) })),
+    withAge(facts.compaction, reader, kubernetes.value.prefixes, signal),
+  ]);
   return {
     ...facts,
     kubernetes: { value: kubernetes.value },
     ...(withoutNode && { membersWithoutNode: withoutNode }),
-    compaction: await withAge(facts.compaction, reader, kubernetes.value.prefixes, signal),
+    compaction,
   };
 }
 

@@ -7,7 +7,7 @@ import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
 import type { LevelChild } from '../../keyspace/level';
 import { readTogether } from '../../keyspace/limitedReader';
 import { listLevel } from '../../keyspace/listLevel';
-import { describeRegistryKey, type Registries, registryPrefixes, resourceNameOf } from '../../kubernetes/registryPath';
+import { describeRegistryKey, registryPrefixes, resourceNameOf } from '../../kubernetes/registryPath';
 import type { KubernetesFacts, ResourceFacts } from '../index';
 import { findRegistries } from './findRegistries';
 import { type Directory, isSecrets, readsAtOnce, Sampling, type SamplingOptions } from './sampling';
@@ -23,7 +23,25 @@ export async function kubernetesFacts(
   reader: KeyspaceReader,
   options: SamplingOptions = {},
 ): Promise<KubernetesFacts | undefined> {
-  const { found: prefixes, isComplete: hasAllRegistries } = await usedRegistries(reader, options);
+  // Most stores have only the usual registries, so these are measured during the search for others, until it finds one.
+  let hasOthers = false;
+  const [usual, { all, isComplete }] = await Promise.all([
+    factsBelow(reader, registryPrefixes, { ...options, isOver: () => hasOthers || options.isOver?.() === true }),
+    findRegistries(reader, options).then(async ({ found, isComplete }) => {
+      hasOthers = found.length > registryPrefixes.length;
+      return { all: hasOthers ? await factsBelow(reader, found, options) : undefined, isComplete };
+    }),
+  ]);
+  const facts = hasOthers ? all : usual;
+  return facts && { ...facts, ...(!isComplete && { hasOtherRegistries: true }) };
+}
+
+async function factsBelow(
+  reader: KeyspaceReader,
+  registries: readonly string[],
+  options: SamplingOptions,
+): Promise<KubernetesFacts | undefined> {
+  const prefixes = await usedRegistries(reader, registries, options);
   if (prefixes.length === 0) {
     return undefined;
   }
@@ -36,7 +54,6 @@ export async function kubernetesFacts(
     isComplete: isComplete && !sampling.wasCutShort,
     secrets: sampling.secrets(directories),
     hasEncrypted: sampling.hasEncrypted,
-    ...(!hasAllRegistries && { hasOtherRegistries: true }),
     largestObjects: sampling.largest,
   };
 }
@@ -65,13 +82,20 @@ function merged(resources: readonly ResourceFacts[]): readonly ResourceFacts[] {
 }
 
 /** Returns the registry prefixes that have keys, with a trailing slash, the one with the most keys first. */
-async function usedRegistries(reader: KeyspaceReader, options: SamplingOptions): Promise<Registries> {
-  const { found, isComplete } = await findRegistries(reader, options);
-  const prefixes = found.map(prefix => `${prefix}/`);
-  const used = (await countBelow(reader, prefixes, options.signal))
+async function usedRegistries(
+  reader: KeyspaceReader,
+  registries: readonly string[],
+  { signal }: SamplingOptions,
+): Promise<readonly string[]> {
+  const counted = await countBelow(
+    reader,
+    registries.map(prefix => `${prefix}/`),
+    signal,
+  );
+  return counted
     .filter(({ count }) => count > 0)
-    .sort((a, b) => b.count - a.count);
-  return { found: used.map(({ prefix }) => prefix), isComplete };
+    .sort((a, b) => b.count - a.count)
+    .map(({ prefix }) => prefix);
 }
 
 async function countBelow(
@@ -98,14 +122,31 @@ async function listRegistries(
   prefixes: readonly string[],
   options: SamplingOptions,
 ): Promise<Listing> {
-  const secrets = await countBelow(
-    reader,
-    prefixes.map(prefix => `${prefix}secrets/`),
-    options.signal,
-  );
-  const directories: Directory[] = secrets
+  const [secrets, others] = await Promise.all([
+    countBelow(
+      reader,
+      prefixes.map(prefix => `${prefix}secrets/`),
+      options.signal,
+    ),
+    listOthers(reader, prefixes, options),
+  ]);
+  const directories = secrets
     .filter(({ count }) => count > 0)
-    .map(({ prefix, count }) => ({ resource: 'secrets', key: bytesFromText(prefix), count }));
+    .map(({ prefix, count }): Directory => ({ resource: 'secrets', key: bytesFromText(prefix), count }))
+    .concat(others.directories);
+  return {
+    directories: directories.slice(0, maxResources),
+    isComplete: others.isComplete && directories.length <= maxResources,
+  };
+}
+
+/** Lists all resources but Secrets. */
+async function listOthers(
+  reader: KeyspaceReader,
+  prefixes: readonly string[],
+  options: SamplingOptions,
+): Promise<Listing> {
+  const directories: Directory[] = [];
   let isComplete = true;
   for (const prefix of prefixes) {
     if (directories.length >= maxResources || options.isOver?.()) {
@@ -116,10 +157,7 @@ async function listRegistries(
     directories.push(...listing.directories.filter(directory => !isSecrets(directory)));
     isComplete &&= listing.isComplete;
   }
-  return {
-    directories: directories.slice(0, maxResources),
-    isComplete: isComplete && directories.length <= maxResources,
-  };
+  return { directories, isComplete };
 }
 
 /** API groups of custom resources, and the two kinds of services, contain one directory per resource. */

@@ -23,22 +23,23 @@ const slash = bytesFromText('/');
  */
 export async function otherPrefixes(
   reader: KeyspaceReader,
-  registries: readonly string[],
+  registries: readonly string[] | Promise<readonly string[]>,
   options: SamplingOptions,
 ): Promise<readonly ResourceFacts[]> {
   const { signal } = options;
-  const levels = await Promise.all(
-    [emptyBytes, slash].map(prefix => listLevel(reader, prefix, { limit: maxPrefixes, signal })),
-  );
+  const [known, all, ...levels] = await Promise.all([
+    registries,
+    reader.range({ ...prefixRange(emptyBytes), countOnly: true }, { signal }),
+    ...[emptyBytes, slash].map(prefix => listLevel(reader, prefix, { limit: maxPrefixes, signal })),
+  ]);
   const children = levels.flatMap(level => level.children).filter(({ key }) => !equalBytes(key, slash));
   const directories = children.filter(({ isLeaf }) => !isLeaf);
-  const isRegistry = (key: Uint8Array) => registries.some(registry => equalBytes(key, bytesFromText(registry)));
+  const isRegistry = (key: Uint8Array) => known.some(registry => equalBytes(key, bytesFromText(registry)));
   const found = await new Sampling(reader, options).weighAll(
     directories
       .filter(({ key }) => !isRegistry(key))
       .map(({ key, count }) => ({ resource: keyText(key).slice(0, maxNameCharacters), key, count })),
   );
-  const all = await reader.range({ ...prefixRange(emptyBytes), countOnly: true }, { signal });
   const count = all.count - directories.reduce((sum, directory) => sum + directory.count, 0);
   const leaves = children.filter(({ isLeaf }) => isLeaf).slice(0, maxSampledKeys);
   const values = (

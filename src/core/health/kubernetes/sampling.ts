@@ -32,6 +32,7 @@ export const readsAtOnce = 8;
 const objectsAtOnePlace = 16;
 const places = 8;
 const objectsPerPlace = 4;
+const objectsTogether = places * objectsPerPlace;
 /** The number of places that is sufficient if finding more would take further requests. */
 const fewPlaces = 4;
 /** The number of resources that are sampled in several places: those with the most objects. Secrets always are. */
@@ -39,6 +40,35 @@ const maxSpread = 12;
 /** The limit for all values together. */
 const maxBytes = 32 * 1024 ** 2;
 const maxLargeObjects = 10;
+
+interface Sample {
+  readonly directory: Directory;
+  readonly limit: number;
+  /** True if it is read at several places. It then fills a transaction. */
+  readonly isSpread: boolean;
+}
+
+/** Returns the samples of each transaction. Secrets come first, then those that take several reads, one after the other. */
+function packed(directories: readonly Directory[]): readonly (readonly Sample[])[] {
+  const largest = directories.toSorted((a, b) => b.count - a.count).slice(0, maxSpread);
+  const samples = directories.map((directory): Sample => {
+    const most = largest.includes(directory) || isSecrets(directory) ? objectsTogether : objectsAtOnePlace;
+    const isSpread = most === objectsTogether && directory.count > most;
+    // A limit of 0 would be none.
+    return { directory, limit: Math.max(1, Math.min(most, directory.count)), isSpread };
+  });
+  const rank = ({ directory, isSpread }: Sample) => (isSecrets(directory) ? 0 : isSpread ? 1 : 2);
+  const packs: Sample[][] = [];
+  for (const sample of samples.sort((a, b) => rank(a) - rank(b))) {
+    const last = packs.at(-1);
+    if (last && last.reduce((sum, { limit }) => sum + limit, sample.limit) <= objectsTogether) {
+      last.push(sample);
+    } else {
+      packs.push([sample]);
+    }
+  }
+  return packs;
+}
 
 /** Reads a bounded number of values, to estimate the size of directories. */
 export class Sampling {
@@ -72,22 +102,22 @@ export class Sampling {
   }
 
   /** Estimates the size of each directory. */
-  weighAll(directories: readonly Directory[]): Promise<readonly ResourceFacts[]> {
+  async weighAll(directories: readonly Directory[]): Promise<readonly ResourceFacts[]> {
     const limiter = new Limiter(readsAtOnce);
-    const spread = directories.toSorted((a, b) => b.count - a.count).slice(0, maxSpread);
-    return Promise.all(
-      directories.map(directory =>
-        limiter.run(
-          () => this.weigh(directory, spread.includes(directory) || isSecrets(directory)),
-          this.options.signal,
-        ),
-      ),
-    );
+    const facts = new Map<Directory, ResourceFacts>();
+    const weigh = async (samples: readonly Sample[]) => {
+      const read = await this.read(samples);
+      for (const [index, { directory }] of samples.entries()) {
+        facts.set(directory, this.weigh(directory, read[index] ?? []));
+      }
+    };
+    await Promise.all(packed(directories).map(samples => limiter.run(() => weigh(samples), this.options.signal)));
+    return directories.flatMap(directory => facts.get(directory) ?? []);
   }
 
-  private async weigh(directory: Directory, isSpread: boolean): Promise<ResourceFacts> {
-    const keyValues = await this.sample(directory, isSpread);
+  private weigh(directory: Directory, keyValues: readonly KeyValue[]): ResourceFacts {
     for (const keyValue of keyValues) {
+      this.bytes += keyValue.value.length;
       this.look(directory, keyValue);
     }
     const { resource, count } = directory;
@@ -106,19 +136,19 @@ export class Sampling {
     }
   }
 
-  private async sample(directory: Directory, isSpread: boolean): Promise<readonly KeyValue[]> {
+  /** Returns the objects of each sample. */
+  private async read(samples: readonly Sample[]): Promise<readonly (readonly KeyValue[])[]> {
     if (this.options.isOver?.() || this.bytes >= maxBytes) {
       this.cutShort = true;
       return [];
     }
-    const whole = prefixRange(directory.key);
-    const most = isSpread ? places * objectsPerPlace : objectsAtOnePlace;
-    const keyValues =
-      isSpread && directory.count > most
-        ? await this.readPlaces(await this.placesIn(directory))
-        : await this.readUpTo(whole, most);
-    this.bytes += keyValues.reduce((sum, { value }) => sum + value.length, 0);
-    return keyValues;
+    const [first] = samples;
+    if (!first?.isSpread) {
+      return this.readEach(samples.map(({ directory, limit }) => ({ ...prefixRange(directory.key), limit })));
+    }
+    const ranges = await this.placesIn(first.directory);
+    const limit = Math.max(objectsPerPlace, Math.floor(objectsTogether / Math.max(1, ranges.length)));
+    return [(await this.readEach(ranges.map(range => ({ ...range, limit })))).flat()];
   }
 
   /** Returns ranges of the directory, spread over its namespaces or objects. */
@@ -128,24 +158,20 @@ export class Sampling {
     return found.filter((_, index) => Math.floor(index / step) !== Math.floor((index - 1) / step));
   }
 
-  /** Reads some objects at each place: in one call, or place by place if together they exceed the message size limit. */
-  private async readPlaces(ranges: readonly KeyRange[]): Promise<readonly KeyValue[]> {
-    const limit = Math.max(objectsPerPlace, Math.floor((places * objectsPerPlace) / Math.max(1, ranges.length)));
-    const { signal } = this.options;
+  /** Reads the first objects of each range: in one call, or range by range if together they exceed the message size limit. */
+  private async readEach(
+    requests: readonly (KeyRange & { readonly limit: number })[],
+  ): Promise<readonly (readonly KeyValue[])[]> {
     try {
-      const results = await this.reader.ranges(
-        ranges.map(range => ({ ...range, limit })),
-        { signal },
-      );
-      return results.flatMap(({ keyValues }) => keyValues);
+      return (await this.reader.ranges(requests, { signal: this.options.signal })).map(({ keyValues }) => keyValues);
     } catch (error) {
       if (!hasCode(error, 'message.tooLarge')) {
         throw error;
       }
     }
-    const found: KeyValue[] = [];
-    for (const range of ranges) {
-      found.push(...(await this.readUpTo(range, limit)));
+    const found: (readonly KeyValue[])[] = [];
+    for (const request of requests) {
+      found.push(await this.readUpTo(request, request.limit));
     }
     return found;
   }

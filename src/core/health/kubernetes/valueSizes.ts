@@ -12,7 +12,7 @@ export interface ValueSizesOptions {
   /** Once it returns true, no more values are read. */
   readonly isOver?: () => boolean;
   /** The maximum number of bytes of values to read; {@link defaultMaxBytes} by default. */
-  readonly maxBytes?: number;
+  readonly maxBytes?: number | undefined;
 }
 
 const defaultMaxBytes = 32 * 1024 ** 2;

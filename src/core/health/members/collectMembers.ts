@@ -5,6 +5,7 @@ import {
   type ClusterFacts,
   type EndpointFacts,
   type Fact,
+  type FirstAnswers,
   type MemberFacts,
   type MemberRole,
   notAsked,
@@ -36,6 +37,8 @@ export interface CollectMembersOptions {
   readonly isCompared?: boolean;
   /** Called for each member as soon as its own answers are complete, while other members are still pending. */
   readonly onMember?: (member: MemberFacts) => void;
+  /** Called for each voting member as soon as it has answered at all, before it is measured. */
+  readonly onAnswer?: (answers: FirstAnswers) => void;
 }
 
 const defaultDeadlineMilliseconds = 3000;
@@ -56,6 +59,7 @@ const headStart = 150;
  * @throws {EtcdscopeError} `cancelled` when the signal fires; nothing else.
  */
 export async function collectMembers(store: EtcdStore, options: CollectMembersOptions = {}): Promise<ClusterFacts> {
+  store.requireEtcd();
   const facts = await surveyMembers(store, options);
   if (!options.isCompared) {
     return facts;
@@ -92,6 +96,7 @@ export async function surveyMembers(
 ): Promise<ClusterFacts> {
   const { signal, deadlineMilliseconds = defaultDeadlineMilliseconds } = options;
   throwIfAborted(signal);
+  await store.memberAccess.prepare(signal);
   return new Survey(store, new Deadline(deadlineMilliseconds), options, listeners).run();
 }
 
@@ -102,6 +107,7 @@ class Survey {
   private readonly configured: readonly string[];
   private readonly standings: MemberStanding[] = [];
   private memberCount = 0;
+  private first: FirstAnswers = { voters: 0, reachable: 0, size: 0 };
 
   constructor(
     private readonly store: EtcdStore,
@@ -158,6 +164,7 @@ class Survey {
   ): Promise<readonly MemberFacts[]> {
     if (memberList.value) {
       this.memberCount = memberList.value.length;
+      this.first = { ...this.first, voters: memberList.value.filter(({ isLearner }) => !isLearner).length };
       return Promise.all(memberList.value.map(member => this.listed(member, ownAnswers)));
     }
     const answers = unlisted(await ownAnswers);
@@ -170,6 +177,15 @@ class Survey {
     const urls = advertised.flatMap(address => ('endpoint' in address ? [address.endpoint] : []));
     // A member that was added but never started does not listen on any address.
     const answer = hasStarted(member) ? await this.find(member, urls, ownAnswers) : undefined;
+    if (answer && !member.isLearner) {
+      const { voters, reachable, size } = this.first;
+      this.first = {
+        voters,
+        reachable: reachable + 1,
+        size: Math.max(size, Number(answer.status.value?.databaseSize ?? 0)),
+      };
+      this.options.onAnswer?.(this.first);
+    }
     return this.describe(member, advertised, answer);
   }
 

@@ -1,8 +1,10 @@
 import { bytesFromText } from '../../base/bytes';
 import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
 import { registryPrefixes } from '../../kubernetes/registryPath';
-import { type Inspection, inspect, type ReadOptions } from '../inspect';
+import type { Inspection } from '../inspect';
+import { inspectSummaries, type SummaryCollector, type SummaryOptions } from '../inspectSummaries';
 import { LeftoverCollector } from './leftoverCollector';
+import { summarizeObject } from './objectFacts';
 
 /**
  * Why an object is a leftover:
@@ -67,7 +69,7 @@ export interface LeftoverReport extends Inspection {
   readonly isEachChecked: boolean;
 }
 
-export interface LeftoverOptions extends Omit<ReadOptions, 'prefixes'> {
+export interface LeftoverOptions extends Omit<SummaryOptions, 'prefixes'> {
   /** The prefixes of the API servers, without a trailing slash. Defaults to the usual ones. */
   readonly registries?: readonly string[];
   /** When the keyspace was in this state, in milliseconds since 1970. Defaults to the latest time that an object was created. */
@@ -86,7 +88,13 @@ export async function findLeftovers(reader: KeyspaceReader, options: LeftoverOpt
   const clusters = [usual, ...registries.filter(registry => !usual.includes(registry)).map(registry => [registry])];
   const collectors = clusters.map(prefixes => new LeftoverCollector(prefixes));
   const prefixes = registries.map(registry => bytesFromText(`${registry}/`));
-  const inspection = await inspect(reader, { ...readOptions, prefixes, collectors });
+  const add: SummaryCollector['add'] = (key, summary) => {
+    for (const collector of collectors) {
+      collector.add(key, summary);
+    }
+  };
+  const all = { name: 'leftovers', takesAnyOrder: true, summarize: summarizeObject, add };
+  const inspection = await inspectSummaries(reader, all, { ...readOptions, prefixes });
   const results = collectors.map(collector => collector.result(time));
   const encrypted = results.map(result => result.encrypted).filter(({ count }) => count > 0);
   return {

@@ -1,12 +1,10 @@
-import type { KeyValue } from '../../base/keyValue';
-import { corruptedObjectAt } from '../../kubernetes/corruption';
-import { decodeValue } from '../../kubernetes/decodeValue';
-import { isJsonObject, type JsonObject } from '../../kubernetes/json';
-import { internalRecords, type ObjectKey, objectOfKey } from '../../kubernetes/registryObjects';
+import { textFromBytes } from '../../base/bytes';
+import type { Summary } from '../../keyspace/kept/keptPage';
+import { internalRecords, isResourceName, type ObjectKey, objectOfKey } from '../../kubernetes/registryObjects';
 import { resourceNameOf } from '../../kubernetes/registryPath';
-import type { Collector } from '../inspect';
+import { isDirectlyIn } from '../isDirectlyIn';
 import type { Leftover, LeftoverReason, LeftoverReport, TerminatingNamespace } from './findLeftovers';
-import { listOf, messagesOf, metadataOf, shortUid, textsIn, timeOf } from './objectFacts';
+import { maxOwners, type ObjectDetails, type Owner, timeOf, traits } from './objectFacts';
 import { LeftoverGroups, ObjectGroup, objectGroups, type StoredObject } from './objectGroup';
 
 /** Objects that wait for the end of the read, some 300 bytes each. Those beyond that are not checked. */
@@ -15,20 +13,19 @@ const maxWaiting = 200_000;
 const maxKnown = 10_000_000;
 /** Namespaces, some 3 KB each. */
 const maxTerminating = 10_000;
-/** Owners of an object to remember. An object with more is only checked if one of them is already known. */
-const maxOwners = 20;
 /** A deletion that takes less time is under way. Milliseconds. */
 const usualDeletion = 10 * 60_000;
-/** Characters. Names in Kubernetes have at most 253. */
-const maxCause = 300;
 
+const slash = 0x2f;
 const definitionsResource = 'customresourcedefinitions.apiextensions.k8s.io';
 
-interface Owner {
-  readonly uid: number;
-  readonly apiVersion: string;
-  readonly kind: string;
-  readonly name: string;
+/** What a key says about its object, except for the name. */
+interface Place extends Pick<ObjectKey, 'namespace' | 'what'> {
+  /** The key up to the name. */
+  readonly prefix: Uint8Array;
+  /** With its group. */
+  readonly resource: string;
+  readonly isInternal: boolean;
 }
 
 /** An object that may turn out to be a leftover at the end. */
@@ -50,8 +47,7 @@ interface Deleted extends Candidate {
 type Terminating = Pick<TerminatingNamespace, 'name' | 'key' | 'since' | 'finalizers' | 'messages'>;
 
 /** Finds the leftovers of one cluster: remembers what exists, and which objects refer to something that has not been read yet. */
-export class LeftoverCollector implements Collector {
-  readonly takesAnyOrder = true;
+export class LeftoverCollector {
   /** The beginnings of the uids of all objects. */
   private readonly uids = new Set<number>();
   /** The names of objects whose uids are unknown. */
@@ -75,47 +71,52 @@ export class LeftoverCollector implements Collector {
   private hasForgotten = false;
   /** True if an object was not checked because of a limit. */
   private hasSkipped = false;
+  /** Neighbors nearly always have the same directory, and often the same owners. */
+  private lastPlace: Place | undefined;
+  private lastDetails: { readonly text: string; readonly details: ObjectDetails } = { text: '', details: {} };
 
   /** @param registries The prefixes of the API server, without a trailing slash. */
   constructor(private readonly registries: readonly string[]) {}
 
-  add({ key, lease }: KeyValue, plaintext: Uint8Array | undefined): void {
-    const described = objectOfKey(key, { prefixes: this.registries });
-    if (described === undefined || internalRecords.has(described.resource)) {
+  /** @param summary from `summarizeObject`. */
+  add(key: Uint8Array, { numbers, text }: Summary): void {
+    const place = this.placeOf(key);
+    if (place === undefined || place.isInternal) {
       return;
     }
-    const object = { key, resource: resourceNameOf(described) };
-    this.addPlace(described, object);
-    const decoded = plaintext && decodeValue(key, plaintext);
-    const metadata = decoded && metadataOf(decoded);
-    if (!decoded) {
+    const { resource, namespace, what } = place;
+    const bits = numbers[0] as number;
+    const object = { key, resource, namespace };
+    this.addPlace(place, object);
+    if (bits & traits.locked) {
       this.encrypted.add(object);
-    } else if (corruptedObjectAt(described, decoded) !== undefined) {
+    } else if (bits & traits.corrupted && (!(bits & traits.foreign) || isResourceName(resource))) {
       this.report('corrupted', '', object);
-    } else if (described.what === 'event' && lease === 0n) {
+    } else if (what === 'event' && !(bits & traits.leased)) {
       this.report('neverExpires', '', object);
     }
-    if (!decoded || !metadata) {
-      this.remember(this.unread, described.name);
+    if (!(bits & traits.metadata)) {
+      this.remember(this.unread, nameOf(key));
       return;
     }
-    if (object.resource === definitionsResource) {
-      const { spec } = isJsonObject(decoded.object) ? decoded.object : {};
-      this.definitions.set(described.name, !(isJsonObject(spec) && spec.scope === 'Cluster'));
+    if (bits & traits.uid) {
+      this.remember(this.uids, numbers[1] as number);
     }
-    this.addMetadata(metadata, { ...object, namespace: described.namespace });
-    const isTerminating = described.what === 'namespace' && typeof metadata.deletionTimestamp === 'string';
-    if (isTerminating && this.hasRoom(this.terminating.size, maxTerminating)) {
-      const { name } = described;
-      const finalizers = Array.isArray(metadata.finalizers) ? textsIn(metadata.finalizers) : [];
-      const messages = messagesOf(decoded);
-      this.terminating.set(name, {
-        name,
-        key: key.slice(),
-        since: String(metadata.deletionTimestamp),
-        finalizers,
-        messages,
-      });
+    this.newest = Math.max(this.newest, numbers[2] as number);
+    if (text !== this.lastDetails.text) {
+      this.lastDetails = { text, details: JSON.parse(text || '{}') };
+    }
+    const { owners, deletion, isClusterScoped } = this.lastDetails.details;
+    if (resource === definitionsResource) {
+      this.definitions.set(nameOf(key), !isClusterScoped);
+    }
+    if (owners) {
+      this.addDependent(object, owners);
+    } else if (deletion && what !== 'namespace' && this.hasRoom(this.deleted.length)) {
+      this.deleted.push({ ...object, key: key.slice(), finalizers: deletion.cause, since: timeOf(deletion.since) });
+    } else if (deletion && what === 'namespace' && this.hasRoom(this.terminating.size, maxTerminating)) {
+      const { since, finalizers, messages } = deletion;
+      this.terminating.set(nameOf(key), { name: nameOf(key), key: key.slice(), since, finalizers, messages });
     }
   }
 
@@ -187,15 +188,34 @@ export class LeftoverCollector implements Collector {
     );
   }
 
+  /** Returns undefined for a key that no API server of this cluster keeps an object at. */
+  private placeOf(key: Uint8Array): Place | undefined {
+    const last = this.lastPlace;
+    if (last && key.length > last.prefix.length && isDirectlyIn(key, last.prefix)) {
+      return last;
+    }
+    const described = objectOfKey(key, { prefixes: this.registries });
+    const place = described && {
+      prefix: key.slice(0, key.lastIndexOf(slash) + 1),
+      resource: resourceNameOf(described),
+      namespace: described.namespace,
+      what: described.what,
+      isInternal: internalRecords.has(described.resource),
+    };
+    // In a directory such as `ranges`, the last part of a key can be a resource.
+    this.lastPlace = place?.what === 'other' && place.namespace === undefined ? undefined : place;
+    return place;
+  }
+
   /** Remembers what a key alone proves. */
-  private addPlace({ name, namespace, what }: ObjectKey, object: StoredObject): void {
+  private addPlace({ namespace, what }: Place, object: StoredObject): void {
     const { key, resource } = object;
     if (what === 'namespace') {
-      this.remember(this.namespaces, name);
+      this.remember(this.namespaces, nameOf(key));
     } else if (resource === 'nodes') {
-      this.remember(this.nodes, name);
+      this.remember(this.nodes, nameOf(key));
     } else if (resource === definitionsResource) {
-      this.definitions.set(name, undefined);
+      this.definitions.set(nameOf(key), undefined);
     } else if (what === 'customResource') {
       this.byCustomResource.get(resource).add(object);
     }
@@ -206,43 +226,19 @@ export class LeftoverCollector implements Collector {
       }
     }
     if (what === 'lease' && namespace === 'kube-node-lease' && this.hasRoom(this.nodeLeases.length)) {
-      this.nodeLeases.push({ key: key.slice(), resource, node: name });
+      this.nodeLeases.push({ key: key.slice(), resource, node: nameOf(key) });
     }
   }
 
-  private addMetadata(metadata: JsonObject, { key, resource, namespace }: Candidate): void {
-    const { uid, ownerReferences, finalizers, creationTimestamp, deletionTimestamp } = metadata;
-    this.newest = Math.max(this.newest, timeOf(creationTimestamp));
-    if (typeof uid === 'string') {
-      this.remember(this.uids, shortUid(uid));
-    }
-    if (typeof deletionTimestamp === 'string') {
-      if (resource !== 'namespaces' && this.hasRoom(this.deleted.length)) {
-        const names = Array.isArray(finalizers) ? finalizers.slice(0, maxOwners).join(', ').slice(0, maxCause) : '';
-        this.deleted.push({
-          key: key.slice(),
-          resource,
-          namespace,
-          finalizers: names,
-          since: timeOf(deletionTimestamp),
-        });
-      }
+  private addDependent(object: Candidate, owners: readonly Owner[]): void {
+    if (this.hasOwner(owners) || !this.hasRoom(owners.length - 1, maxOwners)) {
       return;
     }
-    const references = listOf(ownerReferences);
-    if (
-      references.length === 0 ||
-      references.some(reference => this.hasOwner([ownerOf(reference)])) ||
-      !this.hasRoom(references.length - 1, maxOwners)
-    ) {
-      return;
-    }
-    const owners = references.map(ownerOf);
     if (this.dependents.length === maxWaiting) {
       this.forgetOwned();
     }
     if (this.hasRoom(this.dependents.length)) {
-      this.dependents.push({ key: key.slice(), resource, namespace, owners });
+      this.dependents.push({ ...object, key: object.key.slice(), owners });
     }
   }
 
@@ -275,17 +271,12 @@ export class LeftoverCollector implements Collector {
   }
 }
 
-function leftoversOf(reason: LeftoverReason, groups: readonly ObjectGroup[]): readonly Leftover[] {
-  return groups.map(group => ({ reason, cause: group.cause, ...group.found() }));
+function nameOf(key: Uint8Array): string {
+  return textFromBytes(key.subarray(key.lastIndexOf(slash) + 1)) ?? '';
 }
 
-function ownerOf({ uid, apiVersion, kind, name }: JsonObject): Owner {
-  return {
-    uid: shortUid(String(uid)),
-    apiVersion: String(apiVersion).slice(0, maxCause),
-    kind: String(kind).slice(0, maxCause),
-    name: String(name).slice(0, maxCause),
-  };
+function leftoversOf(reason: LeftoverReason, groups: readonly ObjectGroup[]): readonly Leftover[] {
+  return groups.map(group => ({ reason, cause: group.cause, ...group.found() }));
 }
 
 /** Returns false for owners that an aggregated API server can keep elsewhere. @param groups those of the custom resources. */

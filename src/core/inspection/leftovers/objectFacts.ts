@@ -1,26 +1,108 @@
 /** What a search for leftovers learns from a single value, which anybody may have written. */
+import type { KeyValue } from '../../base/keyValue';
+import type { Summary } from '../../keyspace/kept/keptPage';
+import { corruptedAt, isForeign } from '../../kubernetes/corruption';
 import type { DecodedValue } from '../../kubernetes/decodedValue';
+import { decodeValue } from '../../kubernetes/decodeValue';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../kubernetes/json';
 
 const maxTexts = 10;
 /** Characters of what the API server reports about a namespace. */
 const maxMessage = 300;
+/** Owners of an object to remember. An object with more is only checked if one of these is already known. */
+export const maxOwners = 20;
+/** Characters. Names in Kubernetes have at most 253. */
+const maxCause = 300;
+
+/** The bits of the first number of a summary. The second is the {@link shortUid}, the third the time of creation. */
+export const traits = { locked: 1, corrupted: 2, foreign: 4, leased: 8, metadata: 16, uid: 32 } as const;
+
+export interface Owner {
+  /** See {@link shortUid}. */
+  readonly uid: number;
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly name: string;
+}
+
+/** The text of a summary, as JSON. */
+export interface ObjectDetails {
+  /** One more than {@link maxOwners} at most. Absent for a deleted object. */
+  readonly owners?: readonly Owner[];
+  readonly deletion?: {
+    readonly since: string;
+    /** The first finalizers, and the same in one text. */
+    readonly finalizers: readonly string[];
+    readonly cause: string;
+    readonly messages: readonly string[];
+  };
+  /** Of a CustomResourceDefinition. */
+  readonly isClusterScoped?: true;
+}
+
+/** Decodes the whole value, because only that shows whether it is corrupted. */
+export function summarizeObject({ key, lease }: KeyValue, plaintext: Uint8Array | undefined): Summary {
+  if (!plaintext) {
+    return { numbers: [traits.locked, 0, 0], text: '' };
+  }
+  const decoded = decodeValue(key, plaintext);
+  const metadata = metadataOf(decoded);
+  const uid = typeof metadata?.uid === 'string' ? shortUid(metadata.uid) : undefined;
+  const bits =
+    (corruptedAt(decoded) === undefined ? 0 : traits.corrupted) |
+    (isForeign(decoded) ? traits.foreign : 0) |
+    (lease === 0n ? 0 : traits.leased) |
+    (metadata ? traits.metadata : 0) |
+    (uid === undefined ? 0 : traits.uid);
+  const details = metadata && detailsOf(decoded, metadata);
+  return {
+    numbers: [bits, uid ?? 0, timeOf(metadata?.creationTimestamp)],
+    text: details ? JSON.stringify(details) : '',
+  };
+}
+
+function detailsOf(decoded: DecodedValue, metadata: JsonObject): ObjectDetails | undefined {
+  const { ownerReferences, finalizers, deletionTimestamp } = metadata;
+  const { spec } = isJsonObject(decoded.object) ? decoded.object : {};
+  const scope = isJsonObject(spec) && spec.scope === 'Cluster' ? ({ isClusterScoped: true } as const) : undefined;
+  if (typeof deletionTimestamp === 'string') {
+    const names = Array.isArray(finalizers) ? finalizers : [];
+    const deletion = {
+      since: deletionTimestamp.slice(0, maxCause),
+      finalizers: textsIn(names),
+      cause: names.slice(0, maxOwners).map(textOf).join(', ').slice(0, maxCause),
+      messages: decoded.kind === 'Namespace' ? messagesOf(decoded) : [],
+    };
+    return { ...scope, deletion };
+  }
+  const owners = listOf(ownerReferences).slice(0, maxOwners + 1);
+  return owners.length > 0 ? { ...scope, owners: owners.map(ownerOf) } : scope;
+}
+
+function ownerOf({ uid, apiVersion, kind, name }: JsonObject): Owner {
+  return { uid: shortUid(textOf(uid)), apiVersion: textOf(apiVersion), kind: textOf(kind), name: textOf(name) };
+}
+
+/** Not `String`, which throws for an object with a field `toString`. */
+function textOf(value: JsonValue | undefined): string {
+  return typeof value === 'string' ? value.slice(0, maxCause) : '';
+}
 
 /** Returns the metadata of an object; undefined if it has none that is readable. */
-export function metadataOf({ object }: DecodedValue): JsonObject | undefined {
+function metadataOf({ object }: DecodedValue): JsonObject | undefined {
   const metadata = isJsonObject(object) ? object.metadata : undefined;
   return isJsonObject(metadata) ? metadata : undefined;
 }
 
 /** Returns what the API server reports about a deleted namespace (k8s.io/kubernetes, pkg/controller/namespace/deletion). */
-export function messagesOf({ object }: DecodedValue): readonly string[] {
+function messagesOf({ object }: DecodedValue): readonly string[] {
   const status = isJsonObject(object) ? object.status : undefined;
   const conditions = isJsonObject(status) ? listOf(status.conditions) : [];
   return textsIn(conditions.filter(condition => condition.status === 'True').map(({ message }) => message));
 }
 
 /** Returns the strings in a list, up to a maximum number and length. */
-export function textsIn(values: readonly (JsonValue | undefined)[]): readonly string[] {
+function textsIn(values: readonly (JsonValue | undefined)[]): readonly string[] {
   return values
     .filter(value => typeof value === 'string')
     .slice(0, maxTexts)
@@ -28,15 +110,16 @@ export function textsIn(values: readonly (JsonValue | undefined)[]): readonly st
 }
 
 /**
- * Returns the first 48 bits of a uid as a number; NaN if it has none. A cluster can have millions of uids. These bits are random (RFC 9562,
+ * Returns the first 48 bits of a uid as a number; -1 if it has none. A cluster can have millions of uids. These bits are random (RFC 9562,
  * version 4): one of a million others is the same with a probability of 1 in 280 million, and that would only hide a leftover.
  */
-export function shortUid(uid: string): number {
-  return Number.parseInt(uid.replaceAll('-', '').slice(0, 12), 16);
+function shortUid(uid: string): number {
+  const bits = Number.parseInt(uid.replaceAll('-', '').slice(0, 12), 16);
+  return Number.isNaN(bits) ? -1 : bits;
 }
 
 /** Returns the objects in a list; none for any other value. */
-export function listOf(value: JsonValue | undefined): readonly JsonObject[] {
+function listOf(value: JsonValue | undefined): readonly JsonObject[] {
   return Array.isArray(value) ? value.filter(isJsonObject) : [];
 }
 

@@ -1,4 +1,4 @@
-import { bytesFromText } from '../../base/bytes';
+import { bytesFromText, indexOfBytes } from '../../base/bytes';
 import type { KeyValue } from '../../base/keyValue';
 import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
 import { isEncryptedAtRest } from '../../kubernetes/atRest/atRestNames';
@@ -36,6 +36,8 @@ export interface ValuesProgress extends InspectionProgress {
 
 /** The maximum number of {@link ValuesProgress.skippedKeys}, and of {@link ValuesProgress.notTextKeys}. */
 const maxNamed = 10;
+/** Describing a key takes longer than searching a small value, and the key of each Secret has this. */
+const secrets = bytesFromText('/secrets');
 
 export interface SearchValuesOptions extends Omit<ReadOptions, 'onProgress'> {
   /** Protobuf messages of these types are searched as their documents show them. */
@@ -72,7 +74,7 @@ export async function* searchValues(
       const { key, value } = keyValue;
       const plaintext = isEncryptedAtRest(value) ? await options.decrypt?.(keyValue) : value;
       // The data of Secrets is base64 in documents, and plaintext in the store.
-      const isSecret = describeRegistryKey(key)?.what === 'secret';
+      const isSecret = indexOfBytes(key, secrets) >= 0 && describeRegistryKey(key)?.what === 'secret';
       if (plaintext === undefined) {
         locked++;
         continue;

@@ -1,5 +1,3 @@
-import type { KeyValue } from '../../base/keyValue';
-
 export interface RankedKey {
   readonly key: Uint8Array;
   /** The size of key and value, in bytes. */
@@ -23,12 +21,13 @@ export class Ranking {
     private readonly rank: (numbers: Pick<RankedKey, 'bytes' | 'writes'>) => number,
   ) {}
 
-  add({ key }: KeyValue, numbers: Pick<RankedKey, 'bytes' | 'writes'>): void {
-    if (this.rank(numbers) <= this.lowest || key.length > maxKeyLength) {
+  add(entry: RankedKey): void {
+    const { key, bytes, writes } = entry;
+    if (this.rank(entry) <= this.lowest || key.length > maxKeyLength) {
       return;
     }
     // The key shares the memory of its page.
-    this.entries.push({ key: key.slice(), ...numbers });
+    this.entries.push({ key: key.slice(), bytes, writes });
     if (this.entries.length >= 2 * this.maxEntries) {
       this.entries = [...this.result()];
       this.lowest = this.rank(this.entries.at(-1) ?? { bytes: 0, writes: 0 });

@@ -2,17 +2,19 @@ import { bytesFromText, emptyBytes, startsWithBytes } from '../../base/bytes';
 import { hasCode } from '../../base/errors';
 import { type KeyValue, prefixRange, type RangeRequest } from '../../base/keyValue';
 import { type Delimiters, delimitersFrom } from '../../keyspace/delimiters';
+import type { Summary } from '../../keyspace/kept/keptPage';
 import { type KeyspaceReader, readerAtRevision } from '../../keyspace/keyspaceReader';
 import { isEncryptedAtRest } from '../../kubernetes/atRest/atRestNames';
 import { writeOrigin } from '../../kubernetes/changes/writeOrigin';
 import { decodeValue } from '../../kubernetes/decodeValue';
 import { describeRegistryKey } from '../../kubernetes/registryPath';
-import { type Collector, type Inspection, inspect, type ReadOptions } from '../inspect';
+import type { Inspection, ReadOptions } from '../inspect';
+import { inspectSummaries, type SummaryCollector, type SummaryOptions } from '../inspectSummaries';
 import { type RankedKey, Ranking } from './largestKeys';
 import { managedFieldsSize } from './managedFieldsSize';
 import { type Area, nothing, type PrefixTotals, SpaceTree, type Totals } from './spaceTree';
 
-export interface SpaceOptions extends ReadOptions {
+export interface SpaceOptions extends SummaryOptions {
   /** Separates the levels of keys; `/` by default. Spaces separate several delimiters. */
   readonly delimiter?: string;
 }
@@ -54,11 +56,10 @@ export async function measureSpace(reader: KeyspaceReader, options: SpaceOptions
   const { revision, prefixes = [emptyBytes], onProgress, signal } = read;
   const sizes = revision === undefined ? reader.sizes?.({ signal }) : undefined;
   const collector = new SpaceCollector(delimitersFrom(delimiter || '/'), sizes !== undefined);
-  const inspection = await inspect(reader, {
+  const inspection = await inspectSummaries(reader, collector, {
     ...read,
     // The sizes need a second read.
     ...(sizes && { onProgress: progress => onProgress?.({ ...progress, total: 2 * progress.total }) }),
-    collectors: [collector],
   });
   for await (const page of sizes ?? []) {
     for (const size of page.filter(({ key }) => prefixes.some(prefix => startsWithBytes(key, prefix)))) {
@@ -77,7 +78,8 @@ export async function measureSpace(reader: KeyspaceReader, options: SpaceOptions
   };
 }
 
-class SpaceCollector implements Collector {
+class SpaceCollector implements SummaryCollector {
+  readonly name = 'space';
   readonly tree: SpaceTree;
   private readonly largest = new Ranking(maxRanked, ({ bytes }) => bytes);
   // A key that was only created says nothing.
@@ -96,22 +98,25 @@ class SpaceCollector implements Collector {
     this.tree = new SpaceTree(delimiters);
   }
 
-  add(keyValue: KeyValue, plaintext: Uint8Array | undefined): void {
-    const { key, value, version } = keyValue;
-    const numbers = { bytes: key.length + value.length, writes: Number(version) };
+  summarize({ value, version }: KeyValue, plaintext: Uint8Array | undefined): Summary {
+    return { numbers: [value.length, Number(version), plaintext ? managedFieldsSize(plaintext) : 0], text: '' };
+  }
+
+  add(key: Uint8Array, { numbers }: Summary): void {
+    const size = { key, bytes: key.length + (numbers[0] as number), writes: numbers[1] as number, past: 0 };
     if (!this.takesAnyOrder) {
-      this.tree.add({ key, ...numbers, past: 0 });
+      this.tree.add(size);
     }
-    this.largest.add(keyValue, numbers);
-    this.mostWritten.add(keyValue, numbers);
+    this.largest.add(size);
+    this.mostWritten.add(size);
     const cause = this.causeOf(key);
     if (cause) {
       const sum = this.causes[cause];
       sum.keys++;
-      sum.bytes += numbers.bytes;
-      sum.writes += numbers.writes;
+      sum.bytes += size.bytes;
+      sum.writes += size.writes;
     }
-    this.causes.managedFields.bytes += plaintext ? managedFieldsSize(plaintext) : 0;
+    this.causes.managedFields.bytes += numbers[2] as number;
   }
 
   result(): Pick<SpaceReport, 'root' | 'prefixes' | 'largest' | 'mostWritten' | 'causes'> {

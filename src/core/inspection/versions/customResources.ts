@@ -38,7 +38,7 @@ export function definitionFrom(key: Uint8Array, value: Uint8Array): Definition |
     versions:
       listed.length > 0
         ? listed.map(({ name, served, storage }) => ({
-            name: String(name),
+            name: typeof name === 'string' ? name : '',
             isServed: served === true,
             isStored: storage === true,
           }))

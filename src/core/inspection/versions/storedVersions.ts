@@ -1,9 +1,12 @@
 import { BoundedMap } from '../../base/collections';
 import type { KeyValue } from '../../base/keyValue';
+import type { Summary } from '../../keyspace/kept/keptPage';
 import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
 import { describeStoredKey } from '../../kubernetes/registryObjects';
 import { describeRegistryKey, type RegistryKey, resourceNameOf } from '../../kubernetes/registryPath';
-import { type Collector, type Inspection, inspect, type ReadOptions } from '../inspect';
+import type { Inspection } from '../inspect';
+import { inspectSummaries, type SummaryCollector, type SummaryOptions } from '../inspectSummaries';
+import { isDirectlyIn } from '../isDirectlyIn';
 import { type Definition, definitionFrom } from './customResources';
 import { minorRelease, type Removal, removalOf } from './releases';
 import { type StoredType, storedType } from './storedType';
@@ -45,7 +48,7 @@ export interface StoredVersions extends Inspection {
   readonly customResources: readonly CustomResourceVersions[];
 }
 
-export interface StoredVersionsOptions extends ReadOptions {
+export interface StoredVersionsOptions extends SummaryOptions {
   /** The Kubernetes release to check for, such as `1.37`. */
   readonly release: string;
 }
@@ -67,9 +70,8 @@ export async function storedVersions(
 ): Promise<StoredVersions> {
   const minor = minorRelease(release);
   const collector = new VersionCollector();
-  const inspection = await inspect(reader, {
+  const inspection = await inspectSummaries(reader, collector, {
     ...options,
-    collectors: [collector],
     // Secrets are many, and their version is known by their key.
     ...(decrypt && { decrypt: async each => (isKnownByKey(each.key) ? undefined : decrypt(each)) }),
   });
@@ -99,6 +101,8 @@ interface ResourceTally {
 }
 
 interface Directory {
+  /** With its last slash. */
+  readonly prefix: Uint8Array;
   readonly described: RegistryKey;
   readonly tally: ResourceTally;
 }
@@ -109,43 +113,82 @@ const maxDirectories = 10_000;
 const otherVersions = 'other versions';
 const otherResources = 'other resources';
 
+/** The text of a summary, as JSON. Empty if the value has no readable type. */
+type ValueFacts = StoredType & { readonly definition?: Omit<Definition, 'key'> };
+const locked: Summary = { numbers: [1], text: '' };
+const withoutType: Summary = { numbers: [0], text: '' };
+
 /** Counts objects by resource and API version. Keeps no values. */
-class VersionCollector implements Collector {
+class VersionCollector implements SummaryCollector {
+  readonly name = 'versions';
   readonly takesAnyOrder = true;
   private readonly resources = new BoundedMap<ResourceTally>(maxResources, newTally, otherResources);
   private readonly directories = new Map<string, Directory>();
   private readonly definitions: Definition[] = [];
+  /** Neighbors nearly always have the same directory and the same type. */
+  private lastDirectory: Directory | undefined;
+  private lastSummary = { apiVersion: '', kind: '', summary: withoutType };
+  private lastFacts: { readonly text: string; readonly facts?: ValueFacts; readonly id?: string } = { text: '' };
 
-  add({ key }: KeyValue, plaintext: Uint8Array | undefined): void {
+  summarize({ key }: KeyValue, plaintext: Uint8Array | undefined): Summary {
+    const type = plaintext && storedType(plaintext);
+    if (!plaintext || !type) {
+      return plaintext ? withoutType : locked;
+    }
+    const { apiVersion, kind } = type;
+    if (kind === 'CustomResourceDefinition') {
+      const { key: _, ...definition } = definitionFrom(key, plaintext) ?? {};
+      return summaryOf({ ...type, ...('group' in definition && { definition }) });
+    }
+    if (apiVersion !== this.lastSummary.apiVersion || kind !== this.lastSummary.kind) {
+      this.lastSummary = { apiVersion, kind, summary: summaryOf(type) };
+    }
+    return this.lastSummary.summary;
+  }
+
+  add(key: Uint8Array, { numbers, text }: Summary): void {
     const directory = this.directoryOf(key);
     if (directory === undefined) {
       return;
     }
     const { described, tally } = directory;
     const { versions, unknown } = tally;
-    const type = plaintext === undefined ? typeByKey(described) : storedType(plaintext);
+    if (text !== this.lastFacts.text) {
+      const facts: ValueFacts | undefined = text === '' ? undefined : JSON.parse(text);
+      this.lastFacts = { text, facts, id: facts && idOf(facts) };
+    }
+    const type: ValueFacts | undefined = numbers[0] === locked.numbers[0] ? typeByKey(described) : this.lastFacts.facts;
     if (type === undefined) {
       unknown.add(key);
       return;
     }
-    const version = versions.get(`${type.apiVersion} ${type.kind}`);
+    const version = versions.get(this.lastFacts.id ?? idOf(type));
     // Beyond the maximum number of versions, nothing is known about them.
     (version.type.apiVersion === type.apiVersion ? version : unknown).add(key);
-    if (plaintext && described.resource === 'customresourcedefinitions' && this.definitions.length < maxDefinitions) {
-      const definition = definitionFrom(key.slice(), plaintext);
-      this.definitions.push(...(definition ? [definition] : []));
+    const { definition } = type;
+    if (definition && described.resource === 'customresourcedefinitions' && this.definitions.length < maxDefinitions) {
+      this.definitions.push({ key: key.slice(), ...definition });
     }
   }
 
   /** Describing a key takes longer than everything else here, and all keys of a directory are objects of the same resource. */
   private directoryOf(key: Uint8Array): Directory | undefined {
-    const name = Buffer.from(key.buffer, key.byteOffset, Math.max(0, key.lastIndexOf(slash))).toString('latin1');
-    const known = this.directories.get(name);
-    if (known) {
-      return known;
+    const last = this.lastDirectory;
+    if (last && isDirectlyIn(key, last.prefix)) {
+      return last;
+    }
+    const end = key.lastIndexOf(slash) + 1;
+    const name = Buffer.from(key.buffer, key.byteOffset, end).toString('latin1');
+    this.lastDirectory = this.directories.get(name);
+    if (this.lastDirectory) {
+      return this.lastDirectory;
     }
     const described = describeRegistryKey(key) ?? describeStoredKey(key);
-    const found = described && { described, tally: this.resources.get(resourceNameOf(described)) };
+    const found = described && {
+      prefix: key.slice(0, end),
+      described,
+      tally: this.resources.get(resourceNameOf(described)),
+    };
     // A key without a name is a single record, whose resource is in its last part.
     if (found && described.name !== undefined && this.directories.size < maxDirectories) {
       this.directories.set(name, found);
@@ -181,6 +224,14 @@ class VersionCollector implements Collector {
         ),
     };
   }
+}
+
+function summaryOf(facts: ValueFacts): Summary {
+  return { ...withoutType, text: JSON.stringify(facts) };
+}
+
+function idOf({ apiVersion, kind }: StoredType): string {
+  return `${apiVersion} ${kind}`;
 }
 
 function newTally(name: string): ResourceTally {

@@ -91,7 +91,7 @@ export function pathText(path: ChangePath): string {
 const secretMembers = new Set<PathPart | undefined>(['data', 'stringData', 'items']);
 
 /** The annotation in which `kubectl apply` keeps the whole object as it was sent, whatever its kind. */
-const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration';
+export const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration';
 
 /** Names whose values are usually secret: of fields, of environment variables, of keys in a ConfigMap. */
 const telling = /pass(?:word|wd|phrase)|secret|token|credential|private.?key|api.?key/i;
@@ -108,6 +108,11 @@ const containsSecret = new RegExp(
  */
 export function namesSecret(text: string): boolean {
   return telling.test(text);
+}
+
+/** Returns true if a text has a secret after its name, or in a URL. */
+export function hasSecretText(text: string): boolean {
+  return containsSecret.test(text);
 }
 
 /** `OAuth…` are those of OpenShift. */

@@ -92,7 +92,7 @@ function newest(entries: readonly FieldsEntry[]): FieldsEntry | undefined {
   return others.reduce((a, b) => (a && a.time > b.time ? a : b), first);
 }
 
-function timeOf(entry: FieldsEntry | undefined): number | undefined {
+export function timeOf(entry: FieldsEntry | undefined): number | undefined {
   const time = Date.parse(entry?.time ?? '');
   return Number.isFinite(time) ? time : undefined;
 }
@@ -108,7 +108,7 @@ function newestManager(entries: readonly FieldsEntry[]): LastManager | undefined
 }
 
 /** Returns the owner of the most informative changed field. If the field was removed, returns its previous owner. */
-function lastManager(before: JsonObject, after: JsonObject): LastManager | undefined {
+export function lastManager(before: JsonObject, after: JsonObject): LastManager | undefined {
   const { first } = compareObjects({ before, after, isSecret: true, most: 1 });
   const owner =
     first &&
@@ -123,7 +123,7 @@ export interface FieldManager {
 }
 
 /** An entry of `metadata.managedFields` (metav1.ManagedFieldsEntry), limited to what identifies a write. */
-interface FieldsEntry {
+export interface FieldsEntry {
   readonly manager: FieldManager;
   /** RFC 3339 in UTC with whole seconds, so that strings can be compared. Empty in entries of an apply that changed nothing. */
   readonly time: string;
@@ -143,7 +143,7 @@ const maxEntries = 200;
 const gatherers = new Set(['ancient-changes', 'before-first-apply']);
 
 /** Returns the entries of an object that name an actual manager. */
-function fieldsEntries({ metadata }: JsonObject): readonly FieldsEntry[] {
+export function fieldsEntries({ metadata }: JsonObject): readonly FieldsEntry[] {
   const { managedFields } = isJsonObject(metadata) ? metadata : {};
   const list: readonly JsonValue[] = Array.isArray(managedFields) ? managedFields.slice(0, maxEntries) : [];
   return list

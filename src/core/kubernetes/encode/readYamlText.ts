@@ -1,7 +1,7 @@
 import { isAlias, isCollection, isMap, isScalar, isSeq, type Node, Scalar } from 'yaml';
 import { readYamlDocument } from '../parseStoredYaml';
 import { maxNesting, problemOf } from '../problem';
-import { isEditError, type ProblemList } from './editError';
+import { isEditError, ProblemList } from './editError';
 import { readJsonText } from './jsonText';
 import { readPlainScalar } from './plainScalar';
 import type { ScalarNode, TextEntry, TextNode, TextRange } from './textNode';
@@ -172,4 +172,16 @@ export function readText(text: string, language: EditLanguage, problems: Problem
     problems.fail('tooLarge', { start: maxText, end: maxText });
   }
   return language === 'json' ? readJsonText(text, problems) : readYamlText(text, problems, keepsNames);
+}
+
+/** Returns the nodes of a text with its names as they are written; undefined if it cannot be parsed. */
+export function readNodes(text: string, language: EditLanguage): TextNode | undefined {
+  try {
+    return readText(text, language, new ProblemList(text), true);
+  } catch (error) {
+    if (isEditError(error)) {
+      return undefined;
+    }
+    throw error;
+  }
 }

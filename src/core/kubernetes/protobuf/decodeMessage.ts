@@ -67,12 +67,21 @@ export interface DecodedMessage {
   readonly problem: Problem | undefined;
 }
 
+/** Returns true for a field that the caller does not need. Those of the object itself have depth 1. */
+export type OmitsField = (name: string, depth: number) => boolean;
+
 /**
  * @param bytes the whole value; offsets count from its beginning.
  * @throws {ProblemError} if the message is too large or nested too deep.
  */
-export function decodeMessage(type: MessageType, bytes: Uint8Array, start: number, end: number): DecodedMessage {
-  const decoder = new Decoder(new WireReader(bytes, start, end));
+export function decodeMessage(
+  type: MessageType,
+  bytes: Uint8Array,
+  start: number,
+  end: number,
+  omits?: OmitsField,
+): DecodedMessage {
+  const decoder = new Decoder(new WireReader(bytes, start, end), omits);
   const object = decoder.readableObject(type);
   return { object, unknownFields: decoder.unknownFields, problem: decoder.problem };
 }
@@ -159,7 +168,10 @@ class Decoder {
   private badTexts = 0;
   private keepsReadable = false;
 
-  constructor(private readonly reader: WireReader) {}
+  constructor(
+    private readonly reader: WireReader,
+    private readonly omits?: OmitsField,
+  ) {}
 
   readableObject(type: MessageType): MutableObject {
     this.keepsReadable = true;
@@ -213,6 +225,8 @@ class Decoder {
       if (field === undefined) {
         reader.skip(tag);
         this.addUnknown(tag >>> 3, start);
+      } else if (this.omits?.(field.name, this.depth)) {
+        reader.skip(tag);
       } else {
         this.readField(field, tag & 7, object);
       }

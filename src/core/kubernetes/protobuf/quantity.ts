@@ -60,6 +60,13 @@ export function canonicalQuantity(text: string): string | undefined {
   return minus + (binary ?? decimalForm(magnitude, scale, isExponent));
 }
 
+/** Returns the nearest number, or NaN if the text is not a quantity. */
+export function quantityNumber(text: string): number {
+  const [, sign, whole = '', fraction = '', suffix = ''] = quantityParts.exec(text) ?? [];
+  const exponent = /^[eE]./.test(suffix) ? suffix.slice(1) : (decimalExponents[suffix] ?? 0);
+  return Number(`${sign}${whole}.${fraction}e${exponent}`) * 1024 ** Math.max(0, binarySuffixes.indexOf(suffix));
+}
+
 /** Returns undefined if a binary suffix would round the number: for fractions, and for less than 1 Ki. */
 function binaryForm(magnitude: bigint, scale: number): string | undefined {
   const divisor = 10n ** BigInt(Math.max(0, -scale));

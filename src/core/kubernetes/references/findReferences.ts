@@ -1,16 +1,19 @@
 import { isMap, isScalar, isSeq, type Node, Scalar } from 'yaml';
 import { firstNotBefore } from '../../base/collections';
 import { readPlainScalar } from '../encode/plainScalar';
-import { type JsonValue, setProperty } from '../json';
+import { type FieldPath, type JsonValue, setProperty } from '../json';
 import { readYamlDocument } from '../parseStoredYaml';
 import { ProblemError } from '../problem';
-import { type FieldPath, type Reference, referencesOf } from './referencesOf';
+import { isExpected } from './expectedReferences';
+import { type Reference, referencesOf } from './referencesOf';
 
 /** The references in a text, and the places where the user can point at them. */
 export interface LocatedReferences {
   readonly references: readonly Reference[];
   /** In the order of the text. Contains only places for which `referencesAt` may return references. */
   readonly places: readonly FieldPlace[];
+  /** The references to objects that should exist, with the positions of their names. */
+  readonly expected: readonly (Reference & Pick<FieldPlace, 'start' | 'end'>)[];
 }
 
 /** Returns undefined if the text is not an object, or is too long. */
@@ -28,7 +31,12 @@ export function findReferences(text: string, key: Uint8Array): LocatedReferences
   const places = located.places.filter(
     ({ path }) => isMeant(path) || (sayingFields.includes(path.at(-1)) && isMeant(path.slice(0, -1))),
   );
-  return { references, places };
+  const values = new Map(places.filter(place => !place.isFieldName).map(place => [JSON.stringify(place.path), place]));
+  const expected = references.flatMap(reference => {
+    const place = isExpected(located.object, reference) ? values.get(JSON.stringify(reference.path)) : undefined;
+    return place ? [{ ...reference, start: place.start, end: place.end }] : [];
+  });
+  return { references, places, expected };
 }
 
 /** Fields next to the name of a reference that determine its target. Pointing at one of them means the reference. */

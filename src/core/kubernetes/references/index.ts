@@ -1,4 +1,6 @@
 /** Finds the keys that the fields of an object refer to. Needs no schema, so only the YAML parser takes time to load. */
+
+export type { FieldPath } from '../json';
 export {
   type FieldPlace,
   findReferences,
@@ -11,4 +13,4 @@ export {
   referencesAt,
 } from './findReferences';
 export type { ObjectName } from './objectKinds';
-export { type FieldPath, type Reference, type ReferenceContext, referencesOf } from './referencesOf';
+export { type Reference, type ReferenceContext, referencesOf } from './referencesOf';

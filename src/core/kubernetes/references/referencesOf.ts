@@ -1,10 +1,8 @@
 import { bytesFromText, equalBytes, textFromBytes } from '../../base/bytes';
-import { isJsonObject, type JsonObject, type JsonValue } from '../json';
+import { type FieldPath, isJsonObject, type JsonObject, type JsonValue } from '../json';
 import { describeRegistryKey, registryOfKey } from '../registryPath';
 import { isKnownKind, kindOfResource, type ObjectName, placesOf } from './objectKinds';
 import { type FieldRule, nameFields, objectFields } from './referenceRules';
-
-export type FieldPath = readonly (string | number)[];
 
 /** A field of an object that refers to another object. */
 export interface Reference extends ObjectName {
@@ -186,12 +184,17 @@ class ReferenceCollector {
   }
 }
 
+/** Returns the prefix of an API server, followed by those of the others in its cluster. */
+export function prefixesOfRegistry(own: string): readonly string[] {
+  return openShiftPrefixes.includes(own) ? [own, ...openShiftPrefixes.filter(other => other !== own)] : [own];
+}
+
 /** Returns the prefixes of the objects that this one can refer to, without a trailing slash, its own prefix first. */
 function prefixesAround(key: Uint8Array, self: ObjectName): readonly string[] {
   const text = textFromBytes(key) ?? '';
   const known = registryOfKey(text);
   if (known !== undefined) {
-    return openShiftPrefixes.includes(known) ? [known, ...openShiftPrefixes.filter(other => other !== known)] : [known];
+    return prefixesOfRegistry(known);
   }
   // An API server can have any prefix (--etcd-prefix): it is the part of the key before the object's own path.
   const own = placesOf(self).paths.find(place => text.endsWith(`/${place}`));

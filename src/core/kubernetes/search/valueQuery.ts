@@ -1,5 +1,5 @@
+import type { FieldPath } from '../json';
 import { isJsonObject, type JsonValue } from '../json';
-import type { FieldPath } from '../references/referencesOf';
 
 /** What to search for in the text of values. */
 export interface TextQuery {

@@ -1,4 +1,5 @@
 /** Finds out whether an edit breaks a configuration file. Programs that read it would fail, often only at their next start. */
+import { X509Certificate } from 'node:crypto';
 import { parseXml, XmlError } from '@rgrove/parse-xml';
 import { parse, TomlError } from 'smol-toml';
 import { isCollection, isMap, isScalar } from 'yaml';
@@ -18,14 +19,21 @@ export interface BrokenText {
 export type CheckedLanguage = keyof typeof checks;
 
 /** Each returns the offset of the first error, or undefined. */
-const checks = { yaml: errorInYaml, toml: errorInToml, xml: errorInXml, ini: errorInLines, properties: errorInLines };
+const checks = {
+  yaml: errorInYaml,
+  toml: errorInToml,
+  xml: errorInXml,
+  ini: errorInLines,
+  properties: errorInLines,
+  pem: errorInCertificates,
+};
 
 /**
  * Returns where a text is broken that was a valid configuration file before it was edited. Undefined if it is still valid, and whenever the
  * former text was not: it can be a template, or something else that only resembles such a file.
  */
 export function findBrokenText(before: string, after: string): BrokenText | undefined {
-  const language = guessLanguage(before);
+  const language = before.startsWith(beginCertificate) ? 'pem' : guessLanguage(before);
   if (!isChecked(language)) {
     return undefined;
   }
@@ -38,8 +46,26 @@ export function findBrokenText(before: string, after: string): BrokenText | unde
   return { language, line: line + 1, column: offset - (starts[line] ?? 0) + 1 };
 }
 
-function isChecked(language: GuessedLanguage | undefined): language is CheckedLanguage {
+function isChecked(language: GuessedLanguage | 'pem' | undefined): language is CheckedLanguage {
   return language !== undefined && Object.hasOwn(checks, language);
+}
+
+const beginCertificate = '-----BEGIN CERTIFICATE-----';
+/** Maximum number of certificates to check. A bundle of all public authorities has about 150. */
+const maxCertificates = 500;
+
+function errorInCertificates(text: string): number | undefined {
+  const [first = '', ...blocks] = text.split(beginCertificate, maxCertificates + 1);
+  let offset = first.length;
+  for (const block of blocks) {
+    try {
+      new X509Certificate(beginCertificate + block);
+    } catch {
+      return offset;
+    }
+    offset += beginCertificate.length + block.length;
+  }
+  return blocks.length === 0 ? 0 : undefined;
 }
 
 function errorInYaml(text: string): number | undefined {

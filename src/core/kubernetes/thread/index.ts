@@ -7,14 +7,16 @@ import { yieldIfDue } from '../../base/yieldIfDue';
 import type { DecodedValue } from '../decodedValue';
 import { isEditError } from '../encode/editError';
 import { type EditOptions, encodeEdit, encodeNew } from '../encode/encodeEdit';
-import type { EditLanguage } from '../encode/readYamlText';
+import { type EditLanguage, readNodes } from '../encode/readYamlText';
+import type { TextNode } from '../encode/textNode';
+import type { JsonObject } from '../json';
 import { decodeContent, isTooLargeToUnpack } from '../layers/decodeContent';
 import type { PackedText } from '../layers/packedTexts';
 import { isPacked } from '../layers/unpackValue';
 import type { MessageText } from '../messages/messageDocument';
 import type { MessageType } from '../messages/messageType';
 import type { SchemaFile } from '../messages/readSchemaFile';
-import { findReferences, type LocatedReferences } from '../references/findReferences';
+import { findReferences, type LocatedReferences, maxLocated } from '../references/findReferences';
 import { renderEntry } from '../render/renderEntry';
 import { type RenderOptions, renderJson, renderYaml } from '../render/renderValue';
 import type { FoundLines } from '../search/lineMatcher';
@@ -22,6 +24,7 @@ import { matchValues } from '../search/matchValues';
 import { type Replacement, replacementsIn } from '../search/replaceText';
 import type { TextQuery, ValueQuery } from '../search/valueQuery';
 import type { BrokenText } from '../text/findBrokenText';
+import type { Validation } from '../validation';
 import { callThread } from './callThread';
 
 export { copiedNames } from '../search/copiedNames';
@@ -137,12 +140,30 @@ export async function findReferencesInThread(text: string, key: Uint8Array): Pro
   return unlessTooLarge(callThread('findReferences', text, key));
 }
 
+/** Like `readNodes`, but parses long texts in a thread. Also returns undefined if a text takes too much time or memory. */
+export async function readNodesInThread(text: string, language: EditLanguage): Promise<TextNode | undefined> {
+  if (text.length <= maxAtOnce) {
+    return readNodes(text, language);
+  }
+  return text.length > maxLocated ? undefined : unlessTooLarge(callThread('readNodes', text, language));
+}
+
 /** Like `findBrokenText`, but parses long texts in a thread. Also returns undefined if a text takes too much time or memory. */
 export async function findBrokenTextInThread(before: string, after: string): Promise<BrokenText | undefined> {
   return Math.max(before.length, after.length) <= maxAtOnce
     ? // Its parsers are only for saves.
       (await import('../text/findBrokenText')).findBrokenText(before, after)
     : unlessTooLarge(callThread('findBrokenText', before, after));
+}
+
+/** Like `validateObject`, but always in a thread: a definition can have hostile patterns and expressions. */
+export async function validateInThread(
+  object: JsonObject,
+  stored?: JsonObject,
+  definition?: JsonObject,
+): Promise<Validation> {
+  const validation = await unlessTooLarge(callThread('validateObject', object, stored, definition));
+  return validation ?? { refusals: [], unchecked: [{ path: [], reason: 'limit' }] };
 }
 
 /** Like `matchValues`, but searches large values in a thread. Also returns undefined for a value that takes too much time or memory. */

@@ -8,7 +8,8 @@ import type { DecodedValue } from '../decodedValue';
 import { decodeValue } from '../decodeValue';
 import { type EditProblem, isEditError } from '../encode/editError';
 import { type EditOptions, encodeEdit, encodeNew } from '../encode/encodeEdit';
-import type { EditLanguage } from '../encode/readYamlText';
+import { type EditLanguage, readNodes } from '../encode/readYamlText';
+import type { JsonObject } from '../json';
 import { decodeContent } from '../layers/decodeContent';
 import { packedTextsOf } from '../layers/packedTexts';
 import { encodeMessageText, textOfMessage } from '../messages/messageDocument';
@@ -45,8 +46,11 @@ const calls = {
   packedTextsOf: (values: readonly Uint8Array[]) => packedTextsOf(values),
   // An error would lose its facts on the way.
   readSchemaFile: (path: string) => readSchemaFile(path).catch(({ facts }: EtcdscopeError) => ({ facts })),
+  readNodes,
   renderEntry,
   textOfMessage,
+  validateObject: async (object: JsonObject, stored?: JsonObject, definition?: JsonObject) =>
+    (await import('../validation')).validateObject(object, stored, definition),
   render: (value: Uint8Array, language: EditLanguage, options: RenderOptions) =>
     (language === 'json' ? renderJson : renderYaml)(decodeValue(value, value), options),
   matchValue: (value: Uint8Array, query: ValueQuery) => matchValues([value], query, searchLimits)[0],

@@ -51,7 +51,7 @@ export interface JobInputs {
     readonly parts: readonly [ReadPart, ReadPart];
     readonly shares: readonly [SortedShare, SortedShare];
   };
-  readonly survey: JobFile;
+  readonly survey: JobFile & { readonly countsKeys: boolean };
   readonly liveKeys: JobFile;
   readonly digest: JobFile;
   readonly pastValues: JobFile & { readonly filter: PastValuesFilter };
@@ -71,7 +71,7 @@ const jobs: Jobs = {
   indexPart: ({ file, fileSize, share }) => buildIndexPart(file, databaseSize(fileSize), share),
   sortedShare: ({ parts, share }) => atOnce(() => sortShare(parts, share)),
   joinedIndex: ({ parts, shares }) => atOnce(() => joinParts(parts, shares)),
-  survey: ({ file, fileSize }) => surveyFile(file, databaseSize(fileSize)),
+  survey: ({ file, fileSize, countsKeys }) => surveyFile(file, databaseSize(fileSize), countsKeys),
   liveKeys: ({ file, fileSize }) => countLiveKeys(file, databaseSize(fileSize)),
   digest: ({ file, fileSize }) => checkDigest(file, fileSize),
   pastValues: ({ file, fileSize, filter }) => countPastValues(file, databaseSize(fileSize), filter),

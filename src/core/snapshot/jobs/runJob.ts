@@ -11,7 +11,7 @@ export interface JobOptions {
   /** Called periodically with the progress from 0 to 1. */
   readonly onProgress?: (share: number) => void;
   readonly signal?: AbortSignal;
-  /** True to read the file several times, one after the other, which takes less memory but more time. */
+  /** True to determine the status in one pass and one thread instead of two, which takes less memory and processor time, but longer. */
   readonly isSequential?: boolean;
 }
 

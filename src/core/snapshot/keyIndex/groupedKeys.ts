@@ -1,3 +1,4 @@
+import { free } from '../../base/freeMemory';
 import { sharedBytes, sharedWords } from './keyIndexData';
 import type { KeyList, RowKeys } from './rowKeys';
 import { SortingRoom, sortKeys } from './sortKeys';
@@ -28,16 +29,14 @@ export interface GroupedKeys {
   readonly names: KeyList;
 }
 
+/** Frees the names of `keys`, so that they do not add to the memory that sorting takes. */
 export function groupKeys(keys: RowKeys): GroupedKeys {
   const { directories, directory } = keys;
   const groups = rowsByDirectory(keys);
-  return {
-    directories,
-    sortedDirectories: sortedNumbers(directories),
-    directory,
-    groups,
-    names: groupedNames(keys, groups),
-  };
+  const names = groupedNames(keys, groups);
+  free(keys.names.bytes);
+  free(keys.names.starts);
+  return { directories, sortedDirectories: sortedNumbers(directories), directory, groups, names };
 }
 
 export function rowsByDirectory({ directories, directory }: RowKeys): RowGroups {

@@ -47,8 +47,8 @@ export class RowKeysBuilder {
   /** For each hash, the number of a directory plus 1. */
   private readonly recent = new Uint32Array(recentDirectories);
   private directory = sharedWords(0);
-  private names = sharedBytes(firstNameBytes);
-  private nameStarts = sharedWords(1);
+  private names = new Uint8Array(firstNameBytes);
+  private nameStarts = new Uint32Array(1);
 
   /**
    * Reserves space for the given number of rows, assuming names of the same average length as before. Memory that is never
@@ -57,10 +57,10 @@ export class RowKeysBuilder {
   reserve(rows: number): void {
     if (rows > this.directory.length) {
       this.directory = enlarged(this.directory, sharedWords(rows), this.count);
-      this.nameStarts = enlarged(this.nameStarts, sharedWords(rows + 1), this.count + 1);
+      this.nameStarts = enlarged(this.nameStarts, new Uint32Array(rows + 1), this.count + 1);
       const length = Math.ceil((this.nameBytes / Math.max(1, this.count)) * rows);
       if (length > this.names.length) {
-        this.names = enlarged(this.names, sharedBytes(Math.min(maxNameBytes, length)), this.nameBytes);
+        this.names = enlarged(this.names, new Uint8Array(Math.min(maxNameBytes, length)), this.nameBytes);
       }
     }
   }
@@ -102,7 +102,7 @@ export class RowKeysBuilder {
     }
     if (after > this.names.length) {
       const length = Math.min(maxNameBytes, Math.ceil(after * 1.3) + firstNameBytes);
-      this.names = enlarged(this.names, sharedBytes(length), at);
+      this.names = enlarged(this.names, new Uint8Array(length), at);
     }
     const { names } = this;
     for (let from = start, to = at; from < end; from++, to++) {

@@ -35,7 +35,11 @@ export class ContentSurvey {
   private revisionHigh = 0;
   private revisionLow = 0;
 
-  constructor(private readonly walk: Walk) {}
+  /** @param keyVisitor Also visits the `key` bucket, so that it does not have to read it again. */
+  constructor(
+    private readonly walk: Walk,
+    private keyVisitor?: LeafVisitor,
+  ) {}
 
   /** The main part of the last revision in the `key` bucket; 0n if it is empty. */
   get revision(): bigint {
@@ -46,7 +50,12 @@ export class ContentSurvey {
   *bucket(bucket: Bucket): Generator<void, BucketSize> {
     this.hash = crc32c(this.hash, bucket.name);
     const pagesBefore = this.walk.reached.count;
-    const visitor = new BucketSurvey(this, this.walk, equalBytes(bucket.name, bytesFromText('key')));
+    const isKeyBucket = equalBytes(bucket.name, bytesFromText('key'));
+    const visitor = new BucketSurvey(this, this.walk, isKeyBucket, isKeyBucket ? this.keyVisitor : undefined);
+    if (isKeyBucket) {
+      // A corrupted file can have several buckets of this name. Keys are read from the first.
+      this.keyVisitor = undefined;
+    }
     yield* walkBucket(this.walk, bucket, visitor);
     yield* this.visitNested(visitor.nested, 1);
     const pages = this.walk.reached.count - pagesBefore;
@@ -85,10 +94,14 @@ export class ContentSurvey {
 class NestedBuckets implements LeafVisitor {
   readonly nested: Bucket[] = [];
 
-  constructor(protected readonly walk: Walk) {}
+  constructor(
+    protected readonly walk: Walk,
+    protected readonly other?: LeafVisitor,
+  ) {}
 
-  readonly element: ElementVisitor = (leaf, _index, isBucket, start, end, valueEnd) => {
+  readonly element: ElementVisitor = (leaf, index, isBucket, start, end, valueEnd) => {
     this.take(leaf, isBucket, start, end, valueEnd);
+    this.other?.element(leaf, index, isBucket, start, end, valueEnd);
   };
 
   protected take(leaf: Page, isBucket: boolean, start: number, end: number, valueEnd: number): void {
@@ -113,12 +126,14 @@ class BucketSurvey extends NestedBuckets {
     private readonly survey: ContentSurvey,
     walk: Walk,
     private readonly isKeyBucket: boolean,
+    other: LeafVisitor | undefined,
   ) {
-    super(walk);
+    super(walk, other);
   }
 
   page(page: Page): void {
     this.survey.countPages(page);
+    this.other?.page?.(page);
   }
 
   protected override take(leaf: Page, isBucket: boolean, start: number, end: number, valueEnd: number): void {

@@ -25,7 +25,7 @@ const firstRows = 512;
 const pagesToEstimateFrom = 512;
 
 /**
- * Counts the existing keys in a separate pass over the `key` bucket. It takes as long as the rest of a survey, so both run
+ * Counts the existing keys in a separate pass over the `key` bucket. It takes as long as the rest of a survey, so both can run
  * in parallel. Returns 0 for a file without this bucket.
  * @param size Bytes of the database in the file, excluding the digest.
  * @throws EtcdscopeError `snapshot.notDatabase`, `snapshot.changed`, `snapshot.tooLarge`, `snapshot.unreadable`.
@@ -40,15 +40,15 @@ export function* countLiveKeys(file: number, size: number): Generator<number, Li
   if (keyBucket) {
     yield* withProgress(walkBucket(walk, keyBucket, counter), () => counter.progress);
   }
-  return { count: counter.count(), hasKeyless: counter.hasKeyless, damagedPages: walk.damage.list() };
+  return counter.finish();
 }
 
-class LiveKeyCounter implements LeafVisitor {
+export class LiveKeyCounter implements LeafVisitor {
   private readonly keys = new RowKeysBuilder();
   private isDeletion = new Uint8Array(0);
   private readonly record = emptyRecord();
   private pagesRead = 0;
-  hasKeyless = false;
+  private hasKeyless = false;
   private hasEstimated = false;
 
   constructor(private readonly walk: Walk) {
@@ -59,9 +59,10 @@ class LiveKeyCounter implements LeafVisitor {
     return Math.min(1, this.pagesRead / Math.max(1, this.walk.reader.layout.pageCount));
   }
 
-  /** Returns the number of keys whose last row is not a deletion. Call it after all rows were visited. */
-  count(): number {
-    return countLiveRows(this.keys.finish(), this.isDeletion);
+  /** Call it after all rows were visited. */
+  finish(): LiveKeys {
+    const count = countLiveRows(this.keys.finish(), this.isDeletion);
+    return { count, hasKeyless: this.hasKeyless, damagedPages: this.walk.damage.list() };
   }
 
   page(leaf: Page): void {

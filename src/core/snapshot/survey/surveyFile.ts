@@ -7,9 +7,10 @@ import { PageReader } from '../pages/pageReader';
 import { ReachedPages } from '../pages/reachedPages';
 import { type BucketSize, ContentSurvey } from './contentSurvey';
 import { factBuckets, factsFrom, maxFacts, type SnapshotFacts } from './fileFacts';
+import { LiveKeyCounter, type LiveKeys } from './liveKeys';
 import { countFreePages } from './visitFreePages';
 
-/** The result of reading a whole file, except for its digest and the number of its keys. */
+/** The result of reading a whole file, except for its digest. */
 export interface FileSurvey {
   readonly hash: number;
   readonly revision: bigint;
@@ -22,14 +23,17 @@ export interface FileSurvey {
   readonly buckets: readonly BucketSize[];
   readonly facts: SnapshotFacts;
   readonly damagedPages: readonly DamagedPage[];
+  /** Only if requested. */
+  readonly liveKeys: LiveKeys | undefined;
 }
 
 /**
  * Reads a whole file, and periodically yields the progress from 0 to 1.
  * @param size Bytes of the database in the file, excluding the digest.
+ * @param countsKeys True to do the work of `countLiveKeys` in the same pass.
  * @throws EtcdscopeError `snapshot.notDatabase`, `snapshot.changed`, `snapshot.tooLarge`, `snapshot.unreadable`.
  */
-export function* surveyFile(file: number, size: number): Generator<number, FileSurvey> {
+export function* surveyFile(file: number, size: number, countsKeys = false): Generator<number, FileSurvey> {
   const layout = readDatabaseLayout(file, size);
   const reader = new PageReader(file, layout);
   const newWalk = (damage: Damage): Walk => ({
@@ -38,7 +42,8 @@ export function* surveyFile(file: number, size: number): Generator<number, FileS
     damage,
   });
   const walk = newWalk(new Damage());
-  const survey = new ContentSurvey(walk);
+  const counter = countsKeys ? new LiveKeyCounter(walk) : undefined;
+  const survey = new ContentSurvey(walk, counter);
   const share = (): number => survey.pagesRead / Math.max(1, layout.pageCount);
   const buckets = yield* withProgress(bucketsIn(walk, rootBucket(reader)), share);
   const sizes: BucketSize[] = [];
@@ -58,6 +63,7 @@ export function* surveyFile(file: number, size: number): Generator<number, FileS
     buckets: sizes,
     facts,
     damagedPages: walk.damage.list(),
+    liveKeys: counter?.finish(),
   };
 }
 

@@ -4,7 +4,7 @@ import { type KeyValue, noValue } from '../../base/keyValue';
 import { Limiter } from '../../base/limiter';
 import type { RowReader } from '../indexedStore';
 import type { KeyIndex } from '../keyIndex/keyIndex';
-import { loadExactly } from '../pages/fileReads';
+import { loadExactly, readInto } from '../pages/fileReads';
 import { RecordReader } from '../recordReader';
 import { earlierRow, noSource } from './recordedRows';
 import type { ReplayedLog } from './replayLog';
@@ -44,6 +44,24 @@ export class LoggedValues implements RowReader {
     const { rows, keys } = this.index;
     const value = rows.isDeletion(row) ? noValue : await this.value(row, signal);
     return { key: keys.ofRow(row), value, ...rows.numbersOf(row) };
+  }
+
+  valueNow(row: number): Uint8Array | undefined {
+    let own = row;
+    while (this.log.source[own] === earlierRow) {
+      own = this.index.rows.placeOf(own).page;
+    }
+    const source = this.log.source[own] as number;
+    const file = this.files.segments[source - 1 - this.files.databases.length];
+    if (source === noSource || !file) {
+      return this.databases[source - 1]?.valueNow(own);
+    }
+    // Small buffers come from a pool.
+    const value = Buffer.allocUnsafe(this.log.length[own] as number);
+    if (readInto(file.fd, this.index.rows.placeOf(own).page, value) < value.length) {
+      throw new EtcdscopeError('snapshot.changed', { change: 'shorter' });
+    }
+    return value;
   }
 
   private async value(row: number, signal: AbortSignal | undefined): Promise<Uint8Array> {

@@ -2,7 +2,6 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { equalBytes } from '../../../core/base/bytes';
 import { hasCode } from '../../../core/base/errors';
-import type { KeyTarget } from '../../../host/keys/keyTarget';
 import { type DocumentTarget, targetFromUri } from '../../../host/keys/keyUri';
 import { numberText } from '../../../report/numberText';
 import type { DocumentStates } from '../documentStates';
@@ -26,11 +25,17 @@ export function findTarget(uri: vscode.Uri): DocumentTarget | undefined {
   }
 }
 
+/** Returns true for the document of a key or of one of its entries, false for earlier revisions and other formats. */
+export function isCurrentDocument(uri: vscode.Uri): boolean {
+  const { revision, format } = findTarget(uri) ?? {};
+  return revision === undefined && format === undefined;
+}
+
 /**
  * Returns the key of a URI that can be written to.
  * @throws vscode.FileSystemError for a URI with a revision or a format, which is read-only.
  */
-export function presentTarget(uri: vscode.Uri): KeyTarget {
+export function presentTarget(uri: vscode.Uri, { mayBeEntry = false } = {}): DocumentTarget {
   const target = findTarget(uri);
   if (!target) {
     throw vscode.FileSystemError.FileNotFound(uri);
@@ -44,6 +49,9 @@ export function presentTarget(uri: vscode.Uri): KeyTarget {
     throw vscode.FileSystemError.NoPermissions(
       l10n.t('This is a read-only view of the key. Open the key itself to change it.'),
     );
+  }
+  if (target.entry && !mayBeEntry) {
+    throw vscode.FileSystemError.NoPermissions(l10n.t('This is one entry of a key. Open the key itself to change it.'));
   }
   return target;
 }

@@ -1,16 +1,20 @@
 /** File operations for keys, except reading and writing. */
+
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { undoLine } from '../../../capabilities/keys/changedCluster';
+import { keyDeletionQuestion } from '../../../capabilities/keys/deletionChanges';
 import { EtcdscopeError, hasCode } from '../../../core/base/errors';
 import { type KeyValue, prefixRange } from '../../../core/base/keyValue';
 import { prefixFromFolder } from '../../../core/keyspace/keyPath';
 import { keyText } from '../../../core/keyspace/keyText';
 import { readKey } from '../../../core/keyspace/readKey';
+import { exactKey } from '../../../host/keys/askAndDelete';
+import { askToMove } from '../../../host/keys/askToMove';
+import { clusterToChange, confirmed } from '../../../host/keys/clusterChanges';
 import { confirmChange } from '../../../host/keys/confirmChange';
-import { confirmKeyDeletion } from '../../../host/keys/deletionQuestion';
-import { quoted } from '../../../host/keys/keyInput';
-import { confirmMove, moveAndReport } from '../../../host/keys/moving';
 import type { Services } from '../../../host/services';
+import { quoted } from '../../../report/keyInput';
 import { shortened } from '../../../report/messageText';
 import { numberText } from '../../../report/numberText';
 import type { DocumentSaver } from '../saving/documentSaver';
@@ -45,9 +49,8 @@ export async function deleteFile(
   }
   presentTarget(uri);
   // Fails for a snapshot file and a read-only connection before anything else happens.
-  const writer = await connections.writer(target.connectionId);
-  const { generation } = connections.find(target.connectionId) ?? {};
-  if (!isRequested && copied && !isSameState(copied, stateOf(current, generation))) {
+  const cluster = await clusterToChange(services, target.connectionId);
+  if (!isRequested && copied && !isSameState(copied, stateOf(current, cluster.generation))) {
     throw vscode.FileSystemError.Unavailable(
       l10n.t(
         "'{0}' was not deleted: it was changed at revision {1} after its value was copied. To get the latest value, move the key again.",
@@ -64,11 +67,13 @@ export async function deleteFile(
       ),
     );
   }
-  const { configuration } = connections.find(target.connectionId) ?? {};
-  if (!(await confirmKeyDeletion(current, configuration, { canUndo: isRequested }))) {
+  const undo = isRequested
+    ? l10n.t('You can undo this in the Explorer until you close the window.')
+    : undoLine(cluster, 'memory');
+  if (!(await confirmed(keyDeletionQuestion(cluster.configuration, current, undo), { intro: exactKey(current.key) }))) {
     throw vscode.FileSystemError.Unavailable(l10n.t('Nothing was deleted.'));
   }
-  await writer.delete(target.key, { expectedModRevision: current.modRevision, expectedValue: current.value });
+  await cluster.store.delete(target.key, { expectedModRevision: current.modRevision, expectedValue: current.value });
   keyChanges.fire({ connectionId: target.connectionId, key: target.key });
   return current;
 }
@@ -142,7 +147,7 @@ export async function copyFile(
   const source = findTarget(from);
   const target = presentTarget(to);
   const reader = await connections.reader(from.authority);
-  if (!source || (await reader.range({ key: source.key, countOnly: true })).count === 0) {
+  if (!source || source.entry || (await reader.range({ key: source.key, countOnly: true })).count === 0) {
     throw vscode.FileSystemError.NoPermissions(
       l10n.t('Nothing was written: only single keys can be copied, not folders.'),
     );
@@ -165,7 +170,6 @@ export async function copyFile(
 
 /** Gives a key or a folder of keys a new name, within one connection. Never overwrites a key. */
 export async function renameFile(services: Services, from: vscode.Uri, to: vscode.Uri): Promise<void> {
-  const { connections } = services;
   const target = presentTarget(to);
   if (from.authority !== to.authority) {
     throw vscode.FileSystemError.NoPermissions(
@@ -174,9 +178,12 @@ export async function renameFile(services: Services, from: vscode.Uri, to: vscod
   }
   const { connectionId } = target;
   // Fails for a snapshot file and a read-only connection.
-  await connections.writer(connectionId);
-  const reader = await connections.reader(connectionId);
+  const cluster = await clusterToChange(services, connectionId);
+  const { store: reader } = cluster;
   const source = findTarget(from);
+  if (source?.entry) {
+    presentTarget(from);
+  }
   const isFile = source !== undefined && (await reader.range({ key: source.key, countOnly: true })).count > 0;
   const [oldKey, newKey] = isFile ? [source.key, target.key] : [prefixFromFolder(from.path), prefixFromFolder(to.path)];
   if (!oldKey || !newKey) {
@@ -186,9 +193,8 @@ export async function renameFile(services: Services, from: vscode.Uri, to: vscod
     throw vscode.FileSystemError.FileExists(to);
   }
   const request = { from: oldKey, to: newKey, isPrefix: !isFile, isCopy: false };
-  const isProduction = connections.find(connectionId)?.configuration.production === true;
-  const count = isFile && !isProduction ? 1 : await confirmMove(services, connectionId, request);
-  if (count === undefined || (await moveAndReport(services, connectionId, request, count)).moved === 0) {
+  const skipsDialog = isFile && !cluster.configuration.production;
+  if (!(await askToMove(services, cluster, request, { skipsDialog }))?.moved) {
     throw vscode.FileSystemError.Unavailable(l10n.t('Nothing was moved.'));
   }
 }

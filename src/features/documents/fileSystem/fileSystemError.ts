@@ -1,16 +1,16 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { brokenSentence } from '../../../capabilities/values/brokenSentence';
+import { editProblemSentence } from '../../../capabilities/values/editProblemSentence';
 import { type EtcdscopeError, hasCode } from '../../../core/base/errors';
 import { type EditError, isEditError } from '../../../core/kubernetes/encode/editError';
 import type { Connections } from '../../../host/connections/connection';
 import { showErrorMessage, showInformationMessage } from '../../../host/dialogs/dialogs';
 import { withoutLinks } from '../../../host/dialogs/inertText';
 import { commands } from '../../../host/ids';
-import { brokenSentence } from '../../../host/values/brokenSentence';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import { shortened } from '../../../report/messageText';
 import { findOpenDocument, hasEditor } from '../openDocuments';
-import { editProblemSentence } from '../problems/editProblemSentence';
 
 /**
  * Converts an error to one of VS Code's file system errors, whose code determines how VS Code handles it. VS Code shows the

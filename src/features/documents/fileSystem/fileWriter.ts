@@ -1,16 +1,16 @@
 import * as l10n from '@vscode/l10n';
 import type { FileStat } from 'vscode';
 import * as vscode from 'vscode';
+import { singleWrite } from '../../../capabilities/keys/undoableWrite';
 import { RecentMap } from '../../../core/base/collections';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { hasCode } from '../../../core/base/errors';
 import { keyText } from '../../../core/keyspace/keyText';
 import { isEditError } from '../../../core/kubernetes/encode/editError';
 import { binaryLanguage } from '../../../host/ids';
-import { quoted } from '../../../host/keys/keyInput';
-import type { KeyTarget } from '../../../host/keys/keyTarget';
-import { singleWrite } from '../../../host/keys/recentWrites';
+import type { DocumentTarget } from '../../../host/keys/keyUri';
 import type { Services } from '../../../host/services';
+import { quoted } from '../../../report/keyInput';
 import type { TextOrigin } from '../documentStates';
 import { findOpenDocument, openDocuments } from '../openDocuments';
 import { AutomaticSaves } from '../saving/automaticSaves';
@@ -70,7 +70,7 @@ export class FileWriter implements Disposable {
   async write(uri: vscode.Uri, content: Uint8Array, { create, overwrite }: WriteOptions): Promise<void> {
     const id = uri.toString();
     this.readAfterSave.delete(id);
-    const target = presentTarget(uri);
+    const { entry, ...target } = presentTarget(uri, { mayBeEntry: true });
     if (this.isDescription(uri, content)) {
       throw vscode.FileSystemError.NoPermissions(
         l10n.t('Nothing was written: this text describes a binary value and is not the value itself.'),
@@ -82,15 +82,24 @@ export class FileWriter implements Disposable {
     if (origin && document) {
       this.automaticSaves.refuse(document);
     }
-    const request = { target, content, origin, mayCreate: create, mayReplace: overwrite || !create };
+    const request = { target, content, entry, origin, mayCreate: create, mayReplace: overwrite || !create };
     const { result, generation } = await this.save(request).catch(async error => {
       if (origin && isEditError(error)) {
         const { editDiagnostics } = await import('../problems/editCheck');
         this.parts.problems.show(uri, editDiagnostics(error.problems));
       }
+      if (origin && hasCode(error, 'cancelled')) {
+        throw vscode.FileSystemError.Unavailable(
+          l10n.t('You canceled the save. Nothing was written; your text is still in the editor.'),
+        );
+      }
       throw create && !overwrite && hasCode(error, 'key.conflict') ? vscode.FileSystemError.FileExists(uri) : error;
     });
-    await this.afterSave(uri, target, { result, content, generation, isFromDocument: origin !== undefined });
+    await this.afterSave(
+      uri,
+      { ...target, entry },
+      { result, content, generation, isFromDocument: origin !== undefined },
+    );
   }
 
   /**
@@ -143,7 +152,7 @@ export class FileWriter implements Disposable {
 
   private async afterSave(
     uri: vscode.Uri,
-    target: KeyTarget,
+    target: DocumentTarget,
     { result, content, generation, isFromDocument }: SavedText,
   ): Promise<void> {
     const id = uri.toString();
@@ -157,7 +166,7 @@ export class FileWriter implements Disposable {
       this.readAfterSave.add(id);
       return;
     }
-    const document = await this.parts.render(target.connectionId, result.keyValue, forms.formOf(uri));
+    const document = await this.parts.render(target.connectionId, result.keyValue, forms.formOf(uri), target);
     const { rendered } = document;
     // Comments, quotes and the order of fields are not part of an object. Bytes that the user wrote as hexadecimal can be text.
     const isOtherwise = digestOfContent(rendered.content) !== digestOfContent(content);
@@ -191,6 +200,9 @@ export class FileWriter implements Disposable {
         ...singleWrite(target.key, { before: result.before, value, revision: modRevision }),
       };
       (await this.services.recentWrites()).add(write);
+      if (isFromDocument) {
+        void this.services.incidents().then(journal => journal.did(target.connectionId, write.sentence));
+      }
       if (isFromDocument && result.before) {
         const { explainUnfinishedDeletion } = await import('../saving/unfinishedDeletion');
         // The save is complete before the user answers.

@@ -1,13 +1,14 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { errorAbout } from '../../../capabilities/keys/errorAbout';
+import type { ObjectForm } from '../../../capabilities/values/documentFormat';
 import { RecentMap } from '../../../core/base/collections';
 import type { Disposable } from '../../../core/base/disposable';
 import { hasCode, isOutage } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';
 import { isEditError } from '../../../core/kubernetes/encode/editError';
-import { errorAbout } from '../../../host/keys/errorAbout';
+import type { DocumentOptions } from '../../../host/keys/keyUri';
 import type { Services } from '../../../host/services';
-import type { ObjectForm } from '../../../host/values/documentFormat';
 import type { DocumentStates } from '../documentStates';
 import { findOpenDocument, isOpenAsNotebook } from '../openDocuments';
 import type { LoadedDocument } from '../opening/loadedDocument';
@@ -38,7 +39,12 @@ export interface KeyFileSystemParts {
   readonly problems: EditProblems;
   loadSaver(): Promise<DocumentSaver>;
   readonly forms: ObjectForms;
-  render(connectionId: string, keyValue: KeyValue, form: ObjectForm): Promise<LoadedDocument>;
+  render(
+    connectionId: string,
+    keyValue: KeyValue,
+    form: ObjectForm,
+    options?: DocumentOptions,
+  ): Promise<LoadedDocument>;
 }
 
 /** Maximum number of files to remember that could not be read. */

@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { appendPlainText } from '../../../host/dialogs/inertText';
-import { durationText } from '../../../host/keys/objectDetailTexts';
+import { durationText } from '../../../report/durationText';
 import { shortened } from '../../../report/messageText';
 
 /** Maximum number of lines of a certificate in PEM. One with 100 names has about 80. */

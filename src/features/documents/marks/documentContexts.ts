@@ -1,8 +1,8 @@
 import * as vscode from 'vscode';
+import { isSecret } from '../../../capabilities/values/documentFormat';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { setContext } from '../../../host/commandRegistry';
 import { type ContextKey, contextKeys } from '../../../host/ids';
-import { isSecret } from '../../../host/values/documentFormat';
 import type { DocumentStates } from '../documentStates';
 import { openDocuments } from '../openDocuments';
 import type { DocumentFacts } from '../opening/loadedDocument';

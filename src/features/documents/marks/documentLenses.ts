@@ -1,13 +1,14 @@
 /** Code lenses of documents: what happened to the key or the cluster, and a command that shows the data of a Secret. */
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { isSecret } from '../../../capabilities/values/documentFormat';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { type EtcdscopeError, isOutage } from '../../../core/base/errors';
+import { hasEntries } from '../../../core/kubernetes/dataEntries';
 import type { Connection, Connections } from '../../../host/connections/connection';
 import { FollowedConnections } from '../../../host/connections/followedConnections';
 import { commands, keyScheme } from '../../../host/ids';
 import { targetFromUri } from '../../../host/keys/keyUri';
-import { isSecret } from '../../../host/values/documentFormat';
 import { numberText } from '../../../report/numberText';
 import type { DocumentStates, KeyNews } from '../documentStates';
 import { urisOf } from '../openDocuments';
@@ -51,7 +52,7 @@ export function showLenses(connections: Connections, bases: DocumentStates): Dis
           return [
             ...(news ? [new vscode.CodeLens(firstLine, commandForNews(document.uri, news))] : []),
             ...(outage ? [new vscode.CodeLens(firstLine, commandForOutage(document.uri.authority, outage))] : []),
-            ...lensOfSecret(bases, document),
+            ...lensesOfData(bases, document),
           ];
         },
       },
@@ -124,18 +125,19 @@ function commandForOutage(connectionId: string, { code }: EtcdscopeError): vscod
   };
 }
 
-/** Returns the code lens above the data of a Secret, which shows it decoded. */
-function lensOfSecret(bases: DocumentStates, document: vscode.TextDocument): readonly vscode.CodeLens[] {
-  const facts = bases.shownBy(document.uri.toString())?.facts;
-  const isItself = facts?.keyValue !== undefined && isSecret(facts) && document.uri.query === '';
-  const data = isItself ? /^(?: {2,4}"data"|data):/m.exec(document.getText()) : null;
-  return data
-    ? [
-        new vscode.CodeLens(document.lineAt(document.positionAt(data.index)).range, {
-          title: l10n.t('Show Decoded Data'),
-          command: commands.showDecodedData,
-          arguments: [document.uri],
-        }),
-      ]
-    : [];
+/** Returns the code lenses above the data of a Secret or a ConfigMap, which show it decoded and open one entry. */
+function lensesOfData(bases: DocumentStates, document: vscode.TextDocument): readonly vscode.CodeLens[] {
+  const { uri } = document;
+  const facts = bases.shownBy(uri.toString())?.facts;
+  const isItself = facts?.keyValue !== undefined && hasEntries(facts) && uri.query === '';
+  const data = isItself ? /^(?: {2,4}"(?:data|binaryData)"|data|binaryData):/m.exec(document.getText()) : null;
+  if (!facts || !data) {
+    return [];
+  }
+  const { range } = document.lineAt(document.positionAt(data.index));
+  const lens = (title: string, command: string) => new vscode.CodeLens(range, { title, command, arguments: [uri] });
+  return [
+    ...(isSecret(facts) ? [lens(l10n.t('Show Decoded Data'), commands.showDecodedData)] : []),
+    ...(facts.form ? [lens(l10n.t('Edit Entry…'), commands.editEntry)] : []),
+  ];
 }

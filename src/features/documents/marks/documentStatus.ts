@@ -4,7 +4,13 @@ import { type Disposable, DisposableStore } from '../../../core/base/disposable'
 import type { EtcdscopeError } from '../../../core/base/errors';
 import { leaseText } from '../../../core/base/keyValue';
 import { layersText } from '../../../core/kubernetes/layers/layer';
-import { type Connection, type Connections, openedFile } from '../../../host/connections/connection';
+import {
+  type Connection,
+  type Connections,
+  isKine,
+  isReadOnly,
+  openedFile,
+} from '../../../host/connections/connection';
 import { StatusBarEntry } from '../../../host/dialogs/dialogs';
 import { commands, keyScheme } from '../../../host/ids';
 import { targetFromUri } from '../../../host/keys/keyUri';
@@ -14,6 +20,7 @@ import { nameText } from '../../../report/messageText';
 import { numberText, textLanguage } from '../../../report/numberText';
 import { quantityText } from '../../../report/quantityText';
 import type { DocumentStates, KeyNews } from '../documentStates';
+import { isCurrentDocument } from '../fileSystem/fileOfKey';
 import { isKeyDocument } from '../openDocuments';
 import type { DocumentFacts } from '../opening/loadedDocument';
 import { isWritePermitted } from '../saving/missingPermission';
@@ -41,7 +48,7 @@ export function showDocumentStatus({ connections }: Services, bases: DocumentSta
     const outage = outageOf(connection);
     const isPermitted = isWritePermitted(connections, document.uri);
     item.show({
-      icon: connection?.configuration.snapshot ? 'archive' : 'server-environment',
+      icon: connection?.configuration.file ? 'archive' : 'server-environment',
       text: [
         textOf(document.uri, connection, facts, isPermitted),
         ...(news ? [newsText(news)] : []),
@@ -107,7 +114,7 @@ function textOf(
       [layersText(facts.layers ?? []), formatOf(facts)].filter(Boolean).join(' › '),
       ...formOf(uri),
     );
-    if (!facts.isEditable || !isPermitted || uri.query !== '' || connection?.configuration.readOnly) {
+    if (!facts.isEditable || !isPermitted || !isCurrentDocument(uri) || isReadOnly(connection)) {
       parts.push(l10n.t('Read-Only'));
     }
   }
@@ -135,7 +142,7 @@ function readOnlyText(connection: Connection): string {
     return l10n.t('read-only');
   }
   const revision = numberText(file.revision);
-  return connection.configuration.snapshot?.log
+  return connection.configuration.file?.kind === 'log'
     ? l10n.t('read-only write-ahead log up to revision {0}', revision)
     : l10n.t('read-only snapshot of revision {0}', revision);
 }
@@ -224,24 +231,27 @@ function tooltipOf(
   const { news } = context;
   const lines: string[] = [];
   if (connection) {
-    const { name, production, readOnly } = connection.configuration;
-    const marks = [...(production ? [l10n.t('production')] : []), ...(readOnly ? [readOnlyText(connection)] : [])];
+    const { name, production } = connection.configuration;
+    const marks = [
+      ...(production ? [l10n.t('production')] : []),
+      ...(isReadOnly(connection) ? [readOnlyText(connection)] : []),
+    ];
     lines.push([`${name} (${placeOf(connection.configuration)})`, ...marks].join(', '));
   }
   if (facts?.keyValue) {
     const { createRevision, modRevision, version, lease } = facts.keyValue;
     lines.push(
       // The write-ahead log can begin after the key was created.
-      ...(version === 0n ? [] : [l10n.t('Created at revision {0}', numberText(createRevision))]),
+      ...(version === 0n && !isKine(connection) ? [] : [l10n.t('Created at revision {0}', numberText(createRevision))]),
       l10n.t('Changed at revision {0}', numberText(modRevision)),
       ...(news?.kind === 'changed' && !news.isRestored
         ? [l10n.t('Changed by another client at revision {0} in the meantime', numberText(news.revision))]
         : []),
       ...(version === 0n ? [] : [l10n.t('Version {0}', numberText(version))]),
-      lease === 0n ? l10n.t('No lease') : l10n.t('Lease {0}', leaseText(lease)),
+      ...(isKine(connection) ? [] : [lease === 0n ? l10n.t('No lease') : l10n.t('Lease {0}', leaseText(lease))]),
       sizeText(facts.size),
       ...(facts.managedFields === 'hidden' ? [l10n.t('managedFields are hidden')] : []),
-      ...(connection?.configuration.readOnly ? [] : [editingText(facts, context)]),
+      ...(isReadOnly(connection) ? [] : [editingText(facts, context)]),
     );
   }
   return lines.join('\n');

@@ -5,8 +5,8 @@ import { leaseText } from '../../../core/base/keyValue';
 import type { Lease } from '../../../core/etcd/leases';
 import { StatusBarEntry } from '../../../host/dialogs/dialogs';
 import { commands } from '../../../host/ids';
-import { durationText } from '../../../host/keys/objectDetailTexts';
 import type { Services } from '../../../host/services';
+import { durationText } from '../../../report/durationText';
 import type { DocumentStates } from '../documentStates';
 
 /** Milliseconds between two reads of the lease, because other clients can keep it alive at any time. */

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import type { Protection } from '../../../capabilities/atRest/atRestValues';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { hasCode } from '../../../core/base/errors';
-import type { Protection } from '../../../host/atRest/atRestValues';
 import { StatusBarEntry } from '../../../host/dialogs/dialogs';
 import { withoutIcons } from '../../../host/dialogs/inertText';
 import { commands, keyScheme } from '../../../host/ids';

@@ -1,15 +1,15 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { isSecret } from '../../../capabilities/values/documentFormat';
 import type { Disposable } from '../../../core/base/disposable';
 import { type GuessedLanguage, guessLanguage } from '../../../core/kubernetes/text/guessLanguage';
+import { maxEntries, type OutlineEntry, outlineOfText } from '../../../core/kubernetes/text/outlineOfText';
 import { binaryLanguage } from '../../../host/ids';
-import { isSecret } from '../../../host/values/documentFormat';
 import { shortened } from '../../../report/messageText';
 import { numberText } from '../../../report/numberText';
 import type { DocumentStates } from '../documentStates';
 import { followDocuments, isKeyDocument } from '../openDocuments';
 import type { DocumentFacts, DocumentLanguage } from './loadedDocument';
-import { maxEntries, type OutlineEntry, outlineOfText } from './outlineOfText';
 
 /**
  * The language of text that is not a known type of file. Its defaults in package.json prevent VS Code from adding a final newline
@@ -65,8 +65,11 @@ async function setLanguage(document: vscode.TextDocument, language: GivenLanguag
 }
 
 function languageOf(facts: DocumentFacts): GivenLanguage | undefined {
-  const { language, protection } = facts;
-  return language && (isSecret(facts) || protection) ? secretLanguages[language] : language;
+  const { entry, language, protection } = facts;
+  if (!isSecret(facts) && !protection) {
+    return language;
+  }
+  return language ? secretLanguages[language] : entry && valueLanguage;
 }
 
 /**

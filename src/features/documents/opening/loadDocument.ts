@@ -1,17 +1,17 @@
 import * as l10n from '@vscode/l10n';
 import type * as vscode from 'vscode';
+import type { AtRestValues } from '../../../capabilities/atRest/atRestValues';
+import { isObjectKey, type ObjectForm } from '../../../capabilities/values/documentFormat';
 import { bytesFromText, emptyBytes } from '../../../core/base/bytes';
 import { hasCode } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';
 import { readKey } from '../../../core/keyspace/readKey';
 import { describeRegistryKey } from '../../../core/kubernetes/registryPath';
 import { loadKubernetes, loadKubernetesThread } from '../../../core/lazy';
-import type { AtRestValues } from '../../../host/atRest/atRestValues';
 import type { Connections } from '../../../host/connections/connection';
 import { readWritePermissions } from '../../../host/connections/writePermissions';
-import { type DocumentFormat, targetFromUri } from '../../../host/keys/keyUri';
+import { type DocumentOptions, targetFromUri } from '../../../host/keys/keyUri';
 import type { Services } from '../../../host/services';
-import { isObjectKey, type ObjectForm } from '../../../host/values/documentFormat';
 import { loadMessageType } from '../../../host/values/messageTypes';
 import { shortened } from '../../../report/messageText';
 import { fileReader } from '../fileSystem/fileReader';
@@ -29,7 +29,7 @@ export async function renderKey(
   keyValue: KeyValue,
   form: ObjectForm,
   { connections, atRest }: Pick<DocumentSources, 'connections' | 'atRest'>,
-  format?: DocumentFormat,
+  { format, entry }: DocumentOptions = {},
 ): Promise<LoadedDocument> {
   const { key, value } = keyValue;
   const { plaintext, protection } = await atRest.open({ connectionId, key }, value);
@@ -38,10 +38,17 @@ export async function renderKey(
     { decodeContentInThread, renderInThread, textOfMessageInThread },
   ] = await Promise.all([loadKubernetes(), loadKubernetesThread()]);
   const tools = { renderYaml, renderHex, textOfBytes, renderInThread };
-  const decoded = await (form.isStored || format === 'hex' ? decodeValue : decodeContentInThread)(key, plaintext);
+  const decoded = await (form.isStored || entry || format === 'hex' ? decodeValue : decodeContentInThread)(
+    key,
+    plaintext,
+  );
   const locked = protection?.kind === 'locked' ? await whyLocked(protection.error, connections) : undefined;
   const { renderValue, withoutManyBrackets } = await import('./renderDocument');
   const render = async () => {
+    if (entry) {
+      const { renderDataEntry } = await import('./renderDataEntry');
+      return renderDataEntry(key, decoded, entry, { decodeValue, textOfBytes });
+    }
     if (format !== undefined) {
       const { renderAs } = await import('./renderAs');
       return renderAs(decoded, format, form, tools);
@@ -89,7 +96,7 @@ export interface DocumentSources {
 /** Reads the document of a URI, and connects first if necessary. Undefined for a key that neither exists nor is being created. */
 export async function loadDocument(uri: vscode.Uri, sources: DocumentSources): Promise<LoadedDocument | undefined> {
   const { connections, heldValues, pendingKeys, forms } = sources;
-  const { connectionId, key, revision, format } = targetFromUri(uri);
+  const { connectionId, key, revision, format, entry } = targetFromUri(uri);
   const held = revision === undefined ? undefined : heldValues.find({ connectionId, key }, revision);
   const reader = held ? undefined : await fileReader(connections, uri);
   // Before the key is read: if the cluster is replaced in the meantime, the reader fails.
@@ -101,7 +108,7 @@ export async function loadDocument(uri: vscode.Uri, sources: DocumentSources): P
     await readWritePermissions(connections.find(connectionId));
   }
   if (keyValue) {
-    return { ...(await renderKey(connectionId, keyValue, forms.formOf(uri), sources, format)), generation };
+    return { ...(await renderKey(connectionId, keyValue, forms.formOf(uri), sources, { format, entry })), generation };
   }
   const text = pendingKeys.get(uri.toString());
   return text === undefined ? undefined : { generation, rendered: await newDocument(key, text, forms.formOf(uri)) };

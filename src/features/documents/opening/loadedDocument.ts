@@ -1,9 +1,10 @@
+import type { Protection } from '../../../capabilities/atRest/atRestValues';
+import type { ObjectForm } from '../../../capabilities/values/documentFormat';
 import type { KeyValue } from '../../../core/base/keyValue';
 import type { AtRestNames, DecodedValue, LayerKind } from '../../../core/kubernetes';
-import type { Protection } from '../../../host/atRest/atRestValues';
+import type { ShownEntry } from '../../../core/kubernetes/dataEntries';
 import type { Connection } from '../../../host/connections/connection';
 import type { binaryLanguage } from '../../../host/ids';
-import type { ObjectForm } from '../../../host/values/documentFormat';
 import type { IdentityMismatch } from '../problems/identityMismatches';
 
 /**
@@ -22,6 +23,8 @@ export interface RenderedValue {
   readonly layers?: readonly LayerKind[];
   /** Present if the content is an object that is encoded again when it is saved. */
   readonly form?: ObjectForm;
+  /** Present if the content is one entry of a Secret or a ConfigMap. */
+  readonly entry?: ShownEntry;
   /** Specifies if the object's managedFields are in the content; absent for an object that has none. */
   readonly managedFields?: 'hidden' | 'shown';
   readonly format: DecodedValue['format'];

@@ -1,10 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import type { ObjectForm } from '../../../capabilities/values/documentFormat';
 import { RecentMap } from '../../../core/base/collections';
 import { EtcdscopeError } from '../../../core/base/errors';
 import { showInformationMessage } from '../../../host/dialogs/dialogs';
-import { keyScheme, settings } from '../../../host/ids';
-import type { ObjectForm } from '../../../host/values/documentFormat';
+import { keyScheme } from '../../../host/ids';
+import { objectSettings } from '../../../host/values/objectSettings';
 import type { KeyFileSystem } from '../fileSystem/keyFileSystem';
 import { findOpenDocument, openDocuments } from '../openDocuments';
 
@@ -23,14 +24,9 @@ export class ObjectForms {
   private readonly chosen = new RecentMap<string, ChosenForm>(maxDocuments);
 
   formOf(uri: vscode.Uri): ObjectForm {
-    const configuration = vscode.workspace.getConfiguration(settings.section);
-    const { hideManagedFields, ...chosen } = this.chosen.get(idOf(uri)) ?? {};
-    return {
-      language: configuration.get<unknown>(settings.kubernetesLanguage) === 'json' ? 'json' : 'yaml',
-      hideManagedFields:
-        hideManagedFields ?? configuration.get<unknown>(settings.kubernetesHideManagedFields) !== false,
-      ...chosen,
-    };
+    const usual = objectSettings();
+    const { hideManagedFields = usual.hideManagedFields, ...chosen } = this.chosen.get(idOf(uri)) ?? {};
+    return { language: usual.language, hideManagedFields, ...chosen };
   }
 
   choose(uri: vscode.Uri, form: ChosenForm): void {

@@ -1,5 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { errorAbout } from '../../../capabilities/keys/errorAbout';
+import { editModeOf, isEditableAsBytes, isSecret } from '../../../capabilities/values/documentFormat';
 import { layersText } from '../../../core/kubernetes/layers/layer';
 import { describeRegistryKey } from '../../../core/kubernetes/registryPath';
 import { loadKubernetes, loadKubernetesThread } from '../../../core/lazy';
@@ -7,10 +9,8 @@ import { showInformationMessage, showQuickPick } from '../../../host/dialogs/dia
 import { commands } from '../../../host/ids';
 import { givenTarget } from '../../../host/keys/commandTarget';
 import { titleOfDocument } from '../../../host/keys/documentTitle';
-import { errorAbout } from '../../../host/keys/errorAbout';
 import { type DocumentFormat, uriFromKey } from '../../../host/keys/keyUri';
 import type { Services } from '../../../host/services';
-import { editModeOf, isEditableAsBytes, isSecret } from '../../../host/values/documentFormat';
 import { loadMessageType } from '../../../host/values/messageTypes';
 import type { KeyFileSystem } from '../fileSystem/keyFileSystem';
 import { type ChosenForm, chooseForm, type ObjectForms } from './objectForms';
@@ -81,7 +81,7 @@ export async function openAs({ services, forms, fileSystem }: OpenAsParts, given
     // The document itself returns to its usual form.
     const isReplaced = form !== undefined || (isBinary && !picked.format);
     if (!isReplaced || chooseForm(forms, fileSystem, uri, { ...(isStored && { isStored }), ...form })) {
-      const shown = { ...target, format: picked.format };
+      const shown = { ...target, format: picked.format, entry: undefined };
       const options = { viewColumn: vscode.ViewColumn.Active, preview: true };
       await vscode.commands.executeCommand('vscode.open', uriFromKey(shown, shown), options, titleOfDocument(shown));
     }

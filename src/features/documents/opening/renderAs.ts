@@ -1,12 +1,12 @@
 /** Renders a value in a format that is not its default. These documents are read-only. */
 import * as l10n from '@vscode/l10n';
+import { maxShown, type ObjectForm } from '../../../capabilities/values/documentFormat';
 import { bytesFromText } from '../../../core/base/bytes';
 import type { DecodedValue } from '../../../core/kubernetes';
 import { readStructure } from '../../../core/kubernetes/protobuf/structure';
 import { structureLines } from '../../../core/kubernetes/render/renderStructure';
 import { binaryLanguage } from '../../../host/ids';
 import type { DocumentFormat } from '../../../host/keys/keyUri';
-import { maxShown, type ObjectForm } from '../../../host/values/documentFormat';
 import type { RenderedValue } from './loadedDocument';
 import { aboutValue, type RenderTools, renderObject } from './renderDocument';
 

@@ -1,4 +1,11 @@
 import * as l10n from '@vscode/l10n';
+import {
+  editModeOf,
+  isEditableAsBytes,
+  isKubernetesObject,
+  maxShown,
+  type ObjectForm,
+} from '../../../capabilities/values/documentFormat';
 import { bytesFromText } from '../../../core/base/bytes';
 import type { DecodedValue } from '../../../core/kubernetes';
 import { corruptedObjectAt } from '../../../core/kubernetes/corruption';
@@ -9,13 +16,6 @@ import { describeRegistryKey } from '../../../core/kubernetes/registryPath';
 import { isHelmConfigMap } from '../../../core/kubernetes/secretContent';
 import { mayBeEncodedText } from '../../../core/kubernetes/text/encodedText';
 import { binaryLanguage } from '../../../host/ids';
-import {
-  editModeOf,
-  isEditableAsBytes,
-  isKubernetesObject,
-  maxShown,
-  type ObjectForm,
-} from '../../../host/values/documentFormat';
 import { nameText, shortened } from '../../../report/messageText';
 import { numberTexts } from '../../../report/numberText';
 import { identityMismatches } from '../problems/identityMismatches';

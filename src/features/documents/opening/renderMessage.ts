@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
+import type { ObjectForm } from '../../../capabilities/values/documentFormat';
 import { bytesFromText } from '../../../core/base/bytes';
 import type { MessageText } from '../../../core/kubernetes/messages/messageDocument';
 import type { MessageType } from '../../../core/kubernetes/messages/messageType';
-import type { ObjectForm } from '../../../host/values/documentFormat';
 import { shortened } from '../../../report/messageText';
 import type { RenderedValue } from './loadedDocument';
 

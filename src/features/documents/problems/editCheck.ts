@@ -1,20 +1,27 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import type { AtRestValues } from '../../../capabilities/atRest/atRestValues';
+import { brokenSentence } from '../../../capabilities/values/brokenSentence';
+import { isObjectKey } from '../../../capabilities/values/documentFormat';
+import { editProblemSentence } from '../../../capabilities/values/editProblemSentence';
+import { encodeDocument, loadCodec } from '../../../capabilities/values/encodeDocument';
+import { reviewEdit } from '../../../capabilities/values/reviewEdit';
 import { bytesFromText } from '../../../core/base/bytes';
 import { RecentMap } from '../../../core/base/collections';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
+import { type ErrorFacts, hasCode } from '../../../core/base/errors';
 import { readKey } from '../../../core/keyspace/readKey';
 import type { EditProblem } from '../../../core/kubernetes';
 import { isEditError } from '../../../core/kubernetes/encode/editError';
-import type { AtRestValues } from '../../../host/atRest/atRestValues';
 import type { Connections } from '../../../host/connections/connection';
+import { readerIfAvailable } from '../../../host/connections/readerIfAvailable';
 import { keyScheme } from '../../../host/ids';
 import type { Log } from '../../../host/log';
-import { isObjectKey } from '../../../host/values/documentFormat';
-import { encodeDocument, loadCodec } from '../../../host/values/encodeDocument';
+import { toEncoding } from '../../../host/values/textEncoding';
 import type { DocumentStates } from '../documentStates';
 import { findTarget } from '../fileSystem/fileOfKey';
-import { editProblemSentence } from './editProblemSentence';
 import type { EditProblems } from './editProblems';
+import { remarkDiagnostics } from './remarkDiagnostics';
 
 /** What a text is compared with. */
 interface StoredValue {
@@ -25,9 +32,9 @@ interface StoredValue {
 }
 
 /** Milliseconds without typing before a text is checked. */
-const typingPause = 400;
-/** Maximum number of characters. Checking 1,000 characters was measured to take 3 to 10 ms; larger texts are checked on save. */
-const maxChecked = 64 * 1024;
+const typingPause = 200;
+/** Maximum number of characters, about 15,000 lines. A check occupies the thread that a save requires; larger texts are checked on save. */
+const maxChecked = 512 * 1024;
 /** Maximum number of documents with unsaved changes whose stored values are kept for checks. */
 const maxKept = 10;
 
@@ -41,7 +48,8 @@ export interface EditCheckParts {
 
 /**
  * Encodes the text of an object as a save would while the user is typing, and discards the result, so that errors are visible
- * before the user saves. The stored value is read once per base, and only if the cluster is already connected.
+ * before the user saves, and what an API server would refuse.
+ * The stored value is read once per base, and only if the cluster is already connected.
  */
 export class EditCheck implements Disposable {
   private readonly disposables = new DisposableStore();
@@ -84,12 +92,14 @@ export class EditCheck implements Disposable {
   }
 
   private async check(document: vscode.TextDocument): Promise<void> {
-    const { bases, problems } = this.parts;
+    const { atRest, bases, connections, problems } = this.parts;
     const { uri, version } = document;
     const id = uri.toString();
     const target = findTarget(uri);
     const base = bases.baseOf(id);
-    const isObject = base?.facts?.form !== undefined || (base?.revision === 0n && target && isObjectKey(target.key));
+    const isObject =
+      (base?.facts?.form ?? target?.entry) !== undefined ||
+      (base?.revision === 0n && target && isObjectKey(target.key));
     const text = document.getText();
     if (!target || !base || !isObject || text.length > maxChecked || this.running.has(id)) {
       return;
@@ -97,13 +107,26 @@ export class EditCheck implements Disposable {
     this.running.add(id);
     try {
       const stored = await this.storedValue(id, target.connectionId, target.key, base.revision);
-      const codec = await loadCodec();
+      const codec = { ...(await loadCodec()), toEncoding };
       const isCurrent = () => document.version === version && document.isDirty && !document.isClosed;
       if (stored && isCurrent()) {
         const { isConflict } = stored;
         const { form, layers } = base.facts ?? {};
-        const edited = { target, content: bytesFromText(text), form, layers, isFromEditor: true, isConflict };
-        const found = await problemsOf(encodeDocument(edited, stored.value, codec));
+        const edited = {
+          target,
+          content: bytesFromText(text),
+          entry: target.entry,
+          form,
+          layers,
+          isFromEditor: true,
+          isConflict,
+        };
+        const review = async (value: Uint8Array) => {
+          const source = { atRest, reader: readerIfAvailable(connections.find(target.connectionId)) };
+          const remarks = isCurrent() ? await reviewEdit(source, target, { edited: value, stored: stored.value }) : [];
+          return remarkDiagnostics(remarks, target.entry ? undefined : text);
+        };
+        const found = await encodeDocument(edited, stored.value, codec).then(review, problemsOf);
         if (isCurrent()) {
           problems.show(uri, found);
         }
@@ -139,16 +162,25 @@ export class EditCheck implements Disposable {
   }
 }
 
-async function problemsOf(encoding: Promise<unknown>): Promise<readonly vscode.Diagnostic[]> {
-  try {
-    await encoding;
-    return [];
-  } catch (error) {
-    if (!isEditError(error)) {
-      throw error;
-    }
+/** Returns why a text cannot be encoded. */
+function problemsOf(error: unknown): readonly vscode.Diagnostic[] {
+  if (isEditError(error)) {
     return editDiagnostics(error.problems);
   }
+  if (!hasCode(error, 'edit.invalid', 'key.notFound')) {
+    throw error;
+  }
+  return error.facts.line === undefined ? [] : [entryDiagnostic(error.facts)];
+}
+
+/** Returns the problem of an entry that is no longer in its format. */
+function entryDiagnostic(facts: ErrorFacts): vscode.Diagnostic {
+  const start = new vscode.Position(Number(facts.line) - 1, Number(facts.column) - 1);
+  const sentence = facts.reason === 'badJson' ? l10n.t('This is not valid JSON.') : brokenSentence(facts);
+  const diagnostic = new vscode.Diagnostic(new vscode.Range(start, start.translate(0, 1)), sentence);
+  diagnostic.code = String(facts.reason);
+  diagnostic.source = keyScheme;
+  return diagnostic;
 }
 
 /**

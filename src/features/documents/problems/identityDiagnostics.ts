@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { findEntry, type OutlineEntry, outlineOfText } from '../../../core/kubernetes/text/outlineOfText';
 import { keyScheme } from '../../../host/ids';
 import { shortened } from '../../../report/messageText';
-import { findEntry, type OutlineEntry, outlineOfText } from '../opening/outlineOfText';
 import type { IdentityMismatch } from './identityMismatches';
 
 const places: Readonly<Record<IdentityMismatch['what'], readonly (readonly string[])[]>> = {

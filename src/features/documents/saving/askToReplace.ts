@@ -4,6 +4,7 @@ import { keyText } from '../../../core/keyspace/keyText';
 import type { Connection, Connections } from '../../../host/connections/connection';
 import { showWarningMessage } from '../../../host/dialogs/dialogs';
 import { uriFromKey } from '../../../host/keys/keyUri';
+import { firstNames } from '../../../report/firstTexts';
 import { shortened } from '../../../report/messageText';
 import { numberText } from '../../../report/numberText';
 import { findOpenDocument } from '../openDocuments';
@@ -122,8 +123,11 @@ function detailOf(connection: Connection | undefined): string {
 }
 
 /** Returns what each side changed, and what the user loses with each answer. */
-function changesOf({ merged, isClusterReplaced }: SaveConflict): readonly string[] {
+function changesOf({ entry, merged, isClusterReplaced }: SaveConflict): readonly string[] {
   const both = merged?.conflicts ?? [];
+  const ofValue = isClusterReplaced
+    ? l10n.t('Overwrite replaces the current value. Reload discards your changes.')
+    : l10n.t("Overwrite discards the other client's changes. Reload discards yours.");
   return [
     ...(merged
       ? [
@@ -134,9 +138,7 @@ function changesOf({ merged, isClusterReplaced }: SaveConflict): readonly string
     ...(both.length > 0
       ? [l10n.t('Your changes cannot be applied automatically, because both changed: {0}', namesOf(both))]
       : []),
-    isClusterReplaced
-      ? l10n.t('Overwrite replaces the current value. Reload discards your changes.')
-      : l10n.t("Overwrite discards the other client's changes. Reload discards yours."),
+    entry ? l10n.t("Overwrite replaces only the entry '{0}'. Reload discards your changes.", entry.name) : ofValue,
   ];
 }
 
@@ -144,25 +146,23 @@ function changesOf({ merged, isClusterReplaced }: SaveConflict): readonly string
 const maxNamed = 5;
 
 function namesOf(fields: readonly string[]): string {
-  const names = fields.slice(0, maxNamed).map(shortened).join(', ');
-  const more = fields.length - maxNamed;
-  return more > 0 ? l10n.t('{0} and {1} more', names, numberText(more)) : names || l10n.t('no field');
+  return firstNames(fields, maxNamed, shortened) || l10n.t('no field');
 }
 
-async function compareTexts({ target, current, readAt }: SaveConflict): Promise<void> {
+async function compareTexts({ target, entry, current, readAt }: SaveConflict): Promise<void> {
   const title = l10n.t(
     '{0}: revision {1} ↔ your text',
     shortened(keyText(target.key)),
     numberText(current?.modRevision ?? readAt),
   );
   // Read at the store's revision, because the revision of the key itself may have been compacted.
-  const theirs = uriFromKey(target, { revision: readAt });
-  await vscode.commands.executeCommand('vscode.diff', theirs, uriFromKey(target), title);
+  const theirs = uriFromKey(target, { revision: readAt, entry });
+  await vscode.commands.executeCommand('vscode.diff', theirs, uriFromKey(target, { entry }), title);
   await vscode.commands.executeCommand('notifications.hideToasts');
 }
 
-async function reloadDocument({ target }: SaveConflict): Promise<void> {
-  const document = findOpenDocument(uriFromKey(target).toString());
+async function reloadDocument({ target, entry }: SaveConflict): Promise<void> {
+  const document = findOpenDocument(uriFromKey(target, { entry }).toString());
   if (document) {
     await vscode.window.showTextDocument(document);
     await vscode.commands.executeCommand('workbench.action.files.revert');

@@ -15,6 +15,8 @@ export interface EditingParts {
   readonly bases: DocumentStates;
   readonly fileSystem: Pick<KeyFileSystem, 'fireChanges'>;
   readonly notice: OnceNotice;
+  /** For the editors of single entries. */
+  readonly entryNotice: OnceNotice;
   readonly permissions: EditPermissions;
 }
 

@@ -1,10 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import { bytesFromText, startsWithBytes } from '../../../core/base/bytes';
+import type { Encryption } from '../../../capabilities/atRest/atRestValues';
+import { isEncryptionInUse, unusedKeyText } from '../../../capabilities/atRest/encryptionInUse';
 import { EtcdscopeError } from '../../../core/base/errors';
 import { keyText } from '../../../core/keyspace/keyText';
-import { walkValues } from '../../../core/keyspace/walkValues';
-import { describeStoredKey } from '../../../core/kubernetes/registryObjects';
-import type { Encryption } from '../../../host/atRest/atRestValues';
 import type { Connections } from '../../../host/connections/connection';
 import { showWarningMessage } from '../../../host/dialogs/dialogs';
 import type { KeyTarget } from '../../../host/keys/keyTarget';
@@ -17,9 +15,6 @@ export interface EncryptionChange {
   /** Absent if the value would become plaintext. */
   readonly next: Encryption | undefined;
 }
-
-/** Maximum number of objects of the same resource that are searched for the new key. */
-const maxSearched = 2000;
 
 /**
  * Asks before a save encrypts a value with a key that no stored object uses, or stores it as plaintext. The API servers may not
@@ -34,16 +29,15 @@ export class EncryptionChooser {
   /** @throws EtcdscopeError `cancelled` if the user dismisses the question. */
   async choose(target: KeyTarget, { current, next }: EncryptionChange): Promise<'current' | 'next'> {
     const id = `${target.connectionId} ${next?.provider} ${next?.keyName}`;
-    if (next && (this.confirmed.has(id) || (await this.isInUse(target, next)))) {
+    const isInUse = async () => isEncryptionInUse(await this.connections.reader(target.connectionId), target.key, next);
+    if (next && (this.confirmed.has(id) || (await isInUse()))) {
       return 'next';
     }
     const object = shortened(keyText(target.key));
     const choice = next
       ? await this.ask(target, {
           message: l10n.t("Encrypt '{0}' with the key '{1}'?", object, shortened(next.keyName)),
-          detail: l10n.t(
-            'No stored object uses this key yet. An API server that has not loaded this EncryptionConfiguration cannot read the object, and cannot list the resource while it exists.',
-          ),
+          detail: unusedKeyText(),
           keep: current && l10n.t("Keep Its Current Key '{0}'", shortened(current.keyName)),
           change: l10n.t('All API Servers Have Loaded It'),
         })
@@ -86,29 +80,5 @@ export class EncryptionChooser {
       throw new EtcdscopeError('cancelled');
     }
     return answer === change ? 'next' : 'current';
-  }
-
-  /** Returns true if an object of the same resource is encrypted with the key, which means that an API server has loaded it. */
-  private async isInUse(
-    { connectionId, key }: KeyTarget,
-    { provider, version, keyName }: Encryption,
-  ): Promise<boolean> {
-    const { namespace, name } = describeStoredKey(key) ?? {};
-    if (name === undefined) {
-      return false;
-    }
-    const path = namespace === undefined ? name : `${namespace}/${name}`;
-    const directory = key.subarray(0, key.length - Buffer.byteLength(path));
-    const label = bytesFromText(`k8s:enc:${provider}:${version}:${keyName}:`);
-    const reader = await this.connections.reader(connectionId);
-    for await (const { keyValues, walked } of walkValues(reader, [directory], { sharesMemory: true })) {
-      if (keyValues.some(({ value }) => startsWithBytes(value, label))) {
-        return true;
-      }
-      if (walked >= maxSearched) {
-        return false;
-      }
-    }
-    return false;
   }
 }

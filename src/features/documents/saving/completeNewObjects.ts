@@ -1,11 +1,11 @@
 import * as vscode from 'vscode';
+import { isObjectKey, type ObjectForm } from '../../../capabilities/values/documentFormat';
+import { encodeDocument, loadCodec } from '../../../capabilities/values/encodeDocument';
 import { bytesFromText } from '../../../core/base/bytes';
 import type { Disposable } from '../../../core/base/disposable';
 import { hasCode } from '../../../core/base/errors';
 import { loadKubernetesThread } from '../../../core/lazy';
 import type { KeyTarget } from '../../../host/keys/keyTarget';
-import { isObjectKey, type ObjectForm } from '../../../host/values/documentFormat';
-import { encodeDocument, loadCodec } from '../../../host/values/encodeDocument';
 import type { DocumentStates } from '../documentStates';
 import { findTarget } from '../fileSystem/fileOfKey';
 import { isKeyDocument } from '../openDocuments';

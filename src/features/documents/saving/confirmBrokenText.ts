@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
+import { connectionLine } from '../../../capabilities/keys/changeLines';
+import { brokenSentence } from '../../../capabilities/values/brokenSentence';
 import type { EtcdscopeError } from '../../../core/base/errors';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { Connections } from '../../../host/connections/connection';
 import { showWarningMessage } from '../../../host/dialogs/dialogs';
-import { connectionLine } from '../../../host/keys/deletionQuestion';
 import type { KeyTarget } from '../../../host/keys/keyTarget';
-import { brokenSentence } from '../../../host/values/brokenSentence';
 import { shortened } from '../../../report/messageText';
 
 /** Asks before a configuration file is written that was valid and no longer is. Throws the error unless the user insists. */

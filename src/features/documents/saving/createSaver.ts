@@ -1,7 +1,9 @@
+import { isKubernetesObject, isListedByApiServer, isObjectKey } from '../../../capabilities/values/documentFormat';
+import { loadCodec } from '../../../capabilities/values/encodeDocument';
+import { reviewEdit } from '../../../capabilities/values/reviewEdit';
 import { loadKubernetes } from '../../../core/lazy';
 import type { Services } from '../../../host/services';
-import { isKubernetesObject, isListedByApiServer, isObjectKey } from '../../../host/values/documentFormat';
-import { loadCodec } from '../../../host/values/encodeDocument';
+import { toEncoding } from '../../../host/values/textEncoding';
 import { createAskToReplace } from './askToReplace';
 import { EncryptionChooser } from './chooseEncryption';
 import { confirmBrokenText } from './confirmBrokenText';
@@ -15,18 +17,25 @@ export function createSaver({ atRest, connections, log }: Services, memory: Memo
   const chooser = new EncryptionChooser(connections);
   return new DocumentSaver({
     askToReplace: createAskToReplace(connections, error => log.error('Reloading a document', error)),
-    loadCodec,
+    loadCodec: async () => ({ ...(await loadCodec()), toEncoding }),
     atRest,
     presumeForm,
     chooseEncryption: (target, change) => chooser.choose(target, change),
     confirmBrokenText: (target, error) => confirmBrokenText(connections, target, error),
-    confirmWrite: async (target, value) => {
+    confirmWrite: async (target, value, edit) => {
       const { key } = target;
       const isObject = isKubernetesObject((await loadKubernetes()).decodeValue(key, value));
       if (!isObject && isListedByApiServer(key)) {
         await warning.askAboutInvalidObject(target);
+        return;
+      }
+      const state = connections.find(target.connectionId)?.state;
+      const source = { atRest, reader: state?.kind === 'connected' ? state.reader : undefined };
+      const remarks = edit ? await reviewEdit(source, target, { ...edit, edited: value }) : [];
+      if (remarks.some(({ level }) => level === 'refused' || level === 'omitted')) {
+        await warning.askAboutRemarks(target, remarks);
       } else if ((isObject || isObjectKey(key)) && warning.isNeeded(target)) {
-        await warning.ask(target);
+        await warning.ask(target, remarks);
       }
     },
   });

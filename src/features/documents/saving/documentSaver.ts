@@ -1,6 +1,16 @@
 /**
  * Saves documents: decides what is written, if it may be written, and what happens if a different client wrote in the meantime.
  */
+
+import type { AtRestValues, OpenedValue, Protection } from '../../../capabilities/atRest/atRestValues';
+import { decrypted } from '../../../capabilities/atRest/connectionCodec';
+import {
+  type DocumentText,
+  encodeDocument,
+  type MergedDocument,
+  mergeDocument,
+  type ValueCodec,
+} from '../../../capabilities/values/encodeDocument';
 import { equalBytes } from '../../../core/base/bytes';
 import { EtcdscopeError, hasCode } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';
@@ -8,15 +18,7 @@ import type { KeyspaceReader, KeyWriter } from '../../../core/keyspace/keyspaceR
 import { keyText } from '../../../core/keyspace/keyText';
 import { readPast } from '../../../core/keyspace/readKey';
 import { isEditError } from '../../../core/kubernetes/encode/editError';
-import type { AtRestValues, OpenedValue, Protection } from '../../../host/atRest/atRestValues';
 import type { KeyTarget } from '../../../host/keys/keyTarget';
-import {
-  type DocumentText,
-  encodeDocument,
-  type MergedDocument,
-  mergeDocument,
-  type ValueCodec,
-} from '../../../host/values/encodeDocument';
 import type { TextOrigin } from '../documentStates';
 import type { EncryptionChange } from './chooseEncryption';
 import { digestOfContent, type Edition, isSameState, type KeyState, stateOf } from './edition';
@@ -30,7 +32,7 @@ export interface SaveRequest extends Omit<DocumentText, 'form'> {
   readonly mayReplace: boolean;
 }
 
-export interface SaveConflict {
+export interface SaveConflict extends Pick<DocumentText, 'entry'> {
   readonly target: KeyTarget;
   /** The revision that the text was loaded from, 0n for a new key; undefined if it is no longer known. */
   readonly expectedRevision: bigint | undefined;
@@ -82,9 +84,10 @@ export interface DocumentSaverOptions {
   confirmBrokenText(target: KeyTarget, error: EtcdscopeError): Promise<void>;
   /**
    * Asks the user before a write that bypasses the API server, unless they have been asked before.
+   * @param edit Present for the text of an editor, with the decrypted value that it replaces.
    * @throws EtcdscopeError `cancelled` if they decline.
    */
-  confirmWrite(target: KeyTarget, value: Uint8Array): Promise<void>;
+  confirmWrite(target: KeyTarget, value: Uint8Array, edit?: { readonly stored: Uint8Array | undefined }): Promise<void>;
 }
 
 export class DocumentSaver {
@@ -98,12 +101,12 @@ export class DocumentSaver {
    * throw.
    */
   async save(request: SaveRequest, reader: KeyspaceReader, writer: KeyWriter): Promise<SaveResult> {
-    const { target, content, origin, generation, mayCreate, mayReplace } = request;
+    const { target, content, entry, origin, generation, mayCreate, mayReplace } = request;
     const { key } = target;
     const { atRest, askToReplace, confirmWrite, presumeForm } = this.options;
     const base = origin?.base;
     const { form, layers } = base?.facts ?? {};
-    const text: DocumentText = { target, content, form, layers, isFromEditor: origin !== undefined };
+    const text: DocumentText = { target, content, entry, form, layers, isFromEditor: origin !== undefined };
     let expected: KeyState | undefined = base;
     for (let attempt = 1; ; attempt++) {
       const { keyValues, revision: readAt } = await reader.range({ key });
@@ -112,7 +115,7 @@ export class DocumentSaver {
         throw current ? conflict(target, 0n, current.modRevision) : new EtcdscopeError('key.notFound', factsOf(target));
       }
       const opened = current && (await atRest.open(target, current.value));
-      if (opened && equalBytes(opened.plaintext, content)) {
+      if (opened && !entry && equalBytes(opened.plaintext, content)) {
         return { kind: 'same', keyValue: current };
       }
       const currentRevision = current?.modRevision ?? 0n;
@@ -122,7 +125,7 @@ export class DocumentSaver {
         return { kind: 'outdated' };
       }
       throwIfLocked(opened);
-      const presumed = origin && !base ? await presumeForm(text, opened?.plaintext) : {};
+      const presumed = origin && !base && !entry ? await presumeForm(text, opened?.plaintext) : {};
       let plaintext = await this.encode({ ...text, ...presumed, isConflict }, opened?.plaintext);
       if (opened && equalBytes(opened.plaintext, plaintext)) {
         return { kind: 'same', keyValue: current };
@@ -138,6 +141,7 @@ export class DocumentSaver {
         }
         const answer = await askToReplace({
           target,
+          entry,
           expectedRevision,
           isClusterReplaced,
           current,
@@ -158,7 +162,7 @@ export class DocumentSaver {
         expected = state;
         plaintext = (answer === 'merge' && merged?.value) || plaintext;
       }
-      await confirmWrite(target, plaintext);
+      await confirmWrite(target, plaintext, origin && { stored: opened?.plaintext });
       const value = await this.seal(target, plaintext, opened?.protection);
       try {
         const { revision } = await writer.put(key, value, {
@@ -233,11 +237,7 @@ export class DocumentSaver {
     if (current && !mayReplace) {
       throw conflict(to, 0n, current.modRevision);
     }
-    const { plaintext, protection } = await atRest.open(from, copied.value);
-    if (protection?.kind === 'locked') {
-      const { provider, version, keyName } = protection;
-      throw protection.error ?? new EtcdscopeError('encryption.keyMissing', { provider, version, keyName });
-    }
+    const { plaintext, protection } = await decrypted(atRest, from, copied.value);
     await confirmWrite(to, plaintext);
     const value = await this.seal(to, plaintext, protection);
     await writer.put(to.key, value, {

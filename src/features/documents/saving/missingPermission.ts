@@ -7,7 +7,7 @@ import { canWriteKey } from '../../../host/connections/writePermissions';
 import { keyScheme } from '../../../host/ids';
 import { shortened } from '../../../report/messageText';
 import type { DocumentStates } from '../documentStates';
-import { findTarget } from '../fileSystem/fileOfKey';
+import { findTarget, isCurrentDocument } from '../fileSystem/fileOfKey';
 
 /** Returns false if the user is known to have no permission to write the key. */
 export function isWritePermitted(connections: Pick<Connections, 'find'>, uri: vscode.Uri): boolean {
@@ -24,7 +24,7 @@ export function explainMissingPermission(connections: Pick<Connections, 'find'>,
     {
       onDidChangeCodeLenses: changes.event,
       provideCodeLenses: ({ uri }) =>
-        uri.query !== '' || isWritePermitted(connections, uri)
+        !isCurrentDocument(uri) || isWritePermitted(connections, uri)
           ? []
           : [new vscode.CodeLens(new vscode.Range(0, 0, 0, 0), lensFor(connections, uri))],
     },

@@ -1,5 +1,5 @@
+import type { DocumentText } from '../../../capabilities/values/encodeDocument';
 import { loadKubernetes, loadKubernetesThread } from '../../../core/lazy';
-import type { DocumentText } from '../../../host/values/encodeDocument';
 import { loadMessageType } from '../../../host/values/messageTypes';
 
 /**

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type * as vscode from 'vscode';
+import type { Remark } from '../../../capabilities/values/reviewEdit';
 import { EtcdscopeError } from '../../../core/base/errors';
 import { keyText } from '../../../core/keyspace/keyText';
 import { describeRegistryKey } from '../../../core/kubernetes/registryPath';
@@ -7,6 +8,7 @@ import type { Connections } from '../../../host/connections/connection';
 import { showWarningMessage } from '../../../host/dialogs/dialogs';
 import type { KeyTarget } from '../../../host/keys/keyTarget';
 import { shortened } from '../../../report/messageText';
+import { bypassLines, remarkLines } from './saveLines';
 
 /** The storage of an extension that VS Code keeps across windows. */
 export type Memory = Pick<vscode.Memento, 'get' | 'update'>;
@@ -36,19 +38,20 @@ export class SaveWarning {
   }
 
   /** @throws EtcdscopeError `cancelled` if the user declines. */
-  ask({ connectionId }: KeyTarget): Promise<void> {
-    const name = this.nameOf(connectionId);
-    const question = this.questions.get(name) ?? this.askOnce(connectionId).finally(() => this.questions.delete(name));
+  ask(target: KeyTarget, remarks: readonly Remark[] = []): Promise<void> {
+    const name = this.nameOf(target.connectionId);
+    const question =
+      this.questions.get(name) ?? this.askOnce(target, remarks).finally(() => this.questions.delete(name));
     this.questions.set(name, question);
     return question;
   }
 
-  private async askOnce(connectionId: string): Promise<void> {
+  private async askOnce({ connectionId, key }: KeyTarget, remarks: readonly Remark[]): Promise<void> {
     const save = l10n.t('Save');
     const never = l10n.t("Save and Don't Ask Again for This Connection");
     const answer = await showWarningMessage(
       l10n.t('Write directly to etcd, bypassing the Kubernetes API server?'),
-      { modal: true, detail: this.detail(connectionId) },
+      { modal: true, detail: [this.connectionLine(connectionId), ...bypassLines(key, remarks)].join('\n') },
       save,
       ...(this.memory ? [never] : []),
     );
@@ -89,6 +92,27 @@ export class SaveWarning {
     }
   }
 
+  /**
+   * Warns before an object is written that the API server would have refused or completed. Asks every time.
+   * @throws EtcdscopeError `cancelled` if the user declines.
+   */
+  async askAboutRemarks({ connectionId, key }: KeyTarget, remarks: readonly Remark[]): Promise<void> {
+    const name = shortened(keyText(key));
+    const save = l10n.t('Save Anyway');
+    const message = remarks.some(({ level }) => level === 'refused')
+      ? l10n.t("The API server would refuse '{0}'. Write it directly to etcd?", name)
+      : l10n.t("'{0}' would be incomplete without the API server. Write it directly to etcd?", name);
+    const detail = [
+      this.connectionLine(connectionId),
+      ...remarkLines(remarks),
+      l10n.t('Not checked: admission policies, webhooks and quotas.'),
+    ].join('\n');
+    // The first button, because Enter must not write.
+    if ((await showWarningMessage(message, { modal: true, detail }, l10n.t('Keep Editing'), save)) !== save) {
+      throw new EtcdscopeError('cancelled');
+    }
+  }
+
   /** Returns the ID of the connection and its endpoints. */
   private nameOf(connectionId: string): string {
     return [connectionId, ...(this.connections.find(connectionId)?.configuration.endpoints ?? [])].join(' ');
@@ -98,20 +122,6 @@ export class SaveWarning {
     const { name = connectionId, production = false } = this.connections.find(connectionId)?.configuration ?? {};
     const connection = shortened(name);
     return production ? l10n.t('Connection: {0} (production)', connection) : l10n.t('Connection: {0}', connection);
-  }
-
-  private detail(connectionId: string): string {
-    return [
-      this.connectionLine(connectionId),
-      l10n.t(
-        'Admission and validation are skipped: etcd stores what you wrote, even if the API server would reject it.',
-      ),
-      // Only the API server increases it (kubernetes, pkg/registry/apps/deployment/strategy.go, PrepareForUpdate), and kubectl compares
-      // it with status.observedGeneration (kubectl, pkg/polymorphichelpers/rollout_status.go).
-      l10n.t(
-        "Controllers act on the change, but metadata.generation stays the same. 'kubectl rollout status' can therefore report success before the rollout has started.",
-      ),
-    ].join('\n');
   }
 
   private remembered(): readonly string[] {

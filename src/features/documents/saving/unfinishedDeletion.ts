@@ -1,8 +1,10 @@
 /** Explains what is left to do after an edit in etcd removed the finalizers of an object that is being deleted. */
+
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { errorAbout } from '../../../capabilities/keys/errorAbout';
 import { bytesFromText, textFromBytes } from '../../../core/base/bytes';
-import { EtcdscopeError, hasCode } from '../../../core/base/errors';
+import { hasCode } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';
 import type { NamespaceContent } from '../../../core/inspection';
 import { countKeys } from '../../../core/keyspace/countKeys';
@@ -15,13 +17,12 @@ import { showInformationMessage, showWarningMessage } from '../../../host/dialog
 import { withCancellableProgress } from '../../../host/dialogs/progress';
 import { commands } from '../../../host/ids';
 import { askAndDelete } from '../../../host/keys/askAndDelete';
-import { errorAbout } from '../../../host/keys/errorAbout';
-import { quoted } from '../../../host/keys/keyInput';
-import { keysText } from '../../../host/keys/objectDetailTexts';
+import { clusterToChange, requireGeneration } from '../../../host/keys/clusterChanges';
 import type { RecentWrite } from '../../../host/keys/recentWrites';
 import type { Services } from '../../../host/services';
+import { quoted } from '../../../report/keyInput';
 import { nameText } from '../../../report/messageText';
-import { numberText } from '../../../report/numberText';
+import { keysText, numberText } from '../../../report/numberText';
 
 export interface SavedObject {
   readonly before: KeyValue;
@@ -119,12 +120,10 @@ async function offerDeletion(services: Services, { saved, write }: SavedObject):
   if ((await offerCommand(saved.key, undefined, deletion)) !== deletion) {
     return;
   }
-  const writer = await connections.writer(connectionId);
-  if (connections.find(connectionId)?.generation !== generation) {
-    throw new EtcdscopeError('cluster.replaced', { connectionId });
-  }
+  const cluster = await clusterToChange(services, connectionId);
+  requireGeneration(connections, connectionId, generation);
   try {
-    await askAndDelete(services, writer, { connectionId, current: saved });
+    await askAndDelete(services, cluster, saved);
   } catch (error) {
     if (!hasCode(error, 'key.conflict')) {
       throw error;

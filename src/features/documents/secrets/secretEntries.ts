@@ -1,8 +1,8 @@
+import { isSecret } from '../../../capabilities/values/documentFormat';
 import { textFromBytes } from '../../../core/base/bytes';
 import type { DecodedValue } from '../../../core/kubernetes';
 import { secretDataOf } from '../../../core/kubernetes/secretContent';
 import { loadKubernetesThread } from '../../../core/lazy';
-import { isSecret } from '../../../host/values/documentFormat';
 
 /** A value in the data of a Secret. */
 export interface SecretEntry {

@@ -1,14 +1,16 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { errorAbout } from '../../../capabilities/keys/errorAbout';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import type { EtcdStore } from '../../../core/etcd';
 import { keyText } from '../../../core/keyspace/keyText';
 import { isInRange } from '../../../core/keyspace/partition';
+import { entriesOf } from '../../../core/kubernetes/dataEntries';
 import { resumeConnection } from '../../../host/connections/resumeConnection';
 import { setStatusBarMessage } from '../../../host/dialogs/dialogs';
+import { commands } from '../../../host/ids';
 import { nameOfDocument } from '../../../host/keys/documentTitle';
-import { errorAbout } from '../../../host/keys/errorAbout';
 import { followKey } from '../../../host/keys/followKey';
 import type { KeyTarget } from '../../../host/keys/keyTarget';
 import { uriFromKey } from '../../../host/keys/keyUri';
@@ -42,6 +44,8 @@ export class SecretPanel implements Disposable {
   private entries: readonly SecretEntry[] = [];
   /** The id of the first entry. Ids are never used again, so that a late click cannot copy a different value. */
   private firstId = 0;
+  /** The names of the entries that can be edited. */
+  private editable: ReadonlySet<string> = new Set();
   private revision: bigint | undefined;
   private problem: string | undefined;
   /** The number of refreshes that began, and of the last one whose result is shown. */
@@ -63,6 +67,7 @@ export class SecretPanel implements Disposable {
     this.panel = this.disposables.add(
       new Panel(services, {
         name: 'secretData',
+        connectionId: target.connectionId,
         title: l10n.t('{0} (decoded)', nameOfDocument(target)),
         icon: 'key',
         contract: secretData,
@@ -71,7 +76,11 @@ export class SecretPanel implements Disposable {
         restoredTab,
         handlers: {
           requests: { reveal: ({ id }) => ({ text: this.entryOf(id)?.text }) },
-          events: { ready: () => void this.begin(), copy: ({ id }) => void this.copy(id) },
+          events: {
+            ready: () => void this.begin(),
+            copy: ({ id }) => void this.copy(id),
+            edit: ({ id }) => this.edit(id),
+          },
         },
       }),
     );
@@ -159,6 +168,7 @@ export class SecretPanel implements Disposable {
         this.firstId += this.entries.length;
         this.entries = entries ?? [];
       }
+      this.editable = new Set(this.isWritable() ? entriesOf(decoded.object).keys() : []);
       this.revision = keyValue.modRevision;
       this.problem = entries ? undefined : l10n.t('The value of this key is not a Secret, or is encrypted.');
     } catch (error) {
@@ -190,6 +200,7 @@ export class SecretPanel implements Disposable {
       entries: entries.slice(0, maxEntries).map((entry, index) => ({
         id: firstId + index,
         name: shortened(entry.name),
+        canEdit: this.editable.has(entry.name),
         ...noteOf(entry),
       })),
       omitted: Math.max(0, entries.length - maxEntries),
@@ -198,6 +209,19 @@ export class SecretPanel implements Disposable {
 
   private entryOf(id: number): SecretEntry | undefined {
     return this.entries[id - this.firstId];
+  }
+
+  private isWritable(): boolean {
+    const { configuration, state } = this.services.connections.find(this.target.connectionId) ?? {};
+    const store = state?.kind === 'connected' ? state.store : undefined;
+    return this.target.revision === undefined && !configuration?.readOnly && store?.isReadOnly === false;
+  }
+
+  private edit(id: number): void {
+    const entry = this.entryOf(id);
+    if (entry) {
+      void vscode.commands.executeCommand(commands.editEntry, this.target, entry.name);
+    }
   }
 
   private async copy(id: number): Promise<void> {

@@ -14,44 +14,45 @@ import type { ClusterFacts } from '../../../core/health';
 import { loadHealth, loadOperations } from '../../../core/lazy';
 import type { MemberConfiguration, MemberRecords } from '../../../core/operations';
 import { liveStore } from '../../../host/connections/liveStore';
-import { temporaryFolder } from '../../../host/connections/snapshot/temporaryFolder';
 import { showInformationMessage, showQuickPick } from '../../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../../host/dialogs/progress';
 import { commandOfAction } from '../../../host/ids';
+import { capabilityReport } from '../../../host/panels/capabilityReport';
+import type { ReportKind } from '../../../host/panels/reportTabs';
 import type { Services } from '../../../host/services';
 import { shortened } from '../../../report/messageText';
-import type { InspectionKind } from '../inspectionTabs';
+import { temporaryFolder } from '../../../sources/files/temporaryFolder';
 
 /** Bytes. A manifest has a few thousand. */
 const maxFile = 1024 * 1024;
 
 /** Asks for a release of etcd, and shows what would go wrong if the members changed to it. */
-export function etcdUpgradeInspection(services: Services): InspectionKind<Check> {
-  return {
-    panel: 'etcdUpgrade',
+export function etcdUpgradeInspection(services: Services): ReportKind<Check> {
+  return capabilityReport(services, etcdUpgradeCapability, {
     icon: 'versions',
-    capability: etcdUpgradeCapability,
     tabTitle: name => l10n.t('etcd Upgrade: {0}', name),
     exported: { title: l10n.t('Export the Upgrade Check'), suffix: 'etcd-upgrade' },
+    keptAs: 'etcdUpgrade',
     inspect: async ({ configuration, reader }) => {
       const facts = await membersOf(services, configuration.id, configuration.name);
       const to = await chooseTarget(`${etcdUpgradeCapability.title}: ${shortened(configuration.name)}`, facts);
       return to === undefined ? undefined : checkMembers(reader, { configuration, facts, to });
     },
-    act: async (action, { content }) => {
+    act: async (action, { content }, change) => {
       const { facts, report, configuration, configurations, records } = content;
       const known = { configuration, facts, to: report.to, configurations, records };
       if (action === etcdUpgradeActions.flags) {
         const files = await chosenFiles();
-        return files.length > 0 ? checked({ ...known, configurations: [...configurations, ...files] }) : undefined;
+        if (files.length > 0) {
+          change(await checked({ ...known, configurations: [...configurations, ...files] }));
+        }
+      } else if (action === etcdUpgradeActions.records) {
+        change(await checked({ ...known, records: await recordsOf(services, configuration.id, configuration.name) }));
+      } else {
+        await vscode.commands.executeCommand(commandOfAction(action), { connectionId: configuration.id });
       }
-      if (action === etcdUpgradeActions.records) {
-        return checked({ ...known, records: await recordsOf(services, configuration.id, configuration.name) });
-      }
-      await vscode.commands.executeCommand(commandOfAction(action), { connectionId: configuration.id });
-      return undefined;
     },
-  };
+  });
 }
 
 async function membersOf({ connections }: Services, connectionId: string, name: string): Promise<ClusterFacts> {

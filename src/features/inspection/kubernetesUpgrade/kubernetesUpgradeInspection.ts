@@ -5,20 +5,19 @@ import { objectsOf, type UpgradeCheck } from '../../../capabilities/kubernetesUp
 import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
 import { loadInspection } from '../../../core/lazy';
 import { showQuickPick } from '../../../host/dialogs/dialogs';
+import { capabilityReport, runWithProgress } from '../../../host/panels/capabilityReport';
+import type { ReportKind } from '../../../host/panels/reportTabs';
 import type { Services } from '../../../host/services';
 import { shortened } from '../../../report/messageText';
-import { runWithProgress } from '../inspectedKeyspace';
-import type { InspectionKind } from '../inspectionTabs';
 import { pickObject } from '../pickObject';
 
 /** Asks for a release of Kubernetes, and shows which stored objects it cannot read. */
-export function kubernetesUpgradeInspection(services: Services): InspectionKind<UpgradeCheck> {
-  return {
-    panel: 'kubernetesUpgrade',
+export function kubernetesUpgradeInspection(services: Services): ReportKind<UpgradeCheck> {
+  return capabilityReport(services, kubernetesUpgradeCapability, {
     icon: 'versions',
-    capability: kubernetesUpgradeCapability,
     tabTitle: name => l10n.t('Kubernetes Upgrade: {0}', name),
     exported: { title: l10n.t('Export the Upgrade Check'), suffix: 'kubernetes-upgrade' },
+    keptAs: 'kubernetesUpgrade',
     inspect: async source => {
       const { reader } = source;
       const name = shortened(source.configuration.name);
@@ -32,7 +31,7 @@ export function kubernetesUpgradeInspection(services: Services): InspectionKind<
     act: async (action, { connectionId, content }) => {
       await pickObject(connectionId, objectsOf(content.stored)[Number(action)]);
     },
-  };
+  });
 }
 
 /** Asks for the target release. The first one is that after the release of the nodes. */

@@ -4,7 +4,7 @@ import { DisposableStore } from '../../../core/base/disposable';
 import type { ValueQuery } from '../../../core/inspection';
 import { loadInspection } from '../../../core/lazy';
 import { createQuickPick } from '../../../host/dialogs/dialogs';
-import { keysText } from '../../../host/keys/objectDetailTexts';
+import { keysText } from '../../../report/numberText';
 
 interface QueryItem extends vscode.QuickPickItem {
   readonly query: ValueQuery;

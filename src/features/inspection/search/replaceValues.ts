@@ -1,17 +1,13 @@
 import * as l10n from '@vscode/l10n';
 import { hexFromBytes } from '../../../core/base/bytes';
-import { EtcdscopeError } from '../../../core/base/errors';
 import { type KeyRange, prefixRange } from '../../../core/base/keyValue';
+import type { Rewrite } from '../../../core/changes';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { readableReader } from '../../../host/connections/shownKeyspace';
 import { canWriteKey, readWritePermissions } from '../../../host/connections/writePermissions';
-import { confirmDanger } from '../../../host/dialogs/confirmation';
 import { showInformationMessage, showInputBox } from '../../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../../host/dialogs/progress';
-import { confirmChange } from '../../../host/keys/confirmChange';
-import { connectionLine, kubernetesLine } from '../../../host/keys/deletionQuestion';
-import { quoted } from '../../../host/keys/keyInput';
-import { keysText } from '../../../host/keys/objectDetailTexts';
+import { changeCluster, clusterToChange, requireGeneration } from '../../../host/keys/clusterChanges';
 import { unsavedKey } from '../../../host/keys/unsavedKey';
 import { keptSentences } from '../../../host/replacements/keptSentences';
 import {
@@ -25,10 +21,12 @@ import {
 } from '../../../host/replacements/planReplacements';
 import type { TextChange, ValueReplacer } from '../../../host/replacements/replaceInValue';
 import { reviewReplacements } from '../../../host/replacements/reviewReplacements';
-import { undoReplacementsText, writeReplacements } from '../../../host/replacements/writeReplacements';
+import { replacementChange } from '../../../host/replacements/writeReplacements';
 import type { Services } from '../../../host/services';
 import { loadMessageTypes } from '../../../host/values/messageTypes';
+import { quoted } from '../../../report/keyInput';
 import { shortened } from '../../../report/messageText';
+import { keysText } from '../../../report/numberText';
 import type { ValueSearch } from './valueSearch';
 
 /**
@@ -129,40 +127,28 @@ async function askAndWrite(
 ): Promise<boolean> {
   const { connections } = services;
   const { connectionId, isConcerned = () => true, canWrite = () => true } = wanted;
-  const configuration = connections.find(connectionId)?.configuration;
   const { leftOut, kept } = await withoutInvalid(reader, { planned, replacer }, chosen);
   const omitted = [...leftOut.values()].filter(places => places === 'all').length;
   const keys = planned.keys.filter(({ key }) => leftOut.get(hexFromBytes(key)) !== 'all');
   const request = { ...planned, keys, count: planned.count - omitted };
-  if (request.count === 0 || !configuration) {
+  if (request.count === 0) {
     void showInformationMessage(l10n.t('Select at least one change.'));
     return false;
   }
-  const message = l10n.t('Replace in {0}?', keysText(request.count));
-  const detail = [
-    connectionLine(configuration),
-    ...(keys.some(({ key }) => kubernetesLine(key))
-      ? [l10n.t('This changes the state of a Kubernetes cluster without its API server.')]
-      : []),
-    ...keptSentences(kept),
-    undoReplacementsText(request),
-  ].join('\n');
-  const isConfirmed =
-    (await confirmDanger({ message, detail, confirmLabel: l10n.t('Replace') })) &&
-    (await confirmChange(message, configuration, { existingKeys: request.count }));
-  if (!isConfirmed) {
-    return false;
-  }
-  if (connections.find(connectionId)?.generation !== generation) {
-    throw new EtcdscopeError('cluster.replaced', { connectionId });
-  }
-  await writeReplacements(services, connectionId, request, async keyValue => {
+  const cluster = await clusterToChange(services, connectionId);
+  requireGeneration(connections, connectionId, generation);
+  const rewrite: Rewrite = async keyValue => {
     const { key } = keyValue;
     const result =
       isConcerned(key) && canWrite(key) ? await replacer.replace(keyValue, wantedIn(leftOut, key)) : undefined;
     return typeof result === 'object' ? result.value : result === 'skipped' ? result : undefined;
+  };
+  const change = replacementChange(cluster, request, {
+    rewrite,
+    reader: () => readableReader(connections, connectionId),
+    notes: keptSentences(kept),
   });
-  return true;
+  return (await changeCluster(services, cluster, change)) !== undefined;
 }
 
 /** Returns false, and says why, if a document of some keys has unsaved changes. */

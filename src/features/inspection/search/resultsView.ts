@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { equalBytes, hexFromBytes } from '../../../core/base/bytes';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
-import type { FoundLine } from '../../../core/inspection';
+import type { FoundLine, FoundValue } from '../../../core/inspection';
 import { keyText } from '../../../core/keyspace/keyText';
 import { setContext } from '../../../host/commandRegistry';
 import type { Connections } from '../../../host/connections/connection';
@@ -10,14 +10,14 @@ import { isPartlyReadable } from '../../../host/connections/partlyReadable';
 import { contextKeys, views } from '../../../host/ids';
 import { titleOfDocument } from '../../../host/keys/documentTitle';
 import type { Selection } from '../../../host/keys/focusedRow';
+import { keepsFocus } from '../../../host/keys/keepsFocus';
 import { appearanceOfKey } from '../../../host/keys/keyAppearance';
-import { quoted } from '../../../host/keys/keyInput';
 import type { KeyTarget } from '../../../host/keys/keyTarget';
 import { uriFromKey } from '../../../host/keys/keyUri';
-import { keysText } from '../../../host/keys/objectDetailTexts';
 import { errorSentence } from '../../../report/errors/errorSentences';
+import { quoted } from '../../../report/keyInput';
 import { shortened } from '../../../report/messageText';
-import { numberText } from '../../../report/numberText';
+import { keysText, numberText } from '../../../report/numberText';
 import { visible } from '../../../report/writers/markdownText';
 import { maxFound, type ValueSearch } from './valueSearch';
 
@@ -45,6 +45,7 @@ export class ResultsView implements Disposable, vscode.TreeDataProvider<ResultNo
   private readonly changes = this.disposables.add(new vscode.EventEmitter<undefined>());
   private readonly view: vscode.TreeView<ResultNode>;
   private search: ValueSearch | undefined;
+  private drawn: readonly FoundValue[] = [];
 
   readonly onDidChangeTreeData = this.changes.event;
 
@@ -54,6 +55,7 @@ export class ResultsView implements Disposable, vscode.TreeDataProvider<ResultNo
         treeDataProvider: this,
         showCollapseAll: true,
         canSelectMany: true,
+        ...keepsFocus,
       }),
     );
   }
@@ -84,7 +86,13 @@ export class ResultsView implements Disposable, vscode.TreeDataProvider<ResultNo
     const isRunning = search?.state.kind === 'running';
     void setContext(contextKeys.isSearching, isRunning);
     void setContext(contextKeys.canReplace, !isRunning && search?.request.query.kind !== 'field');
-    this.changes.fire(undefined);
+    // After each refresh, VS Code focuses a tree that had the focus a moment ago, also if a result has just opened (`doRefresh` of its
+    // `TreeView`, 1.139). So progress alone refreshes nothing.
+    const found = search?.found ?? [];
+    if (found.length !== this.drawn.length || found.some((value, index) => value !== this.drawn[index])) {
+      this.drawn = [...found];
+      this.changes.fire(undefined);
+    }
   }
 
   getChildren(node?: ResultNode): ResultNode[] {

@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { decrypting } from '../../../capabilities/atRest/decrypting';
+import { storesKubernetes } from '../../../capabilities/knownRegistries';
 import { emptyBytes, equalBytes } from '../../../core/base/bytes';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { countKeys } from '../../../core/keyspace/countKeys';
 import { keyText } from '../../../core/keyspace/keyText';
 import { loadInspection } from '../../../core/lazy';
-import { decrypting } from '../../../host/atRest/decrypting';
-import { storesKubernetes } from '../../../host/connections/knownRegistries';
 import { shownKeyspace } from '../../../host/connections/shownKeyspace';
 import { chooseConnection } from '../../../host/dialogs/chooseConnection';
 import { focusedRows } from '../../../host/keys/focusedRow';

@@ -8,24 +8,22 @@ import { RecentMap } from '../../../core/base/collections';
 import type { Totals } from '../../../core/inspection';
 import { pickConnection } from '../../../host/dialogs/chooseConnection';
 import { commands } from '../../../host/ids';
+import { capabilityReport, inspectedKeyspace, runWithProgress } from '../../../host/panels/capabilityReport';
+import type { ReportKind } from '../../../host/panels/reportTabs';
 import type { Services } from '../../../host/services';
 import { delimiterOf } from '../../../host/settings';
 import { shortened } from '../../../report/messageText';
-import { inspectedKeyspace, runWithProgress } from '../inspectedKeyspace';
-import type { InspectionKind } from '../inspectionTabs';
 import { offerActions } from '../keyMenu';
 
 /** The number of connections whose last analysis is kept to compare the next one with. */
 const maxKept = 20;
 
 /** Reads all keys of a cluster or file, and shows what takes the space. */
-export function spaceInspection(services: Services): InspectionKind<SpaceAnalysis> {
+export function spaceInspection(services: Services): ReportKind<SpaceAnalysis> {
   /** By connection, also after its tab was closed. */
   const last = new RecentMap<string, EarlierAnalysis>(maxKept);
-  return {
-    panel: 'space',
+  return capabilityReport(services, spaceCapability, {
     icon: 'pie-chart',
-    capability: spaceCapability,
     tabTitle: name => l10n.t('Space: {0}', name),
     exported: { title: l10n.t('Export the Analysis'), suffix: 'space' },
     inspect: async source => {
@@ -37,21 +35,22 @@ export function spaceInspection(services: Services): InspectionKind<SpaceAnalysi
       }
       return { ...analysis, ...(before && { before }) };
     },
-    act: async (action, { connectionId, content }) => {
+    act: async (action, { connectionId, content }, change) => {
       if (action === spaceActions.freeSpace) {
         await vscode.commands.executeCommand(commands.freeSpace, { connectionId });
       } else if (action === spaceActions.compare) {
         const before = await chooseEarlier(services, connectionId);
-        return before && { ...content, before };
+        if (before) {
+          change({ ...content, before });
+        }
       } else {
         const target = targetOf(content.report, action);
         if (target) {
           await offerActions(services, connectionId, target);
         }
       }
-      return undefined;
     },
-  };
+  });
 }
 
 function measure(services: Services, source: KeyspaceSource): Promise<SpaceAnalysis> {

@@ -4,8 +4,7 @@ import type { EtcdStore } from '../../../core/etcd';
 import type { Services } from '../../../host/services';
 import { refreshesItself } from '../../../host/settings';
 import type { KeyspaceView } from '../keyspaceView';
-import { isParentNode } from '../locateRow';
-import type { ParentNode, TreeNode } from '../treeNode';
+import { isParentNode, type ParentNode, type TreeNode } from '../treeNode';
 import { TreeFollower } from './treeFollower';
 
 interface Following {

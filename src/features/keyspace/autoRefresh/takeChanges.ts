@@ -1,8 +1,7 @@
 import { hexFromBytes } from '../../../core/base/bytes';
 import { pageTowards } from '../adjacentPages';
 import type { ConnectionTree, LoadedLevel } from '../connectionTree';
-import { rowOfKey } from '../locateRow';
-import type { KeyNode, ParentNode, PrefixNode } from '../treeNode';
+import { type KeyNode, type ParentNode, type PrefixNode, rowOfKey } from '../treeNode';
 
 /** A change to a single key, without its value. */
 export interface TreeChange {
@@ -32,6 +31,12 @@ export function takeChanges(tree: ConnectionTree, changes: readonly TreeChange[]
   const written = new Map<ParentNode, Set<KeyNode>>();
   const outdated = new Map<ParentNode, Set<string>>();
   for (const change of changes) {
+    if (tree.layout?.ignores(change.key)) {
+      continue;
+    }
+    if ((change.isNew || change.isDelete) && tree.layout?.changesGroups(change)) {
+      groupOf(outdated, tree.root, () => new Set<string>());
+    }
     let parent: ParentNode = tree.root;
     for (let level = tree.loadedLevel(parent); level; level = tree.loadedLevel(parent)) {
       if (level.loading !== undefined) {

@@ -38,7 +38,7 @@ export class OpenSnapshots implements Disposable {
       ...entry,
       endpoints: [],
       readOnly: true,
-      snapshot: { path, ...(log && { log }) },
+      file: log ? { kind: 'log', path, ...log } : { kind: 'snapshot', path },
     }));
   }
 

@@ -16,6 +16,14 @@ export function encryptionTexts(): ErrorTexts<'encryption'> {
       : l10n.t("the key '{name}' ({provider} {version})", names);
   };
   return {
+    'encryption.locked': {
+      summary: l10n.t('encrypted at rest'),
+      sentence: ({ key, fact }) =>
+        l10n.t(
+          '{key} is encrypted at rest with {name}. To decrypt it, give the EncryptionConfiguration that has this key.',
+          { key, name: keyOf(fact) },
+        ),
+    },
     'encryption.badConfiguration': {
       summary: l10n.t('bad EncryptionConfiguration'),
       sentence: ({ fact }) => {
@@ -109,7 +117,7 @@ export function encryptionTexts(): ErrorTexts<'encryption'> {
           ending(fact('socket'), socket => l10n.t('It listens on {socket} on a control-plane machine.', { socket })),
           fact('version') === 'v1'
             ? l10n.t('etcdscope does not support KMS v1 plugins.')
-            : l10n.t('If this machine can reach its socket, enter it with "Set KMS Plugin…".'),
+            : l10n.t('If this machine can reach its socket, enter it with "Set KMS Plugin…" in "etcd: All Tasks…".'),
         ),
     },
     'encryption.kmsFailed': {

@@ -69,6 +69,22 @@ export function operationTexts(): ErrorTexts<'operation'> {
           l10n.t('No further step was carried out.'),
         ),
     },
+    'operation.badInput': {
+      summary: l10n.t('invalid input'),
+      sentence: ({ fact }) => {
+        const [member = '', members = '', current = ''] = ['member', 'members', 'current'].map(name => fact(name));
+        const texts: Readonly<Record<string, string>> = {
+          noMember: l10n.t('There is no member {member}. The members are: {members}.', { member, members }),
+          severalMembers: l10n.t('Several members match {member}. Use the ID of one: {members}.', { member, members }),
+          silentMember: l10n.t('The member {member} does not answer. Choose a different one.', { member }),
+          learner: l10n.t('A learner cannot be the leader. Promote it first.'),
+          futureRevision: l10n.t('The cluster is only at revision {current}.', { current }),
+          ageUnknown: l10n.t('The times of the revisions are unknown, because etcd stores none. Specify a revision.'),
+          notCluster: l10n.t('The target of a restore must be a cluster, not a file.'),
+        };
+        return texts[fact('reason') ?? ''] ?? l10n.t('Specify either a revision or the minutes of history to keep.');
+      },
+    },
     'operation.running': {
       summary: l10n.t('operation in progress'),
       sentence: ({ cluster }) =>

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { type ErrorTexts, ending, sentences, withoutFullStop } from './errorText';
+import { tunnelReason } from './tunnelTexts';
 
 /** Returns the texts of errors that prevent a connection to a cluster, or access to it. */
 export function reachingTexts(): ErrorTexts<'connection' | 'tls' | 'auth'> {
@@ -20,10 +21,16 @@ export function reachingTexts(): ErrorTexts<'connection' | 'tls' | 'auth'> {
     },
     'connection.unreachable': {
       summary: l10n.t('not reachable'),
-      sentence: ({ cluster }) =>
-        l10n.t('{cluster} cannot be reached from this machine. Check the network, the firewall and the endpoint.', {
-          cluster,
-        }),
+      sentence: ({ cluster, fact }) =>
+        fact('endpoint')?.startsWith('unix:')
+          ? l10n.t(
+              'Could not open the socket of {cluster}. Check that it exists, and that you have permission: that of k3s belongs to root.',
+              { cluster },
+            )
+          : l10n.t('{cluster} cannot be reached from {machine}. Check the network, the firewall and the endpoint.', {
+              cluster,
+              machine: fact('target') ?? l10n.t('this machine'),
+            }),
     },
     'connection.timeout': {
       summary: l10n.t('no answer in time'),
@@ -82,6 +89,16 @@ export function reachingTexts(): ErrorTexts<'connection' | 'tls' | 'auth'> {
           '{cluster} does not use TLS. Check the port. If the cluster is meant to be unencrypted, edit the connection and change the endpoint to http://.',
           { cluster },
         ),
+    },
+    'connection.tunnelDown': {
+      summary: l10n.t('tunnel is down'),
+      sentence: ({ cluster, fact }) =>
+        sentences(l10n.t('{cluster} cannot be reached.', { cluster }), tunnelReason(fact)),
+    },
+    'connection.tunnelRefused': {
+      summary: l10n.t('no access'),
+      sentence: ({ cluster, fact }) =>
+        sentences(l10n.t('{cluster} cannot be accessed.', { cluster }), tunnelReason(fact)),
     },
     'tls.unknownAuthority': {
       summary: l10n.t('unknown certificate authority'),

@@ -205,6 +205,10 @@ export function snapshotTexts(): ErrorTexts<'snapshot'> {
               'Nothing was saved: the database of {cluster} is corrupted. Run a health check, and save the snapshot from a different member.',
               { cluster },
             );
+          case 'exists':
+            return l10n.t('Nothing was saved: {path} already exists. Choose a different name, or overwrite it.', {
+              path,
+            });
           case 'tooLong':
             return l10n.t(
               'Nothing was saved: {cluster} sent more data than it had announced, so it is probably not a healthy etcd member.',

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { kineSentence } from '../../kineSentence';
 import { numberText } from '../../numberText';
 import { type ErrorTexts, ending, revisionsOf, sentences, withoutFullStop } from './errorText';
 
@@ -19,12 +20,14 @@ export function storeTexts(): ErrorTexts<
       sentence: ({ cluster, fact }) =>
         fact('reason') === 'snapshot'
           ? l10n.t('Nothing was written: {cluster} is a snapshot file, which cannot be changed.', { cluster })
-          : l10n.t(
-              'Nothing was written: the connection {cluster} is read-only. To allow writes, run Edit Connection.',
-              {
-                cluster,
-              },
-            ),
+          : fact('reason') === 'kine'
+            ? kineSentence(cluster)
+            : l10n.t(
+                'Nothing was written: the connection {cluster} is read-only. To allow writes, run Edit Connection.',
+                {
+                  cluster,
+                },
+              ),
     },
     'key.notFound': {
       summary: l10n.t('key not found'),
@@ -236,18 +239,24 @@ export function storeTexts(): ErrorTexts<
     'call.unsupported': {
       summary: l10n.t('not supported'),
       sentence: ({ cluster, fact }) =>
-        fact('server') === 'etcdserver: rpc not supported for learner'
-          ? l10n.t(
-              'The endpoint of {cluster} belongs to a learner, which does not serve clients until it is promoted. Add the endpoint of a voting member to the connection.',
-              { cluster },
-            )
-          : sentences(
-              l10n.t('{cluster} does not support this call.', { cluster }),
-              ending(fact('server'), words =>
-                l10n.t('The reported reason is {words}.', { words: withoutFullStop(words) }),
+        fact('reason') === 'kine'
+          ? fact('limit') === undefined
+            ? kineSentence(cluster)
+            : l10n.t('{cluster} is kine, which lists whole directories only, and this one has too many keys.', {
+                cluster,
+              })
+          : fact('server') === 'etcdserver: rpc not supported for learner'
+            ? l10n.t(
+                'The endpoint of {cluster} belongs to a learner, which does not serve clients until it is promoted. Add the endpoint of a voting member to the connection.',
+                { cluster },
+              )
+            : sentences(
+                l10n.t('{cluster} does not support this call.', { cluster }),
+                ending(fact('server'), words =>
+                  l10n.t('The reported reason is {words}.', { words: withoutFullStop(words) }),
+                ),
+                l10n.t('It requires a newer version of etcd, or is blocked by a proxy.'),
               ),
-              l10n.t('It requires a newer version of etcd, or is blocked by a proxy.'),
-            ),
     },
     'call.failed': {
       summary: l10n.t('etcd reports an error'),

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { type AuditRow, AuditRows } from '../../../../src/capabilities/encryptionAudit/auditRows';
-import type { RowQuery } from '../../../../src/report/auditView';
+import type { ListQuery } from '../../../../src/report/reportView';
 
-const query: RowQuery = { from: 0, limit: 100, sort: 'name', descending: false, text: '' };
+const query: ListQuery = { from: 0, limit: 100, sort: 'name', descending: false, text: '' };
 
 function row(name: string, changes: Partial<AuditRow> = {}): AuditRow {
   return {
@@ -27,7 +27,7 @@ function filled(...rows: readonly AuditRow[]): AuditRows {
 
 describe("the audit's rows", () => {
   const rows = filled(row('c'), row('a', { state: 'plaintext', atRest: '' }), row('b', { namespace: 'Shop' }));
-  const names = (changes: Partial<RowQuery>) => rows.page({ ...query, ...changes }).rows.map(({ name }) => name);
+  const names = (changes: Partial<ListQuery>) => rows.page({ ...query, ...changes }).rows.map(({ name }) => name);
 
   it('sort by any column, both ways', () => {
     assert.deepEqual(names({}), ['a', 'b', 'c']);

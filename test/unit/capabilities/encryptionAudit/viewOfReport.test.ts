@@ -5,6 +5,7 @@ import { gunzipSync } from 'node:zlib';
 import { expectationOf } from '../../../../src/capabilities/encryptionAudit/atRestState';
 import type { AuditedCluster, AuditRecord } from '../../../../src/capabilities/encryptionAudit/auditDocument';
 import { AuditRun } from '../../../../src/capabilities/encryptionAudit/auditRun';
+import type { FindingView } from '../../../../src/capabilities/encryptionAudit/auditView';
 import {
   csvOfExport,
   htmlOfExport,
@@ -21,7 +22,6 @@ import {
   encryptAtRest,
   parseEncryptionConfiguration,
 } from '../../../../src/core/encryption';
-import type { FindingView } from '../../../../src/report/auditView';
 import { storedKeys } from '../../../support/kubernetesA';
 import { MemoryReader } from '../../../support/memoryReader';
 import { repositoryRoot } from '../../../support/repositoryRoot';

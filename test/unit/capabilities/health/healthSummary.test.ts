@@ -57,7 +57,7 @@ describe('figures of a health check', () => {
     const text = (value: number, unit: Parameters<typeof quantityText>[1]) => quantityText(value, unit);
     assert.deepEqual(
       [0.42, 9.96, 12.4, 999.4, 1234].map(value => text(value, 'milliseconds')),
-      ['0.4 ms', '10 ms', '12 ms', '999 ms', '1.2 s'],
+      ['0.42 ms', '9.96 ms', '12.4 ms', '999 ms', '1.23 s'],
     );
     assert.deepEqual(
       [0, 0.0004, 0.5, 0.999, 1].map(value => text(value, 'share')),
@@ -65,7 +65,7 @@ describe('figures of a health check', () => {
     );
     assert.deepEqual(
       [90, 3600, 90_000, 200_000].map(value => text(value, 'seconds')),
-      ['90 s', '60 min', '25 hours', '2 days'],
+      ['90 seconds', '60 minutes', '25 hours', '2 days'],
     );
     assert.deepEqual(
       [0, 1023, 1024 ** 2, 1.5 * 1024 ** 3].map(value => text(value, 'bytes')),

@@ -89,7 +89,7 @@ describe('the check before an upgrade of Kubernetes in words', () => {
       '/registry/podgroups/shop/-A': ['scheduling.k8s.io/v1alpha2', 'PodGroup'],
     });
     assert.deepEqual(commands, []);
-    assert.equal(objects.length, 3);
+    assert.equal(objects.flatMap(({ keys }) => keys).length, 3);
   });
 
   it('deletes only the objects that it names, and nothing for a value of another kind', async () => {
@@ -103,6 +103,26 @@ describe('the check before an upgrade of Kubernetes in words', () => {
       'kubectl get podgroups.v1alpha2.scheduling.k8s.io --all-namespaces -o yaml > podgroups-v1alpha2.yaml',
       'kubectl delete podgroups.v1alpha2.scheduling.k8s.io a --namespace shop\nkubectl delete podgroups.v1alpha2.scheduling.k8s.io b --namespace shop',
     ]);
+  });
+
+  it('has one finding and one block of commands for each cause, with the objects behind its button', async () => {
+    const { findings, objects } = await viewOf({
+      '/registry/ingress/shop/a': ['extensions/v1beta1', 'Ingress'],
+      '/registry/ingress/shop/b': ['networking.k8s.io/v1beta1', 'Ingress'],
+      '/registry/cronjobs/shop/a': ['batch/v1beta1', 'CronJob'],
+      '/registry/podgroups/shop/a': ['scheduling.k8s.io/v1alpha2', 'PodGroup'],
+    });
+    assert.deepEqual(
+      findings.map(({ level, items, action }) => [level, items.length, objects[Number(action?.id)]?.count]),
+      [
+        ['bad', 1, 1],
+        ['information', 3, 3],
+      ],
+    );
+    assert.deepEqual(
+      findings[1]?.commands.map(block => block.split('\n').map(line => line.split(' ')[2])),
+      [['cronjobs.batch', 'ingresses.networking.k8s.io']],
+    );
   });
 
   it('has one finding for everything that is unreadable', async () => {

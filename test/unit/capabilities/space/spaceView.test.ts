@@ -54,12 +54,37 @@ describe('the analysis of space in words', () => {
     assert.match(viewOf(growing).verdict.detail, /in about 180 days/);
     const fast = { ...growing, before: { ...before, takenAt: growing.takenAt - day / 96 } };
     assert.equal(viewOf(fast).verdict.level, 'bad');
-    assert.match(viewOf(fast).verdict.sentence, /^At the rate since the last analysis, .* in about 23 hours\.$/);
+    assert.match(viewOf(fast).verdict.sentence, /^At the rate since the last analysis, .* in about 22 hours\.$/);
     // Free pages in the file are used before it grows: 95 MiB are left, not 10.
     const roomy = { ...growing, database: { size: 90 * mebibyte, inUse: 5 * mebibyte, quota: 100 * mebibyte } };
     assert.equal(Math.round((timeLeft(roomy) ?? 0) / day), 190);
     // Seconds say nothing about a day.
     assert.equal(timeLeft({ ...growing, before: { ...before, takenAt: growing.takenAt - 5000 } }), undefined);
+  });
+
+  it('says that there is nothing to do only if that is certain, and stays so for a month', async () => {
+    const database = { size: 10 * mebibyte, quota: 100 * mebibyte, isCertain: true };
+    const verdictOf = async (changes: Partial<SpaceAnalysis>) =>
+      viewOf(await analysisOf({ '/a/b': 10 * mebibyte }, changes)).verdict;
+    const { level, sentence } = await verdictOf({ database });
+    assert.deepEqual([level, sentence], ['good', '10 MiB of 100 MiB: nothing to do']);
+    for (const changes of [
+      { database: { ...database, isCertain: false } },
+      { database: { ...database, size: 60 * mebibyte } },
+      { database, before: await earlier({ '/a/b': 1 }) },
+    ]) {
+      assert.equal((await verdictOf(changes)).level, 'information');
+    }
+  });
+
+  it('marks the areas that have grown', async () => {
+    const before = await earlier({ '/more/x': 10, '/more/y': 10, '/less/x': 500, '/less/y': 10 });
+    const view = viewOf(await analysisOf({ '/more/x': 300, '/more/y': 10, '/less/x': 200, '/less/y': 10 }, { before }));
+    const grownIn = ({ name, hasGrown, parts = [] }: ReportArea): readonly string[] => [
+      ...(hasGrown ? [name] : []),
+      ...parts.flatMap(grownIn),
+    ];
+    assert.match(grownIn(view.sections[0]?.treemap?.root ?? assert.fail()).join(), /^\/?more$/);
   });
 
   it('lists what has changed, also what is gone', async () => {

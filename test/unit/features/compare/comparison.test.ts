@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
+import { Comparison, type ComparisonRequest } from '../../../../src/capabilities/compare/comparison';
+import { differenceLines } from '../../../../src/capabilities/compare/differenceList';
 import { bytesFromText, emptyBytes } from '../../../../src/core/base/bytes';
 import { prefixRange } from '../../../../src/core/base/keyValue';
 import { plainCodec } from '../../../../src/core/changes/restoration/valueCodec';
-import { Comparison, type ComparisonRequest } from '../../../../src/features/compare/comparison';
-import { differenceLines } from '../../../../src/features/compare/differenceList';
 import { MemoryReader } from '../../../support/memoryReader';
 
 function comparing(left: MemoryReader, right: MemoryReader, request: Partial<ComparisonRequest> = {}): Comparison {

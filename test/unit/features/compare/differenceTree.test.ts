@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
+import { DifferenceList, type ListedDifference, maxListed } from '../../../../src/capabilities/compare/differenceList';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import type { DifferenceKind } from '../../../../src/core/keyspace/compare/compareKeyspaces';
-import { DifferenceList, type ListedDifference, maxListed } from '../../../../src/features/compare/differenceList';
 import { DifferenceTree, type DirectoryNode } from '../../../../src/features/compare/differenceTree';
 
 const numbers = { createRevision: 1n, modRevision: 1n, version: 1n, lease: 0n };

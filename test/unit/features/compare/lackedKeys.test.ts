@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
+import { findsLackedKeys } from '../../../../src/capabilities/compare/lackedKeys';
 import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
 import { compareKeyspaces } from '../../../../src/core/keyspace/compare/compareKeyspaces';
-import { findsLackedKeys } from '../../../../src/features/compare/lackedKeys';
 import { MemoryReader } from '../../../support/memoryReader';
 
 const kubeSystem = '/registry/namespaces/kube-system';

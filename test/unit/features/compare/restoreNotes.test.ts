@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
+import { type Restoration, restoreNotes } from '../../../../src/capabilities/restore/restoreNotes';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import type { KeyValue } from '../../../../src/core/base/keyValue';
 import { decodeValue } from '../../../../src/core/kubernetes';
-import { type Restoration, restoreNotes } from '../../../../src/features/compare/restoreNotes';
 
 const key = bytesFromText('/registry/services/specs/shop/web');
 
@@ -55,6 +55,17 @@ describe('what to know before restoring a key', () => {
     const same = notes(keyValue(object('one')), keyValue(object('one', { spec: {} })));
     assert.match(same, /bypassing the API server/);
     assert.doesNotMatch(same, /owned|status/);
+  });
+
+  it('says if the object gets a different uid than it had', () => {
+    const from = keyValue(object('one'));
+    const withUid = (former: string, current?: KeyValue) => {
+      const uids = new Map([[former, 'two']]);
+      return restoreNotes({ from, decoded: decodeValue(key, from.value), current, uids, isKubernetes: true }).join();
+    };
+    assert.match(withUid('one'), /gets a new uid.*other objects are not updated/);
+    assert.match(withUid('one', keyValue(object('two'))), /keeps its current uid/);
+    assert.doesNotMatch(withUid('that of its owner'), /uid/);
   });
 
   it('says what Kubernetes does with an object whose owner is gone, or that it creates itself', () => {

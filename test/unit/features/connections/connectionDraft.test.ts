@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { fieldsOf, suggestedName, usualKeyFiles } from '../../../../src/features/connections/connectionDraft';
-import { parseConnections } from '../../../../src/host/connections/parseConnections';
+import { parseConnections } from '../../../../src/sources/settings/parseConnections';
 
 describe('fieldsOf', () => {
   it('leaves out what is off or empty', () => {
@@ -51,11 +51,14 @@ describe('fieldsOf', () => {
 
 describe('suggestedName', () => {
   it('is the host of the first endpoint', () => {
-    assert.equal(suggestedName(['https://etcd-0.prod.example.com:2379', 'https://b:1']), 'etcd-0.prod.example.com');
-    assert.equal(suggestedName(['http://127.0.0.1:2379']), 'localhost');
-    assert.equal(suggestedName(['https://[::1]:2379']), 'localhost');
-    assert.equal(suggestedName(['https://[fe80::1]:2379']), '[fe80::1]');
-    assert.equal(suggestedName([]), '');
+    assert.equal(
+      suggestedName({ endpoints: ['https://etcd-0.prod.example.com:2379', 'https://b:1'] }),
+      'etcd-0.prod.example.com',
+    );
+    assert.equal(suggestedName({ endpoints: ['http://127.0.0.1:2379'] }), 'localhost');
+    assert.equal(suggestedName({ endpoints: ['https://[::1]:2379'] }), 'localhost');
+    assert.equal(suggestedName({ endpoints: ['https://[fe80::1]:2379'] }), '[fe80::1]');
+    assert.equal(suggestedName({ endpoints: [] }), '');
   });
 });
 

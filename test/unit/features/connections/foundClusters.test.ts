@@ -39,7 +39,7 @@ describe('findClusters', () => {
   });
 
   it('passes over what it cannot use', async () => {
-    assert.deepEqual(await findClusters({ ETCDCTL_ENDPOINTS: 'unix:///run/etcd.sock, ,' }, nowhere), []);
+    assert.deepEqual(await findClusters({ ETCDCTL_ENDPOINTS: 'ftp://etcd:21, ,' }, nowhere), []);
     assert.deepEqual(await findClusters({ ETCDCTL_CACERT: '/pki/ca.crt' }, nowhere), []);
     const [found] = await findClusters({ ETCDCTL_ENDPOINTS: 'https://a:1', ETCDCTL_CACERT: 'ca.crt' }, nowhere);
     assert.deepEqual(found?.draft.tls ?? {}, {});

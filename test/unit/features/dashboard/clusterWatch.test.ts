@@ -4,8 +4,15 @@ import { EtcdscopeError } from '../../../../src/core/base/errors';
 import type { ClusterFacts, MemberFacts } from '../../../../src/core/health';
 import { ClusterMemory } from '../../../../src/features/dashboard/clusterMemory';
 import { ClusterWatch, type Sample } from '../../../../src/features/dashboard/clusterWatch';
-import type { SampleView } from '../../../../src/protocol/dashboard';
-import { answering, clusterOf, metricsAt, statusOf, takenAt, unreachable } from './clusterFacts';
+import type { SampleView } from '../../../../src/report/membersView';
+import {
+  answering,
+  clusterOf,
+  metricsAt,
+  statusOf,
+  takenAt,
+  unreachable,
+} from '../../capabilities/members/clusterFacts';
 
 /** A cluster that answers when it is told to. */
 class Rounds {

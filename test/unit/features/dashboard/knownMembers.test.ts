@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
+import { clusterView } from '../../../../src/capabilities/members/dashboardView';
 import { KnownMembers } from '../../../../src/features/dashboard/clusterMemory';
-import { clusterView } from '../../../../src/features/dashboard/dashboardView';
 import { healthFacts, takenAt, timeout } from '../../../support/healthFacts';
-import { context } from './clusterFacts';
+import { context } from '../../capabilities/members/clusterFacts';
 
 describe('the dashboard of a cluster of which no member is reachable', () => {
   const known = new KnownMembers();

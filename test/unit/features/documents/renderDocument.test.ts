@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
+import { maxShown, type ObjectForm } from '../../../../src/capabilities/values/documentFormat';
 import { bytesFromText, concatBytes } from '../../../../src/core/base/bytes';
 import { decodeValue, encodeEdit, renderHex, renderYaml, textOfBytes } from '../../../../src/core/kubernetes';
 import { renderInThread } from '../../../../src/core/kubernetes/thread';
 import { renderValue, withoutManyBrackets } from '../../../../src/features/documents/opening/renderDocument';
-import { maxShown, type ObjectForm } from '../../../../src/host/values/documentFormat';
 import { storedKeys } from '../../../support/kubernetesA';
 
 const tools = { renderYaml, renderHex, textOfBytes, renderInThread };

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
+import { clusterView } from '../../../../src/capabilities/members/dashboardView';
 import { evaluateHealth } from '../../../../src/core/health/evaluateHealth';
-import { clusterView } from '../../../../src/features/dashboard/dashboardView';
-import { levelOfStatus } from '../../../../src/features/dashboard/viewContext';
+import { levelOfStatus } from '../../../../src/report/levels';
 import { healthFacts, memberFacts, metricsFacts, timeout, unreachable } from '../../../support/healthFacts';
-import { context } from '../dashboard/clusterFacts';
+import { context } from '../../capabilities/members/clusterFacts';
 
 describe('the health report and the dashboard', () => {
   const clusterOf = (up: number, down: number, hasQuorum = up > down) =>

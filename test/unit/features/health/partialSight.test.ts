@@ -43,6 +43,13 @@ describe('the health report of a connection that reaches only a part of the clus
     );
   });
 
+  it('names the releases that report the status only to root', () => {
+    const status = { problem: { code: 'auth.permissionDenied', facts: {} } } as const;
+    const { text } = reportOf(three(...[1n, 2n, 3n].map(id => memberFacts(id, { status }))));
+    assert.match(text, /3\.6\.0 to 3\.6\.11 report the status of a member only to root/);
+    assert.doesNotMatch(text, /Permission denied/);
+  });
+
   it('still reports a member that was not asked if no other member is connected to it', () => {
     const lonely = (id: bigint) => memberFacts(id, { metrics: metricsFacts(id, { activePeers: [] }) });
     const { text } = reportOf(three(lonely(1n), notAsked(2n), memberFacts(3n, { metrics: { problem: timeout } })));
@@ -77,5 +84,9 @@ describe('the health report of a connection that reaches only a part of the clus
       unreached,
       /The only endpoint of this connection is not reachable\. The cluster may still be healthy\./,
     );
+    // What a member does after a restart without a quorum.
+    const waiting = new EtcdscopeError('connection.timeout', { endpoint: url, stage: 'http2', isAccepted: true });
+    assert.match(reportText({ kind: 'unreached', configuration, error: waiting, takenAt: 0 }), /--force-new-cluster/);
+    assert.doesNotMatch(unreached, /--force-new-cluster/);
   });
 });

@@ -46,8 +46,8 @@ describe('the remedies of a health report', () => {
       assert.deepEqual(buttonsOf(finding), ['Move Leader…']);
     });
 
-    it('blame nobody if one follower is slow, or if this machine may be far away', () => {
-      for (const facts of [reads(3, 4, 653), reads(600, 620, 653)]) {
+    it('blame nobody if one follower is slow, if this machine may be far away, or in a light check', () => {
+      for (const facts of [reads(3, 4, 653), reads(600, 620, 653), { ...reads(3, 420, 653), isLight: true as const }]) {
         const [finding] = findingsOf(facts);
         assert.equal(finding?.title, 'The slowest linearizable read took 653 ms');
         assert.deepEqual(buttonsOf(finding), []);

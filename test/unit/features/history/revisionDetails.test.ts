@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
+import { readRevisionDetails } from '../../../../src/capabilities/history/revisionDetails';
+import { revisionRows, type SourcedRevision } from '../../../../src/capabilities/history/revisionRow';
 import { bytesFromText } from '../../../../src/core/base/bytes';
-
-import { readRevisionDetails } from '../../../../src/features/history/revisionDetails';
-import { revisionRows, type SourcedRevision } from '../../../../src/features/history/revisionRow';
 import { storedEvents } from '../../../support/kubernetesA';
 import { MemoryReader } from '../../../support/memoryReader';
 import { type SealedValues, sealedValues } from '../../../support/sealedValues';

@@ -6,6 +6,8 @@ export function rowText(node: TreeNode): string {
   switch (node.kind) {
     case 'connection':
       return node.connectionId;
+    case 'group':
+      return node.scope ? node.scope.name || node.scope.kind : node.group;
     case 'prefix':
       return `${node.name} ▸ ${node.count}`;
     case 'key':

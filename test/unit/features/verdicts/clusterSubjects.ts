@@ -2,12 +2,12 @@
 
 import { etcdUpgradeView } from '../../../../src/capabilities/etcdUpgrade/etcdUpgradeView';
 import { healthReport } from '../../../../src/capabilities/health/healthReportView';
+import { quorumView } from '../../../../src/capabilities/members/quorumView';
+import { freeSpaceView } from '../../../../src/capabilities/operations/freeSpaceView';
 import { evaluateHealth, type HealthFacts, type MemberFacts } from '../../../../src/core/health';
 import { quorumOf } from '../../../../src/core/health/members/quorum';
 import { defaultThresholds } from '../../../../src/core/health/thresholds';
 import { checkEtcdUpgrade, planFreeSpace } from '../../../../src/core/operations';
-import { quorumView } from '../../../../src/features/dashboard/quorumView';
-import { freeSpaceView } from '../../../../src/features/operations/freeSpaceView';
 import {
   denied,
   healthFacts,

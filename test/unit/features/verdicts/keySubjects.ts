@@ -3,6 +3,7 @@
 import { viewOfReport } from '../../../../src/capabilities/encryptionAudit/viewOfReport';
 import { upgradeView } from '../../../../src/capabilities/kubernetesUpgrade/upgradeView';
 import { leftoverView } from '../../../../src/capabilities/leftovers/leftoverView';
+import { verdictText as restoreVerdict } from '../../../../src/capabilities/restore/restoreCheckTexts';
 import { statusReport } from '../../../../src/capabilities/snapshotStatus/statusReport';
 import { spaceView } from '../../../../src/capabilities/space/spaceView';
 import { bytesFromText } from '../../../../src/core/base/bytes';
@@ -17,7 +18,6 @@ import {
 } from '../../../../src/core/encryption';
 import { findLeftovers, measureSpace, storedVersions } from '../../../../src/core/inspection';
 import type { SnapshotDescription } from '../../../../src/core/snapshot';
-import { verdictText as restoreVerdict } from '../../../../src/features/compare/restoreCheckTexts';
 import { type RecoveryContent, recoveryView } from '../../../../src/features/writeAheadLog/recoveryView';
 import type { SearchedSource } from '../../../../src/features/writeAheadLog/searchDeleted';
 import { MemoryReader } from '../../../support/memoryReader';
@@ -110,7 +110,7 @@ export const space: Subject = {
   verdictOf: async (situation, missing) => {
     const report = await measureSpace(readerOf(situation === 'no keys' ? {} : ordinary, missing));
     const quota = 100 * 1024 ** 2;
-    const database = { size: situation === 'nearly full' ? 0.97 * quota : 0.05 * quota, quota };
+    const database = { size: situation === 'nearly full' ? 0.97 * quota : 0.05 * quota, quota, isCertain: true };
     const known = missing.has('the size of the database') ? {} : { database };
     return spaceView({ ...checkOf(missing), takenAt: 0, report, ...known }).verdict;
   },
@@ -157,6 +157,7 @@ const source: SearchedSource = {
   ...{ connectionId: 'a', name: 'production', kind: 'history', relation: 'same' },
   ...{
     found: 0,
+    firstKeys: [],
     outdated: 0,
     deletedLater: 0,
     remnants: 0,

@@ -77,7 +77,7 @@ describe('the run of a watch', () => {
     assert.deepEqual(texts(), [
       'Watching from revision 6 on http://a:2379',
       '6',
-      'Reconnected to http://a:2379 after 3.0 s. No events were missed',
+      'Reconnected to http://a:2379 after 3 s. No events were missed',
       '7',
     ]);
   });

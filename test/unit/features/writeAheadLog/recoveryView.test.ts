@@ -8,6 +8,7 @@ const source = (kind: SearchedSource['kind'], found: number, outdated = 0): Sear
   name: `the ${kind}`,
   kind,
   found,
+  firstKeys: ['/a', '/b'].slice(0, found),
   outdated,
   deletedLater: 0,
   remnants: 0,
@@ -26,7 +27,12 @@ describe('the report of where deleted keys are', () => {
   };
 
   it('names the source with the latest values, and warns of the others', () => {
-    const { verdict, sections } = viewOf(source('history', 0), source('snapshot', 4, 3), source('log', 3));
+    const { verdict, verdictActions, sections } = viewOf(
+      source('history', 0),
+      source('snapshot', 4, 3),
+      source('log', 3),
+    );
+    assert.deepEqual(verdictActions, [{ id: 'show 2', label: 'Show 3 Deleted Keys', isPrimary: true }]);
     assert.equal(verdict.sentence, "3 deleted keys can be read in 'the log'");
     assert.deepEqual(
       sections[0]?.findings?.map(({ level }) => level),
@@ -55,7 +61,7 @@ describe('the report of where deleted keys are', () => {
       ['information', "'/registry/configmaps/shop/app-config' exists"],
     );
     assert.deepEqual(
-      one.actions?.filter(({ isPrimary }) => isPrimary).map(({ label }) => label),
+      [...one.actions, ...(one.verdictActions ?? [])].filter(({ isPrimary }) => isPrimary).map(({ label }) => label),
       ['Open Existing Key'],
     );
     const many = viewFor('kube-system', nothing, { count: 100, isMore: true, first });
@@ -70,6 +76,21 @@ describe('the report of where deleted keys are', () => {
     assert.equal(named.sentence, '3 deleted keys were found, but not their values');
     const partial = viewFor('shop', [{ ...source('history', 0), isPartial: true }]).verdict;
     assert.deepEqual([partial.level, /incomplete/.test(partial.sentence)], ['warning', true]);
+  });
+
+  it('names the first keys, and speaks of one key in the singular', () => {
+    const [many] = viewOf(source('history', 7)).sections[0]?.findings ?? [];
+    assert.deepEqual(many?.items, [[{ code: '/a' }], [{ code: '/b' }], ['and 5 more']]);
+    const none = source('snapshot', 0);
+    const all = { ...source('snapshot', 1, 1), deletedLater: 1, remnants: 1, withoutValue: 1, expired: 1 };
+    for (const one of [
+      all,
+      { ...all, relation: 'unknown' as const },
+      { ...none, remnants: 1 },
+      { ...none, withoutValue: 1 },
+    ]) {
+      assert.doesNotMatch(JSON.stringify(viewOf(one)), /\b1 (\w+ )?(keys|Events|others)/);
+    }
   });
 
   it('never says that everything is there', () => {

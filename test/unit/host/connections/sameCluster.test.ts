@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
+import { relationOf } from '../../../../src/capabilities/sameCluster';
 import { bytesFromText } from '../../../../src/core/base/bytes';
-import { relationOf } from '../../../../src/host/connections/sameCluster';
 import { MemoryReader } from '../../../support/memoryReader';
 
 describe('whether two keyspaces are of the same cluster', () => {

@@ -12,7 +12,7 @@ describe('the snapshots of a window', () => {
     await snapshots.add(entry);
     await snapshots.add({ ...entry, name: 'another' });
     assert.deepEqual(snapshots.configurations, [
-      { id: 'snapshot-0', name: 'a.db', endpoints: [], readOnly: true, snapshot: { path: '/a.db' } },
+      { id: 'snapshot-0', name: 'a.db', endpoints: [], readOnly: true, file: { kind: 'snapshot', path: '/a.db' } },
     ]);
     await snapshots.remove('snapshot-0');
     assert.deepEqual(snapshots.configurations, []);
@@ -22,7 +22,7 @@ describe('the snapshots of a window', () => {
   it('are there again after a reload', async () => {
     const kept = memoryStorage();
     await new OpenSnapshots(kept).add(entry);
-    assert.equal(new OpenSnapshots(kept).configurations[0]?.snapshot?.path, '/a.db');
+    assert.equal(new OpenSnapshots(kept).configurations[0]?.file?.path, '/a.db');
   });
 
   it('keep what opens their encrypted values, until it is taken away', async () => {

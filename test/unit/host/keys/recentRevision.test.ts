@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
+import { recentRevision } from '../../../../src/capabilities/history/recentRevision';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { decodeValue } from '../../../../src/core/kubernetes';
-import { recentRevision } from '../../../../src/host/keys/recentRevision';
 import { MemoryReader } from '../../../support/memoryReader';
 
 const start = Date.UTC(2026, 0, 1);

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { timeBefore } from '../../../../src/host/keys/timeBefore';
+import { timeBefore } from '../../../../src/capabilities/history/timeBefore';
 
 describe('a time that a user enters', () => {
   const now = new Date(2026, 11, 20, 3, 0, 30);

@@ -16,6 +16,7 @@ import {
 import { withDefaults } from '../../../../src/core/kubernetes/create/apiDefaults';
 import { placesOf } from '../../../../src/core/kubernetes/references/objectKinds';
 import { findKind } from '../../../../src/core/kubernetes/schema/schema';
+import { validateObject } from '../../../../src/core/kubernetes/validation';
 import { storedKeys } from '../../../support/kubernetesA';
 import { repositoryRoot } from '../../../support/repositoryRoot';
 
@@ -81,13 +82,14 @@ describe('kubernetes: new objects', () => {
       assert.deepEqual(comparable(stored.object, without), comparable(returned, without));
     });
 
-    it(`begins a ${kind} of ${apiVersion} with the smallest object`, () => {
+    it(`begins a ${kind} of ${apiVersion} with the smallest object`, async () => {
       for (const language of ['yaml', 'json'] as const) {
         const text = newObjectText(key, { apiVersion, kind }, language) ?? '';
         const { object } = decodeValue(key, encodeNew(key, text, language, creation));
         const begun = decodeValue(key, bytesFromText(newObjectText(key, { apiVersion, kind }, 'json') ?? '')).object;
         assert.ok(isJsonObject(object) && isJsonObject(begun));
         assert.deepEqual(begun.metadata, metadata);
+        assert.deepEqual((await validateObject(object)).refusals, []);
         assert.equal((object.metadata as JsonObject).uid, creation.uid);
         if (kind !== 'Service' && kind !== 'ValidatingAdmissionPolicy') {
           assert.deepEqual(pathsOf({ ...begun, apiVersion }), pathsOf(sent));

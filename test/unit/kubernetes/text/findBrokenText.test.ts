@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { rootCertificates } from 'node:tls';
 import { findBrokenText } from '../../../../src/core/kubernetes/text/findBrokenText';
 
 const yaml = 'a: 1\nb:\n  - x\n  - y: z\n';
@@ -65,5 +66,18 @@ describe('a configuration file that was edited', () => {
     // The limit counts no tags in comments and definitions.
     const hidden = `<!DOCTYPE a [<!ENTITY b "${open}">]><!-- ${open} --><a>`;
     assert.deepEqual(findBrokenText(xml, hidden)?.column, hidden.length + 1);
+  });
+
+  it('finds the certificate of a chain that an edit broke', () => {
+    const [first = '', second = ''] = rootCertificates;
+    const chain = `${first}\n${second}\n`;
+    const line = first.split('\n').length + 1;
+    assert.equal(findBrokenText(chain, `${second}\n`), undefined);
+    assert.deepEqual(findBrokenText(chain, `${first}\n${second.replace(/\n.*\n/, '\n')}`), {
+      language: 'pem',
+      line,
+      column: 1,
+    });
+    assert.equal(findBrokenText(chain, 'nothing')?.line, 1);
   });
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
+import { editProblemSentence } from '../../../../../src/capabilities/values/editProblemSentence';
 import { decodeValue, type EditProblem, encodeEdit, isEditError, renderYaml } from '../../../../../src/core/kubernetes';
-import { editProblemSentence } from '../../../../../src/features/documents/problems/editProblemSentence';
 import { storedKeys } from '../../../../support/kubernetesA';
 
 /** The sentences for an edit of a real Deployment. */

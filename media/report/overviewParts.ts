@@ -1,0 +1,128 @@
+/** The parts of the Overview. Their styles are in overview.css. */
+import type { ReportAction, ReportLine, ReportTile } from '../../src/report/reportView';
+import { element, icon } from '../ui/element';
+import { icons } from '../ui/icons';
+import { levelNames } from '../ui/levelNames';
+import { headline } from '../ui/reportParts';
+
+type Act = (id: string) => void;
+
+function plainButton(look: string, { id, label }: ReportAction, act: Act): HTMLElement {
+  return element('button', { class: look, text: label, on: { click: () => act(id) } });
+}
+
+/** Returns a button that looks like a field, as VS Code's command center does. */
+export function drawFinder({ id, label }: ReportAction, act: Act): HTMLElement {
+  const options = { class: 'finder', on: { click: () => act(id) } };
+  return element('button', options, icon(icons.search), element('span', { text: label }));
+}
+
+export function drawTasks(tasks: readonly ReportAction[], act: Act): HTMLElement {
+  return element('div', { class: 'chips' }, ...tasks.map(task => plainButton('chip', task, act)));
+}
+
+export function drawLines(lines: readonly ReportLine[], act: Act): HTMLElement {
+  const rows = lines.map(({ text, detail, share, action }) =>
+    element(
+      'li',
+      {},
+      element('span', { class: 'line-text', text, title: text }),
+      ...(share === undefined ? [] : [meter(share)]),
+      element('span', { class: 'line-detail', text: detail }),
+      ...(action ? [plainButton('link', action, act)] : []),
+    ),
+  );
+  return element('ul', { class: 'lines' }, ...rows);
+}
+
+function meter(share: number): HTMLElement {
+  const fill = element('span');
+  fill.style.width = `${Math.min(1, share) * 100}%`;
+  return element('span', { class: 'gauge', attributes: { 'aria-hidden': 'true' } }, fill);
+}
+
+/** Replaces the children of an element, but leaves those in place that it already has. They keep the focus, and a click is not lost. */
+export function keepChildren(parent: HTMLElement, children: readonly HTMLElement[]): void {
+  for (const child of [...parent.children].filter(each => !children.includes(each as HTMLElement))) {
+    child.remove();
+  }
+  for (const [index, child] of children.entries()) {
+    if (parent.children[index] !== child) {
+      parent.insertBefore(child, parent.children[index] ?? null);
+    }
+  }
+}
+
+/** Remembers the elements of one drawing for the next. */
+export class DrawnParts {
+  private before = new Map<string, HTMLElement>();
+  private now = new Map<string, HTMLElement>();
+
+  /** Returns the element that showed the same data last time, or a new one. */
+  of(data: unknown, draw: () => HTMLElement): HTMLElement {
+    const key = JSON.stringify(data);
+    const made = (!this.now.has(key) && this.before.get(key)) || draw();
+    this.now.set(key, made);
+    return made;
+  }
+
+  /** Forgets what the last drawing did not use. */
+  finish(): void {
+    this.before = this.now;
+    this.now = new Map();
+  }
+}
+
+/** Returns the tiles. Their figures change every few seconds, while their buttons stay. */
+export function drawTiles(title: string, tiles: readonly ReportTile[], parts: DrawnParts, act: Act): HTMLElement {
+  const grid = parts.of(['tiles', title], () => element('div', { class: 'glance' }));
+  const drawn = tiles.map(({ actions, ...tile }) => {
+    const made = parts.of(['tile', tile.title], () => element('section', { attributes: { 'aria-label': tile.title } }));
+    made.className = `glance-tile ${tile.level}${tile.isDimmed ? ' dimmed' : ''}`;
+    keepChildren(made, [
+      parts.of(['content', tile], () => tileContent(tile)),
+      parts.of(['actions', tile.title, actions], () =>
+        element('div', { class: 'glance-actions' }, ...actions.map(action => plainButton('link', action, act))),
+      ),
+    ]);
+    return made;
+  });
+  keepChildren(grid, drawn);
+  return grid;
+}
+
+function tileContent({
+  title,
+  level,
+  age,
+  figure,
+  detail,
+  share,
+  dots = [],
+}: Omit<ReportTile, 'actions'>): HTMLElement {
+  const mark =
+    level === 'none'
+      ? []
+      : level === 'unknown'
+        ? [icon(icons.notChecked)]
+        : [icon(icons[level]), element('span', { class: 'announcement', text: levelNames[level] })];
+  return element(
+    'div',
+    {},
+    element(
+      'div',
+      { class: 'glance-head' },
+      element('h2', { text: title }),
+      element('span', { class: 'glance-age', text: age }),
+      ...mark,
+    ),
+    element(
+      'p',
+      { class: 'glance-figure' },
+      element('span', { text: figure }),
+      element('span', { class: 'glance-dots' }, ...dots.map(dot => element('span', { class: `glance-dot ${dot}` }))),
+    ),
+    element('p', { class: 'glance-detail', text: headline(detail) }),
+    ...(share === undefined ? [] : [meter(share)]),
+  );
+}

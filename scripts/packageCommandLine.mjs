@@ -1,0 +1,44 @@
+/**
+ * Makes the npm package of the command line from the last production build, in dist/command-line: the files that `etcdscope.mjs` can load, and
+ * no dependencies.
+ */
+import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+const root = fileURLToPath(new URL('..', import.meta.url));
+const target = process.argv[2] ?? join(root, 'dist/command-line');
+const read = name => JSON.parse(readFileSync(join(root, name), 'utf8'));
+const outputs = read('dist/extension.meta.json');
+
+const files = new Set(['dist/etcdscope.mjs']);
+for (const file of files) {
+  for (const { path } of outputs[file].imports.filter(({ external }) => !external)) {
+    files.add(path);
+  }
+}
+rmSync(target, { recursive: true, force: true });
+for (const name of [
+  ...files,
+  'dist/snapshot.js',
+  'dist/kubernetesThread.js',
+  'dist/ThirdPartyNotices.txt',
+  'proto',
+  'LICENSE',
+  'NOTICE',
+]) {
+  cpSync(join(root, name), join(target, name), { recursive: true });
+}
+cpSync(join(root, 'docs/command-line.md'), join(target, 'README.md'));
+mkdirSync(join(target, 'bin'));
+writeFileSync(join(target, 'bin/etcdscope.mjs'), "#!/usr/bin/env node\nimport '../dist/etcdscope.mjs';\n", {
+  mode: 0o755,
+});
+const { name, version, license, repository, engines } = read('package.json');
+const manifest = {
+  ...{ name, version, license, repository },
+  description: 'Reads, checks and repairs etcd, also from a snapshot or a write-ahead log.',
+  bin: { etcdscope: 'bin/etcdscope.mjs' },
+  engines: { node: engines.node },
+};
+writeFileSync(join(target, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`);

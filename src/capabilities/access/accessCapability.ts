@@ -1,0 +1,182 @@
+import * as l10n from '@vscode/l10n';
+import { throwIfAborted } from '../../core/base/limiter';
+import type { Access, KeyPermission } from '../../core/etcd';
+import { keyText } from '../../core/keyspace/keyText';
+import { isInRange } from '../../core/keyspace/partition';
+import { andMore } from '../../report/firstTexts';
+import { keyFromInput, quoted } from '../../report/keyInput';
+import { shortened } from '../../report/messageText';
+import { numberText } from '../../report/numberText';
+import { againAction, exportAction } from '../../report/reportActions';
+import type { ReportAction, ReportSection, ReportView } from '../../report/reportView';
+import type { NotGoodVerdict } from '../../report/verdict';
+import { jsonText } from '../../report/writers/dataFormats';
+import type { Capability } from '../capability';
+import { argument, field, inputOf } from '../inputFields';
+import { isSurprising, namesText, rangeText, rightsText, root, surpriseOf, usersOf } from './permissionTexts';
+
+export interface Grant extends KeyPermission {
+  readonly role: string;
+}
+
+export interface AccessReport {
+  readonly name: string;
+  readonly access: Access;
+  readonly canChange: boolean;
+  /** True after a change that ends the connection's own sign-in. */
+  readonly isOutdated?: boolean;
+  /** The key that was asked about. */
+  readonly key: Uint8Array | undefined;
+  /** The first of the permissions that probably cover other keys than were meant. */
+  readonly surprises: readonly { readonly role: string; readonly sentence: string }[];
+}
+
+const maxSurprises = 20;
+const maxRows = 500;
+
+export function grantsOf({ roles }: Access): readonly Grant[] {
+  return [...roles].flatMap(([role, permissions]) => permissions.map(permission => ({ ...permission, role })));
+}
+
+const input = inputOf({ key: argument(field.key(l10n.t('Also lists who can read and write this key.'))) });
+
+export const accessCapability: Capability<'cluster', { readonly key?: string | undefined }, AccessReport> = {
+  title: l10n.t('Show Access'),
+  description: l10n.t('Lists users, roles and permissions, who can access a key, and ranges that are too wide.'),
+  needs: 'cluster',
+  effect: 'reads',
+  input,
+  run: async (source, { key }, { signal }) => {
+    const { store, configuration } = source;
+    store.requireEtcd();
+    const access = await store.access.read({ signal });
+    const surprises = await Promise.all(
+      grantsOf(access)
+        .filter(isSurprising)
+        .slice(0, maxSurprises)
+        .map(async grant => ({ role: grant.role, sentence: (await surpriseOf(source, grant, signal)) ?? '' })),
+    );
+    throwIfAborted(signal);
+    const canChange = access.isComplete && !store.isReadOnly;
+    return { name: configuration.name, access, canChange, key: key ? keyFromInput(key) : undefined, surprises };
+  },
+  report: accessView,
+  formats: [
+    {
+      ending: 'json',
+      description: l10n.t('Users, roles and permissions'),
+      write: ({ access, key, surprises }) =>
+        jsonText({
+          isEnabled: access.isEnabled,
+          isComplete: access.isComplete,
+          users: [...access.users].map(([name, roles]) => ({ name, roles })),
+          permissions: grantsOf(access).map(grant => ({
+            ...grant,
+            key: keyText(grant.key),
+            rangeEnd: grant.rangeEnd && keyText(grant.rangeEnd),
+            coversKey: key && isInRange(key, grant),
+          })),
+          warnings: surprises,
+        }),
+    },
+  ],
+};
+
+function accessView({ name, access, canChange, isOutdated, key, surprises }: AccessReport): ReportView {
+  const { users, roles, self, isEnabled, isComplete } = access;
+  const grants = grantsOf(access);
+  const surprising = grants.filter(isSurprising).length;
+  const button = (id: string, label: string): ReportAction[] => (canChange ? [{ id, label }] : []);
+  const table = <T>(
+    title: string,
+    head: readonly string[],
+    rows: readonly T[],
+    cellsOf: (row: T) => readonly string[],
+    action?: ReportAction,
+  ): ReportSection => {
+    const shown = rows.slice(0, maxRows);
+    const rowActions = canChange && action && shown.map((_, at) => ({ ...action, id: `${action.id} ${at}` }));
+    const cells = shown.map(row => cellsOf(row).map(cell => [cell]));
+    return rows.length === 0
+      ? { title, text: [l10n.t('None.')] }
+      : {
+          title,
+          ...(rows.length > maxRows && {
+            text: [l10n.t('The first {0} are listed. The JSON format has all.', numberText(maxRows))],
+          }),
+          table: { head: head.map(cell => [cell]), rows: cells, ...(rowActions && { rowActions }) },
+        };
+  };
+  const grantHead = [l10n.t('Role'), l10n.t('Can'), l10n.t('Keys'), l10n.t('Users')];
+  const grantCells = (grant: Grant) => [
+    shortened(grant.role),
+    rightsText(grant),
+    rangeText(grant),
+    namesText(usersOf(access, grant.role)),
+  ];
+  const ofRoot = { role: root, key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0), canRead: true, canWrite: true };
+  const covering = [...(isComplete ? [ofRoot] : []), ...grants].filter(grant => key && isInRange(key, grant));
+  const finding = {
+    level: 'warning',
+    title: l10n.t('Permissions that may not cover what was meant'),
+    items: [
+      ...surprises.map(({ role, sentence }) => [{ strong: shortened(role) }, `: ${sentence}`]),
+      ...andMore(surprising - surprises.length).map(line => [line]),
+    ],
+    paragraphs: [{ text: [l10n.t('To correct one, grant the right range first, then revoke this one.')] }],
+    commands: [],
+  } as const;
+  return {
+    title: l10n.t('Access'),
+    facts: [name, ...(isEnabled && self !== undefined ? [l10n.t('signed in as {0}', shortened(self))] : [])],
+    ...(isOutdated && {
+      notice: [
+        l10n.t('This is the state before your change. To see the new one, sign in with the new password and refresh.'),
+      ],
+    }),
+    verdict: verdictOf(access, surprising),
+    verdictActions: isEnabled ? [] : button('enable', l10n.t('Enable Authentication…')),
+    sections: [
+      ...(key ? [table(l10n.t('Permissions that cover {0}', quoted(key)), grantHead, covering, grantCells)] : []),
+      ...(surprising > 0 ? [{ title: l10n.t('Findings'), findings: [finding] }] : []),
+      table(
+        l10n.t('Users'),
+        [l10n.t('User'), l10n.t('Roles')],
+        [...users],
+        ([user, own]) => [shortened(user), namesText(own)],
+        { id: 'user', label: l10n.t('Change…') },
+      ),
+      table(l10n.t('Permissions'), grantHead, grants, grantCells, { id: 'revoke', label: l10n.t('Revoke…') }),
+      ...[[...roles].flatMap(([role, own]) => (own.length === 0 && role !== root ? [role] : []))]
+        .filter(empty => empty.length > 0)
+        .map(empty => ({ title: l10n.t('Roles Without Permissions'), text: [namesText(empty)] })),
+    ],
+    actions: [
+      { id: 'key', label: l10n.t('Check a Key…') },
+      ...button('addUser', l10n.t('Add User…')),
+      ...button('grant', l10n.t('Grant Permission…')),
+      { id: exportAction, label: l10n.t('Export…') },
+      { id: againAction, label: l10n.t('Refresh'), isRefresh: true },
+    ],
+  };
+}
+
+function verdictOf({ isEnabled, isComplete }: Access, surprising: number): NotGoodVerdict {
+  if (!isEnabled) {
+    return {
+      level: 'information',
+      sentence: l10n.t('Authentication is disabled'),
+      detail: l10n.t('Every client that can connect can read and write all keys. Users and roles have no effect.'),
+    };
+  }
+  return {
+    level: surprising > 0 ? 'warning' : 'information',
+    sentence:
+      surprising > 0
+        ? l10n.t('Authentication is enabled, but some permissions may not cover what was meant')
+        : l10n.t('Authentication is enabled'),
+    detail: isComplete
+      ? l10n.t('Users with the role root can do everything. Other users have the permissions of their roles.')
+      : l10n.t('Only your own roles are listed. Listing and changing all users requires the role root.'),
+  };
+}

@@ -1,0 +1,87 @@
+/** Permissions in words, and those that cover other keys than they seem to. */
+import * as l10n from '@vscode/l10n';
+import { bytesFromText, concatBytes, equalBytes } from '../../core/base/bytes';
+import { endOfKeyspace, type KeyRange, nextKey, prefixEnd } from '../../core/base/keyValue';
+import type { Access, KeyPermission } from '../../core/etcd';
+import { firstNames } from '../../report/firstTexts';
+import { quoted } from '../../report/keyInput';
+import { shortened } from '../../report/messageText';
+import type { ClusterSource } from '../capability';
+
+/** The name of the role that can do everything, and of the user that must have it. */
+export const root = 'root';
+
+export function rangeKind({ key, rangeEnd }: KeyRange): 'key' | 'all' | 'from' | 'prefix' | 'range' {
+  if (!rangeEnd) {
+    return 'key';
+  }
+  if (equalBytes(rangeEnd, endOfKeyspace)) {
+    return equalBytes(key, endOfKeyspace) ? 'all' : 'from';
+  }
+  return equalBytes(rangeEnd, prefixEnd(key)) ? 'prefix' : 'range';
+}
+
+export function rangeText(range: KeyRange): string {
+  const key = quoted(range.key);
+  return {
+    key: l10n.t('the key {0}', key),
+    all: l10n.t('all keys'),
+    from: l10n.t('all keys from {0}', key),
+    prefix: l10n.t('the prefix {0}', key),
+    range: l10n.t('the keys from {0} to before {1}', key, quoted(range.rangeEnd ?? range.key)),
+  }[rangeKind(range)];
+}
+
+export function rightsText({ canRead, canWrite }: Omit<KeyPermission, 'key'>): string {
+  return canRead ? (canWrite ? l10n.t('read and write') : l10n.t('read')) : l10n.t('write');
+}
+
+export function namesText(names: readonly string[]): string {
+  return names.length === 0 ? l10n.t('none') : firstNames(names, 10, name => shortened(name));
+}
+
+export function usersOf({ users }: Access, role: string): readonly string[] {
+  return [...users].flatMap(([user, roles]) => (roles.includes(role) ? [user] : []));
+}
+
+/** Returns a sentence if a range probably covers other keys than were meant. Reads a key as an example. */
+export async function surpriseOf(
+  { store, configuration }: ClusterSource,
+  range: KeyRange,
+  signal: AbortSignal | undefined,
+): Promise<string | undefined> {
+  const { key } = range;
+  const delimiter = bytesFromText([...(configuration.delimiter ?? '')][0] ?? '/');
+  switch (isSurprising(range) && rangeKind(range)) {
+    case 'from':
+      return l10n.t('The range has no end: it covers every key that sorts after {0}, with any prefix.', quoted(key));
+    case 'key':
+      return l10n.t('{0} is granted as a single key, which covers none of the keys below it.', quoted(key));
+    case 'prefix': {
+      const directory = concatBytes(key, delimiter);
+      const beside = [
+        { key: nextKey(key), rangeEnd: directory },
+        { key: prefixEnd(directory), rangeEnd: prefixEnd(key) },
+      ].map(part => ({ ...part, limit: 1, keysOnly: true }));
+      // The sentence is also true without an example, which the user may not be permitted to read.
+      const found = await store.ranges(beside, { signal }).catch(() => []);
+      const other = found.flatMap(({ keyValues }) => keyValues)[0]?.key;
+      const words = { prefix: quoted(key), directory: quoted(directory) };
+      return other
+        ? l10n.t('The prefix {prefix} also covers {other}, which is not below {directory}.', {
+            ...words,
+            other: quoted(other),
+          })
+        : l10n.t('The prefix {prefix} covers every key that begins with it, not only those below {directory}.', words);
+    }
+    default:
+      return undefined;
+  }
+}
+
+export function isSurprising(range: KeyRange): boolean {
+  const kind = rangeKind(range);
+  const last = String.fromCharCode(range.key.at(-1) ?? 0);
+  // A prefix that ends with any punctuation, such as `app-`, is taken as meant.
+  return kind === 'from' || (kind === 'key' && last === '/') || (kind === 'prefix' && /[a-z\d]/i.test(last));
+}

@@ -1,0 +1,103 @@
+import * as l10n from '@vscode/l10n';
+import { bytesFromText } from '../../core/base/bytes';
+import { prefixRange } from '../../core/base/keyValue';
+import { throwIfAborted } from '../../core/base/limiter';
+import type { ShapeType } from '../../core/base/shape';
+import { findRegistries } from '../../core/health/kubernetes/findRegistries';
+import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
+import { readTogether } from '../../core/keyspace/limitedReader';
+import type { DecodedValue } from '../../core/kubernetes';
+import { isJsonObject, type JsonValue } from '../../core/kubernetes/json';
+import { loadKubernetes } from '../../core/lazy';
+import { numberText } from '../../report/numberText';
+import { jsonText } from '../../report/writers/dataFormats';
+import type { Capability } from '../capability';
+import { argument, field, inputOf, required } from '../inputFields';
+import { type BackupFile, cronFiles, systemdFiles } from './backupFiles';
+import { schedules } from './backupScript';
+import { cronJobFiles } from './cronJob';
+
+const input = inputOf({
+  system: argument(required(field.choice(l10n.t('What runs the backups.'), 'systemd', 'cron', 'kubernetes'))),
+  schedule: field.choice(l10n.t('When to save a backup. Without it, daily.'), 'daily', 'every-6-hours'),
+});
+
+export const backupScheduleCapability: Capability<'cluster', ShapeType<typeof input>, readonly BackupFile[]> = {
+  title: l10n.t('Schedule Backups'),
+  description: l10n.t('Shows the files that save verified snapshots on a schedule. Installs nothing.'),
+  needs: 'cluster',
+  effect: 'reads',
+  input,
+  run: async ({ configuration, store }, { system, schedule }, { signal }) => {
+    store.requireEtcd();
+    throwIfAborted(signal);
+    const plan = {
+      connection: configuration,
+      schedule: schedule === 'every-6-hours' ? schedules.everySixHours : schedules.daily,
+    };
+    if (system !== 'kubernetes') {
+      return system === 'cron' ? cronFiles(plan) : systemdFiles(plan);
+    }
+    // The user can fill in what is unknown.
+    const [image, status] = await Promise.all([
+      imageOfEtcd(store, signal).catch(() => undefined),
+      store.status({ signal }).catch(() => undefined),
+    ]);
+    throwIfAborted(signal);
+    return cronJobFiles(plan, { image, version: status?.version });
+  },
+  report: files => ({
+    title: l10n.t('Schedule Backups'),
+    facts: [],
+    verdict: {
+      level: 'information',
+      sentence: l10n.t('Nothing is scheduled yet'),
+      detail: l10n.t('The first file begins with the instructions.'),
+    },
+    sections: files.map(({ text }, index) => ({
+      title: l10n.t('File {0}', numberText(index + 1)),
+      commands: [text.trimEnd()],
+    })),
+    actions: [],
+  }),
+  formats: [{ ending: 'json', description: l10n.t('the text of each file'), write: jsonText }],
+};
+
+/**
+ * The maximum number of pods to read. The pods of earlier backups can come before those of etcd. If there are more, the user fills in
+ * the image.
+ */
+const maxPods = 20;
+
+/** Returns the image of the pods of etcd, which Kubernetes stores like any other. */
+export async function imageOfEtcd(
+  reader: KeyspaceReader,
+  signal: AbortSignal | undefined,
+): Promise<string | undefined> {
+  const { decodeValue } = await loadKubernetes();
+  const ranges = (await findRegistries(reader, { signal })).found.map(registry => ({
+    ...prefixRange(bytesFromText(`${registry}/pods/kube-system/etcd-`)),
+    limit: maxPods,
+  }));
+  const results = await readTogether(reader, ranges, { signal });
+  const pods = results.flatMap(({ keyValues }) => keyValues);
+  const images = new Set(pods.flatMap(({ key, value }) => imagesOfEtcd(decodeValue(key, value))));
+  // A different image can be a forgery.
+  const [only] = images.size === 1 && !results.some(({ more }) => more) ? images : [];
+  return typeof only === 'string' ? only : undefined;
+}
+
+/**
+ * Returns the images of the containers that kubeadm names `etcd`; none for encrypted values and for other pods, which can have the
+ * same names. The kubelet adds the annotation to the pods that run from a manifest on its node, and kubeadm the label.
+ */
+function imagesOfEtcd({ object }: DecodedValue): readonly (JsonValue | undefined)[] {
+  const { metadata, spec } = isJsonObject(object) ? object : {};
+  const { annotations, labels } = isJsonObject(metadata) ? metadata : {};
+  const isMirrorPod = isJsonObject(annotations) && annotations['kubernetes.io/config.mirror'] !== undefined;
+  if (!isMirrorPod || !isJsonObject(labels) || labels.component !== 'etcd') {
+    return [];
+  }
+  const containers = isJsonObject(spec) && Array.isArray(spec.containers) ? spec.containers : [];
+  return containers.filter(isJsonObject).flatMap(({ name, image }) => (name === 'etcd' ? [image] : []));
+}

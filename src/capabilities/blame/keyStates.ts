@@ -1,0 +1,203 @@
+/** Reads the values that a key had since it was created, from its own keyspace and from files of the same cluster. */
+import { equalBytes } from '../../core/base/bytes';
+import type { KeyValue } from '../../core/base/keyValue';
+import { throwIfAborted } from '../../core/base/limiter';
+import { yieldIfDue } from '../../core/base/yieldIfDue';
+import { hasHistory } from '../../core/keyspace/history/liveHistory';
+import type { TimeSpan } from '../../core/keyspace/history/revisionClock';
+import { readKey, readPast } from '../../core/keyspace/readKey';
+import type { FieldManager } from '../../core/kubernetes';
+import { isEncryptedAtRest } from '../../core/kubernetes/atRest/atRestNames';
+import type { ObjectState } from '../../core/kubernetes/blame';
+import { loadBlame } from '../../core/lazy';
+import type { KeyspaceSource, RunContext } from '../capability';
+import { timeOfRevision } from '../history/revisionTimes';
+import { areSameClusters } from '../sameCluster';
+
+export interface StateSource extends Pick<KeyspaceSource, 'configuration' | 'reader' | 'store'> {
+  readonly decrypt?: RunContext['decrypt'];
+}
+
+interface FoundValue {
+  readonly source: StateSource;
+  readonly keyValue: KeyValue;
+  /** The revision at which it can be read. That of its write can be compacted. */
+  readonly readRevision: bigint;
+  readonly isEstimate: boolean;
+}
+
+export interface WrittenState extends ObjectState, FoundValue {
+  /** What its write replaced: nothing, the next state of the list, or a state that no source has. */
+  readonly replaced: 'nothing' | 'next' | 'unknown';
+  /** Absent if the write did not record it. */
+  readonly writer?: FieldManager | 'thisWindow' | undefined;
+  readonly time?: TimeSpan | undefined;
+}
+
+export interface KeyStates {
+  /** The newest first; none if the key does not exist. */
+  readonly states: readonly WrittenState[];
+  /** True if there can be older states, which were not read. */
+  readonly isCut: boolean;
+  /** The names of files that were not used: they have different writes at the same revisions, or could not be read. */
+  readonly disagreeing: readonly string[];
+  readonly unread: readonly string[];
+}
+
+export interface StateOptions {
+  readonly signal?: AbortSignal | undefined;
+  /** Defaults to the current one. */
+  readonly revision?: bigint | undefined;
+  /** Snapshots and write-ahead logs. Those that are not known to belong to the same cluster are ignored. */
+  readonly files?: readonly StateSource[];
+  /** Reads only the last write and what it replaced. */
+  readonly isBrief?: boolean;
+  /** What was read before. A key that changes every second then costs one read, and not all again. */
+  readonly earlier?: readonly WrittenState[] | undefined;
+}
+
+/** For each source. Each state of a cluster takes one request. */
+const maxStates = 50;
+const maxBytes = 4 * 1024 * 1024;
+/** The maximum number of states whose times are searched, which can take several reads of Leases each. */
+const maxTimes = 10;
+
+/** @throws what the reader of `own` throws; `cancelled`. */
+export async function readKeyStates(own: StateSource, key: Uint8Array, options: StateOptions = {}): Promise<KeyStates> {
+  const { signal, files = [] } = options;
+  throwIfAborted(signal);
+  const { values, isCut } = await ownValues(own, key, options);
+  const [newest, oldest] = [values[0]?.keyValue, values.at(-1)?.keyValue];
+  const byRevision = new Map(values.map(value => [value.keyValue.modRevision, value]));
+  const [disagreeing, unread]: [string[], string[]] = [[], []];
+  for (const file of newest && oldest ? files : []) {
+    try {
+      const found = newest ? await fileValues(file, newest, signal) : [];
+      if (found.length === 0 || !(await areSameClusters(own.reader, file.reader))) {
+        continue;
+      }
+      const isOlder = ({ keyValue }: FoundValue) => keyValue.modRevision < (oldest?.modRevision ?? 0n);
+      // After a restore, a cluster uses its revisions again for different writes.
+      const agrees = (value: FoundValue) => {
+        const known = byRevision.get(value.keyValue.modRevision);
+        return known ? known.isEstimate || equalBytes(known.keyValue.value, value.keyValue.value) : isOlder(value);
+      };
+      if (!found.every(value => value.isEstimate || agrees(value))) {
+        disagreeing.push(file.configuration.name);
+        continue;
+      }
+      for (const value of found.filter(each => isOlder(each) && !byRevision.has(each.keyValue.modRevision))) {
+        byRevision.set(value.keyValue.modRevision, value);
+      }
+    } catch {
+      // The result names the file, and the other sources still answer.
+      throwIfAborted(signal);
+      unread.push(file.configuration.name);
+    }
+  }
+  const all = [...byRevision.values()].sort((a, b) => Number(b.keyValue.modRevision - a.keyValue.modRevision));
+  return { states: await statesOf(all, options), isCut, disagreeing, unread };
+}
+
+/** Reads backwards: the state just before a write is the result of the previous one. */
+async function ownValues(
+  source: StateSource,
+  key: Uint8Array,
+  { signal, revision, isBrief, earlier = [] }: StateOptions,
+): Promise<{ readonly values: readonly FoundValue[]; readonly isCut: boolean }> {
+  const { reader } = source;
+  const history = hasHistory(reader) ? await reader.historyOf(key, { signal }) : undefined;
+  const estimates = new Set(history?.revisions.filter(each => each.isLikely).map(each => each.modRevision));
+  const first = await reader.range({ key, ...(revision !== undefined && { revision }) }, { signal });
+  const values: FoundValue[] = [];
+  let [keyValue]: readonly (KeyValue | undefined | 'compacted')[] = first.keyValues;
+  let [at, bytes] = [revision ?? first.revision, 0];
+  while (keyValue && keyValue !== 'compacted') {
+    const { modRevision, version, value }: KeyValue = keyValue;
+    values.push({ source, keyValue, readRevision: at, isEstimate: estimates.has(modRevision) });
+    bytes += value.length;
+    if (version === 1n || modRevision <= 1n) {
+      break;
+    }
+    if (values.length >= (isBrief ? 2 : maxStates) || bytes > maxBytes) {
+      return { values, isCut: true };
+    }
+    throwIfAborted(signal);
+    at = modRevision - 1n;
+    const index = earlier.findIndex(each => each.keyValue.modRevision === modRevision);
+    const [same, next] = index < 0 ? [] : earlier.slice(index, index + 2);
+    keyValue =
+      same?.replaced === 'next' && next?.source.reader === reader && equalBytes(same.keyValue.value, value)
+        ? next.keyValue
+        : await readPast(reader, key, { revision: at, signal });
+    if (keyValue !== 'compacted') {
+      // Since the revision before it can be read, so can that of the write.
+      values.push({ ...(values.pop() as FoundValue), readRevision: modRevision });
+    }
+  }
+  return { values, isCut: false };
+}
+
+/** Returns the values that a file has from the creation of a key up to a state of it. */
+async function fileValues(source: StateSource, newest: KeyValue, signal?: AbortSignal): Promise<FoundValue[]> {
+  const { reader } = source;
+  const { revisions = [] } = hasHistory(reader) ? await reader.historyOf(newest.key, { signal }) : {};
+  const wanted = revisions.filter(
+    ({ modRevision }) => modRevision >= newest.createRevision && modRevision <= newest.modRevision,
+  );
+  const values: FoundValue[] = [];
+  let bytes = 0;
+  for (const { type, readRevision, isValueMissing, isLikely = false } of wanted.slice(-2 * maxStates).reverse()) {
+    const isReadable = type === 'put' && !isValueMissing && bytes <= maxBytes;
+    const keyValue = isReadable ? await readKey(reader, newest.key, { revision: readRevision, signal }) : undefined;
+    if (keyValue) {
+      values.push({ source, keyValue, readRevision, isEstimate: isLikely });
+      bytes += keyValue.value.length;
+    }
+  }
+  return values;
+}
+
+async function statesOf(
+  values: readonly FoundValue[],
+  { signal, isBrief, earlier = [] }: StateOptions,
+): Promise<readonly WrittenState[]> {
+  const { objectState, recordedWrite } = await loadBlame();
+  const objects: ObjectState[] = [];
+  for (const { source, keyValue } of values) {
+    await yieldIfDue();
+    throwIfAborted(signal);
+    const plaintext = isEncryptedAtRest(keyValue.value) ? await source.decrypt?.(keyValue) : undefined;
+    objects.push(objectState(keyValue.key, plaintext ?? keyValue.value, plaintext !== undefined));
+  }
+  const states: WrittenState[] = [];
+  for (const [index, found] of values.entries()) {
+    const { source, keyValue } = found;
+    const object = objects[index] as ObjectState;
+    const replaced = replacedBy(found, values[index + 1]);
+    const isOwn = source.store?.hasWritten(keyValue.modRevision) === true;
+    const recorded =
+      isOwn || replaced === 'unknown'
+        ? undefined
+        : recordedWrite(replaced === 'next' ? objects[index + 1] : undefined, object);
+    const known = earlier.find(each => each.keyValue.modRevision === keyValue.modRevision)?.time;
+    const isSearched = !known && index < (isBrief ? 1 : maxTimes);
+    const time =
+      recorded?.time !== undefined
+        ? { from: recorded.time, to: recorded.time }
+        : isSearched
+          ? await timeOfRevision(source.reader, keyValue.modRevision, { signal, isExact: true })
+          : known;
+    states.push({ ...found, ...object, replaced, writer: isOwn ? 'thisWindow' : recorded?.manager, time });
+  }
+  return states;
+}
+
+function replacedBy({ keyValue, source }: FoundValue, next: FoundValue | undefined): WrittenState['replaced'] {
+  if (keyValue.version === 1n) {
+    return 'nothing';
+  }
+  // A write-ahead log that begins after the creation of a key does not know its versions, but has all writes since.
+  const isNext = keyValue.version === 0n ? next?.source === source : next?.keyValue.version === keyValue.version - 1n;
+  return isNext ? 'next' : 'unknown';
+}

@@ -1,0 +1,103 @@
+/** A change of a cluster as data. VS Code asks its question, a command line prints it and requires `--yes`, an agent only prepares it. */
+
+import * as l10n from '@vscode/l10n';
+import type { KeyRange } from '../core/base/keyValue';
+import { numberText } from '../report/numberText';
+import type { Level, ReportSection, ReportView } from '../report/reportView';
+import type { RunContext } from './capability';
+import type { UndoableWrite } from './keys/undoableWrite';
+import { type ChangeExtent, type ChangeTarget, textToType, typingPrompt } from './typedConfirmation';
+
+/** What a person decides about. */
+export interface ChangeQuestion {
+  /** Such as "Delete 12 keys below '/app/'?". If there is nothing to do, the reason. */
+  readonly question: string;
+  /** A verb that names the effect: "Delete 12 Keys". */
+  readonly confirmLabel: string;
+  /** What is created, overwritten and deleted; what is omitted and why; what can be undone. Never contains values. */
+  readonly consequences: readonly ReportSection[];
+  /** What a person must type in addition to the answer. */
+  readonly mustType?: string | undefined;
+  /** Why it must be typed. */
+  readonly typingPrompt?: string | undefined;
+}
+
+export interface ClusterChange<Outcome extends ChangeOutcome = ChangeOutcome> extends ChangeQuestion {
+  /** True if there is no `apply` because the change is not possible or not safe. That is a failure, unlike having nothing to do. */
+  readonly isRefused?: boolean;
+  /** The title of its progress: "Deleting keys". */
+  readonly task?: string;
+  /** The keys that the user must be permitted to write, if only the plan knows them. */
+  readonly keys?: readonly KeyRange[];
+  /** Parts of the change that can be chosen instead. */
+  readonly alternatives?: readonly ClusterChange<Outcome>[];
+  /**
+   * Checks its conditions again, and writes. Absent if there is nothing to do. After `context.signal` aborts, it finishes the step that
+   * has begun, and the outcome says how far it came.
+   */
+  readonly apply?: (context: RunContext) => Promise<Outcome>;
+}
+
+export interface ChangeOutcome {
+  /** `good` only if everything was done. With `bad`, VS Code shows a warning instead of a button for Undo. */
+  readonly level: Level;
+  readonly sentence: string;
+  /** What follows from it, to be shown after the sentence. */
+  readonly note?: string | undefined;
+  /** For the log, without values. */
+  readonly logLine?: string;
+  /** The keys that can have changed. */
+  readonly changed?: readonly KeyRange[];
+  readonly undo?: UndoableWrite | undefined;
+  /** Set if nothing was written, because the consequences are no longer those of the question. */
+  readonly changedQuestion?: ClusterChange;
+  /** Continues after the cluster has stopped answering. Its outcome includes this one. */
+  readonly resume?: ((context: RunContext) => Promise<ChangeOutcome>) | undefined;
+}
+
+/** Lines of a question. Those that do not apply are omitted. */
+export type Lines = readonly (string | undefined | false)[];
+
+export interface QuestionParts extends Pick<ChangeQuestion, 'question' | 'confirmLabel'> {
+  readonly lines: Lines;
+  /** The first of `count` keys. */
+  readonly list?: { readonly title: string; readonly names: readonly string[]; readonly count: number } | undefined;
+  readonly extent: ChangeExtent;
+}
+
+/** Returns a question, with what must be typed for it. */
+export function questionOf(target: ChangeTarget, { lines, list, extent, ...texts }: QuestionParts): ChangeQuestion {
+  const section = (title: string, items: Lines) => ({ title, items: items.flatMap(item => (item ? [[item]] : [])) });
+  const unnamed = list ? list.count - list.names.length : 0;
+  return {
+    ...texts,
+    consequences: [
+      section(l10n.t('Consequences'), lines),
+      ...(list
+        ? [section(list.title, [...list.names, unnamed > 0 && l10n.t('and {0} more', numberText(unnamed))])]
+        : []),
+    ],
+    mustType: textToType(target, extent),
+    typingPrompt: typingPrompt(target, extent),
+  };
+}
+
+/** Returns the change that has nothing to do. */
+export function noChange(...reasons: Lines): ClusterChange<never> {
+  return { question: reasons.filter(Boolean).join(' '), confirmLabel: '', consequences: [] };
+}
+
+export function refusedChange(...reasons: Lines): ClusterChange<never> {
+  return { ...noChange(...reasons), isRefused: true };
+}
+
+/** The `report` of every capability whose effect is `changes`. */
+export function changeReport(title: string, { question, consequences, isRefused }: ClusterChange): ReportView {
+  return {
+    title,
+    facts: [],
+    verdict: { level: isRefused ? 'bad' : 'information', sentence: question, detail: '' },
+    sections: consequences,
+    actions: [],
+  };
+}

@@ -1,0 +1,68 @@
+/** Writes the command line that runs a capability, for a person to paste. */
+import { bytesFromText } from '../core/base/bytes';
+import type { ConnectionConfiguration } from '../report/connectionConfiguration';
+import { shellWord } from '../report/etcdctlCommand';
+import { prefixFromInput } from '../report/keyInput';
+import type { InputField } from './inputFields';
+
+/** Returns the option of an input field: `--match-case` for `matchCase`. */
+export function optionName(field: string): string {
+  return `--${field.replaceAll(/[A-Z]/g, letter => `-${letter.toLowerCase()}`)}`;
+}
+
+/** Returns the arguments for an input. @param fields Those of the capability. */
+export function inputWords(
+  fields: Readonly<Record<string, InputField>>,
+  input: Readonly<Record<string, unknown>>,
+): readonly string[] {
+  return Object.entries(fields).flatMap(([name, { type, isArgument }]) => {
+    const value = input[name];
+    if (value === undefined || value === false) {
+      return [];
+    }
+    const texts = type === 'json' ? [JSON.stringify(value)] : [value].flat().map(String);
+    const words = texts.map(text => (type === 'key' ? keyWord(prefixFromInput(text)) : shellWord(text)));
+    if (type === 'flag') {
+      return [optionName(name)];
+    }
+    // With `./`, a text that begins with a hyphen is still an argument.
+    return isArgument
+      ? words.map(word => word.replace(/^'?(?=-)/, '$&./'))
+      : words.map(word => `${optionName(name)}=${word}`);
+  });
+}
+
+/** Returns the options that select a connection or a file. @param quoted makes one argument of a text. */
+export function sourceWords(
+  { id, endpoints, file, ssh, kubectl, tls }: ConnectionConfiguration,
+  isInSettings: boolean,
+  quoted = shellWord,
+): readonly string[] {
+  if (!file) {
+    if (isInSettings) {
+      return [`--connection=${id}`];
+    }
+    if (kubectl) {
+      return [`--kube-context=${quoted(kubectl.context)}`, `--kube-namespace=${quoted(kubectl.namespace)}`];
+    }
+    // Certificates are found on a host only together with its endpoints.
+    return [
+      ...(ssh ? [`--ssh=${quoted(ssh)}`] : []),
+      ...(tls?.source ? [] : [`--endpoints=${quoted(endpoints.join(','))}`]),
+    ];
+  }
+  const [logs, snapshots] = file.kind === 'log' ? [[file.path, ...file.logs], file.databases] : [[], [file.path]];
+  return [...logs.map(path => `--log=${quoted(path)}`), ...snapshots.map(path => `--snapshot=${quoted(path)}`)];
+}
+
+const plain = bytesFromText('+-./0123456789:=@ABCDEFGHIJKLMNOPQRSTUVWXYZ_abcdefghijklmnopqrstuvwxyz');
+
+/** Returns a key as one argument that is the same in every shell: each other byte as `\xff`, which no shell interprets in double quotes. */
+export function keyWord(key: Uint8Array): string {
+  const text = Array.from(key, (byte, at) =>
+    plain.includes(byte) && (at > 0 || byte !== 0x2d)
+      ? String.fromCharCode(byte)
+      : `\\x${byte.toString(16).padStart(2, '0')}`,
+  ).join('');
+  return /^[\w/][^\\]*$/.test(text) ? text : `"${text}"`;
+}

@@ -1,0 +1,210 @@
+import * as l10n from '@vscode/l10n';
+import { EtcdscopeError } from '../../core/base/errors';
+import type { ShapeType } from '../../core/base/shape';
+import {
+  compareKeyspaces,
+  type DifferenceKind,
+  type KeyDifference,
+} from '../../core/keyspace/compare/compareKeyspaces';
+import { countKeys, currentRevision } from '../../core/keyspace/countKeys';
+import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
+import { keyText } from '../../core/keyspace/keyText';
+import { readPast } from '../../core/keyspace/readKey';
+import type { DescribedChange } from '../../core/kubernetes';
+import { isShortLived } from '../../core/kubernetes/registryObjects';
+import { describeRegistryKey } from '../../core/kubernetes/registryPath';
+import { changeWords, writerWords } from '../../report/changeWords';
+import { prefixFromInput } from '../../report/keyInput';
+import { nameText } from '../../report/messageText';
+import { atRevision, keysText, numberText, numberTexts } from '../../report/numberText';
+import type { ReportView } from '../../report/reportView';
+import { goodIfSeen } from '../../report/verdict';
+import { jsonText } from '../../report/writers/dataFormats';
+import type { Capability } from '../capability';
+import { argument, field, inputOf } from '../inputFields';
+import { atField, describeWrite, readerAt } from '../keyContent';
+import { knownRegistries, namespaceKeys } from '../knownRegistries';
+import { type Listed, pageFields, pageOf, pageText } from '../listed';
+import { areDifferentClusters } from '../sameCluster';
+import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
+
+const input = inputOf({
+  from: argument(
+    field.source(
+      l10n.t('The earlier state: a snapshot, a write-ahead log or a connection. Default: the same keyspace.'),
+    ),
+  ),
+  since: field.text(l10n.t('The revision or the time of the earlier state: 1469, 30m, 02:40 or 2026-12-24T02:40:00Z.')),
+  at: atField(),
+  prefix: field.key(l10n.t('Only keys with this prefix.')),
+  namespace: field.text(l10n.t('Only the objects of this Kubernetes namespace.')),
+  all: field.flag(l10n.t('Includes Events, Leases and other keys that change all the time.')),
+  ...pageFields(),
+});
+
+type Counts = Record<DifferenceKind, number>;
+
+export interface Differences {
+  readonly earlier: SourceFacts;
+  readonly source: SourceFacts;
+  readonly isOtherCluster: boolean;
+  readonly counts: Counts;
+  /** The namespaces with most differences. */
+  readonly namespaces: readonly (Counts & { readonly name: string })[];
+  /** The number of omitted keys that change all the time. */
+  readonly routine: number;
+  readonly keys: Listed<{ readonly kind: DifferenceKind; readonly key: Uint8Array; readonly write?: DescribedChange }>;
+}
+
+const maxCounted = 10_000;
+const maxNamespaces = 20;
+const none = (): Counts => ({ created: 0, changed: 0, deleted: 0 });
+const sumOf = ({ created, changed, deleted }: Counts) => created + changed + deleted;
+
+export const diffCapability: Capability<'keyspace', ShapeType<typeof input>, Differences> = {
+  title: l10n.t('Compare'),
+  description: l10n.t('Lists what was created, changed and deleted since a backup, a revision or a time.'),
+  needs: 'keyspace',
+  effect: 'reads',
+  input,
+  run: async (source, input, context) => {
+    const { signal, progress } = context;
+    const other = input.from === undefined ? input.since && source : await context.openSource?.(input.from);
+    if (!other) {
+      throw new EtcdscopeError('input.noEarlierState');
+    }
+    const [left, right] = await Promise.all([
+      readerAt(other.reader, input.since, context),
+      readerAt(source.reader, input.at, context),
+    ]);
+    const [leftRevision, rightRevision] = await Promise.all([
+      currentRevision(left, context),
+      currentRevision(right, context),
+      knownRegistries(right),
+    ]);
+    const [counts, byNamespace] = [none(), new Map<string, Counts>()];
+    let routine = 0;
+    async function* wanted(): AsyncGenerator<KeyDifference> {
+      for await (const difference of compareKeyspaces(left, right, {
+        ...{ prefix: prefixFromInput(input.prefix ?? ''), leftRevision, rightRevision, signal },
+        onProgress: ({ compared, total }) => progress?.(compared / Math.max(1, total)),
+      })) {
+        const { key, kind } = difference;
+        const described = describeRegistryKey(key);
+        const namespace = described?.what === 'namespace' ? described.name : described?.namespace;
+        if (input.namespace !== undefined && namespace !== input.namespace) {
+          continue;
+        }
+        if (!input.all && isShortLived(key)) {
+          routine++;
+          continue;
+        }
+        counts[kind]++;
+        if (namespace !== undefined && (byNamespace.has(namespace) || byNamespace.size < maxCounted)) {
+          const ofNamespace = byNamespace.get(namespace) ?? none();
+          ofNamespace[kind]++;
+          byNamespace.set(namespace, ofNamespace);
+        }
+        yield difference;
+      }
+    }
+    const listed = await pageOf(wanted(), input);
+    const { prefix = '', namespace } = input;
+    const counted = async (reader: KeyspaceReader) =>
+      namespace === undefined
+        ? countKeys(reader, prefixFromInput(prefix), { signal })
+        : (await namespaceKeys(reader, namespace, '')).length;
+    // A misspelled name must not look like one without differences.
+    if (listed.total + routine === 0 && (prefix !== '' || namespace !== undefined) && (await counted(right)) === 0) {
+      throw new EtcdscopeError('key.notFound', {
+        key: namespace === undefined ? `${prefix}*` : `namespaces/${namespace}`,
+      });
+    }
+    const items: Differences['keys']['items'] = [];
+    for (const { kind, key } of listed.items) {
+      const before = kind === 'changed' ? await readPast(left, key, { revision: leftRevision, signal }) : undefined;
+      const after = before && (await readPast(right, key, { revision: rightRevision, signal }));
+      const areRead = typeof before === 'object' && typeof after === 'object';
+      items.push({
+        kind,
+        key,
+        ...(areRead && { write: await describeWrite(key, before.value, after.value, context) }),
+      });
+    }
+    return {
+      earlier: sourceFacts(other, leftRevision),
+      source: sourceFacts(source, rightRevision),
+      isOtherCluster: other !== source && (await areDifferentClusters(other.reader, source.reader)),
+      counts,
+      namespaces: Array.from(byNamespace, ([name, each]) => ({ name, ...each }))
+        .sort((a, b) => sumOf(b) - sumOf(a))
+        .slice(0, maxNamespaces),
+      routine,
+      keys: { ...listed, items },
+    };
+  },
+  report: differencesReport,
+  fails: ({ counts }) => sumOf(counts) > 0,
+  formats: [{ ending: 'json', description: l10n.t('the keys, with their changed fields'), write: jsonText }],
+};
+
+function differencesReport({
+  earlier,
+  source,
+  isOtherCluster,
+  counts,
+  namespaces,
+  routine,
+  keys,
+}: Differences): ReportView {
+  const gap = source.gap ?? earlier.gap;
+  const kinds = { created: l10n.t('created'), changed: l10n.t('changed'), deleted: l10n.t('deleted') };
+  const detail = [
+    ...(isOtherCluster ? [l10n.t('These are two different clusters.')] : []),
+    ...(routine > 0
+      ? [l10n.t('Not listed, because they change all the time, such as Events and Leases: {0}.', keysText(routine))]
+      : []),
+  ].join(' ');
+  return {
+    ...sourceHeader({ ...source, ...(gap && { gap }) }),
+    title: l10n.t('Differences'),
+    facts: [`${atRevision(earlier.name, earlier.revision)} → ${atRevision(source.name, source.revision)}`],
+    verdict:
+      keys.total > 0
+        ? {
+            level: 'information',
+            sentence: l10n.t('{created} created, {changed} changed, {deleted} deleted', numberTexts(counts)),
+            detail,
+          }
+        : goodIfSeen(
+            gap === undefined,
+            { sentence: l10n.t('No differences'), detail },
+            { level: 'information', sentence: l10n.t('No differences were found, but keys can be missing'), detail },
+          ),
+    sections: [
+      {
+        title: l10n.t('Namespaces With Most Differences'),
+        table: {
+          head: [[l10n.t('Namespace')], [l10n.t('Created')], [l10n.t('Changed')], [l10n.t('Deleted')]],
+          rows: namespaces.map(({ name, created, changed, deleted }) => [
+            [{ code: nameText(name) }],
+            ...[created, changed, deleted].map(count => [numberText(count)]),
+          ]),
+          numbers: [1, 2, 3],
+        },
+      },
+      {
+        title: l10n.t('Keys'),
+        text: pageText(keys),
+        items: keys.items.map(({ kind, key, write }) => [
+          `${kinds[kind]} `,
+          { code: keyText(key) },
+          ...(write ? [`: ${changeWords(write)}`] : []),
+          ...(write?.origin?.kind === 'writer'
+            ? [` (${l10n.t('last written by {0}', writerWords(write.origin))})`]
+            : []),
+        ]),
+      },
+    ].filter(({ table, items }) => (table?.rows ?? items ?? []).length > 0),
+  };
+}

@@ -1,0 +1,174 @@
+import * as l10n from '@vscode/l10n';
+import { EtcdscopeError } from '../../core/base/errors';
+import type { ShapeType } from '../../core/base/shape';
+import type { ExportFormat } from '../../core/inspection';
+import { countKeys, currentRevision } from '../../core/keyspace/countKeys';
+import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
+import { readPast } from '../../core/keyspace/readKey';
+import { loadInspection } from '../../core/lazy';
+import { prefixFromInput } from '../../report/keyInput';
+import { keysText, numberText } from '../../report/numberText';
+import { jsonText } from '../../report/writers/dataFormats';
+import { type Capability, type KeyspaceSource, type RunContext, readOptions } from '../capability';
+import { argument, field, inputOf } from '../inputFields';
+import { atField, readerAt } from '../keyContent';
+import { knownRegistries, namespaceKeys } from '../knownRegistries';
+import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
+import { deletionTime } from '../timeline/deletionRequest';
+import { headerOf, omissionLines } from './manifestHeader';
+import { collectManifests, type ReadObjects } from './manifestSource';
+
+const prefixField = () => argument(field.key(l10n.t('Only keys with this prefix.')));
+const keysInput = inputOf({ prefix: prefixField(), at: atField() });
+type KeysInput = ShapeType<typeof keysInput>;
+
+function streamOf(format: ExportFormat) {
+  return async function* ({ reader }: KeyspaceSource, input: KeysInput, context: RunContext) {
+    const options = readOptions(context);
+    let [withoutValue, omitted] = [0, 0];
+    yield* (await loadInspection()).exportKeys(await readerAt(reader, input.at, context), format, {
+      ...options,
+      prefixes: [prefixFromInput(input.prefix ?? '')],
+      onOmitted: () => omitted++,
+      onProgress: progress => {
+        withoutValue = progress.withoutValue;
+        options.onProgress?.(progress);
+      },
+    });
+    for (const sentence of unexportedSentences(withoutValue, omitted)) {
+      context.warn?.(sentence);
+    }
+  };
+}
+
+export function unexportedSentences(withoutValue: number, omitted: number): readonly string[] {
+  return [
+    ...(withoutValue > 0
+      ? [l10n.t('Not exported, because no file has their values: {0}.', keysText(withoutValue))]
+      : []),
+    ...(omitted > 0
+      ? [l10n.t('Not exported, because no shell can pass their zero bytes: {0}.', keysText(omitted))]
+      : []),
+  ];
+}
+
+/** The keys are in its streams; its result only counts them. */
+export const exportCapability: Capability<
+  'keyspace',
+  KeysInput,
+  { readonly source: SourceFacts; readonly count: number }
+> = {
+  title: l10n.t('Export Keys'),
+  description: l10n.t(
+    'Writes keys with their values: every byte for an import, as YAML to read, or as a script for etcdctl.',
+  ),
+  needs: 'keyspace',
+  effect: 'reads',
+  input: keysInput,
+  run: async (source, { prefix = '', at }, context) => {
+    const reader = await readerAt(source.reader, at, context);
+    const count = await countKeys(reader, prefixFromInput(prefix), context);
+    return { source: sourceFacts(source, await currentRevision(reader, context)), count };
+  },
+  report: ({ source, count }) => ({
+    ...sourceHeader(source),
+    title: l10n.t('Export Keys'),
+    verdict: { level: 'information', sentence: l10n.t('{0} to export', keysText(count)), detail: '' },
+    sections: [],
+  }),
+  preferredStream: 'jsonl',
+  streams: { jsonl: streamOf('jsonLines'), yaml: streamOf('yaml'), script: streamOf('script') },
+};
+
+const manifestsInput = inputOf({
+  prefix: prefixField(),
+  namespace: field.text(l10n.t('A Kubernetes namespace with all of its objects, instead of a prefix.')),
+  at: atField(),
+  includeSecrets: field.flag(l10n.t('Includes Secrets. Everyone who can read the output can read them.')),
+});
+type ManifestsInput = ShapeType<typeof manifestsInput>;
+
+interface Manifests extends ReadObjects {
+  readonly source: SourceFacts;
+}
+
+/** @throws EtcdscopeError `key.notFound`; `input.severalRegistries` if several API servers have a namespace of this name. */
+async function namespaceKey(reader: KeyspaceReader, name: string, prefix: string): Promise<Uint8Array> {
+  const [key, other] = await namespaceKeys(reader, name, prefix);
+  if (!key || other) {
+    throw key
+      ? new EtcdscopeError('input.severalRegistries')
+      : new EtcdscopeError('key.notFound', { key: `namespaces/${name}` });
+  }
+  return key;
+}
+
+async function readManifests(source: KeyspaceSource, input: ManifestsInput, context: RunContext): Promise<Manifests> {
+  const reader = await readerAt(source.reader, input.at, context);
+  const { namespace, prefix = '' } = input;
+  await knownRegistries(reader);
+  const target =
+    namespace === undefined
+      ? { prefix: prefixFromInput(prefix) }
+      : { key: await namespaceKey(reader, namespace, prefix) };
+  const stored =
+    target.key && (await readPast(reader, target.key, { revision: await currentRevision(reader, context) }));
+  if (typeof stored === 'object' && (await deletionTime(stored.key, stored.value)) !== undefined) {
+    context.warn?.(
+      l10n.t(
+        'At this revision, the namespace is already being deleted, so objects can be missing. Choose an earlier one.',
+      ),
+    );
+  }
+  const objects = await collectManifests(reader, [target], context);
+  return { ...objects, source: sourceFacts(source, await currentRevision(reader, context)) };
+}
+
+export const manifestsCapability: Capability<'keyspace', ManifestsInput, Manifests> = {
+  title: l10n.t('Export as YAML for kubectl apply'),
+  description: l10n.t('Writes Kubernetes objects as YAML for kubectl apply, without what Kubernetes sets itself.'),
+  needs: 'keyspace',
+  effect: 'reads',
+  input: manifestsInput,
+  run: readManifests,
+  report: ({ source, list }) => ({
+    ...sourceHeader(source),
+    title: l10n.t('Export as YAML for kubectl apply'),
+    verdict: {
+      level: 'information',
+      sentence: l10n.t(
+        'Objects to export: {0}, Secrets among them: {1}',
+        numberText(list.count),
+        numberText(list.secrets),
+      ),
+      detail: omissionLines(list.omitted).join(' '),
+    },
+    sections: [],
+  }),
+  formats: [
+    {
+      ending: 'json',
+      description: l10n.t('the numbers of objects'),
+      write: ({ source, list: { count, secrets, omitted }, withoutValue }) =>
+        jsonText({ source, count, secrets, omitted: Object.fromEntries(omitted), withoutValue }),
+    },
+  ],
+  preferredStream: 'yaml',
+  streams: {
+    async *yaml(given, input, context) {
+      const { source, list, withoutValue } = await readManifests(given, input, context);
+      const hasSecrets = input.includeSecrets === true;
+      if (list.count === 0) {
+        throw new EtcdscopeError('key.notFound', {
+          reason: 'noObjects',
+          omitted: omissionLines(list.omitted).join(' '),
+        });
+      }
+      if (list.secrets > 0 && !hasSecrets) {
+        context.warn?.(l10n.t('Not included: Secrets ({0}).', numberText(list.secrets)));
+      }
+      yield headerOf(list, { connection: source.name, revision: source.revision, hasSecrets, withoutValue });
+      yield list.text({ withoutSecrets: !hasSecrets });
+    },
+  },
+};

@@ -1,0 +1,139 @@
+/** What to export: the keys of a row in the tree, of a whole namespace, or those that another feature lists. */
+import { emptyBytes } from '../../core/base/bytes';
+import { type BatchLimits, batchesOf } from '../../core/base/collections';
+import type { KeyValue } from '../../core/base/keyValue';
+import { throwIfAborted } from '../../core/base/limiter';
+import { yieldIfDue } from '../../core/base/yieldIfDue';
+import { type KeyspaceReader, maxKeyBytesTogether } from '../../core/keyspace/keyspaceReader';
+import { type PastKey, readPastKeys } from '../../core/keyspace/readKey';
+import { walkValues } from '../../core/keyspace/walkValues';
+import type { ManifestList } from '../../core/kubernetes';
+import { isInNamespace, namespaceOfKey } from '../../core/kubernetes/registryObjects';
+import { loadKubernetes } from '../../core/lazy';
+import type { RunContext } from '../capability';
+import { contentOf } from '../keyContent';
+
+/** The keys that are read together. Together their values can have 24 MiB. */
+const together: BatchLimits<Pick<KeyValue, 'key'>> = {
+  maxItems: 16,
+  maxSize: maxKeyBytesTogether,
+  sizeOf: ({ key }) => key.length,
+};
+
+/** The keys without a value that a file names. */
+const maxNamed = 100;
+
+/** The key of a namespace selects all of its objects. */
+export type ManifestTarget =
+  | { readonly keys: readonly PastKey[] }
+  | { readonly key: Uint8Array }
+  | { readonly prefix: Uint8Array };
+
+export interface ReadObjects {
+  readonly list: ManifestList;
+  /** The first keys whose values can no longer be read. */
+  readonly withoutValue: readonly Uint8Array[];
+}
+
+/** Reads the objects of some targets. Call `knownRegistries` before. @throws what the reader throws; `cancelled`. */
+export async function collectManifests(
+  reader: KeyspaceReader,
+  targets: readonly ManifestTarget[],
+  context: RunContext,
+): Promise<ReadObjects> {
+  const { signal, progress } = context;
+  const { decodeValue, ManifestList } = await loadKubernetes();
+  const list = new ManifestList();
+  const named: Uint8Array[] = [];
+  for (const [index, target] of targets.entries()) {
+    for await (const { keyValues, withoutValue, share } of readTarget(reader, target, signal)) {
+      for (const keyValue of keyValues) {
+        list.add(keyValue.key, decodeValue(keyValue.key, await contentOf(keyValue, context)));
+        await yieldIfDue();
+        throwIfAborted(signal);
+      }
+      list.omit('compacted', withoutValue.length);
+      named.push(...withoutValue.slice(0, maxNamed - named.length));
+      progress?.((index + share) / targets.length);
+    }
+  }
+  return { list, withoutValue: named };
+}
+
+interface ManifestPage {
+  readonly keyValues: readonly KeyValue[];
+  /** Further keys, whose values can no longer be read. */
+  readonly withoutValue: readonly Uint8Array[];
+  /** The part of all keys that was read, from 0 to 1. */
+  readonly share: number;
+}
+
+/**
+ * Yields the keys and values of a target, in pages.
+ * @param reader Reads at the revision that the tree shows.
+ */
+async function* readTarget(
+  reader: KeyspaceReader,
+  target: ManifestTarget,
+  signal: AbortSignal | undefined,
+): AsyncGenerator<ManifestPage, void, undefined> {
+  const namespace = 'key' in target ? namespaceOfKey(target.key) : undefined;
+  if ('keys' in target) {
+    let read = 0;
+    for (const part of batchesOf(target.keys, together)) {
+      const states = await readPastKeys(reader, part, { signal });
+      read += part.length;
+      yield {
+        keyValues: states.filter(state => state !== undefined && state !== 'compacted'),
+        withoutValue: part.filter((_, index) => states[index] === 'compacted').map(({ key }) => key),
+        share: read / target.keys.length,
+      };
+    }
+  } else if (namespace !== undefined) {
+    const keys: Uint8Array[] = [];
+    for await (const { keyValues } of walkValues(reader, [emptyBytes], { keysOnly: true, signal })) {
+      keys.push(...keyValues.map(({ key }) => key).filter(key => isInNamespace(key, namespace)));
+    }
+    yield* readKeys(reader, keys, signal);
+  } else if ('key' in target) {
+    yield* readKeys(reader, [target.key], signal);
+  } else {
+    yield* readPrefix(reader, target.prefix, signal);
+  }
+}
+
+async function* readPrefix(
+  reader: KeyspaceReader,
+  prefix: Uint8Array,
+  signal: AbortSignal | undefined,
+): AsyncGenerator<ManifestPage, void, undefined> {
+  const pages = walkValues(reader, [prefix], { signal, allowsMissingValues: true });
+  for await (const { keyValues, walked, total } of pages) {
+    yield pageOf(keyValues, total === 0 ? 1 : walked / total);
+  }
+}
+
+async function* readKeys(
+  reader: KeyspaceReader,
+  keys: readonly Uint8Array[],
+  signal: AbortSignal | undefined,
+): AsyncGenerator<ManifestPage, void, undefined> {
+  const requests = keys.map(key => ({ key, allowsMissingValues: true }));
+  let read = 0;
+  for (const part of batchesOf(requests, together)) {
+    const results = await reader.ranges(part, { signal });
+    read += part.length;
+    yield pageOf(
+      results.flatMap(result => result.keyValues),
+      read / keys.length,
+    );
+  }
+}
+
+function pageOf(keyValues: readonly KeyValue[], share: number): ManifestPage {
+  return {
+    keyValues: keyValues.filter(({ isValueMissing }) => !isValueMissing),
+    withoutValue: keyValues.filter(({ isValueMissing }) => isValueMissing).map(({ key }) => key),
+    share,
+  };
+}

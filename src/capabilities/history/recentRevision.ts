@@ -1,0 +1,161 @@
+/**
+ * Relates revisions and times by the Leases of Kubernetes. Use `revisionTimes.ts`, which also knows other times. Kubernetes renews its Leases
+ * every few seconds (coordination.k8s.io/v1, spec.renewTime): the state of a Lease at a revision shows the time of that revision, with the
+ * precision of one renewal.
+ */
+import { bytesFromText } from '../../core/base/bytes';
+import { type CallOptions, type KeyValue, prefixRange } from '../../core/base/keyValue';
+import type { TimeSpan } from '../../core/keyspace/history/revisionClock';
+import { type KeyspaceReader, maxRangesTogether } from '../../core/keyspace/keyspaceReader';
+import { readPast } from '../../core/keyspace/readKey';
+import type { decodeValue } from '../../core/kubernetes';
+import { isJsonObject } from '../../core/kubernetes/json';
+import { registryPrefixes } from '../../core/kubernetes/registryPath';
+import { knownRegistries } from '../knownRegistries';
+
+export interface RecentRevision {
+  /** The first revision at or after that time that can still be read. */
+  readonly revision: bigint;
+  /** The time in milliseconds since 1970, according to the clock of the Lease's holder. */
+  readonly since: number;
+}
+
+/** The maximum number of Leases that are read to find the most recent renewal. Each node has one, so there can be thousands. */
+const maxLeases = 500;
+/** The maximum number of API servers whose Leases are read. */
+const maxRegistries = 16;
+/** Milliseconds by which a renewal can be ahead of this machine's clock. A Lease from the future says nothing about the present. */
+const maxAhead = 60_000;
+/** The maximum number of Leases whose next renewal is looked for. One of them can belong to a node that has stopped. */
+const maxFollowed = 3;
+/** The maximum number of reads in one search. Enough for any number of revisions. */
+const maxSteps = 64;
+
+/**
+ * Returns the first readable revision of the last `milliseconds`, counted back from the most recent renewal of a Lease. Undefined
+ * if there is no Lease.
+ */
+export async function recentRevision(
+  reader: KeyspaceReader,
+  milliseconds: number,
+  decode: typeof decodeValue,
+  signal?: AbortSignal,
+): Promise<RecentRevision | undefined> {
+  const options = signal ? { signal } : {};
+  const leases = await leasesAt(reader, undefined, decode, options);
+  const newest = newestOf(leases);
+  const since = newest - milliseconds;
+  // Of the Leases in use, the oldest one: a new one would hide what happened before it was created.
+  const [oldest] = leases
+    .filter(({ time }) => time > newest - maxAhead)
+    .sort((a, b) => (a.keyValue.createRevision < b.keyValue.createRevision ? -1 : 1));
+  if (oldest === undefined) {
+    return undefined;
+  }
+  const { key, modRevision } = oldest.keyValue;
+  const isRecent = async (revision: bigint): Promise<boolean> => {
+    const keyValue = await readPast(reader, key, { ...options, revision });
+    return keyValue !== undefined && keyValue !== 'compacted' && (renewTime(keyValue, decode) ?? 0) >= since;
+  };
+  return { revision: await firstThat(isRecent, modRevision), since };
+}
+
+/** Returns true if the user can read Leases, so that they show the times of revisions. Never rejects. */
+export async function hasLeases(
+  reader: KeyspaceReader,
+  decode: typeof decodeValue,
+  options: CallOptions = {},
+): Promise<boolean> {
+  return (await leasesAt(reader, undefined, decode, options).catch(() => [])).length > 0;
+}
+
+/**
+ * Returns the time between the last renewal before a revision and the next one. It is long if no API server was running. Undefined if there
+ * was no Lease.
+ * @throws whatever the reader throws.
+ */
+export async function leaseSpanOf(
+  reader: KeyspaceReader,
+  revision: bigint,
+  decode: typeof decodeValue,
+  options: CallOptions = {},
+): Promise<TimeSpan | undefined> {
+  const leases = await leasesAt(reader, revision, decode, options);
+  const [readable] = leases;
+  if (!readable) {
+    return undefined;
+  }
+  const from = newestOf(leases);
+  const { revision: current } = await reader.range({ key: readable.keyValue.key, countOnly: true }, options);
+  const later: bigint[] = [];
+  for (let distance = 1n; later.at(-1) !== current && revision < current; distance *= 2n) {
+    later.push(revision + distance < current ? revision + distance : current);
+  }
+  const followed = leases.toSorted((a, b) => b.time - a.time).slice(0, maxFollowed);
+  const requests = followed.flatMap(({ keyValue: { key } }) => later.map(each => ({ key, revision: each })));
+  // A log does not have every value.
+  const results = await reader.ranges(requests.slice(0, maxRangesTogether), options).catch(() => []);
+  const renewals = results.flatMap(({ keyValues: [state] }, index) => {
+    const { keyValue } = followed[Math.floor(index / later.length)] as RenewedLease;
+    const time = state && state.modRevision !== keyValue.modRevision ? renewTime(state, decode) : undefined;
+    return time !== undefined && time >= from ? [time] : [];
+  });
+  // Only a cluster shows that there is still no renewal. A file ends right after the last one.
+  const end = reader.clock ? Date.now() : from;
+  return { from, to: Math.max(from, Math.min(...renewals, renewals.length > 0 ? Number.POSITIVE_INFINITY : end)) };
+}
+
+interface RenewedLease {
+  readonly keyValue: KeyValue;
+  readonly time: number;
+}
+
+async function leasesAt(
+  reader: KeyspaceReader,
+  revision: bigint | undefined,
+  decode: typeof decodeValue,
+  options: CallOptions,
+): Promise<readonly RenewedLease[]> {
+  const registries = await knownRegistries(reader).catch(() => registryPrefixes);
+  const ranges = registries.slice(0, maxRegistries).map(prefix => ({
+    ...prefixRange(bytesFromText(`${prefix}/leases/`)),
+    limit: maxLeases,
+    revision,
+  }));
+  const results = await reader.ranges(ranges, options);
+  const latest = Date.now() + maxAhead;
+  return results
+    .flatMap(({ keyValues }) => keyValues)
+    .map(keyValue => ({ keyValue, time: renewTime(keyValue, decode) ?? Number.POSITIVE_INFINITY }))
+    .filter(({ time }) => time <= latest);
+}
+
+function newestOf(leases: readonly RenewedLease[]): number {
+  return leases.reduce((highest, { time }) => Math.max(highest, time), 0);
+}
+
+/** Returns the time in milliseconds since 1970 at which a Kubernetes Lease was renewed; undefined for all other values. */
+export function renewTime({ key, value }: KeyValue, decode: typeof decodeValue): number | undefined {
+  const { object } = decode(key, value);
+  const spec = isJsonObject(object) ? object.spec : undefined;
+  const time = isJsonObject(spec) && typeof spec.renewTime === 'string' ? Date.parse(spec.renewTime) : Number.NaN;
+  return Number.isFinite(time) ? time : undefined;
+}
+
+/**
+ * Returns the first revision for which the condition is true, by binary search. `known` is a revision for which it is true; it
+ * must stay true for all later revisions.
+ */
+async function firstThat(holds: (revision: bigint) => Promise<boolean>, known: bigint): Promise<bigint> {
+  let low = 1n;
+  let high = known;
+  for (let step = 0; step < maxSteps && low < high; step++) {
+    const middle = (low + high) / 2n;
+    if (await holds(middle)) {
+      high = middle;
+    } else {
+      low = middle + 1n;
+    }
+  }
+  return high;
+}

@@ -1,0 +1,89 @@
+import { throwIfAborted } from '../../core/base/limiter';
+import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
+import { readPast } from '../../core/keyspace/readKey';
+import type { describeChange } from '../../core/kubernetes';
+import { loadKubernetes } from '../../core/lazy';
+import type { AtRestValues } from '../atRest/atRestValues';
+import type { ConnectionKey, RevisionDetails, RevisionRow, SourcedRevision } from './revisionRow';
+
+/** Maximum number of rows with details. These are the newest rows, which users view most. */
+const maxRows = 100;
+
+/** Maximum size of all values that are read for one history, in bytes. */
+const maxBytes = 16 * 1024 * 1024;
+
+/** Maximum number of changed fields to name in a row. */
+const maxFields = 4;
+
+/** Maximum number of calls to KMS plugins for one history. */
+const maxPluginCalls = 16;
+
+interface ReadValue {
+  readonly stored: Uint8Array;
+  /** The decrypted value, or the same as `stored`. */
+  readonly plaintext: Uint8Array;
+}
+
+/**
+ * Reads the values of rows, newest first, decrypts them if the connection has the keys, and sets the details of the rows. The
+ * value that a write replaced is the value of the next row, so each value is read only once.
+ * @param describe replaces `describeChange`.
+ * @throws what the reader throws; `cancelled`.
+ */
+export async function readRevisionDetails(
+  readerOf: (connectionId: string) => Promise<KeyspaceReader>,
+  rows: readonly RevisionRow[],
+  atRest: Pick<AtRestValues, 'open'>,
+  signal: AbortSignal,
+  describe?: typeof describeChange,
+): Promise<void> {
+  const tools = { ...(await loadKubernetes()), ...(describe && { describeChange: describe }) };
+  const budget = { pluginCalls: maxPluginCalls };
+  let bytes = 0;
+  const read = async ({ key }: ConnectionKey, { connectionId, modRevision, readRevision }: SourcedRevision) => {
+    throwIfAborted(signal);
+    const target = { connectionId, key };
+    const reader = await readerOf(connectionId);
+    // Revisions can be compacted while they are being read, the oldest ones first.
+    const keyValue = await readPast(reader, target.key, { revision: readRevision, signal });
+    if (keyValue === undefined || keyValue === 'compacted' || keyValue.modRevision !== modRevision) {
+      return undefined;
+    }
+    const { value } = keyValue;
+    bytes += value.length;
+    const { plaintext } = await atRest.open(target, value, { signal, budget });
+    return { stored: value, plaintext };
+  };
+  let known: { readonly of: SourcedRevision; readonly value: ReadValue } | undefined;
+  for (const row of rows.filter(({ written }) => written.type === 'put').slice(0, maxRows)) {
+    const { written, previous } = row;
+    const after = known?.of === written ? known.value : await read(row, written);
+    const before = after && previous && bytes <= maxBytes ? await read(row, previous) : undefined;
+    known = previous && before && { of: previous, value: before };
+    if (after) {
+      row.details = detailsOf(row, before, after, tools);
+    }
+    if (bytes > maxBytes) {
+      return;
+    }
+  }
+}
+
+function detailsOf(
+  { key, written }: RevisionRow,
+  before: ReadValue | undefined,
+  after: ReadValue,
+  { decodeValue, describeChange, describeDecryptedChange, writeOrigin }: Awaited<ReturnType<typeof loadKubernetes>>,
+): RevisionDetails {
+  const size = after.stored.length;
+  const isNew = written.version === 1n;
+  if (before === undefined && !isNew) {
+    const origin = writeOrigin({ before: undefined, after: decodeValue(key, after.plaintext), isNew });
+    return { size, ...(origin && { origin }) };
+  }
+  const stored = { key, after: after.stored, ...(before && { before: before.stored }) };
+  const change = describeChange(stored, { most: maxFields });
+  const isDecrypted = [before, after].some(value => value && value.plaintext !== value.stored);
+  const decrypted = { key, after: after.plaintext, ...(before && { before: before.plaintext }) };
+  return { size, ...(isDecrypted ? describeDecryptedChange(change, decrypted, maxFields) : change) };
+}

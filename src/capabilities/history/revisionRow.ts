@@ -1,0 +1,76 @@
+import type { KeyRevision } from '../../core/keyspace/history/liveHistory';
+import type { TimeSpan } from '../../core/keyspace/history/revisionClock';
+import type { FieldChange, ValueChange, WriteOrigin } from '../../core/kubernetes/changes';
+
+export interface ConnectionKey {
+  readonly connectionId: string;
+  readonly key: Uint8Array;
+}
+
+/** What the value of a revision shows about its write. */
+export interface RevisionDetails {
+  /** Size of the value in bytes. */
+  readonly size: number;
+  /** What the write changed. Absent if the previous value cannot be read. */
+  readonly change?: ValueChange;
+  /** The kind of a Kubernetes object. */
+  readonly kind?: string;
+  /** Who wrote a Kubernetes object, as far as the value and the previous one show it. */
+  readonly origin?: WriteOrigin;
+}
+
+/** A revision, and the connection from which its value can be read: that of the key, or an open file with older revisions. */
+export interface SourcedRevision extends KeyRevision {
+  readonly connectionId: string;
+}
+
+/** A revision of the key that the view shows. As the target of a command, it is the key at that revision. */
+export interface RevisionRow extends ConnectionKey {
+  readonly kind: 'revision';
+  readonly revision: bigint;
+  /** The connection whose key the view shows. */
+  readonly subjectId: string;
+  readonly written: SourcedRevision;
+  /** The value that this write replaced or deleted, if it can still be read. */
+  readonly previous: SourcedRevision | undefined;
+  /** Added after the row is visible. */
+  details?: RevisionDetails;
+  /** When it was written, if that is known and the value does not show it. Added with the details. */
+  time?: TimeSpan | undefined;
+}
+
+/** Returns the rows of a history, newest first. */
+export function revisionRows(
+  { connectionId: subjectId, key }: ConnectionKey,
+  revisions: readonly SourcedRevision[],
+): RevisionRow[] {
+  const rows = revisions.map((written, index): RevisionRow => {
+    const before = revisions[index - 1];
+    const previous = before?.type === 'put' && !before.isValueMissing ? before : undefined;
+    const { connectionId, readRevision: revision } = written;
+    return { kind: 'revision', connectionId, subjectId, key, revision, written, previous };
+  });
+  return rows.reverse();
+}
+
+/** Returns the time of a write if its value has recorded it. */
+export function recordedTime({ details }: RevisionRow): number | undefined {
+  return details?.origin?.kind === 'writer' ? details.origin.time : undefined;
+}
+
+/** Returns the first fields that a write has changed, the most informative first. */
+export function changedFields({ details }: RevisionRow): readonly FieldChange[] {
+  return details?.change?.what === 'fields' ? details.change.fields : [];
+}
+
+/** Returns true if a write names only the status of a Kubernetes object, which controllers write after each real change. */
+export function isStatusRow(row: RevisionRow): boolean {
+  const fields = changedFields(row);
+  return (
+    row.details?.kind !== undefined && fields.length > 0 && fields.every(({ path }) => /^status($|[.[])/.test(path))
+  );
+}
+
+export function isRevisionRow(value: unknown): value is RevisionRow {
+  return typeof value === 'object' && value !== null && 'kind' in value && value.kind === 'revision';
+}

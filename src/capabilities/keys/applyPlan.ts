@@ -1,0 +1,77 @@
+import { isOutage } from '../../core/base/errors';
+import type { KeyRange } from '../../core/base/keyValue';
+import type { AppliedChange, ChangePlan } from '../../core/changes';
+import { keyText } from '../../core/keyspace/keyText';
+import { loadChanges } from '../../core/lazy';
+import { keysText, numberText } from '../../report/numberText';
+import type { RunContext } from '../capability';
+import type { ChangeOutcome, ClusterChange } from '../clusterChange';
+import { type ChangedCluster, withReason } from './changedCluster';
+import { outcomeSentences } from './outcomeSentences';
+import { recoveryNote, recoveryNoteOf } from './recoveryNote';
+import { canUndo, rangeAround, singleWrite, type UndoableWrite } from './undoableWrite';
+
+export interface PlanTexts {
+  /** The title of the progress. */
+  readonly task: string;
+  readonly done: (keys: string, all: string) => string;
+}
+
+/** Returns the part of a change that carries out a plan. If the cluster stops answering, it can be resumed, and one Undo takes back everything. */
+export function applyingPlan(
+  cluster: ChangedCluster,
+  plan: ChangePlan,
+  { task, done }: PlanTexts,
+): Required<Pick<ClusterChange, 'task' | 'keys' | 'apply'>> {
+  const connectionId = cluster.configuration.id;
+  const all = plan.changes.length;
+  const apply = async (
+    { signal, progress }: RunContext,
+    earlier: readonly AppliedChange[] = [],
+  ): Promise<ChangeOutcome> => {
+    const store = await cluster.currentStore();
+    const { continueChanges, journaled } = await loadChanges();
+    const keys = plan.changes.map(({ key, before }) => ({ key, modRevision: before?.modRevision ?? 0n }));
+    const { changes, reason, outcome } = await journaled(store, { connectionId, task, keys }, () =>
+      continueChanges(store, plan, earlier, { signal, onProgress: count => progress?.(count / all) }),
+    );
+    const count = changes.filter(each => each.outcome === 'done').length;
+    const decided = changes.filter(each => each.outcome !== 'notReached');
+    const range = rangeAround(plan.changes);
+    return {
+      level: count === all ? 'good' : 'warning',
+      sentence: withReason(cluster, outcomeSentences(changes, all, done(numberText(count), keysText(all))), reason),
+      note: await recoveryNoteOf(changes),
+      logLine: `Wrote or deleted ${count} of ${all} keys on ${connectionId}`,
+      changed: [range],
+      undo: canUndo(plan.changes) ? writeOf(changes, range) : undefined,
+      resume: outcome === 'stopped' && isOutage(reason) ? context => apply(context, decided) : undefined,
+    };
+  };
+  return { task, keys: plan.changes, apply };
+}
+
+/** Returns what was written; undefined if that is nothing. Undo finds out whether the unknown changes were carried out. */
+export function writeOf(changes: readonly AppliedChange[], range: KeyRange): UndoableWrite | undefined {
+  const applied = changes.filter(({ outcome }) => outcome === 'done' || outcome === 'unknown');
+  const revision = applied.findLast(({ outcome }) => outcome === 'done')?.revision ?? 0n;
+  return applied.length > 0 ? { range, revision, applied } : undefined;
+}
+
+/** Returns the outcome of a write or the deletion of one key. */
+export async function singleOutcome(
+  { configuration }: ChangedCluster,
+  key: Uint8Array,
+  write: Parameters<typeof singleWrite>[1],
+  sentence: string,
+): Promise<ChangeOutcome> {
+  const { before, value, revision } = write;
+  return {
+    level: 'good',
+    sentence,
+    note: await recoveryNote(before ? [before] : []),
+    logLine: `${value ? 'Wrote' : 'Deleted'} ${keyText(key)} on ${configuration.id}, revision ${revision}`,
+    changed: [{ key }],
+    undo: singleWrite(key, write),
+  };
+}

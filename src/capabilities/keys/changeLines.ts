@@ -1,0 +1,44 @@
+/** Lines that the questions of several changes share. */
+
+import * as l10n from '@vscode/l10n';
+import { registryOfKey } from '../../core/kubernetes/registryPath';
+import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+import { quoted } from '../../report/keyInput';
+import { shortened } from '../../report/messageText';
+import { numberText } from '../../report/numberText';
+import type { QuestionParts } from '../clusterChange';
+
+/** Returns the line of a question that names the cluster. */
+export function connectionLine({ name, endpoints, production }: ConnectionConfiguration): string {
+  const where = `${shortened(name)} (${shortened(endpoints.join(', '))})`;
+  return production ? l10n.t('PRODUCTION: {0}', where) : l10n.t('Connection: {0}', where);
+}
+
+/** Returns what it means to delete a Kubernetes object without the API server; undefined for other keys. */
+export function kubernetesLine(keyOrPrefix: Uint8Array): string | undefined {
+  return registryOfKey(keyOrPrefix) !== undefined
+    ? l10n.t(
+        'This is the state of a Kubernetes cluster. Deleting it here bypasses the API server: no finalizers, no admission. Kubernetes then deletes what the objects own, such as Pods and volume claims.',
+      )
+    : undefined;
+}
+
+/** Returns the warning for a write that bypasses the API server; undefined if none of the keys belongs to one. */
+export function bypassLine(changes: readonly { readonly key: Uint8Array }[]): string | undefined {
+  return changes.some(({ key }) => registryOfKey(key) !== undefined)
+    ? l10n.t('This changes the state of a Kubernetes cluster without its API server.')
+    : undefined;
+}
+
+/** Maximum number of keys that a question lists. */
+export const maxListedKeys = 10;
+
+/** Returns the list of a question that deletes keys. */
+export function deletedList(keys: readonly Uint8Array[], count = keys.length): QuestionParts['list'] {
+  return { title: l10n.t('Keys to delete'), names: keys.slice(0, maxListedKeys).map(quoted), count };
+}
+
+/** Returns the text of the button that deletes keys. */
+export function deleteLabel(count: number): string {
+  return count === 1 ? l10n.t('Delete 1 Key') : l10n.t('Delete {0} Keys', numberText(count));
+}

@@ -1,0 +1,86 @@
+import * as l10n from '@vscode/l10n';
+import { EtcdscopeError } from '../../core/base/errors';
+import { throwIfAborted } from '../../core/base/limiter';
+import type { EtcdStore } from '../../core/etcd/etcdStore';
+import { errorSentence } from '../../report/errors/errorSentences';
+import type { KnownConnections } from '../../report/errors/knownConnections';
+import type { AtRest } from '../atRest/atRestValues';
+import { openAtRest } from '../atRest/openAtRest';
+import type { ClusterSource, RunContext } from '../capability';
+import type { Lines } from '../clusterChange';
+import { knownRegistries } from '../knownRegistries';
+
+/** The maximum size of a file with a value. etcd accepts values of 1.5 MiB unless it is configured otherwise. */
+export const maxValueFileBytes = 64 * 1024 * 1024;
+
+/** The cluster that a change of keys is planned for. */
+export interface ChangedCluster extends ClusterSource {
+  readonly atRest: AtRest;
+  /** For the sentences about errors. */
+  readonly connections: KnownConnections;
+  /** True if the front end offers Undo, and checks afterwards whether Kubernetes keeps restored objects. */
+  readonly isFollowed: boolean;
+  /**
+   * Returns the store for a write that can come long after its plan.
+   * @throws EtcdscopeError `cluster.replaced`, and the errors of connecting.
+   */
+  currentStore(): Promise<EtcdStore>;
+}
+
+/** Returns the cluster for the run of a capability. @throws EtcdscopeError `store.readOnly`; `cancelled`. */
+export async function writableCluster(source: ClusterSource, { atRest, signal }: RunContext): Promise<ChangedCluster> {
+  const { configuration, store } = source;
+  if (configuration.readOnly || store.isReadOnly) {
+    throw new EtcdscopeError('store.readOnly', {
+      connectionId: configuration.id,
+      ...(store.isKine && { reason: 'kine' }),
+    });
+  }
+  // Whoever writes warns of what this does to Kubernetes. A user who cannot read all keys can still write some.
+  await knownRegistries(store).catch(() => undefined);
+  throwIfAborted(signal);
+  const { id, name, endpoints } = configuration;
+  return {
+    ...source,
+    atRest: atRest ?? openAtRest({ id, name, endpoints }),
+    connections: { all: [source] },
+    isFollowed: false,
+    currentStore: async () => store,
+  };
+}
+
+/**
+ * Says before a change how it can be undone.
+ * @param from Where Undo finds the former values; false if they are too large to keep.
+ */
+export function undoLine(
+  { isFollowed, store }: ChangedCluster,
+  from: 'memory' | 'history' | false,
+  isKubernetes = false,
+): string {
+  if (!isFollowed) {
+    return l10n.t(
+      'Until the cluster is compacted, former values can be restored from revision {0}.',
+      String(store.history.known?.revision ?? 0n),
+    );
+  }
+  if (from === 'history') {
+    return isKubernetes
+      ? l10n.t(
+          'You can undo this until you close the window or the cluster is compacted. Kubernetes compacts it every 5 minutes by default.',
+        )
+      : l10n.t('You can undo this until you close the window or the cluster is compacted.');
+  }
+  return from
+    ? l10n.t('You can undo this until you close the window.')
+    : l10n.t('This is too large to undo. Save a snapshot first if you are not sure.');
+}
+
+/** Returns the sentence of an outcome, followed by the error that has ended the change. */
+export function withReason(
+  { connections }: ChangedCluster,
+  sentences: Lines,
+  reason: EtcdscopeError | undefined,
+): string {
+  return [...sentences, reason && errorSentence(reason, connections)].filter(Boolean).join(' ');
+}

@@ -1,0 +1,34 @@
+import * as l10n from '@vscode/l10n';
+import type { ShapeType } from '../../core/base/shape';
+import { readKey } from '../../core/keyspace/readKey';
+import { keyFromInput, prefixFromInput, quoted } from '../../report/keyInput';
+import type { Capability } from '../capability';
+import { type ClusterChange, changeReport, noChange } from '../clusterChange';
+import { argument, field, inputOf, required } from '../inputFields';
+import { writableCluster } from './changedCluster';
+import { keyDeletion, prefixDeletion } from './deletionChanges';
+
+const input = inputOf({
+  key: required(argument(field.key(l10n.t('The key to delete.')))),
+  prefix: field.flag(l10n.t('Deletes all keys that begin with the key. An empty key selects EVERY key.')),
+});
+
+export const deleteCapability: Capability<'cluster', ShapeType<typeof input>, ClusterChange> = {
+  title: l10n.t('Delete Keys'),
+  description: l10n.t('Deletes a key, or all keys with a prefix.'),
+  needs: 'cluster',
+  effect: 'changes',
+  input,
+  run: async (source, { key: typed, prefix }, context) => {
+    const cluster = await writableCluster(source, context);
+    if (prefix) {
+      return prefixDeletion(cluster, prefixFromInput(typed));
+    }
+    const key = keyFromInput(typed);
+    const current = await readKey(cluster.store, key);
+    return current
+      ? keyDeletion(cluster, current)
+      : noChange(l10n.t('Nothing was deleted: {0} does not exist.', quoted(key)));
+  },
+  report: change => changeReport(deleteCapability.title, change),
+};

@@ -1,0 +1,167 @@
+import * as l10n from '@vscode/l10n';
+import { EtcdscopeError } from '../../core/base/errors';
+import { type KeyValue, prefixRange } from '../../core/base/keyValue';
+import { throwIfAborted } from '../../core/base/limiter';
+import { checkSample, deleteSampled, type KeySample, sampleKeys } from '../../core/keyspace/countKeys';
+import { keyText } from '../../core/keyspace/keyText';
+import { registryPrefixes } from '../../core/kubernetes/registryPath';
+import { loadChanges } from '../../core/lazy';
+import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+import { quoted } from '../../report/keyInput';
+import { shortened } from '../../report/messageText';
+import { keysText, numberText } from '../../report/numberText';
+import type { RunContext } from '../capability';
+import { type ChangeOutcome, type ChangeQuestion, type ClusterChange, noChange, questionOf } from '../clusterChange';
+import { knownRegistries } from '../knownRegistries';
+import { singleOutcome, writeOf } from './applyPlan';
+import { type ChangedCluster, undoLine, withReason } from './changedCluster';
+import { connectionLine, deletedList, deleteLabel, kubernetesLine, maxListedKeys } from './changeLines';
+import { outcomeSentences } from './outcomeSentences';
+import type { UndoableWrite } from './undoableWrite';
+
+/** The maximum number of keys to delete one by one. Each needs about 300 bytes of memory. */
+const maxObjects = 500_000;
+
+/** @param isAskedAgain if the key was changed since the last question. */
+export function keyDeletionQuestion(
+  configuration: ConnectionConfiguration,
+  { key, modRevision, lease }: KeyValue,
+  undo: string,
+  isAskedAgain = false,
+): ChangeQuestion {
+  const revision = numberText(modRevision);
+  return questionOf(configuration, {
+    question: l10n.t('Delete the key {0}?', quoted(key)),
+    confirmLabel: l10n.t('Delete Key'),
+    lines: [
+      connectionLine(configuration),
+      isAskedAgain
+        ? l10n.t('It was changed at revision {0} in the meantime. Nothing has been deleted yet.', revision)
+        : l10n.t('Last changed at revision {0}.', revision),
+      lease !== 0n && l10n.t('It has a lease and is deleted automatically when the lease expires.'),
+      kubernetesLine(key),
+      undo,
+    ],
+    extent: { existingKeys: 1 },
+  });
+}
+
+/** Returns the deletion of a key. Its `apply` throws `key.conflict` if the key is no longer in this state. */
+export function keyDeletion(cluster: ChangedCluster, current: KeyValue, isAskedAgain = false): ClusterChange {
+  const { key, modRevision: expectedModRevision, value: expectedValue } = current;
+  return {
+    ...keyDeletionQuestion(cluster.configuration, current, undoLine(cluster, 'memory'), isAskedAgain),
+    apply: async () => {
+      const { revision } = await cluster.store.delete(key, { expectedModRevision, expectedValue });
+      return singleOutcome(cluster, key, { before: current, revision }, l10n.t('Deleted {0}.', quoted(key)));
+    },
+  };
+}
+
+/** Returns the deletion of all keys with a prefix. Its `apply` throws `key.conflict`, and deletes nothing, if keys were written since. */
+export async function prefixDeletion(cluster: ChangedCluster, prefix: Uint8Array): Promise<ClusterChange> {
+  const { configuration, store } = cluster;
+  const sample = await sampleKeys(store, prefix, maxListedKeys, { withValues: true });
+  const { keys, count } = sample;
+  if (count === 0) {
+    return noChange(
+      prefix.length === 0
+        ? l10n.t("'{0}' has no keys.", shortened(configuration.name))
+        : l10n.t('There are no keys with the prefix {0}.', quoted(prefix)),
+    );
+  }
+  const kubernetes = [prefix, ...keys].map(kubernetesLine).find(Boolean);
+  const task = l10n.t('Deleting {0}…', keysText(count));
+  return {
+    ...questionOf(configuration, {
+      question: l10n.t('Delete {0}?', selectionText(prefix, count, configuration)),
+      confirmLabel: deleteLabel(count),
+      lines: [connectionLine(configuration), kubernetes, undoLine(cluster, 'history', kubernetes !== undefined)],
+      list: deletedList(keys, count),
+      extent: { existingKeys: count, deletedPrefix: prefix },
+    }),
+    task,
+    apply: async context => {
+      const current = { ...cluster, store: await cluster.currentStore() };
+      const { holdsWatchedObjects, knownStatesOf } = await loadChanges();
+      const registries = await knownRegistries(current.store).catch(() => registryPrefixes);
+      const hasObjects = await holdsWatchedObjects(current.store, prefix, { some: keys, registries });
+      throwIfAborted(context.signal);
+      const range = prefixRange(prefix);
+      const undo = { range, deletedPrefix: prefix, deletedSample: knownStatesOf(sample) };
+      const deletion = { prefix, sample, task, undo };
+      return { ...(await (hasObjects ? deleteObjects : deleteAtOnce)(current, deletion, context)), changed: [range] };
+    },
+  };
+}
+
+interface ConfirmedDeletion {
+  readonly prefix: Uint8Array;
+  readonly sample: KeySample;
+  readonly task: string;
+  readonly undo: Omit<UndoableWrite, 'revision'>;
+}
+
+async function deleteAtOnce(
+  { configuration, store }: ChangedCluster,
+  { prefix, sample, undo }: ConfirmedDeletion,
+): Promise<ChangeOutcome> {
+  const { deleted, revision } = await deleteSampled({ reader: store, writer: store }, prefix, sample);
+  return {
+    level: 'good',
+    sentence: l10n.t('Deleted {0}.', selectionText(prefix, deleted, configuration)),
+    logLine: `Deleted ${deleted} keys below ${keyText(prefix)} on ${configuration.id}, revision ${revision}`,
+    undo: { ...undo, revision },
+  };
+}
+
+/** Deletes so that the controllers of Kubernetes see each deletion, also if their watches are interrupted: see `distinctRevisions.ts`. */
+async function deleteObjects(
+  cluster: ChangedCluster,
+  { prefix, sample, task, undo }: ConfirmedDeletion,
+  { signal, progress }: RunContext,
+): Promise<ChangeOutcome> {
+  const { configuration, store } = cluster;
+  const { applyChanges, journaled, planDeletion, sparedKeys } = await loadChanges();
+  await checkSample(store, prefix, sample);
+  const plan = await planDeletion(store, [prefix], { maxKeys: maxObjects, maxValueBytes: 0 }, { signal });
+  if (!plan) {
+    return { level: 'warning', sentence: tooManyText(maxObjects) };
+  }
+  const keys = plan.changes.flatMap(({ before }) => before ?? []);
+  if (keys.some(({ modRevision }) => modRevision > sample.revision)) {
+    throw new EtcdscopeError('key.conflict');
+  }
+  // What other clients have deleted until now must not return with Undo.
+  const revision = (store.history.known?.revision ?? sample.revision) + 1n;
+  const { changes, reason } = await journaled(store, { connectionId: configuration.id, task, keys }, () =>
+    applyChanges(store, plan, { signal, onProgress: done => progress?.(done / Math.max(1, keys.length)) }),
+  );
+  const deleted = changes.filter(({ outcome }) => outcome === 'done').length;
+  const all = selectionText(prefix, changes.length, configuration);
+  const isWhole = deleted === changes.length;
+  const done = isWhole ? l10n.t('Deleted {0}.', all) : l10n.t('Deleted {0} of {1}.', numberText(deleted), all);
+  return {
+    level: isWhole ? 'good' : 'warning',
+    sentence: withReason(cluster, outcomeSentences(changes, changes.length, done), reason),
+    logLine: `Deleted ${deleted} of ${changes.length} keys one by one on ${configuration.id}`,
+    undo: writeOf(changes, undo.range) && { ...undo, revision, deletionSpared: sparedKeys(changes) },
+  };
+}
+
+export function tooManyText(maxKeys: number): string {
+  return l10n.t(
+    'Nothing was deleted: together, at most {0} keys can be deleted. Delete large directories one at a time.',
+    numberText(maxKeys),
+  );
+}
+
+/** Returns the keys for a sentence: `4 keys with the prefix '/a/'`, or `all 705 keys of 'lab'`. */
+function selectionText(prefix: Uint8Array, count: number, { name }: ConnectionConfiguration): string {
+  if (prefix.length > 0) {
+    return l10n.t('{0} with the prefix {1}', keysText(count), quoted(prefix));
+  }
+  return count === 1
+    ? l10n.t("the only key of '{0}'", shortened(name))
+    : l10n.t("all {0} of '{1}'", keysText(count), shortened(name));
+}

@@ -1,0 +1,80 @@
+import * as l10n from '@vscode/l10n';
+import { textFromBytes } from '../../core/base/bytes';
+import { yieldIfDue } from '../../core/base/yieldIfDue';
+import type { PlannedChange } from '../../core/changes';
+import { hostNamesIn } from '../../core/keyspace/compare/hostNames';
+import type { MessageType, MessageTypeOf } from '../../core/kubernetes/messages/messageType';
+import { registryOfKey } from '../../core/kubernetes/registryPath';
+import { loadKubernetes, loadKubernetesThread } from '../../core/lazy';
+import { firstNames } from '../../report/firstTexts';
+import { shortened } from '../../report/messageText';
+import { namesOf } from '../../report/namesOf';
+
+/** The maximum number of changes whose values are read. */
+const maxRead = 5000;
+/** The maximum number of host names that a line lists. */
+const maxNamed = 5;
+/** The maximum size in bytes to which a value is unpacked. */
+const maxUnpacked = 256 * 1024;
+
+/**
+ * Returns lines about the host names that a write replaces or adds, because values that come from a different environment can name its
+ * hosts. Objects of Kubernetes contain many names that only look like hosts.
+ */
+export async function hostNotes(changes: readonly PlannedChange[], typeOf: MessageTypeOf): Promise<readonly string[]> {
+  const { isSecretByName, namesSecret } = await loadKubernetes();
+  const unread: Uint8Array[] = [];
+  const replaced = new Set<string>();
+  const added = new Set<string>();
+  for (const { key, before, value } of changes.slice(0, maxRead)) {
+    await yieldIfDue();
+    if (registryOfKey(key) === undefined && !isSecretByName(key)) {
+      const texts = [await textOf(key, before?.value, typeOf(key)), await textOf(key, value, typeOf(key))];
+      if (texts[1] === undefined) {
+        unread.push(key);
+      }
+      const [former, next] = texts.map((text = '') => hostNamesIn(text, { urlsOnly: namesSecret(text) }));
+      const removed = former?.filter(name => !next?.includes(name)) ?? [];
+      for (const [index, name] of (next ?? []).filter(each => !former?.includes(each)).entries()) {
+        const instead = removed[index];
+        (instead === undefined ? added : replaced).add(
+          instead === undefined ? shortened(name) : `${shortened(instead)} → ${shortened(name)}`,
+        );
+      }
+    }
+  }
+  return [
+    ...(replaced.size > 0 ? [l10n.t('⚠ HOST NAMES CHANGE: {0}.', listed(replaced))] : []),
+    ...(added.size > 0 ? [l10n.t('New host names: {0}.', listed(added))] : []),
+    ...(unread.length > 0
+      ? [l10n.t('Not checked for host names, because the values are binary or too large: {0}.', namesOf(unread))]
+      : []),
+  ];
+}
+
+/** Returns the text of a value as its document shows it: unpacked, or as a protobuf message. Undefined if it has none. */
+async function textOf(
+  key: Uint8Array,
+  value: Uint8Array | undefined,
+  type: MessageType | undefined,
+): Promise<string | undefined> {
+  if (!value) {
+    return '';
+  }
+  const [{ decodeContent, isTooLargeToUnpack }, { textOfMessageInThread }] = await Promise.all([
+    loadKubernetes(),
+    loadKubernetesThread(),
+  ]);
+  const decoded = decodeContent(key, value, maxUnpacked);
+  const { value: content, format } = decoded;
+  if (isTooLargeToUnpack(decoded)) {
+    return undefined;
+  }
+  const message = type && (await textOfMessageInThread(content, type));
+  // The bytes of a message can be valid UTF-8, but then its tags and lengths would become parts of the names.
+  return message?.text ?? (format === 'protobuf' ? undefined : textFromBytes(content));
+}
+
+function listed(names: ReadonlySet<string>): string {
+  return firstNames([...names], maxNamed);
+}

@@ -1,0 +1,60 @@
+import * as l10n from '@vscode/l10n';
+import { hexFromBytes, textFromBytes } from '../../core/base/bytes';
+import { EtcdscopeError } from '../../core/base/errors';
+import { readRegularFile } from '../../core/base/regularFile';
+import type { ShapeType } from '../../core/base/shape';
+import type { DesiredKey } from '../../core/changes';
+import { readKeyRecord } from '../../core/keyspace/keyRecord';
+import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+import { shortened } from '../../report/messageText';
+import type { Capability } from '../capability';
+import { type ClusterChange, changeReport } from '../clusterChange';
+import { argument, field, inputOf, required } from '../inputFields';
+import { writableCluster } from './changedCluster';
+import { keyWrites, maxWrittenBytes, type WritingTexts } from './keyWrites';
+
+const input = inputOf({ file: required(argument(field.file(l10n.t('A file of Export, in the format JSON Lines.')))) });
+
+export const importCapability: Capability<'cluster', ShapeType<typeof input>, ClusterChange> = {
+  title: l10n.t('Import Keys'),
+  description: l10n.t('Writes the keys of an exported file, and deletes nothing.'),
+  needs: 'cluster',
+  effect: 'changes',
+  input,
+  run: async (source, { file }, context) => {
+    const cluster = await writableCluster(source, context);
+    return keyWrites(cluster, await exportedKeys(file), importTexts(file, source.configuration), context);
+  },
+  report: change => changeReport(importCapability.title, change),
+};
+
+export function importTexts(path: string, { name }: ConnectionConfiguration): WritingTexts {
+  return {
+    source: shortened(path),
+    question: keys => l10n.t('Import {0} into {1}?', keys, shortened(name)),
+    confirmLabel: l10n.t('Import'),
+    task: l10n.t('Importing keys'),
+    done: (keys, all) => l10n.t('Imported {0} of {1}.', keys, all),
+    nothing: keys => l10n.t('There is nothing to import: all {0} are already the same.', keys),
+  };
+}
+
+/** @throws EtcdscopeError `file.unreadable`; `file.notAnExport`. */
+export async function exportedKeys(path: string): Promise<readonly DesiredKey[]> {
+  const text = textFromBytes(await readRegularFile(path, maxWrittenBytes));
+  if (text === undefined) {
+    throw new EtcdscopeError('file.notAnExport', { line: 1 });
+  }
+  const found = new Map<string, DesiredKey>();
+  for (const [index, line] of text.split('\n').entries()) {
+    const record = line.trim() === '' ? undefined : readKeyRecord(line, index + 1);
+    const name = record && hexFromBytes(record.key);
+    if (name !== undefined && found.has(name)) {
+      throw new EtcdscopeError('file.notAnExport', { line: index + 1 });
+    }
+    if (record && name !== undefined) {
+      found.set(name, record);
+    }
+  }
+  return [...found.values()];
+}

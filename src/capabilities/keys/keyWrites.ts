@@ -1,0 +1,122 @@
+import * as l10n from '@vscode/l10n';
+import type { CallOptions } from '../../core/base/keyValue';
+import type { DesiredKey, PlannedChange, ReturningChanges } from '../../core/changes';
+import { isEncryptedAtRest } from '../../core/kubernetes/atRest/atRestNames';
+import type { MessageTypeOf } from '../../core/kubernetes/messages/messageType';
+import { loadChanges } from '../../core/lazy';
+import { quoted } from '../../report/keyInput';
+import { keysText } from '../../report/numberText';
+import { valueCodec } from '../atRest/connectionCodec';
+import { type ClusterChange, noChange, questionOf, refusedChange } from '../clusterChange';
+import { applyingPlan, type PlanTexts } from './applyPlan';
+import { type ChangedCluster, undoLine } from './changedCluster';
+import { bypassLine, connectionLine } from './changeLines';
+import { hostNotes } from './hostNotes';
+import { isLeaseGone, type LeaseTimes, leaseNotes, readLeaseTimes } from './leaseNotes';
+import { emptiedText, ownerlessText, recreatedText } from './omittedObjects';
+import { canUndo } from './undoableWrite';
+
+/** Bytes. All values are in memory until they are written. */
+export const maxWrittenBytes = 256 * 1024 * 1024;
+/** The maximum number of overwritten keys that the question names. */
+const maxNamed = 5;
+
+export interface WritingTexts extends PlanTexts {
+  /** Where the keys are from: the first line below the question. */
+  readonly source: string;
+  readonly question: (keys: string) => string;
+  readonly confirmLabel: string;
+  readonly nothing: (keys: string) => string;
+  /** What else the user must know before. */
+  readonly notes?: readonly string[];
+  /** True if the keys belong to a different Kubernetes cluster. */
+  readonly isFromOtherCluster?: boolean;
+}
+
+export interface KeyWrites extends ClusterChange {
+  /** For a preview, with the lines of the question that count and warn. */
+  readonly planned?: {
+    readonly changes: readonly PlannedChange[];
+    readonly leases: LeaseTimes;
+    readonly summary: readonly string[];
+  };
+}
+
+/** Returns the change that writes many keys. It deletes nothing. */
+export async function keyWrites(
+  cluster: ChangedCluster,
+  desired: readonly DesiredKey[],
+  texts: WritingTexts,
+  { signal, typeOf = () => undefined }: CallOptions & { readonly typeOf?: MessageTypeOf },
+): Promise<KeyWrites> {
+  const { configuration, store } = cluster;
+  const { hasApiServer, planChanges, returningChanges, withIdentities } = await loadChanges();
+  const exact = await planChanges(store, desired, { signal });
+  const codec = valueCodec(cluster, configuration.id);
+  const keepsUids = await hasApiServer(store, exact.changes, { signal });
+  const different = await withIdentities(exact.changes, { codec, keepsUids });
+  const unchanged = exact.unchanged + exact.changes.length - different.length;
+  const returning = keepsUids
+    ? await returningChanges(
+        store,
+        different.map(change => ({ change })),
+        { codec, signal },
+      )
+    : undefined;
+  const changes = returning?.changes.map(({ change }) => change) ?? different;
+  const omitted = returning ? omittedNotes(returning) : [];
+  if (changes.length === 0) {
+    return omitted.length === 0
+      ? noChange(texts.nothing(keysText(unchanged)))
+      : refusedChange(l10n.t('Nothing was written.'), ...omitted);
+  }
+  const leases = await readLeaseTimes(store, changes, signal);
+  const written = changes.filter(change => !isLeaseGone(change, leases));
+  const overwritten = written.filter(({ before }) => before).map(({ key }) => key);
+  const created = written.length - overwritten.length;
+  const encrypted = changes.filter(({ value }) => value && isEncryptedAtRest(value)).length;
+  const summary = [
+    created > 0 ? l10n.t('New: {0}.', keysText(created)) : undefined,
+    overwritten.length > 0 ? l10n.t('Overwritten: {0}.', examplesOf(overwritten)) : undefined,
+    unchanged > 0 ? l10n.t('Already the same: {0}.', keysText(unchanged)) : undefined,
+    encrypted > 0
+      ? l10n.t('Encrypted, and unreadable for a cluster with other keys: {0}.', keysText(encrypted))
+      : undefined,
+    ...leaseNotes(changes, leases),
+    ...(texts.notes ?? []),
+    returning?.uids.size
+      ? l10n.t('Objects can get different uids than in the source. References between the written objects are updated.')
+      : undefined,
+    ...omitted,
+    ...(await hostNotes(changes, typeOf)),
+  ].filter(line => line !== undefined);
+  return {
+    ...questionOf(configuration, {
+      question: texts.question(keysText(changes.length)),
+      confirmLabel: texts.confirmLabel,
+      lines: [
+        texts.source,
+        connectionLine(configuration),
+        bypassLine(changes),
+        ...summary,
+        undoLine(cluster, canUndo(changes) && 'memory'),
+      ],
+      extent: { existingKeys: overwritten.length, isFromOtherCluster: texts.isFromOtherCluster === true },
+    }),
+    ...applyingPlan(cluster, { ...returning, changes, unchanged }, texts),
+    planned: { changes, leases, summary },
+  };
+}
+
+function omittedNotes({ recreated, ownerless, emptied }: ReturningChanges<unknown>) {
+  return [
+    ...(recreated.length > 0 ? [recreatedText(recreated)] : []),
+    ...(ownerless.length > 0 ? [ownerlessText(ownerless)] : []),
+    ...(emptied.length > 0 ? [emptiedText(emptied)] : []),
+  ];
+}
+
+function examplesOf(keys: readonly Uint8Array[]): string {
+  const named = keys.slice(0, maxNamed).map(quoted).join(', ');
+  return keys.length > maxNamed ? l10n.t('{0}, such as {1}', keysText(keys.length), named) : named;
+}

@@ -1,0 +1,94 @@
+import type { decodeValue, decodeValueMetadata, JsonValue } from '../../core/kubernetes';
+import { isReadableAtRest } from '../../core/kubernetes/atRest/atRestLabel';
+import { corruptedObjectAt, looksCutOff } from '../../core/kubernetes/corruption';
+import { describeRegistryKey } from '../../core/kubernetes/registryPath';
+import type { ConnectionKey } from '../../report/connectionConfiguration';
+import type { AtRestValues, OpenOptions } from '../atRest/atRestValues';
+
+/** What a short line shows about a Kubernetes object, from its metadata alone. */
+export interface ObjectDetails {
+  /** Milliseconds since 1970. */
+  readonly createdAt?: number;
+  /** How often its specification changed; absent if it never did. */
+  readonly generation?: string;
+  /** The owner that controls it, such as `ReplicaSet/web`. */
+  readonly owner?: string;
+  /** True if its deletion was requested, and waits for finalizers or containers. */
+  readonly isTerminating?: boolean;
+  /** The provider that encrypted it. */
+  readonly encryptedBy?: string;
+  /** True if it was decrypted to read the other details. */
+  readonly isDecrypted?: boolean;
+  /** True if it cannot be decoded, so that an API server can probably not read it either. */
+  readonly isCorrupted?: boolean;
+}
+
+export interface DetailTools {
+  readonly decodeValue: typeof decodeValue;
+  readonly decodeValueMetadata: typeof decodeValueMetadata;
+}
+
+/** Maximum size in bytes. JSON and YAML have to be parsed completely to read their metadata, so larger values are skipped. */
+const maxParsed = 256 * 1024;
+
+const firstOfProtobuf = 0x6b;
+
+/** Returns the details of a stored object; undefined if the value is not an object, or would take too long to read. */
+export function detailsOfValue(key: Uint8Array, value: Uint8Array, tools: DetailTools): ObjectDetails | undefined {
+  // Protobuf envelopes and encrypted values both begin with "k".
+  if (value[0] !== firstOfProtobuf && value.length > maxParsed) {
+    return undefined;
+  }
+  const metadata = looksCutOff(value) ? undefined : tools.decodeValueMetadata(value);
+  if (metadata === undefined) {
+    const described = describeRegistryKey(key);
+    if (described?.name === undefined && value[0] !== firstOfProtobuf) {
+      return undefined;
+    }
+    const decoded = tools.decodeValue(key, value);
+    if (decoded.atRest && !isReadableAtRest(value)) {
+      return { encryptedBy: decoded.atRest.provider };
+    }
+    return corruptedObjectAt(described, decoded) !== undefined ? { isCorrupted: true } : undefined;
+  }
+  const createdAt =
+    typeof metadata.creationTimestamp === 'string' ? Date.parse(metadata.creationTimestamp) : Number.NaN;
+  const generation = Number(metadata.generation ?? 0) > 1 ? String(metadata.generation) : undefined;
+  const owner = controllerOf(metadata.ownerReferences);
+  return {
+    ...(Number.isFinite(createdAt) && { createdAt }),
+    ...(generation !== undefined && { generation }),
+    ...(owner !== undefined && { owner }),
+    ...(typeof metadata.deletionTimestamp === 'string' && { isTerminating: true }),
+  };
+}
+
+function controllerOf(owners: JsonValue | undefined): string | undefined {
+  const list: readonly JsonValue[] = Array.isArray(owners) ? owners : [];
+  for (const owner of list) {
+    if (typeof owner === 'object' && owner !== null && 'controller' in owner && owner.controller === true) {
+      return `${owner.kind}/${owner.name}`;
+    }
+  }
+  return undefined;
+}
+
+/**
+ * Returns the details of a stored object. Decrypts it if the connection has the key. Otherwise, the only detail of an
+ * encrypted object is its provider.
+ * @throws EtcdscopeError `cancelled`.
+ */
+export async function openDetails(
+  target: ConnectionKey,
+  value: Uint8Array,
+  { atRest, tools }: { readonly atRest: Pick<AtRestValues, 'open'> | undefined; readonly tools: DetailTools },
+  options: OpenOptions = {},
+): Promise<ObjectDetails | undefined> {
+  const { key } = target;
+  if (!atRest || isReadableAtRest(value)) {
+    return detailsOfValue(key, value, tools);
+  }
+  const { plaintext, protection } = await atRest.open(target, value, options);
+  const details = detailsOfValue(key, plaintext, tools);
+  return protection?.kind === 'opened' ? { ...details, encryptedBy: protection.provider, isDecrypted: true } : details;
+}

@@ -1,0 +1,64 @@
+import { compareBytes } from '../../core/base/bytes';
+import { type KeyRange, type KeyValue, nextKey } from '../../core/base/keyValue';
+import type {
+  AppliedChange,
+  KnownState,
+  MoveReport,
+  MoveRequest,
+  PlannedChange,
+  RewriteReport,
+  RewriteRequest,
+  SparedKeys,
+} from '../../core/changes';
+
+/** The maximum number of bytes to keep for Undo. The last 20 writes of a window are kept. */
+export const maxUndoBytes = 8 * 1024 * 1024;
+
+/** What is needed to undo a write. */
+export interface UndoableWrite {
+  /** What was done, if the sentence of the outcome says more than that. */
+  readonly sentence?: string;
+  readonly range: KeyRange;
+  /** The revision of the write. */
+  readonly revision: bigint;
+  /** What the keys were, and what was written. */
+  readonly applied?: readonly AppliedChange[];
+  /** The prefix of keys that were deleted together. Their values are read from history. */
+  readonly deletedPrefix?: Uint8Array;
+  /** Some of these keys: they show whether it is the history of the same cluster. */
+  readonly deletedSample?: readonly KnownState[];
+  /** Keys with this prefix that were not deleted. */
+  readonly deletionSpared?: SparedKeys;
+  /** The keys that got new names, or were copied. */
+  readonly move?: { readonly request: MoveRequest; readonly report: MoveReport };
+  /** The keys that got new values, if there are too many to keep the former ones. They are read from history. */
+  readonly rewrite?: { readonly request: RewriteRequest; readonly report: Omit<RewriteReport, 'applied'> };
+}
+
+/** Returns the write of a single key, with its former state; absent states mean that there was no such key, or is none now. */
+export function singleWrite(
+  key: Uint8Array,
+  {
+    before,
+    value,
+    revision,
+  }: { readonly before?: KeyValue | undefined; readonly value?: Uint8Array; readonly revision: bigint },
+): UndoableWrite {
+  const change = { key, lease: before?.lease ?? 0n, ...(before && { before }), ...(value && { value }) };
+  return { range: { key }, revision, applied: [{ change, outcome: 'done', revision }] };
+}
+
+/** Returns true if the values before and after some changes can be kept. */
+export function canUndo(changes: readonly PlannedChange[]): boolean {
+  const bytes = changes.reduce((sum, { before, value }) => sum + (before?.value.length ?? 0) + (value?.length ?? 0), 0);
+  return bytes <= maxUndoBytes && !changes.some(({ before }) => before?.isValueMissing);
+}
+
+/** Returns the smallest range that contains all changed keys. */
+export function rangeAround(changes: readonly Pick<PlannedChange, 'key'>[]): KeyRange {
+  const keys = changes.map(({ key }) => key).sort(compareBytes);
+  const [first, last] = [keys[0], keys.at(-1)];
+  return first && last
+    ? { key: first, rangeEnd: nextKey(last) }
+    : { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
+}

@@ -1,0 +1,59 @@
+/** A part of a long list. Reports say what they omit, because a list that is silently short reads as the truth. */
+import * as l10n from '@vscode/l10n';
+import { count, type Shape } from '../core/base/shape';
+import { numberTexts } from '../report/numberText';
+import type { Prose } from '../report/reportView';
+import { field } from './inputFields';
+
+export const defaultLimit = 100;
+const maxLimit = 10_000;
+const limit: Shape<number> = (value): value is number => count(value) && value >= 1 && value <= maxLimit;
+
+export const limitField = () =>
+  field.count(
+    l10n.t(
+      'The maximum number of entries, up to {max}. Default: {usual}.',
+      numberTexts({ max: maxLimit, usual: defaultLimit }),
+    ),
+    limit,
+  );
+
+export const pageFields = () => ({
+  limit: limitField(),
+  skip: field.count(l10n.t('The number of entries to skip, for the next page.')),
+});
+
+export interface Listed<T> {
+  readonly items: T[];
+  readonly skip: number;
+  /** Of the whole list. */
+  total: number;
+}
+
+interface Page {
+  readonly limit?: number | undefined;
+  readonly skip?: number | undefined;
+}
+
+/** Counts all items, and keeps those of a page. */
+export async function pageOf<T>(
+  all: AsyncIterable<T> | Iterable<T>,
+  { limit = defaultLimit, skip = 0 }: Page,
+): Promise<Listed<T>> {
+  const listed: Listed<T> = { items: [], skip, total: 0 };
+  for await (const item of all) {
+    if (listed.total++ >= skip && listed.items.length < limit) {
+      listed.items.push(item);
+    }
+  }
+  return listed;
+}
+
+/** Says which part of a list is shown; nothing if that is all. */
+export function pageText({ items: { length }, skip, total }: Listed<unknown>): Prose {
+  const numbers = { ...numberTexts({ shown: length, total }), next: String(skip + length) };
+  if (skip + length < total) {
+    return [l10n.t('{shown} of {total} are listed. For the next ones, skip {next}.', numbers)];
+  }
+  return length < total ? [l10n.t('The last {shown} of {total} are listed.', numbers)] : [];
+}

@@ -1,0 +1,131 @@
+import * as l10n from '@vscode/l10n';
+import { compareBytes } from '../../core/base/bytes';
+import { prefixRange } from '../../core/base/keyValue';
+import { type ShapeType, text } from '../../core/base/shape';
+import { keyText } from '../../core/keyspace/keyText';
+import type { LevelChild, LevelCursor } from '../../core/keyspace/level';
+import { listLevel } from '../../core/keyspace/listLevel';
+import { walkKeys } from '../../core/keyspace/walkKeys';
+import { keyFromInput, prefixFromInput } from '../../report/keyInput';
+import { keysText, numberText } from '../../report/numberText';
+import type { ReportView } from '../../report/reportView';
+import { jsonText } from '../../report/writers/dataFormats';
+import type { Capability, KeyspaceSource } from '../capability';
+import { argument, field, inputOf } from '../inputFields';
+import { atField, readerAt } from '../keyContent';
+import { defaultLimit, limitField } from '../listed';
+import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
+
+const input = inputOf({
+  prefix: argument(field.key(l10n.t('What the keys begin with, such as /registry/pods/. Default: all keys.'))),
+  recursive: field.flag(l10n.t('Lists all keys with the prefix, instead of one level.')),
+  delimiter: field.text(l10n.t('What separates the parts of a key. Default: /'), text(16)),
+  at: atField(),
+  limit: limitField(),
+  start: field.key(l10n.t('The entry to begin with, for the next page.')),
+});
+type Input = ShapeType<typeof input>;
+
+export interface Listing {
+  readonly source: SourceFacts;
+  readonly prefix: Uint8Array;
+  /** The number of all keys with the prefix. */
+  readonly count: number;
+  readonly entries: readonly Omit<LevelChild, 'name'>[];
+  /** The `start` of the next page. */
+  readonly next?: Uint8Array;
+}
+
+/** The most that `listLevel` returns at once. */
+const maxChildren = 10_000;
+
+function levelOf({ configuration }: KeyspaceSource, input: Input) {
+  const prefix = prefixFromInput(input.prefix ?? '');
+  const start = input.start === undefined ? undefined : keyFromInput(input.start);
+  return {
+    prefix,
+    delimiter: input.recursive ? '' : (input.delimiter ?? configuration.delimiter ?? '/'),
+    from: start && compareBytes(start, prefix) > 0 ? start : undefined,
+  };
+}
+
+export const listCapability: Capability<'keyspace', Input, Listing> = {
+  title: l10n.t('List Keys'),
+  description: l10n.t('Lists the keys and directories below a prefix, with the number of keys in each.'),
+  needs: 'keyspace',
+  effect: 'reads',
+  input,
+  run: async (source, input, context) => {
+    const { prefix, ...level } = levelOf(source, input);
+    const { signal } = context;
+    const reader = await readerAt(source.reader, input.at, context);
+    const page = await listLevel(reader, prefix, { ...level, limit: input.limit ?? defaultLimit, signal });
+    const { count } = await reader.range({ ...prefixRange(prefix), countOnly: true }, { signal });
+    return {
+      source: sourceFacts(source, page.revision),
+      prefix,
+      count,
+      entries: page.children.map(({ name: _, ...entry }) => entry),
+      ...(page.next && { next: page.next.from }),
+    };
+  },
+  report: listingView,
+  formats: [{ ending: 'json', description: l10n.t('the entries of a page'), write: jsonText }],
+  preferredStream: 'name',
+  streams: {
+    async *name(source, input, context) {
+      const { prefix, ...level } = levelOf(source, input);
+      const { signal } = context;
+      const reader = await readerAt(source.reader, input.at, context);
+      if (input.recursive && input.limit === undefined && !level.from) {
+        for await (const { keys } of walkKeys(reader, prefix, { signal })) {
+          yield linesOf(keys);
+        }
+        return;
+      }
+      let next: LevelCursor | undefined;
+      do {
+        const limit = input.limit ?? maxChildren;
+        const page = await listLevel(reader, prefix, { ...level, limit, signal, ...(next && { next }) });
+        yield linesOf(page.children.map(({ key }) => key));
+        next = page.next;
+      } while (next && input.limit === undefined);
+    },
+  },
+};
+
+function linesOf(keys: readonly Uint8Array[]): string {
+  return keys.map(key => `${keyText(key)}\n`).join('');
+}
+
+function listingView({ source, prefix, count, entries, next }: Listing): ReportView {
+  const listed = entries.reduce((sum, entry) => sum + entry.count, 0);
+  const names = { keys: keysText(count), prefix: keyText(prefix) };
+  return {
+    ...sourceHeader(source),
+    title: l10n.t('Keys'),
+    verdict: {
+      level: 'information',
+      sentence: prefix.length === 0 ? names.keys : l10n.t("{keys} with the prefix '{prefix}'", names),
+      detail:
+        listed < count && next
+          ? l10n.t(
+              "The entries below have {0} of {1}. For the next ones, start at '{2}'.",
+              numberText(listed),
+              names.keys,
+              keyText(next),
+            )
+          : '',
+    },
+    sections: [
+      {
+        title: l10n.t('Entries'),
+        table: {
+          head: [[l10n.t('Key or directory')], [l10n.t('Keys')]],
+          rows: entries.map(({ key, isLeaf, count }) => [[{ code: keyText(key) }], isLeaf ? [] : [numberText(count)]]),
+          numbers: [1],
+        },
+      },
+    ].filter(() => entries.length > 0),
+  };
+}

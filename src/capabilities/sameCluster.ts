@@ -1,0 +1,72 @@
+import { bytesFromText } from '../core/base/bytes';
+import type { EtcdStore } from '../core/etcd';
+import type { KeyspaceReader } from '../core/keyspace/keyspaceReader';
+import { isJsonObject } from '../core/kubernetes/json';
+import { loadKubernetes } from '../core/lazy';
+import type { WriteAheadLog } from '../core/snapshot';
+import { knownRegistries } from './knownRegistries';
+
+/** Returns true if two keyspaces are known to belong to different clusters. */
+export async function areDifferentClusters(one: KeyspaceReader, other: KeyspaceReader): Promise<boolean> {
+  return (await relationOf(one, other)) === 'different';
+}
+
+/** Returns true if two keyspaces are known to belong to the same cluster. */
+export async function areSameClusters(one: KeyspaceReader, other: KeyspaceReader): Promise<boolean> {
+  return (await relationOf(one, other)) === 'same';
+}
+
+/** Whether two keyspaces belong to the same cluster. A cluster that was set up anew is a different one. */
+export type ClusterRelation = 'same' | 'different' | 'unknown';
+
+/**
+ * Compares the uids of the namespaces `kube-system`, which live as long as their Kubernetes clusters, also if etcd is restored. Without
+ * them, compares the ID of the cluster that wrote a log. It says nothing about two live clusters, which users may compare on purpose.
+ */
+export async function relationOf(one: KeyspaceReader, other: KeyspaceReader): Promise<ClusterRelation> {
+  const hasLog = [one, other].some(reader => 'clusterId' in reader);
+  for (const idsOf of hasLog ? [uidsOf, clusterIdOf] : [uidsOf]) {
+    const [left, right] = await Promise.all([one, other].map(reader => idsOf(reader).catch(() => noIds)));
+    const equal = [...(left ?? noIds)].flatMap(([place, id]) => (right?.has(place) ? [right.get(place) === id] : []));
+    if (equal.length > 0) {
+      // Of several Kubernetes clusters in one etcd, some can have been set up anew.
+      return equal.every(Boolean) ? 'same' : equal.some(Boolean) ? 'unknown' : 'different';
+    }
+  }
+  return 'unknown';
+}
+
+/** IDs by what they belong to. */
+type Ids = ReadonlyMap<string, string>;
+const noIds: Ids = new Map();
+
+/** Maximum number of Kubernetes clusters in an etcd whose uids are compared. */
+const maxRegistries = 100;
+
+/** Returns the uid of each Kubernetes cluster, by its prefix. */
+async function uidsOf(reader: KeyspaceReader): Promise<Ids> {
+  const registries = (await knownRegistries(reader)).slice(0, maxRegistries);
+  const results = await reader.ranges(
+    registries.map(registry => ({
+      key: bytesFromText(`${registry}/namespaces/kube-system`),
+      allowsMissingValues: true,
+    })),
+  );
+  const { decodeValue } = await loadKubernetes();
+  const ids = new Map<string, string>();
+  for (const [index, { keyValues }] of results.entries()) {
+    const [found] = keyValues;
+    const object = found && decodeValue(found.key, found.value).object;
+    const metadata = isJsonObject(object) ? object.metadata : undefined;
+    if (isJsonObject(metadata) && typeof metadata.uid === 'string') {
+      ids.set(registries[index] ?? '', metadata.uid);
+    }
+  }
+  return ids;
+}
+
+async function clusterIdOf(reader: KeyspaceReader | EtcdStore | WriteAheadLog): Promise<Ids> {
+  const id =
+    'clusterId' in reader ? reader.clusterId : 'status' in reader ? (await reader.status()).header.clusterId : 0n;
+  return id === 0n ? noIds : new Map([['etcd', String(id)]]);
+}

@@ -1,0 +1,83 @@
+/** What every search of keys understands: parts of a key (`keyPattern`), and the language of kubectl (`parseObjectQuery`). */
+import { bytesFromText, concatBytes } from '../../core/base/bytes';
+import { type Clues, clueOf } from '../../core/keyspace/kept/keptPage';
+import { keyPattern, literalParts } from '../../core/keyspace/keyPattern';
+import { keyText } from '../../core/keyspace/keyText';
+import { describeRegistryKey, type RegistryKey } from '../../core/kubernetes/registryPath';
+import { type ObjectQuery, parseObjectQuery } from '../../core/kubernetes/search/objectQuery';
+
+/** How well a key matches: by the kind and the whole name of its object, by its kind and parts of its name, or by parts of its text. */
+export type KeyMatch = 'name' | 'kind' | 'text';
+
+export interface KeyQuery {
+  /** True if the text names a kind that is built into Kubernetes, or has an option of kubectl. */
+  readonly isForKubectl: boolean;
+  /** Returns undefined if the key does not match. */
+  matchOf(key: Uint8Array): KeyMatch | undefined;
+  matches(key: Uint8Array): boolean;
+  /**
+   * Returns what each key of a directory has if it matches. That rules out most keys a hundred times faster than {@link matchOf}.
+   * @param onlyKinds True if keys that match only by their text are not wanted.
+   */
+  cluesIn(directory: Uint8Array, onlyKinds: boolean): Clues;
+}
+
+export function keyQuery(text: string): KeyQuery {
+  const parsed = parseObjectQuery(text);
+  const { words, namespace, hasSyntax, readings } = parsed;
+  const hasKind = readings.some(({ isBuiltIn }) => isBuiltIn);
+  const hasText = keyPattern(text);
+  const hasWords = keyPattern(words.join(' '));
+  const kinds = readings.map(reading => ({ ...reading, hasOthers: keyPattern(reading.otherWords.join(' ')) }));
+
+  const matchOfObject = (key: Uint8Array, object: RegistryKey, name: string): KeyMatch | undefined => {
+    // As in kubectl, the namespace does not matter for kinds that have none.
+    if (namespace !== undefined && (object.namespace ?? namespace) !== namespace) {
+      return undefined;
+    }
+    const kind = kinds.find(each => each.isKindOf(object) && each.hasOthers(`${object.namespace ?? ''}/${name}`));
+    if (kind) {
+      return kind.otherWords.includes(name.toLowerCase()) ? 'name' : 'kind';
+    }
+    // What deletes a namespace also deletes its own object.
+    const isInside = namespace === undefined || (object.what === 'namespace' ? name : object.namespace) === namespace;
+    return isInside && !(hasSyntax && hasKind) && hasWords(keyText(key)) ? 'text' : undefined;
+  };
+  const matchOf = (key: Uint8Array) => {
+    const object = describeRegistryKey(key);
+    if (object?.name !== undefined) {
+      return matchOfObject(key, object, object.name);
+    }
+    return hasText(keyText(key)) ? 'text' : undefined;
+  };
+  return {
+    isForKubectl: hasKind || hasSyntax,
+    matchOf,
+    matches: key => matchOf(key) !== undefined,
+    cluesIn: cluesOf(parsed),
+  };
+}
+
+/** Clues only save time, so a long query needs no more than its first ones. */
+const maxClues = 8;
+const anyName = bytesFromText('x');
+
+function cluesOf({ words, namespace = '', readings }: ObjectQuery): KeyQuery['cluesIn'] {
+  // The name of an object is compared as it is, and clues with the key as it is displayed.
+  const partsOf = (word: string) => literalParts(word).filter(part => keyText(bytesFromText(part)) === part);
+  const ofWords = readings
+    .flatMap(({ directories }, index) => {
+      const [kind = '', ...name] = (words[index] as string).split('/');
+      return [...partsOf(name.join('/')).map(part => [part]), ...partsOf(kind).map(part => [part, ...directories])];
+    })
+    .slice(0, maxClues)
+    .map(clueOf);
+  const ofNamespace = partsOf(namespace)
+    .slice(0, 1)
+    .map(part => clueOf([part]));
+  const ofKinds = clueOf(readings.flatMap(({ directories }) => directories));
+  return (directory, onlyKinds) => {
+    const hasNamespaces = describeRegistryKey(concatBytes(directory, anyName))?.namespace !== undefined;
+    return [...(onlyKinds ? [ofKinds] : []), ...ofWords, ...(hasNamespaces ? ofNamespace : [])];
+  };
+}

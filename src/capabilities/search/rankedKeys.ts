@@ -1,0 +1,73 @@
+import { prefixRange } from '../../core/base/keyValue';
+import { yieldIfDue } from '../../core/base/yieldIfDue';
+import type { KeptPage } from '../../core/keyspace/kept/keptPage';
+import type { KeptReading } from '../../core/keyspace/kept/keptReadings';
+import { clipped } from '../../core/keyspace/kept/readKept';
+import { describeRegistryKey } from '../../core/kubernetes/registryPath';
+import { type KeyMatch, type KeyQuery, keyQuery } from './keyQuery';
+
+/** The maximum number of keys that are listed for a query. To find others, users enter a longer query. */
+export const maxRankedKeys = 1000;
+
+/** The keys that match what a user has typed, the best first. */
+export class RankedKeys {
+  readonly query: KeyQuery;
+  /** In the order of the list. Each object has many Events, whose names begin with its own, so they are last. */
+  private readonly groups: Record<KeyMatch | 'event', Uint8Array[]> = { name: [], kind: [], text: [], event: [] };
+  /** The number of keys that were unpacked and compared with the query. */
+  compared = 0;
+
+  constructor(text: string) {
+    this.query = keyQuery(text);
+  }
+
+  /** At most {@link maxRankedKeys}. */
+  get keys(): readonly Uint8Array[] {
+    return Object.values(this.groups).flat().slice(0, maxRankedKeys);
+  }
+
+  get hasMore(): boolean {
+    return Object.values(this.groups).reduce((sum, group) => sum + group.length, 0) > maxRankedKeys;
+  }
+
+  /** True if no later key has to be searched. Objects of the kind can follow any number of keys that only contain its name. */
+  get isFull(): boolean {
+    return this.isFilled('kind') || (this.isFilled('text') && !this.query.isForKubectl);
+  }
+
+  /** Searches the next page in key order. */
+  add(page: KeptPage): void {
+    const hasEvents = describeRegistryKey(page.directory)?.what === 'event';
+    const onlyKinds = this.isFilled('text') || (hasEvents && this.isFilled('event'));
+    for (const key of page.keysWith(this.query.cluesIn(page.directory, onlyKinds))) {
+      this.compared++;
+      const match = this.query.matchOf(key);
+      const group = match === 'text' && describeRegistryKey(key)?.what === 'event' ? 'event' : match;
+      if (group && !this.isFilled(group)) {
+        this.groups[group].push(key);
+      }
+    }
+  }
+
+  /**
+   * Searches the keys that are kept below a prefix, however old they are, without a call.
+   * @returns when the oldest of them was read, in milliseconds since 1970; undefined if none is kept.
+   */
+  async addKept(kept: KeptReading, prefix: Uint8Array, signal?: AbortSignal): Promise<number | undefined> {
+    const span = prefixRange(prefix);
+    let oldest: number | undefined;
+    for (const { page, readAt } of kept.pagesIn(span)) {
+      this.add(clipped(page, span));
+      oldest = Math.min(readAt, oldest ?? readAt);
+      await yieldIfDue();
+      if (this.isFull || signal?.aborted) {
+        break;
+      }
+    }
+    return oldest;
+  }
+
+  private isFilled(group: KeyMatch | 'event'): boolean {
+    return this.groups[group].length > maxRankedKeys;
+  }
+}

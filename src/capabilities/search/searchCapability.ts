@@ -1,0 +1,210 @@
+import * as l10n from '@vscode/l10n';
+import { EtcdscopeError } from '../../core/base/errors';
+import type { RangeResult } from '../../core/base/keyValue';
+import type { ShapeType } from '../../core/base/shape';
+import type { FoundLine, ValueQuery, ValuesProgress } from '../../core/inspection';
+import { currentRevision } from '../../core/keyspace/countKeys';
+import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
+import { keyText } from '../../core/keyspace/keyText';
+import { searchKeys } from '../../core/keyspace/searchKeys';
+import { parseFieldQuery } from '../../core/kubernetes/search/valueQuery';
+import { loadInspection } from '../../core/lazy';
+import { prefixFromInput } from '../../report/keyInput';
+import { keysText, numberText } from '../../report/numberText';
+import type { ReportView } from '../../report/reportView';
+import { jsonText } from '../../report/writers/dataFormats';
+import { type Capability, type KeyspaceSource, type RunContext, readOptions } from '../capability';
+import { argument, field, inputOf, required } from '../inputFields';
+import { atField, contentOf, readerAt } from '../keyContent';
+import { type Listed, pageFields, pageOf, pageText } from '../listed';
+import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
+import { type KeyQuery, keyQuery } from './keyQuery';
+
+const input = inputOf({
+  text: argument(
+    required(
+      field.text(
+        l10n.t(
+          'In keys: words with * and ?, or objects as for kubectl, such as deploy/web -n shop. In values: a text. In fields: a condition, such as spec.replicas > 3 or spec.containers.image ~ nginx.',
+        ),
+      ),
+    ),
+  ),
+  in: field.choice(l10n.t('Where to search. Default: keys.'), 'keys', 'values', 'fields'),
+  prefix: field.key(l10n.t('Only keys with this prefix.')),
+  regex: field.flag(l10n.t('In values, the text is a regular expression.')),
+  matchCase: field.flag(l10n.t('In values, upper and lower case differ.')),
+  at: atField(),
+  ...pageFields(),
+});
+type Input = ShapeType<typeof input>;
+
+interface Match {
+  readonly key: Uint8Array;
+  /** None for keys, and for secrets. */
+  readonly lines?: readonly Pick<FoundLine, 'line' | 'text'>[];
+}
+
+type Unsearched = Pick<ValuesProgress, 'locked' | 'skipped' | 'notText' | 'withoutValue'>;
+
+export interface Search {
+  readonly source: SourceFacts;
+  readonly matches: Listed<Match>;
+  /** The numbers of values that were not searched, by the reason. */
+  readonly unsearched: Unsearched;
+  /** True if secrets were hidden before the search. */
+  readonly isConcealed: boolean;
+}
+
+/** The maximum number of lines of a value in a report. */
+const maxLines = 3;
+
+async function* find(
+  source: KeyspaceSource,
+  input: Input,
+  context: RunContext,
+  onProgress?: (progress: ValuesProgress) => void,
+): AsyncGenerator<Match> {
+  const prefix = prefixFromInput(input.prefix ?? '');
+  const reader = await readerAt(source.reader, input.at, context);
+  const { signal, progress } = context;
+  if ((input.in ?? 'keys') === 'keys') {
+    const query = keyQuery(input.text);
+    const found = searchKeys(reader, query.matches, {
+      prefix,
+      signal,
+      onProgress: ({ searched, total }) => progress?.(searched / Math.max(1, total)),
+    });
+    yield* query.isForKubectl ? kindsFirst(found, query) : found;
+    return;
+  }
+  const { searchValues } = await loadInspection();
+  const options = readOptions(context);
+  const found = searchValues(context.conceal ? concealing(reader, context) : reader, queryOf(input), {
+    ...options,
+    prefixes: [prefix],
+    onProgress: each => {
+      options.onProgress?.(each);
+      onProgress?.(each);
+    },
+  });
+  for await (const { key, lines } of found) {
+    yield { key, lines: lines.map(({ line, text }) => ({ line: line + 1, text })) };
+  }
+}
+
+/** The maximum number of keys that wait for the end of a search. */
+const maxHeldBack = 100_000;
+
+/** Yields the objects of the kind that a query names before the keys that only contain its words. */
+async function* kindsFirst(found: AsyncIterable<Match>, query: KeyQuery): AsyncGenerator<Match> {
+  const later: Match[] = [];
+  for await (const match of found) {
+    if (query.matchOf(match.key) !== 'text') {
+      yield match;
+    } else if (later.push(match) >= maxHeldBack) {
+      yield* later.splice(0);
+    }
+  }
+  yield* later;
+}
+
+function queryOf({ text, in: place, regex, matchCase = false }: Input): ValueQuery {
+  const query: ValueQuery | undefined =
+    place === 'fields'
+      ? parseFieldQuery(text)
+      : { kind: regex ? 'regularExpression' : 'text', text, isCaseSensitive: matchCase };
+  if (!query) {
+    throw new EtcdscopeError('input.badCondition');
+  }
+  return query;
+}
+
+/** Hiding only the lines that match is not enough: whether a secret matches would reveal it, one letter after the other. */
+function concealing(reader: KeyspaceReader, context: RunContext): KeyspaceReader {
+  const concealed = async (result: RangeResult, keysOnly = false): Promise<RangeResult> => {
+    const keyValues = [];
+    for (const each of keysOnly ? [] : result.keyValues) {
+      keyValues.push(each.isValueMissing ? each : { ...each, value: await contentOf(each, context) });
+    }
+    return keysOnly ? result : { ...result, keyValues };
+  };
+  return {
+    range: async (request, options) => concealed(await reader.range(request, options), request.keysOnly),
+    ranges: async (requests, options) =>
+      Promise.all((await reader.ranges(requests, options)).map((each, at) => concealed(each, requests[at]?.keysOnly))),
+  };
+}
+
+export const searchCapability: Capability<'keyspace', Input, Search> = {
+  title: l10n.t('Search'),
+  description: l10n.t('Finds keys by their names, by a text in their values, or by a field of their objects.'),
+  needs: 'keyspace',
+  effect: 'reads',
+  input,
+  run: async (source, input, context) => {
+    let unsearched: Unsearched = { locked: 0, skipped: 0, notText: 0, withoutValue: 0 };
+    const revision = await currentRevision(await readerAt(source.reader, input.at, context), context);
+    const found = find(source, input, context, ({ locked, skipped, notText, withoutValue }) => {
+      unsearched = { locked, skipped, notText, withoutValue };
+    });
+    const matches = await pageOf(found, input);
+    const isConcealed = context.conceal !== undefined && (input.in ?? 'keys') !== 'keys';
+    return { source: sourceFacts(source, revision), matches, unsearched, isConcealed };
+  },
+  report: searchView,
+  fails: ({ matches }) => matches.total === 0,
+  formats: [{ ending: 'json', description: l10n.t('the keys, with their lines that match'), write: jsonText }],
+  streams: {
+    async *name(source, input, context) {
+      for await (const { key } of find(source, input, context)) {
+        yield `${keyText(key)}\n`;
+      }
+    },
+  },
+};
+
+function searchView({ source, matches, unsearched, isConcealed }: Search): ReportView {
+  const { locked, skipped, notText, withoutValue } = unsearched;
+  const gaps = [
+    [locked, l10n.t('Encrypted at rest with a key that this connection does not have: {0}.', keysText(locked))],
+    [skipped, l10n.t('Too large, or too slow to search: {0}.', keysText(skipped))],
+    [notText, l10n.t('Binary, or text in a different encoding than UTF-8: {0}.', keysText(notText))],
+    [withoutValue, l10n.t('No file has their values: {0}.', keysText(withoutValue))],
+    [Number(isConcealed), l10n.t('Secrets and binary values, because they are hidden.')],
+  ] as const;
+  const items = gaps.filter(([count]) => count > 0).map(([, text]) => [text]);
+  const isPartial = items.length > 0 || source.gap !== undefined;
+  return {
+    ...sourceHeader(source),
+    title: l10n.t('Search'),
+    verdict: {
+      level: 'information',
+      sentence:
+        matches.total > 0
+          ? l10n.t('Found {0}', keysText(matches.total))
+          : isPartial
+            ? l10n.t('Nothing was found, but not everything was searched')
+            : l10n.t('Nothing was found'),
+      detail: '',
+    },
+    sections: [
+      ...(items.length > 0 ? [{ title: l10n.t('Not Searched'), items }] : []),
+      ...(matches.total > 0
+        ? [
+            {
+              title: l10n.t('Keys'),
+              text: pageText(matches),
+              items: matches.items.map(({ key, lines = [] }) => [
+                { code: keyText(key) },
+                ...lines.slice(0, maxLines).flatMap(({ text }) => [' · ', { code: text.trim() }]),
+                ...(lines.length > maxLines
+                  ? [` · ${l10n.t('{count} more', { count: numberText(lines.length - maxLines) })}`]
+                  : []),
+              ]),
+            },
+          ]
+        : []),
+    ],
+  };
+}

@@ -1,0 +1,38 @@
+import * as l10n from '@vscode/l10n';
+import { isIncompleteAt } from '../core/keyspace/keyspaceReader';
+import { gapText } from '../report/foundObjects';
+import { numberText } from '../report/numberText';
+import type { ReportView } from '../report/reportView';
+import type { KeyspaceSource } from './capability';
+
+/** What was read, as far as it limits every answer. */
+export interface SourceFacts {
+  readonly name: string;
+  readonly revision: bigint;
+  /** Why keys can be missing. */
+  readonly gap?: 'file' | 'permissions';
+}
+
+/** Call this after the read, which shows what the user cannot read. */
+export function sourceFacts(
+  { configuration, reader, isPartlyReadable, isCorrupted }: KeyspaceSource,
+  revision: bigint,
+): SourceFacts {
+  const gap =
+    isCorrupted || isIncompleteAt(reader, revision) ? 'file' : isPartlyReadable?.() ? 'permissions' : undefined;
+  return { name: configuration.name, revision, ...(gap && { gap }) };
+}
+
+/** Returns the parts of a report that name its source. */
+export function sourceHeader({ name, revision, gap }: SourceFacts): Pick<ReportView, 'facts' | 'notice' | 'actions'> {
+  return {
+    facts: [name, l10n.t('revision {0}', numberText(revision))],
+    ...(gap && { notice: [gapText(gap)] }),
+    actions: [],
+  };
+}
+
+/** Returns what a front end adds to every answer from a corrupted snapshot. */
+export function corruptionSentence(): string {
+  return l10n.t('The snapshot is corrupted, or was changed after it was saved. Objects can be missing or different.');
+}

@@ -1,0 +1,85 @@
+/** Reads what the editor of an object requires of the other objects of its cluster. */
+import { bytesFromText, textFromBytes } from '../../core/base/bytes';
+import { RecentMap } from '../../core/base/collections';
+import { isEtcdscopeError } from '../../core/base/errors';
+import { prefixRange } from '../../core/base/keyValue';
+import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
+import { readKey } from '../../core/keyspace/readKey';
+import { isJsonObject, type JsonObject } from '../../core/kubernetes/json';
+import { describeRegistryKey, registryOfKey } from '../../core/kubernetes/registryPath';
+import { loadKubernetes } from '../../core/lazy';
+import type { ConnectionKey } from '../../report/connectionConfiguration';
+import type { AtRestValues } from '../atRest/atRestValues';
+
+export interface ObjectSource {
+  /** Undefined while the cluster is not connected. */
+  readonly reader: KeyspaceReader | undefined;
+  readonly atRest: Pick<AtRestValues, 'open'>;
+}
+
+/** Maximum number of decoded definitions for each reader. One can take megabytes. */
+const maxKept = 4;
+const kept = new WeakMap<KeyspaceReader, RecentMap<string, JsonObject>>();
+
+/** Returns the CustomResourceDefinition of a custom resource; undefined for other keys, and if it cannot be read. */
+export async function readDefinition(
+  { reader, atRest }: ObjectSource,
+  target: ConnectionKey,
+): Promise<JsonObject | undefined> {
+  const { what, resource, group } = describeRegistryKey(target.key) ?? {};
+  if (!reader || what !== 'customResource') {
+    return undefined;
+  }
+  const path = `${registryOfKey(target.key)}/apiextensions.k8s.io/customresourcedefinitions/${resource}.${group}`;
+  const key = bytesFromText(path);
+  const definitions = kept.get(reader) ?? new RecentMap<string, JsonObject>(maxKept);
+  kept.set(reader, definitions);
+  return unlessUnreadable(async () => {
+    const head = await readKey(reader, key, { keysOnly: true });
+    const known = head && definitions.get(`${head.modRevision} ${path}`);
+    const stored = head && !known ? await readKey(reader, key) : undefined;
+    if (!stored) {
+      return known;
+    }
+    const { plaintext } = await atRest.open({ connectionId: target.connectionId, key }, stored.value);
+    const { object } = (await loadKubernetes()).decodeValue(key, plaintext);
+    if (!isJsonObject(object)) {
+      return undefined;
+    }
+    definitions.set(`${stored.modRevision} ${path}`, object);
+    return object;
+  });
+}
+
+/**
+ * Returns the names of the objects directly below some prefixes, without reading their values. If there are more than `limit`, returns
+ * the first ones that begin with what the user typed, and `hasMore`.
+ */
+export async function readNames(
+  reader: KeyspaceReader,
+  { prefixes, typed }: { readonly prefixes: readonly string[]; readonly typed: string },
+  limit: number,
+): Promise<{ readonly names: readonly string[]; readonly hasMore: boolean }> {
+  const read = async (start: string) => {
+    const requests = prefixes.map(prefix => ({ ...prefixRange(bytesFromText(prefix + start)), keysOnly: true, limit }));
+    return (await unlessUnreadable(() => reader.ranges(requests))) ?? [];
+  };
+  const all = await read('');
+  const hasMore = all.some(({ count }) => count > limit);
+  const names = (hasMore && typed !== '' ? await read(typed) : all).flatMap(({ keyValues }, index) =>
+    keyValues.map(({ key }) => (textFromBytes(key) ?? '').slice(prefixes[index]?.length)),
+  );
+  return { names: [...new Set(names.filter(name => /^[^/\p{Cc}]{1,253}$/u.test(name)))], hasMore };
+}
+
+/** The user did not ask for these reads, and may have no permission for them. */
+async function unlessUnreadable<Result>(read: () => Promise<Result>): Promise<Result | undefined> {
+  try {
+    return await read();
+  } catch (error) {
+    if (!isEtcdscopeError(error)) {
+      throw error;
+    }
+    return undefined;
+  }
+}

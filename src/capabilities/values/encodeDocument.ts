@@ -1,0 +1,262 @@
+/** Converts the text of a document to the bytes that a save writes. */
+import { randomUUID } from 'node:crypto';
+import { bytesFromText, emptyBytes, textFromBytes } from '../../core/base/bytes';
+import { EtcdscopeError } from '../../core/base/errors';
+import { keyText } from '../../core/keyspace/keyText';
+import type { DecodedValue, LayerKind } from '../../core/kubernetes';
+import type { MergedChanges } from '../../core/kubernetes/changes';
+import { entriesOf, type ShownEntry, withEntry } from '../../core/kubernetes/dataEntries';
+import { isJsonObject } from '../../core/kubernetes/json';
+import type { MessageType } from '../../core/kubernetes/messages/messageType';
+import type { BrokenText } from '../../core/kubernetes/text/findBrokenText';
+import { loadKubernetes, loadKubernetesThread } from '../../core/lazy';
+import type { ConnectionKey } from '../../report/connectionConfiguration';
+import { editModeOf, isObjectKey, type ObjectForm } from './documentFormat';
+import { keepLineEndings } from './lineEndings';
+import { positionOfByte } from './textPosition';
+
+type Kubernetes = typeof import('../../core/kubernetes');
+type InTime<Function extends (...args: never[]) => Uint8Array> = (
+  ...args: Parameters<Function>
+) => Uint8Array | Promise<Uint8Array>;
+
+/** The functions of `core/kubernetes` that a save requires. */
+export interface ValueCodec
+  extends Pick<
+    Kubernetes,
+    'bytesFromNotation' | 'decodeValue' | 'mergeChanges' | 'packValue' | 'renderJson' | 'unpackValue'
+  > {
+  readonly encodeEdit: InTime<Kubernetes['encodeEdit']>;
+  readonly encodeNew: InTime<Kubernetes['encodeNew']>;
+  readonly encodeMessageText: (text: string, type: MessageType, stored?: Uint8Array) => Promise<Uint8Array>;
+  readonly findBrokenText: (before: string, after: string) => Promise<BrokenText | undefined>;
+  /** Required for a text that is not UTF-8. Returns undefined if the encoding lacks one of its characters. */
+  readonly toEncoding?: (content: Uint8Array, encoding: string) => Promise<Uint8Array | undefined>;
+}
+
+/** Loads the codec, which parses long texts in a separate thread. */
+export async function loadCodec(): Promise<ValueCodec> {
+  const [{ bytesFromNotation, decodeValue, mergeChanges, packValue, renderJson, unpackValue }, thread] =
+    await Promise.all([loadKubernetes(), loadKubernetesThread()]);
+  return {
+    bytesFromNotation,
+    decodeValue,
+    mergeChanges,
+    packValue,
+    renderJson,
+    unpackValue,
+    encodeEdit: thread.encodeEditInThread,
+    encodeNew: thread.encodeNewInThread,
+    encodeMessageText: thread.encodeMessageTextInThread,
+    findBrokenText: thread.findBrokenTextInThread,
+  };
+}
+
+export interface DocumentText {
+  readonly target: ConnectionKey;
+  /** UTF-8. */
+  readonly content: Uint8Array;
+  /** The form in which the text was rendered from an object; absent if it was not an object, or if its origin is unknown. */
+  readonly form?: ObjectForm | undefined;
+  /** Present if the text is one entry of a Secret or a ConfigMap. */
+  readonly entry?: ShownEntry | undefined;
+  /** What the value is packed in whose content the text is, from the outside in. Absent for a text that is stored as it is. */
+  readonly layers?: readonly LayerKind[] | undefined;
+  /**
+   * True if the text is from an editor, which determines the line endings. Other extensions write exactly the bytes that they
+   * intend.
+   */
+  readonly isFromEditor?: boolean;
+  /**
+   * True if a different client wrote the value since the text was rendered. It may be a different object, whose uid is then kept.
+   */
+  readonly isConflict?: boolean;
+  /** True if the user wants to write a configuration file that is not valid. */
+  readonly mayBeBroken?: boolean;
+}
+
+/**
+ * Returns the bytes to store for a text, based on the value that is currently stored.
+ *
+ * The text of an object determines the fields that it shows. Everything else comes from `stored`: fields that the schema does not
+ * include, and managedFields that the text does not show. `stored` is the *current* value. This is the one that the text was
+ * rendered from or, if the user chose to overwrite the change of a different client, the value of that client. So fields that the
+ * user did not see are never reset to an earlier state.
+ *
+ * An object without a uid gets one, and a new object everything else that the API server sets when it creates one.
+ *
+ * @param stored Undefined for a key that does not exist.
+ * @throws EditError for the text of an object that cannot be stored; EtcdscopeError `edit.invalid` with a `reason` (`notText`,
+ * `badJson` with `line` and `column`, `brokenText` with these and its `language`, `notEditable`, `notInEncoding`, `notRecognized`) for other
+ * values.
+ */
+export async function encodeDocument(
+  text: DocumentText,
+  stored: Uint8Array | undefined,
+  codec: ValueCodec,
+): Promise<Uint8Array> {
+  const { entry, layers } = text;
+  if (entry) {
+    return encodeEntry(text, entry, stored, codec);
+  }
+  if (!layers) {
+    return encodeContent(text, stored, codec);
+  }
+  const content = await encodeContent(text, stored && codec.unpackValue(stored).content, codec);
+  return codec.packValue(content, layers, stored);
+}
+
+/** Returns the stored object with new bytes in one entry. Everything else keeps its bytes. */
+async function encodeEntry(
+  text: DocumentText,
+  { name, isBinary }: ShownEntry,
+  stored: Uint8Array | undefined,
+  codec: ValueCodec,
+): Promise<Uint8Array> {
+  const { target, content } = text;
+  const { connectionId, key } = target;
+  if (!stored) {
+    throw new EtcdscopeError('key.notFound', { connectionId, key: keyText(key) });
+  }
+  const decoded = codec.decodeValue(key, stored);
+  const before = entriesOf(decoded.object).get(name);
+  const bytes = isBinary
+    ? codec.bytesFromNotation(textOf(target, content), 'hex')
+    : await encodeText(text, before && codec.decodeValue(emptyBytes, before), codec);
+  const object = editModeOf(key, decoded) === 'object' ? withEntry(decoded.object, name, bytes) : undefined;
+  if (!object) {
+    throw invalid(target, 'notEditable');
+  }
+  return codec.encodeEdit(decoded, codec.renderJson({ ...decoded, object }), 'json', { key });
+}
+
+async function encodeContent(
+  document: DocumentText,
+  stored: Uint8Array | undefined,
+  codec: ValueCodec,
+): Promise<Uint8Array> {
+  const { target, content, form, isFromEditor = false, isConflict = false } = document;
+  const { key } = target;
+  if (form?.encoding) {
+    const encoded = await codec.toEncoding?.(content, form.encoding);
+    if (!encoded) {
+      throw invalid(target, 'notInEncoding');
+    }
+    return encoded;
+  }
+  if (form?.messageType) {
+    return codec.encodeMessageText(textOf(target, content), form.messageType, stored);
+  }
+  if (form?.notation === 'messagePack') {
+    const { messagePackOf } = await import('../../core/kubernetes/encode/messagePack');
+    return messagePackOf(textOf(target, content));
+  }
+  if (form?.notation) {
+    return codec.bytesFromNotation(textOf(target, content), form.notation);
+  }
+  const decoded = stored && codec.decodeValue(key, stored);
+  const mode = decoded ? editModeOf(key, decoded) : undefined;
+  if (decoded && mode === undefined) {
+    throw invalid(target, 'notEditable');
+  }
+  if (decoded && mode === 'object') {
+    const text = textOf(target, content);
+    const { language, ...options } = form ?? { language: languageOf(text), hideManagedFields: true };
+    return codec.encodeEdit(decoded, text, language, {
+      ...options,
+      key,
+      creation: newCreation(),
+      keepsIdentity: isConflict,
+      mustHaveUid: isFromEditor && form !== undefined && !form.isTyped,
+    });
+  }
+  if (form || (!decoded && isObjectKey(key))) {
+    const text = textOf(target, content);
+    return codec.encodeNew(key, text, languageOf(text), newCreation());
+  }
+  return encodeText(document, decoded, codec);
+}
+
+/** Returns the bytes of a text that is stored as it is, unless it breaks the format of the one that it replaces. */
+async function encodeText(
+  { target, content, isFromEditor = false, mayBeBroken = false }: DocumentText,
+  decoded: DecodedValue | undefined,
+  codec: ValueCodec,
+): Promise<Uint8Array> {
+  const edited = codec.decodeValue(target.key, content);
+  if (edited.text === undefined) {
+    throw invalid(target, 'notText');
+  }
+  if (decoded?.format === 'json' && edited.format !== 'json') {
+    throw invalid(target, 'badJson', positionOfByte(content, edited.problem?.offset ?? 0));
+  }
+  const storedText = decoded ? textFromBytes(decoded.value) : '';
+  // JSON was checked above.
+  const needsCheck = !mayBeBroken && decoded?.format !== 'json';
+  const broken = storedText && needsCheck ? await codec.findBrokenText(storedText, edited.text) : undefined;
+  if (broken) {
+    throw invalid(target, 'brokenText', { ...broken });
+  }
+  return storedText === undefined || !isFromEditor ? content : bytesFromText(keepLineEndings(storedText, edited.text));
+}
+
+function newCreation(): { readonly uid: string; readonly time: string } {
+  return { uid: randomUUID(), time: new Date().toISOString().replace(/\.\d+/, '') };
+}
+
+export interface MergedDocument extends Omit<MergedChanges, 'object'> {
+  /** The current value with the changes of the user; absent if there are conflicts, or if the user changed nothing. */
+  readonly value?: Uint8Array;
+}
+
+/**
+ * Applies the changes that the user made to an object to its current value. Returns undefined if one of the values is not an
+ * object.
+ * @param base The value that the text was rendered from.
+ * @param current The value that a different client wrote since.
+ */
+export async function mergeDocument(
+  text: DocumentText,
+  { base, current }: { readonly base: Uint8Array; readonly current: Uint8Array },
+  codec: ValueCodec,
+): Promise<MergedDocument | undefined> {
+  const { layers, target } = text;
+  const { key } = target;
+  const decode = (value: Uint8Array) => codec.decodeValue(key, layers ? codec.unpackValue(value).content : value);
+  const [before, theirs] = [decode(base), decode(current)];
+  if (editModeOf(key, before) !== 'object' || editModeOf(key, theirs) !== 'object') {
+    return undefined;
+  }
+  const mine = decode(await encodeDocument(text, base, codec));
+  if (!isJsonObject(before.object) || !isJsonObject(mine.object) || !isJsonObject(theirs.object)) {
+    return undefined;
+  }
+  const { object, ...changes } = codec.mergeChanges(before.object, mine.object, theirs.object);
+  if (changes.conflicts.length > 0 || changes.mine.length === 0) {
+    return changes;
+  }
+  const value = await codec.encodeEdit(theirs, codec.renderJson({ ...theirs, object }), 'json', { key });
+  return { ...changes, value: layers ? await codec.packValue(value, layers, current) : value };
+}
+
+/** Returns the language of a text that was typed or pasted, and not rendered from an object. */
+function languageOf(text: string): ObjectForm['language'] {
+  return /^\s*\{/.test(text) ? 'json' : 'yaml';
+}
+
+/** Returns the text without a byte order mark, which is not part of an object. */
+function textOf(target: ConnectionKey, content: Uint8Array): string {
+  const text = textFromBytes(content);
+  if (text === undefined) {
+    throw invalid(target, 'notText');
+  }
+  return text.replace(/^\ufeff/, '');
+}
+
+function invalid(
+  { connectionId, key }: ConnectionKey,
+  reason: string,
+  place: Partial<BrokenText> = {},
+): EtcdscopeError {
+  return new EtcdscopeError('edit.invalid', { connectionId, key: keyText(key), reason, ...place });
+}

@@ -1,0 +1,161 @@
+import * as l10n from '@vscode/l10n';
+import { prefixRange } from '../../core/base/keyValue';
+import { throwIfAborted } from '../../core/base/limiter';
+import { count, type Shape, type ShapeType } from '../../core/base/shape';
+import { keyText } from '../../core/keyspace/keyText';
+import type { DescribedChange } from '../../core/kubernetes';
+import { changeWords, writerWords } from '../../report/changeWords';
+import { errorSentence } from '../../report/errors/errorSentences';
+import { prefixFromInput } from '../../report/keyInput';
+import { numberText, numberTexts } from '../../report/numberText';
+import type { ReportView } from '../../report/reportView';
+import { jsonLine, jsonText } from '../../report/writers/dataFormats';
+import type { Capability, ClusterSource, RunContext } from '../capability';
+import { argument, field, inputOf } from '../inputFields';
+import { describeWrite, revisionNamed } from '../keyContent';
+import { type Listed, limitField, pageOf, pageText } from '../listed';
+
+const [defaultSeconds, maxSeconds] = [5, 60];
+const seconds: Shape<number> = (value): value is number => count(value) && value >= 1 && value <= maxSeconds;
+
+const input = inputOf({
+  prefix: argument(field.key(l10n.t('Only keys with this prefix.'))),
+  since: field.text(l10n.t('Begins after a revision, or at a time: 1469, 30m, 02:40 or 2026-12-24T02:40:00Z.')),
+  seconds: field.count(
+    l10n.t(
+      'How long to watch, up to {max}. A report watches for {usual}, a stream until it is stopped.',
+      numberTexts({ max: maxSeconds, usual: defaultSeconds }),
+    ),
+    seconds,
+  ),
+  limit: limitField(),
+});
+type Input = ShapeType<typeof input>;
+
+interface Write extends Partial<DescribedChange> {
+  readonly type: 'put' | 'delete';
+  readonly key: Uint8Array;
+  readonly revision: bigint;
+}
+
+export interface Watched {
+  readonly name: string;
+  readonly seconds: number;
+  readonly writes: Listed<Write>;
+  /** True if the watch was not established at its end, so that writes can be missing. */
+  readonly isInterrupted: boolean;
+}
+
+/** Yields writes, and a sentence when the watch is interrupted; an empty one when it is established. */
+async function* watch(
+  { store, configuration }: ClusterSource,
+  input: Input,
+  context: RunContext,
+): AsyncGenerator<Write | string> {
+  throwIfAborted(context.signal);
+  const range = prefixRange(prefixFromInput(input.prefix ?? ''));
+  const since = input.since === undefined ? undefined : await revisionNamed(store, input.since, context.signal);
+  const ended = new AbortController();
+  const timer = input.seconds === undefined ? undefined : setTimeout(() => ended.abort(), input.seconds * 1000);
+  const signal = AbortSignal.any([ended.signal, ...(context.signal ? [context.signal] : [])]);
+  try {
+    for await (const updates of store.watch({
+      ...range,
+      previous: true,
+      signal,
+      ...(since && { startRevision: since + 1n }),
+    })) {
+      for (const update of updates) {
+        if (update.type === 'put' || update.type === 'delete') {
+          const { type, key, value, previous, modRevision: revision, version } = update;
+          const isKnown = previous !== undefined || version === 1n;
+          yield { type, key, revision, ...(isKnown && (await describeWrite(key, previous?.value, value, context))) };
+        } else if (update.type !== 'progress') {
+          yield update.type === 'reconnecting' ? errorSentence(update.error, { all: [{ configuration }] }) : '';
+        }
+      }
+    }
+  } finally {
+    clearTimeout(timer);
+    ended.abort();
+  }
+}
+
+function streamOf(lineOf: (write: Write) => string) {
+  return async function* (source: ClusterSource, input: Input, context: RunContext) {
+    let [written, isInterrupted] = [0, false];
+    for await (const each of watch(source, input, context)) {
+      if (typeof each !== 'string') {
+        yield lineOf(each);
+        if (++written === input.limit) {
+          return;
+        }
+      } else if (isInterrupted !== (each !== '')) {
+        isInterrupted = !isInterrupted;
+        context.warn?.(
+          isInterrupted ? l10n.t('Reconnecting. {0}', each) : l10n.t('The watch has resumed. No event was lost.'),
+        );
+      }
+    }
+  };
+}
+
+export const watchCapability: Capability<'cluster', Input, Watched> = {
+  title: l10n.t('Watch'),
+  description: l10n.t('Lists writes as they happen, with who wrote and what changed.'),
+  needs: 'cluster',
+  effect: 'reads',
+  input,
+  run: async (source, { seconds = defaultSeconds, ...input }, context) => {
+    let isInterrupted = true;
+    async function* writes(): AsyncGenerator<Write> {
+      for await (const each of watch(source, { ...input, seconds }, context)) {
+        if (typeof each === 'string') {
+          isInterrupted = each !== '';
+        } else {
+          yield each;
+        }
+      }
+    }
+    const listed = await pageOf(writes(), input);
+    throwIfAborted(context.signal);
+    return { name: source.configuration.name, seconds, writes: listed, isInterrupted };
+  },
+  report: watchedReport,
+  formats: [{ ending: 'json', description: l10n.t('the writes, with their changed fields'), write: jsonText }],
+  preferredStream: 'text',
+  streams: {
+    text: streamOf(write => `${cellsOf(write).join('\t').trimEnd()}\n`),
+    jsonl: streamOf(jsonLine),
+  },
+};
+
+function cellsOf({ type, key, revision, change, kind, origin }: Write): readonly string[] {
+  const words = change ? changeWords({ change, ...(kind !== undefined && { kind }) }) : '';
+  return [String(revision), type, keyText(key), writerWords(origin), words];
+}
+
+function watchedReport({ name, seconds, writes, isInterrupted }: Watched): ReportView {
+  const isCut = pageText(writes).length > 0;
+  return {
+    title: l10n.t('Watch'),
+    facts: [name],
+    verdict: {
+      level: isInterrupted ? 'warning' : 'information',
+      sentence: l10n.t('Writes received in {seconds} s: {count}', numberTexts({ seconds, count: writes.total })),
+      detail: isInterrupted ? l10n.t('The watch was interrupted, so writes can be missing.') : '',
+    },
+    sections: [
+      {
+        title: isCut ? l10n.t('The First {0}', numberText(writes.items.length)) : l10n.t('Writes'),
+        table: {
+          head: [l10n.t('Revision'), l10n.t('Type'), l10n.t('Key'), l10n.t('Written by'), l10n.t('Change')].map(
+            title => [title],
+          ),
+          rows: writes.items.map(write => cellsOf(write).map(cell => [cell])),
+        },
+      },
+    ].filter(() => writes.total > 0),
+    actions: [],
+  };
+}

@@ -1,0 +1,57 @@
+import type { Capability, RunContext } from '../capabilities/capability';
+import type { ChangeOutcome, ClusterChange } from '../capabilities/clusterChange';
+import { shellWord } from '../report/etcdctlCommand';
+import { levelSymbols } from '../report/levels';
+import { jsonText } from '../report/writers/dataFormats';
+import { markdownOfReport } from '../report/writers/reportMarkdown';
+import { terminalText, textOfReport } from '../report/writers/reportText';
+import { exitCodes, type Session } from './session';
+
+interface Answers {
+  readonly output: string;
+  readonly yes?: boolean;
+  readonly confirm?: string;
+}
+
+/** Prints the consequences of a change, and makes it if the options confirm it. Returns the exit code. */
+export async function applyChange(
+  capability: Capability,
+  change: ClusterChange,
+  context: RunContext,
+  { output, yes, confirm }: Answers,
+  session: Session,
+): Promise<number> {
+  const { terminal, options, isJson } = session;
+  const { question, consequences, mustType, apply } = change;
+  const report = capability.report(change);
+  const isRefused = !apply && report.verdict.level === 'bad';
+  if (!isJson) {
+    await terminal.print(output === 'markdown' ? markdownOfReport(report) : textOfReport(report, terminal.text));
+  }
+  const isConfirmed = yes && (mustType === undefined || confirm === mustType);
+  let outcome: ChangeOutcome | undefined;
+  if (apply && isConfirmed && !options.dryRun) {
+    session.isChanging = true;
+    outcome = await apply(context);
+  }
+  const { level = 'information', sentence, note } = outcome ?? {};
+  if (isJson) {
+    await terminal.write(
+      jsonText({ question, consequences, mustType, isRefused, outcome: outcome ? { level, sentence, note } : null }),
+    );
+  } else if (outcome) {
+    await terminal.print(terminalText(`\n${levelSymbols[level]} ${[sentence, note].join(' ').trim()}\n`));
+  }
+  if (outcome && level !== 'good' && session.signal.aborted) {
+    return exitCodes.interrupted;
+  }
+  if (outcome) {
+    return level === 'good' ? exitCodes.good : level === 'bad' ? exitCodes.error : exitCodes.failed;
+  }
+  if (!apply) {
+    return isRefused ? exitCodes.error : exitCodes.good;
+  }
+  const confirmation = mustType === undefined ? '' : ` --confirm=${shellWord(mustType)}`;
+  terminal.warn(`\nNothing was changed. To make this change, run the command with: --yes${confirmation}`);
+  return options.dryRun ? exitCodes.good : exitCodes.error;
+}

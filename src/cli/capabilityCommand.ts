@@ -1,0 +1,228 @@
+/** Makes a command of a capability: its options from the input fields, its output formats, and its exit code. */
+import { resolve } from 'node:path';
+import { type Command, Option } from 'commander';
+import type { Capability, RunContext } from '../capabilities/capability';
+import type { ClusterChange } from '../capabilities/clusterChange';
+import { optionName } from '../capabilities/commandText';
+import type { InputField } from '../capabilities/inputFields';
+import { corruptionSentence } from '../capabilities/sourceFacts';
+import { bytesFromText } from '../core/base/bytes';
+import { notWrittenSentence } from '../report/notWrittenSentence';
+import type { Level } from '../report/reportView';
+import { jsonText } from '../report/writers/dataFormats';
+import { textOfReport } from '../report/writers/reportText';
+import { neededSource } from '../sources/runSource';
+import { exitCodes, type Session } from './session';
+import { type Terminal, UsageError } from './terminal';
+
+interface Options extends Readonly<Record<string, unknown>> {
+  readonly output?: string;
+  readonly out?: string;
+  readonly failOn?: 'warning' | 'error';
+  readonly yes?: boolean;
+  readonly confirm?: string;
+}
+
+/** Returns the values of `--output`. */
+function outputsOf({ effect, streams = {}, formats = [] }: Capability): readonly string[] {
+  const reports =
+    effect === 'changes' ? ['table', 'json', 'markdown'] : ['table', 'json', 'yaml', 'markdown', 'html', 'junit'];
+  return [...new Set([...Object.keys(streams), ...reports, ...formats.map(({ ending }) => ending)])];
+}
+
+export function defineCommand(command: Command, capability: Capability, session: Session): void {
+  const { description, effect, input, needs } = capability;
+  const fields = Object.entries(input.fields);
+  const positional = fields.filter(([, { isArgument }]) => isArgument);
+  command.description(description);
+  for (const [name, field] of positional) {
+    command.argument(field.isRequired ? `<${name}>` : `[${name}]`, field.description);
+  }
+  if (needs === 'snapshot' || needs === 'file') {
+    command.argument('[files...]', 'Instead of --snapshot and --log.');
+  }
+  for (const [name, field] of fields.filter(([, { isArgument }]) => !isArgument)) {
+    command.addOption(optionOf(name, field));
+  }
+  const outputs = outputsOf(capability);
+  command.addOption(
+    new Option('-o, --output <format>', 'The format of the output.')
+      .choices(outputs)
+      .default(capability.preferredStream ?? 'table'),
+  );
+  // As in etcdctl.
+  command.addOption(new Option('-w, --write-out <format>').choices(outputs).hideHelp());
+  if (effect === 'changes') {
+    command.option('--yes', 'Makes the change. Without it, only the consequences are printed.');
+    command.option('--confirm <text>', 'What VS Code asks you to type, for production and for many keys.');
+  } else {
+    command.option('--out <file>', 'Writes the output to a file that only you can read, completely or not at all.');
+    if (!capability.fails) {
+      command.addOption(
+        new Option('--fail-on <level>', 'The lowest level that ends with 1.')
+          .choices(['warning', 'error'])
+          .default('error'),
+      );
+    }
+  }
+  command.action(async () => {
+    const given = command.opts();
+    const options: Options = { ...given, output: given.writeOut ?? given.output };
+    session.isJson = options.output === 'json' || options.output === 'jsonl';
+    const values = { ...given, ...Object.fromEntries(positional.map(([name], at) => [name, command.args[at]])) };
+    const files = command.args.slice(positional.length);
+    session.exitCode = await run(capability, values, { options, files, session });
+  });
+}
+
+function optionOf(name: string, { type, description, choices, isRequired = false }: InputField): Option {
+  const value = { flag: '', texts: ' <text>', count: ' <number>' }[type as string] ?? ` <${type}>`;
+  const option = new Option(`${optionName(name)}${value}`, description).makeOptionMandatory(isRequired);
+  if (type === 'texts' || type === 'source') {
+    option.argParser(collect);
+  }
+  return choices ? option.choices(choices) : option;
+}
+
+export function collect(value: string, earlier: readonly string[] = []): readonly string[] {
+  return [...earlier, value];
+}
+
+/** @throws UsageError if a value does not have the shape of its field. */
+function inputFrom(
+  { input }: Capability,
+  values: Readonly<Record<string, unknown>>,
+): Readonly<Record<string, unknown>> {
+  const entries = Object.entries(input.fields).flatMap(([name, field]) => {
+    const value = values[name] === undefined ? undefined : parsed(field, values[name]);
+    if (values[name] !== undefined && !field.shape(value)) {
+      throw new UsageError(`${field.isArgument ? `<${name}>` : optionName(name)} is not valid. ${field.description}`);
+    }
+    return value === undefined ? [] : [[name, value]];
+  });
+  return Object.fromEntries(entries);
+}
+
+function parsed({ type }: InputField, value: unknown): unknown {
+  const text = String([value].flat()[0]);
+  switch (type) {
+    case 'count':
+      // Reports write revisions with separators.
+      return /^\d+(,\d{3})*$/.test(text) ? Number(text.replaceAll(',', '')) : undefined;
+    case 'json':
+      try {
+        return JSON.parse(text);
+      } catch {
+        return undefined;
+      }
+    case 'file':
+      return resolve(text);
+    case 'source':
+      return text;
+    default:
+      return value;
+  }
+}
+
+interface Invocation {
+  readonly options: Options;
+  readonly files: readonly string[];
+  readonly session: Session;
+}
+
+async function run(
+  capability: Capability,
+  values: Readonly<Record<string, unknown>>,
+  invocation: Invocation,
+): Promise<number> {
+  const { options, files, session } = invocation;
+  const { terminal, sources, signal } = session;
+  const input = inputFrom(capability, values);
+  if (session.options.dryRun && capability.effect === 'writesFile') {
+    terminal.warn('Nothing was written, because of --dry-run.');
+    return exitCodes.good;
+  }
+  const opened = await (files.length > 0 ? sources.files(files) : sources.main(capability.effect !== 'changes'));
+  const source = neededSource(capability.needs, opened);
+  if (opened.isCorrupted) {
+    terminal.warn(corruptionSentence());
+  }
+  const context: RunContext = {
+    signal,
+    progress: share => terminal.progress(capability.title, share),
+    warn: terminal.warn,
+    askNewPassword: user => newPassword(terminal, user),
+    openSource: name =>
+      sources.named(
+        [Object.values(values).find(value => Array.isArray(value) && value[0] === name) ?? name].flat() as string[],
+      ),
+    ...(await session.encryptionOf(opened.configuration, capability.effect)),
+  };
+  const { output = '' } = options;
+  const stream = capability.streams?.[output];
+  if (stream) {
+    const isEmpty = await deliver(stream(source, input, context), invocation);
+    return isEmpty && capability.fails ? exitCodes.failed : exitCodes.good;
+  }
+  const result = await capability.run(source, input, context);
+  if (capability.effect === 'changes') {
+    const { applyChange } = await import('./applyChange');
+    return applyChange(capability, result as ClusterChange, context, { ...options, output }, session);
+  }
+  const report = capability.report(result);
+  const isFailure = (level: Level) => level === 'bad' || (level === 'warning' && options.failOn === 'warning');
+  const isFailed = capability.fails?.(result) ?? isFailure(report.verdict.level);
+  const data = (ending: string) =>
+    capability.formats?.find(format => format.ending === ending)?.write(result) ?? jsonText(report);
+  const writers: Readonly<Record<string, () => Promise<string>>> = {
+    table: async () => textOfReport(report, options.out === undefined ? terminal.text : {}),
+    yaml: async () => (await import('../core/kubernetes/render/writeYaml')).writeYaml(JSON.parse(data('json'))),
+    markdown: async () => (await import('../report/writers/reportMarkdown')).markdownOfReport(report),
+    html: async () => (await import('../report/writers/reportHtml')).htmlOfReport(report),
+    junit: async () => (await import('../report/writers/reportJunit')).junitOfReport(report, isFailure, isFailed),
+  };
+  const text = (await writers[output]?.()) ?? data(output);
+  await (output === 'table' && options.out === undefined ? terminal.print(text) : deliver([text], invocation));
+  return isFailed ? exitCodes.failed : exitCodes.good;
+}
+
+/** @throws UsageError if there is no terminal to ask at, or if the two answers differ. */
+async function newPassword(terminal: Terminal, user: string): Promise<string> {
+  const given = process.env.ETCDSCOPE_NEW_PASSWORD;
+  const password = given || (await terminal.askSecret(`New password of ${user}:`));
+  if (password === undefined) {
+    throw new UsageError('Nothing was changed: there is no terminal to ask at. Set ETCDSCOPE_NEW_PASSWORD.');
+  }
+  if (!given && password !== (await terminal.askSecret('Repeat the password:'))) {
+    throw new UsageError('Nothing was changed: the passwords differ.');
+  }
+  return password;
+}
+
+/** Writes output to the terminal, or to the file of `--out`. Returns true if there was none. */
+async function deliver(
+  chunks: AsyncIterable<string | Uint8Array> | Iterable<string>,
+  { options: { out }, session: { terminal, options } }: Invocation,
+): Promise<boolean> {
+  let isEmpty = true;
+  async function* bytes() {
+    for await (const chunk of chunks) {
+      isEmpty = false;
+      yield typeof chunk === 'string' ? bytesFromText(chunk) : chunk;
+    }
+  }
+  if (out === undefined || options.dryRun) {
+    for await (const chunk of bytes()) {
+      await (out === undefined && terminal.write(chunk));
+    }
+    return isEmpty;
+  }
+  try {
+    await (await import('../core/base/partialFiles')).replacePrivateFile(resolve(out), bytes());
+  } catch (error) {
+    throw (error as NodeJS.ErrnoException).syscall === undefined
+      ? error
+      : new UsageError(notWrittenSentence(out, error));
+  }
+  return isEmpty;
+}

@@ -1,0 +1,153 @@
+/** The commands of `etcdscope`: one for each capability, and those about the program itself. */
+import { Command, CommanderError } from 'commander';
+import { version } from '../../package.json';
+import { capabilities, capabilityNames } from '../capabilities';
+import { collect, defineCommand } from './capabilityCommand';
+import { exitCodes, type Session } from './session';
+import { UsageError } from './terminal';
+
+const groups: Readonly<Record<string, string>> = {
+  'upgrade-check': 'Checks what an upgrade of Kubernetes or of etcd would break.',
+  snapshot: 'Saves a snapshot, checks one, plans a restore, or schedules backups.',
+  member: 'Removes a member, or promotes a learner.',
+  access: 'Lists and changes users, roles and permissions, or enables authentication.',
+};
+
+const epilogue = `
+Examples:
+  etcdscope health --endpoints https://10.0.0.1:2379 --cacert ca.crt \\
+    --cert client.crt --key client.key
+  etcdscope get /registry/deployments/shop/web --connection production
+  etcdscope log --log member/wal --snapshot backup.db
+  etcdscope diff backup.db --namespace shop
+
+The options of etcdctl can also be variables, such as ETCDCTL_ENDPOINTS.
+
+Exit codes:
+  0  good
+  1  a check failed, a key does not exist, nothing was found, or diff differs
+  2  an error, also if the cluster cannot be reached
+  130  interrupted`;
+
+/** What those who know etcdctl type, and what it is here. */
+const habits: readonly (readonly [RegExp, string])[] = [
+  [/^get .*--prefix/, 'list PREFIX --recursive, or etcdscope export PREFIX for the values'],
+  [/--rev\b/, 'COMMAND --at REVISION'],
+  [/^defrag\b/, 'defragment'],
+  [/^del\b/, 'delete'],
+  [/^endpoint health\b/, 'health'],
+  [/^(member list|endpoint status|alarm list)\b/, 'members'],
+  [/^alarm disarm\b/, 'disarm'],
+  [/^compaction\b/, 'compact'],
+  [/^snapshot restore( |$)/, 'snapshot restore-plan FILE'],
+];
+
+/** Defines a command when it is used. */
+export type Definitions = ReadonlyMap<Command, () => Promise<void>>;
+
+export function createProgram(session: Session): { readonly program: Command; readonly definitions: Definitions } {
+  const { terminal } = session;
+  const program = new Command('etcdscope')
+    .description('Reads, checks and repairs etcd, also from a snapshot or a write-ahead log.')
+    .version(version)
+    .exitOverride()
+    .helpCommand(false)
+    .configureHelp({ showGlobalOptions: true, subcommandTerm: command => command.name() })
+    .configureOutput({ outputError: () => undefined, getOutHelpWidth: () => terminal.text.columns ?? 80 })
+    .option('--endpoints <urls>', 'The members to connect to, with commas. Default: 127.0.0.1:2379')
+    .option('--cacert <file>', 'The certificate of the CA.')
+    .option('--cert <file>', 'The client certificate.')
+    .option('--key <file>', 'The key of the client certificate.')
+    .option('--user <name[:password]>', 'The user. Without a password, it is asked for.')
+    .option('--password <text>', 'The password. Prefer ETCDCTL_PASSWORD: other users can see options.')
+    .option(
+      '--ssh <host>',
+      'A control plane node. Its endpoints and certificates are found there. With --endpoints, only a tunnel.',
+    )
+    .option('--kube-context <name>', 'A context of kubectl, for an etcd that runs in pods.')
+    .option('--kube-namespace <name>', 'The namespace of those pods, if several have some.')
+    .option('-c, --connection <name>', 'A connection in the settings of VS Code.', collect)
+    .option('--snapshot <file>', 'A snapshot or a data directory, instead of a cluster.', collect)
+    .option(
+      '--log <folder>',
+      'A write-ahead log, instead of a cluster. --snapshot adds the keys from before it.',
+      collect,
+    )
+    .option('--encryption-configuration <file>', 'The EncryptionConfiguration of the API servers, to decrypt values.')
+    .option('--command-timeout <duration>', 'The time limit of each call. Default: 10s')
+    .option('--settings <file>', 'The settings.json of VS Code, if it is not in its usual place.')
+    .option('--dry-run', 'Changes nothing, and writes no file.')
+    .addHelpText('after', epilogue)
+    .hook('preAction', () => {
+      session.options = program.opts();
+    });
+  const definitions = new Map<Command, () => Promise<void>>();
+  const defineUsed = async (_: Command, command: Command) => definitions.get(command)?.();
+  program.hook('preSubcommand', defineUsed);
+  for (const name of capabilityNames) {
+    const [first = '', second] = name.split(' ');
+    const parent =
+      second === undefined
+        ? program
+        : (program.commands.find(each => each.name() === first) ??
+          program
+            .command(first)
+            .description(groups[first] ?? '')
+            .helpCommand(false)
+            .hook('preSubcommand', defineUsed));
+    const command = parent.command(second ?? first);
+    definitions.set(command, async () => {
+      definitions.delete(command);
+      defineCommand(command, await capabilities[name](), session);
+    });
+  }
+  program
+    .command('connections')
+    .description('Lists the connections in the settings of VS Code, and what each requires here.')
+    .action(async () => (await import('./listConnections')).listConnections(session));
+  program
+    .command('mcp')
+    .description('Serves read-only tools for agents on the standard streams (Model Context Protocol).')
+    .action(async () => (await import('./serveMcp')).serveMcp(session));
+  program
+    .command('completion')
+    .description('Prints the script that completes commands, options and keys.')
+    .argument('<shell>', 'bash, zsh, fish or powershell')
+    .action(async (shell: string) => terminal.print((await import('./completion')).completionScript(shell)));
+  return { program, definitions };
+}
+
+/** Runs a command line, and sets the exit code of the process. Never rejects. */
+export async function runProgram(given: readonly string[], session: Session): Promise<void> {
+  const { program, definitions } = createProgram(session);
+  const words = given[0] === 'help' || given.length === 0 ? [...given.slice(1), '--help'] : given;
+  // Before the options are parsed, for their errors.
+  session.isJson = /(^| )(-[ow] ?|--(output|write-out)[ =])jsonl?( |$)/.test(words.join(' '));
+  try {
+    if (words[0] === 'complete') {
+      await (await import('./completion')).complete(words.slice(1), program, definitions, session);
+      return;
+    }
+    const isComplete = capabilityNames.some(name => name.split(' ').every(word => words.includes(word)));
+    // The lists of commands show their descriptions.
+    await Promise.all(isComplete || words.includes('mcp') ? [] : Array.from(definitions.values(), define => define()));
+    await program.parseAsync(words, { from: 'user' });
+  } catch (error) {
+    if (!(error instanceof CommanderError)) {
+      await session.fail(error);
+    } else if (error.code === 'commander.help') {
+      session.exitCode = error.exitCode === 0 ? exitCodes.good : exitCodes.error;
+    } else if (error.exitCode !== 0) {
+      const sentence = error.message.replace(/^error: (.)/, (_, letter: string) => letter.toUpperCase());
+      const [, meant] =
+        (error.code.startsWith('commander.unknown') && habits.find(([typed]) => typed.test(program.args.join(' ')))) ||
+        [];
+      const advice = meant
+        ? `${sentence.split('\n')[0]}\nUse: etcdscope ${meant}`
+        : `${sentence}\nFor the options of a command, add --help.`;
+      await session.fail(new UsageError(advice));
+    }
+  } finally {
+    await session.end();
+  }
+}

@@ -1,0 +1,122 @@
+import { setMaxListeners } from 'node:events';
+import type { AtRest } from '../capabilities/atRest/atRestValues';
+import { decrypting } from '../capabilities/atRest/decrypting';
+import type { Capability, RunContext } from '../capabilities/capability';
+import { type ErrorCode, hasCode, isEtcdscopeError } from '../core/base/errors';
+import type { ConnectionConfiguration } from '../report/connectionConfiguration';
+import { OpenedSources } from './openedSources';
+import type { SourceOptions } from './sourceOptions';
+import { Terminal, UsageError } from './terminal';
+
+/** `interrupted` is what shells report for Ctrl+C. */
+export const exitCodes = { good: 0, failed: 1, error: 2, interrupted: 130 } as const;
+
+/** More than a command has reads at a time, each of which waits for the signal. Node.js would warn of ten. */
+const maxListeners = 1000;
+
+/** What replaces the advice to edit a connection. */
+const hints: { readonly [Code in ErrorCode]?: string } = {
+  'connection.plaintextToTls': 'Use https:// in --endpoints, with --cacert, --cert and --key.',
+  'connection.tlsToPlaintext': 'If the cluster is meant to be unencrypted, use http:// in --endpoints.',
+  'tls.unknownAuthority': 'Give the CA certificate of this cluster with --cacert.',
+  'tls.clientCertificateRequired': 'Give a client certificate with --cert and --key.',
+  'tls.badPassphrase': 'Without a terminal, set ETCDSCOPE_KEY_PASSPHRASE.',
+  'auth.required': 'Give one with --user.',
+  'auth.notEnabled': 'Omit --user and ETCDCTL_USER.',
+  'call.timeout': 'To wait longer, use --command-timeout.',
+  'encryption.locked': 'Use --encryption-configuration, or -o raw for the stored bytes.',
+};
+
+/** One run of the program: its streams, what it has opened, and how it ends. */
+export class Session {
+  private readonly controller = new AbortController();
+  private readonly disposables: { dispose(): void }[] = [];
+  private opened: OpenedSources | undefined;
+  private isInterrupted = false;
+  readonly signal = this.controller.signal;
+  /** A change continues without a reader: stopping it would leave it half done. */
+  readonly terminal = new Terminal(() => this.isChanging || this.controller.abort());
+  options: SourceOptions & { readonly dryRun?: boolean } = {};
+  isJson = false;
+  /** True from the first write to a cluster on. */
+  isChanging = false;
+  exitCode: number = exitCodes.good;
+
+  constructor() {
+    // For TLS to an IP address, Node.js would print DEP0123 to the error stream, which scripts parse.
+    process.noDeprecation ||= true;
+    setMaxListeners(maxListeners);
+    setMaxListeners(maxListeners, this.signal);
+    for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
+      process.on(name, () => this.interrupt());
+    }
+  }
+
+  get sources(): OpenedSources {
+    this.opened ??= new OpenedSources(this.options, this.terminal, this.signal);
+    return this.opened;
+  }
+
+  /** Returns what decrypts and encrypts the values of a connection. A command that has no use for it does not load it. */
+  async encryptionOf(
+    configuration: ConnectionConfiguration,
+    effect: Capability['effect'],
+  ): Promise<Pick<RunContext, 'atRest' | 'decrypt'>> {
+    const { id, encryptionConfigurationFile, kmsPlugins } = configuration;
+    if (effect !== 'changes' && encryptionConfigurationFile === undefined && !kmsPlugins) {
+      return {};
+    }
+    const atRest = await this.atRestOf(configuration);
+    return { atRest, decrypt: decrypting({ atRest }, id, this.signal) };
+  }
+
+  async atRestOf(configuration: ConnectionConfiguration): Promise<AtRest> {
+    const { encryptionConfigurationFile: file } = configuration;
+    if (file !== undefined) {
+      // A wrong file is an error, and no reason for values to stay encrypted.
+      await (await import('../capabilities/atRest/readConfiguration')).readConfiguration(file);
+    }
+    const atRest = (await import('../capabilities/atRest/openAtRest')).openAtRest(configuration);
+    this.disposables.push(atRest);
+    return atRest;
+  }
+
+  /** Reports the error that ends a command. */
+  async fail(error: unknown): Promise<void> {
+    if (hasCode(error, 'cancelled') && this.terminal.isClosed) {
+      return;
+    }
+    const code = isEtcdscopeError(error) ? error.code : error instanceof UsageError ? 'usage' : 'internal';
+    const { plainSentence } = await import('../report/errors/plainSentence');
+    const sentence =
+      error instanceof UsageError ? error.message : plainSentence(error, { all: this.opened?.all ?? [] });
+    const message = [sentence, hints[code as ErrorCode]].join(' ').trim();
+    this.terminal.warn(this.isJson ? JSON.stringify({ error: { code, message } }) : message);
+    this.exitCode =
+      code === 'key.notFound' ? exitCodes.failed : code === 'cancelled' ? exitCodes.interrupted : exitCodes.error;
+  }
+
+  /** Closes everything, and sets the exit code of the process. */
+  async end(): Promise<void> {
+    const { terminal } = this;
+    terminal.clearProgress();
+    for (const each of this.disposables) {
+      each.dispose();
+    }
+    await this.opened?.close();
+    if (terminal.failure) {
+      terminal.warn(`The output cannot be written (${terminal.failure.code}).`);
+    }
+    process.exitCode = terminal.failure ? exitCodes.error : this.exitCode;
+  }
+
+  private interrupt(): void {
+    if (this.isChanging) {
+      this.terminal.warn('Stopping after the current step.');
+    } else if (this.isInterrupted) {
+      process.exit(exitCodes.interrupted);
+    }
+    this.isInterrupted = true;
+    this.controller.abort();
+  }
+}

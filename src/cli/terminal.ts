@@ -1,0 +1,93 @@
+/** The standard streams of a command: results go to the output, everything else to the error stream. */
+import { once } from 'node:events';
+import { EtcdscopeError } from '../core/base/errors';
+import { type TextOptions, terminalText } from '../report/writers/reportText';
+
+/** Its message is a sentence for the user, without anything from a cluster. */
+export class UsageError extends Error {}
+
+/** Milliseconds before progress appears, and between its updates. */
+const progressInterval = 200;
+
+export class Terminal {
+  /** True after the reader of a pipe has gone, as `head` does. */
+  isClosed = false;
+  /** Set if the output cannot be written for a different reason, such as a full disk. */
+  failure: NodeJS.ErrnoException | undefined;
+  private progressAt = Date.now();
+  private hasProgress = false;
+
+  constructor(private readonly onClosed: () => void) {
+    process.stdout.on('error', (error: NodeJS.ErrnoException) => {
+      this.isClosed = true;
+      this.failure ??= error.code === 'EPIPE' ? undefined : error;
+      this.onClosed();
+    });
+    // There is nowhere left to report this.
+    process.stderr.on('error', () => undefined);
+  }
+
+  /** no-color.org. In a pipe, lines are not wrapped, so that `grep` finds whole sentences. */
+  get text(): TextOptions {
+    const { env, stdout } = process;
+    const columns = Number(env.COLUMNS) || (stdout.isTTY ? stdout.columns : 0);
+    const hasColors =
+      !env.NO_COLOR && (Boolean(env.FORCE_COLOR && env.FORCE_COLOR !== '0') || (stdout.isTTY && env.TERM !== 'dumb'));
+    return { hasColors, ...(columns >= 40 && { columns }) };
+  }
+
+  /** Writes one of our own texts, which can have colors. Waits while the pipe is full. */
+  async print(chunk: string | Uint8Array): Promise<void> {
+    this.clearProgress();
+    if (!this.isClosed && !process.stdout.write(chunk)) {
+      // An error is handled above.
+      await once(process.stdout, 'drain').catch(() => undefined);
+    }
+  }
+
+  /** Writes data of a cluster: unchanged to a file or a pipe, and without control characters to a terminal. */
+  write(chunk: string | Uint8Array): Promise<void> {
+    return this.print(
+      process.stdout.isTTY ? terminalText(Buffer.from(chunk).toString().replaceAll('\r\n', '\n')) : chunk,
+    );
+  }
+
+  readonly warn = (sentence: string): void => {
+    this.clearProgress();
+    process.stderr.write(`${terminalText(sentence)}\n`);
+  };
+
+  /** @param share From 0 to 1. */
+  progress(title: string, share: number): void {
+    if (process.stderr.isTTY && Date.now() - this.progressAt >= progressInterval) {
+      [this.progressAt, this.hasProgress] = [Date.now(), true];
+      process.stderr.write(`\r${title}: ${Math.floor(100 * share)}%\x1b[K`);
+    }
+  }
+
+  clearProgress(): void {
+    if (this.hasProgress) {
+      this.hasProgress = false;
+      process.stderr.write('\r\x1b[K');
+    }
+  }
+
+  /** Asks without showing what is typed. Returns undefined if there is no terminal to ask at. @throws `cancelled`. */
+  async askSecret(question: string): Promise<string | undefined> {
+    if (!process.stdin.isTTY || !process.stderr.isTTY) {
+      return undefined;
+    }
+    const { createInterface } = await import('node:readline');
+    // Without an output, nothing is echoed.
+    const lines = createInterface({ input: process.stdin, terminal: true, historySize: 0 });
+    process.stderr.write(`${terminalText(question)} `);
+    try {
+      return await new Promise((resolve, reject) => {
+        lines.once('line', resolve).once('close', () => reject(new EtcdscopeError('cancelled')));
+      });
+    } finally {
+      lines.close();
+      process.stderr.write('\n');
+    }
+  }
+}

@@ -1,0 +1,38 @@
+import { emptyBytes } from '../base/bytes';
+import { prefixRange } from '../base/keyValue';
+import { oldestRevision } from '../keyspace/history/oldestRevision';
+import { idOfKey, type ReadWrites, type Write, type WriteSpan } from '../keyspace/history/writeHistory';
+import { maxPastRevisions, type PastEvent, type PastSource, readEvents } from './pastEvents';
+
+/** Reads the history of a cluster with a watch. Of a span that is too long, it reads the end. */
+export async function liveWrites(
+  source: PastSource,
+  { prefix = emptyBytes, signal, progress, ...asked }: WriteSpan,
+  take: (write: Write) => void,
+): Promise<ReadWrites> {
+  const range = prefixRange(prefix);
+  const { revision } = await source.range({ key: range.key, countOnly: true }, { signal });
+  const until = asked.until !== undefined && asked.until < revision ? asked.until : revision;
+  const oldest = await oldestRevision(source, range.key, revision, { signal });
+  const readable = asked.since !== undefined && asked.since > oldest ? asked.since : oldest;
+  const since = until - readable > maxPastRevisions ? until - maxPastRevisions : readable;
+  const takeEvent = ({ type, key, value, modRevision, createRevision, lease, previous }: PastEvent): void => {
+    take({
+      key,
+      id: idOfKey(key),
+      revision: modRevision,
+      action: type === 'delete' ? 'deleted' : createRevision === modRevision ? 'created' : 'changed',
+      lease: () => (type === 'delete' ? previous?.lease : lease) ?? 0n,
+      value: () => value,
+      before: () => previous?.value,
+    });
+    if (modRevision % 1000n === 0n) {
+      progress?.(Number(modRevision - since) / Number(until - since));
+    }
+  };
+  const past = { ...range, startRevision: since + 1n, previous: true };
+  const isConfirmed = since >= until || (await readEvents(source, past, until, takeEvent, signal));
+  const isCompacted = oldest > 1n && (asked.since ?? oldest) < oldest;
+  const gap = since > readable ? 'limit' : isCompacted ? 'compacted' : isConfirmed ? undefined : 'unconfirmed';
+  return { since, until, gap };
+}

@@ -1,0 +1,161 @@
+/** Measures what clients ask of each member, as the difference between two readings of /metrics, and which keys they write in between. */
+
+import { prefixRange } from '../../base/keyValue';
+import { throwIfAborted } from '../../base/limiter';
+import type { EtcdStore } from '../../etcd';
+import { currentRevision } from '../../keyspace/countKeys';
+import { type Fact, factOf, type MemberFacts, notAsked } from '../healthFacts';
+import { type LoadCounters, type MemberCounters, type MethodCounters, readLoadCounters } from '../metrics/loadCounters';
+import { collectMembers } from './collectMembers';
+
+export interface MethodLoad extends Pick<MethodCounters, 'calls' | 'failed' | 'messages'> {
+  readonly method: string;
+  /** Calls that took longer than `slowSeconds`; undefined if the member did not measure them. */
+  readonly slow: number | undefined;
+}
+
+export interface MeasuredLoad extends MemberCounters {
+  readonly seconds: number;
+  /** The most calls first. */
+  readonly methods: readonly MethodLoad[];
+}
+
+export interface MemberLoad {
+  readonly member: MemberFacts;
+  /** `restarted` if its counters began again between the readings. */
+  readonly load: Fact<MeasuredLoad | 'restarted'>;
+}
+
+export interface WrittenKeys {
+  /** The most writes first. */
+  readonly keys: readonly { readonly key: Uint8Array; readonly writes: number; readonly bytes: number }[];
+  readonly writes: number;
+  /** False if there were too many writes or keys to count all of them. */
+  readonly isComplete: boolean;
+}
+
+export interface ClusterLoad {
+  readonly members: readonly MemberLoad[];
+  readonly written: Fact<WrittenKeys>;
+}
+
+interface Reading {
+  readonly counters: LoadCounters;
+  readonly time: number;
+}
+
+const timeoutMilliseconds = 5000;
+
+/** Takes the first readings. Returns a function that takes the second ones. Both throw `cancelled`, and this one `call.unsupported` for kine. */
+export async function beginLoad(store: EtcdStore, signal?: AbortSignal): Promise<() => Promise<ClusterLoad>> {
+  const { members } = await collectMembers(store, { signal, isBrief: true });
+  const readAll = () => Promise.all(members.map(member => readMember(store, member, signal)));
+  const from = await factOf(currentRevision(store, { signal }));
+  const first = await readAll();
+  return async () => {
+    const second = await readAll();
+    const written = from.value === undefined ? from : await factOf(writtenSince(store, from.value, signal));
+    throwIfAborted(signal);
+    return {
+      members: members.map((member, index) => ({
+        member,
+        load: between(first[index] as Fact<Reading>, second[index] as Fact<Reading>),
+      })),
+      written,
+    };
+  };
+}
+
+async function readMember(
+  store: EtcdStore,
+  { endpoint, status }: MemberFacts,
+  signal?: AbortSignal,
+): Promise<Fact<Reading>> {
+  if (endpoint === undefined) {
+    return status.problem ? { problem: status.problem } : notAsked('noAddress');
+  }
+  const answer = await factOf(store.memberAccess.httpGet(endpoint, '/metrics', { timeoutMilliseconds, signal }));
+  if (!answer.value) {
+    return answer;
+  }
+  const counters = readLoadCounters(answer.value.body.toString('latin1'));
+  // etcd has at least counted the calls that found this member.
+  return answer.value.status === 200 && counters.methods.size > 0
+    ? { value: { counters, time: performance.now() } }
+    : { problem: { code: 'call.unsupported', facts: { endpoint, path: '/metrics', status: answer.value.status } } };
+}
+
+function between(first: Fact<Reading>, second: Fact<Reading>): MemberLoad['load'] {
+  if (!first.value) {
+    return first;
+  }
+  if (!second.value) {
+    return second;
+  }
+  const [before, after] = [first.value.counters, second.value.counters];
+  const since = (name: keyof MemberCounters) => after.member[name] - before.member[name];
+  const member = {
+    sentBytes: since('sentBytes'),
+    receivedBytes: since('receivedBytes'),
+    slowApplies: since('slowApplies'),
+  };
+  // The start time is calculated from the time of the boot, which moves when the clock is adjusted.
+  if (Math.abs((after.startedAt ?? 0) - (before.startedAt ?? 0)) > 2 || member.sentBytes < 0) {
+    return { value: 'restarted' };
+  }
+  const methods = [...after.methods].map(([method, counters]) => {
+    const of = (name: keyof MethodCounters) => Math.max(0, counters[name] - (before.methods.get(method)?.[name] ?? 0));
+    const slow = counters.timed > 0 ? Math.max(0, of('timed') - of('fast')) : undefined;
+    return { method, calls: of('calls'), failed: of('failed'), messages: of('messages'), slow };
+  });
+  return {
+    value: {
+      ...member,
+      seconds: (second.value.time - first.value.time) / 1000,
+      methods: methods.filter(({ calls, messages }) => calls + messages > 0).sort((a, b) => b.calls - a.calls),
+    },
+  };
+}
+
+const maxWrites = 100_000;
+const maxKeys = 20_000;
+/** Longer keys are counted by their beginning. */
+const maxKeyBytes = 512;
+const listedKeys = 10;
+
+/** Reads the writes from the history afterwards: a watch during the measurement would add to the bytes that it measures. */
+async function writtenSince(store: EtcdStore, from: bigint, outer?: AbortSignal): Promise<WrittenKeys> {
+  const last = await currentRevision(store, { signal: outer });
+  const counts = new Map<string, { key: Uint8Array; writes: number; bytes: number }>();
+  const ended = new AbortController();
+  const timer = setTimeout(() => ended.abort(), 2 * timeoutMilliseconds);
+  const signal = AbortSignal.any([ended.signal, ...(outer ? [outer] : [])]);
+  let [reached, writes, hasRoom] = [from, 0, true];
+  try {
+    const range = prefixRange(new Uint8Array());
+    for await (const updates of last > from ? store.watch({ ...range, startRevision: from + 1n, signal }) : []) {
+      for (const update of updates) {
+        if ((update.type === 'put' || update.type === 'delete') && update.modRevision <= last) {
+          const name = Buffer.from(update.key.subarray(0, maxKeyBytes)).toString('latin1');
+          const count = counts.get(name) ?? { key: new Uint8Array(Buffer.from(name, 'latin1')), writes: 0, bytes: 0 };
+          count.writes++;
+          count.bytes += update.value?.length ?? 0;
+          hasRoom &&= counts.size < maxKeys;
+          if (hasRoom) {
+            counts.set(name, count);
+          }
+          writes++;
+          reached = update.modRevision;
+        }
+      }
+      if (reached >= last || writes >= maxWrites) {
+        break;
+      }
+    }
+  } finally {
+    clearTimeout(timer);
+    ended.abort();
+  }
+  const keys = [...counts.values()].sort((a, b) => b.writes - a.writes || b.bytes - a.bytes).slice(0, listedKeys);
+  return { keys, writes, isComplete: hasRoom && reached >= last };
+}

@@ -1,0 +1,75 @@
+import { emptyBytes } from '../base/bytes';
+import type { KeyValue } from '../base/keyValue';
+import type { Summary } from '../keyspace/kept/keptPage';
+import type { KeptReadings } from '../keyspace/kept/keptReadings';
+import { readKept } from '../keyspace/kept/readKept';
+import type { Summarizer } from '../keyspace/kept/updatePage';
+import { isIncompleteAt, type KeyspaceReader } from '../keyspace/keyspaceReader';
+import { disjointSpans } from '../keyspace/walkValues';
+import { isEncryptedAtRest } from '../kubernetes/atRest/atRestNames';
+import { type Collector, type Inspection, inspect, type ReadOptions } from './inspect';
+
+/** A {@link Collector} that learns in two steps, so that the first one need not be repeated for a key that has not changed. */
+export interface SummaryCollector extends Pick<Collector, 'takesAnyOrder'> {
+  /** Of its summaries, among those that a connection keeps. */
+  readonly name: string;
+  /** Must depend on nothing but its arguments, which are those of {@link Collector.add}. */
+  summarize(keyValue: KeyValue, plaintext: Uint8Array | undefined): Summary;
+  /** @param key Valid only during the call. */
+  add(key: Uint8Array, summary: Summary): void;
+}
+
+export interface SummaryOptions extends ReadOptions {
+  /** What earlier inspections have kept of the same live cluster. Then only the values that have changed since are transferred. */
+  readonly kept?: KeptReadings | undefined;
+}
+
+/**
+ * Like `inspect`, with the same result whether or not summaries are kept.
+ * @throws EtcdscopeError as `inspect` does.
+ */
+export async function inspectSummaries(
+  reader: KeyspaceReader,
+  collector: SummaryCollector,
+  { kept, ...options }: SummaryOptions,
+): Promise<Inspection> {
+  const { prefixes = [emptyBytes], signal, onProgress } = options;
+  if (!kept || options.revision !== undefined) {
+    const add: Collector['add'] = (each, plaintext) => collector.add(each.key, collector.summarize(each, plaintext));
+    return inspect(reader, { ...options, collectors: [{ add, takesAnyOrder: collector.takesAnyOrder }] });
+  }
+  const summarizer = summarizerOf(collector, options);
+  let last = { revision: 0n, walked: 0, moves: 0 };
+  for await (const step of readKept(reader, kept.named(collector.name), disjointSpans(prefixes), {
+    signal,
+    summarizer,
+  })) {
+    for (const { key, summary } of step.keys ?? step.page.keys()) {
+      collector.add(key, summary as Summary);
+    }
+    last = step;
+    onProgress?.({ inspected: step.walked, total: step.total, withoutValue: 0 });
+  }
+  const { revision, walked: keys, moves } = last;
+  return {
+    revision,
+    keys,
+    isAtOneRevision: moves === 0,
+    isIncomplete: isIncompleteAt(reader, revision),
+    withoutValue: 0,
+  };
+}
+
+function summarizerOf(collector: SummaryCollector, { decrypt }: ReadOptions): Summarizer {
+  return {
+    summarize: async keyValues => {
+      const summaries: Summary[] = [];
+      for (const each of keyValues) {
+        summaries.push(collector.summarize(each, isEncryptedAtRest(each.value) ? await decrypt?.(each) : each.value));
+      }
+      return summaries;
+    },
+    // The user can add or remove the keys that decrypt a value.
+    isLasting: value => !decrypt || !isEncryptedAtRest(value),
+  };
+}

@@ -1,0 +1,66 @@
+import { batchesOf } from '../../base/collections';
+import { yieldIfDue } from '../../base/yieldIfDue';
+import { compareKeyspaces, type KeyDifference } from '../../keyspace/compare/compareKeyspaces';
+import { currentRevision } from '../../keyspace/countKeys';
+import { idOfKey, type WriteHistory } from '../../keyspace/history/writeHistory';
+import { type KeyspaceReader, maxKeyBytesTogether } from '../../keyspace/keyspaceReader';
+import { readPastKeys } from '../../keyspace/readKey';
+import { describeRegistryKey } from '../../kubernetes/registryPath';
+
+const maxDifferences = 100_000;
+/** In bytes. */
+const maxKeyBytes = 32 * 1024 * 1024;
+/** Each key can have two values of more than a megabyte. */
+const together = {
+  maxItems: 16,
+  maxSize: maxKeyBytesTogether,
+  sizeOf: ({ key }: Pick<KeyDifference, 'key'>) => key.length,
+};
+
+/** A difference has no order in time, so causes come before what can follow from them. `*` is any other resource. */
+const order =
+  'namespaces customresourcedefinitions nodes * deployments statefulsets daemonsets replicasets jobs pods endpointslices events'.split(
+    ' ',
+  );
+
+/** Returns the differences of two keyspaces as writes. `since` is a revision of the earlier one, `until` one of the later one. */
+export function differenceHistory(earlier: KeyspaceReader, later: KeyspaceReader): WriteHistory {
+  return {
+    isDifference: true,
+    readWrites: async ({ prefix, signal, progress, ...asked }, take) => {
+      const since = asked.since ?? (await currentRevision(earlier, { signal }));
+      const until = asked.until ?? (await currentRevision(later, { signal }));
+      const found: (KeyDifference & { readonly rank: number; readonly revision: bigint })[] = [];
+      let bytes = 0;
+      const isFull = () => found.length >= maxDifferences || bytes > maxKeyBytes;
+      for await (const difference of compareKeyspaces(earlier, later, {
+        ...{ prefix, leftRevision: since, rightRevision: until, signal },
+        onProgress: ({ compared, total }) => progress?.(compared / Math.max(1, total)),
+      })) {
+        const { key, right } = difference;
+        const rank = order.indexOf(describeRegistryKey(key)?.resource ?? '*');
+        const revision = right?.modRevision ?? until;
+        found.push({ ...difference, key: new Uint8Array(key), rank: rank < 0 ? order.indexOf('*') : rank, revision });
+        bytes += key.length;
+        if (isFull()) {
+          break;
+        }
+      }
+      found.sort((a, b) => a.rank - b.rank || Number(a.revision - b.revision));
+      for (const batch of batchesOf<(typeof found)[number]>(found, together)) {
+        const read = async (reader: KeyspaceReader, revision: bigint) => {
+          const keys = batch.map(({ key }) => ({ key, revision }));
+          return (await readPastKeys(reader, keys, { signal })).map(each => (each === 'compacted' ? undefined : each));
+        };
+        const [left, right] = await Promise.all([read(earlier, since), read(later, until)]);
+        for (const [at, { key, kind, revision }] of batch.entries()) {
+          const lease = () => (right[at] ?? left[at])?.lease ?? 0n;
+          const [before, value] = [() => left[at]?.value, () => right[at]?.value];
+          take({ key, id: idOfKey(key), revision, action: kind, lease, value, before });
+        }
+        await yieldIfDue();
+      }
+      return { since, until, gap: isFull() ? 'limit' : undefined };
+    },
+  };
+}

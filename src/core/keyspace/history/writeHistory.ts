@@ -1,0 +1,51 @@
+import type { CallOptions } from '../../base/keyValue';
+import type { KeyspaceReader } from '../keyspaceReader';
+
+/** A put or a deletion. A file reads its values only on request: most writes of a cluster are judged by their keys alone. */
+export interface Write {
+  readonly key: Uint8Array;
+  /** The key in Latin-1, for maps. */
+  readonly id: string;
+  readonly revision: bigint;
+  readonly action: 'created' | 'changed' | 'deleted';
+  /** For a deletion, the lease that the key had. 0n for none. */
+  lease(): bigint;
+  /** Undefined for a deletion, and if the source does not have the value. */
+  value(): Uint8Array | undefined;
+  /** Undefined for a new key, and if the source does not have the value. */
+  before(): Uint8Array | undefined;
+}
+
+export interface WriteSpan extends CallOptions {
+  /** The revision of the state before the first write. Defaults to the oldest one that can be read. */
+  readonly since?: bigint | undefined;
+  /** The last revision. Defaults to the current one. */
+  readonly until?: bigint | undefined;
+  readonly prefix?: Uint8Array | undefined;
+  /** Called with the part of the work that is done, from 0 to 1. */
+  readonly progress?: ((share: number) => void) | undefined;
+}
+
+export interface ReadWrites {
+  /** Later than requested if history was compacted, or if a limit was reached. */
+  readonly since: bigint;
+  readonly until: bigint;
+  /** Why writes of the requested span can be missing. */
+  readonly gap?: 'compacted' | 'limit' | 'unconfirmed' | undefined;
+}
+
+/** A source of writes: the history of a cluster or a snapshot, a write-ahead log, or the difference of two keyspaces. */
+export interface WriteHistory extends Pick<KeyspaceReader, 'clock'> {
+  /** True if each key has at most one write, and their order is not that of time. */
+  readonly isDifference?: boolean;
+  /** Passes each write to `take`, the oldest first. @throws {EtcdscopeError} whatever reading throws; `cancelled`. */
+  readWrites(span: WriteSpan, take: (write: Write) => void): Promise<ReadWrites>;
+}
+
+export function hasWriteHistory<Reader extends object>(reader: Reader): reader is Reader & WriteHistory {
+  return 'readWrites' in reader;
+}
+
+export function idOfKey(key: Uint8Array): string {
+  return Buffer.from(key.buffer, key.byteOffset, key.byteLength).toString('latin1');
+}

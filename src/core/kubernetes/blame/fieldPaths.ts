@@ -1,0 +1,63 @@
+import { identityOf, matchElements } from '../encode/matchElements';
+import { childOf, type FieldPath, isJsonObject, type JsonValue } from '../json';
+
+type List = readonly JsonValue[];
+
+/** Returns true for a scalar, an empty list and an empty object. */
+export function isLeaf(value: JsonValue): boolean {
+  return typeof value !== 'object' || value === null || Object.keys(value).length === 0;
+}
+
+/** Kubernetes' own objects have fewer levels, except for the schemas of custom resources. */
+const maxDepth = 64;
+
+/** Yields the paths of all leaves. What is nested deeper than any real object counts as one. */
+export function* leafPaths(value: JsonValue, path: FieldPath = []): Generator<FieldPath> {
+  if (isLeaf(value) || path.length === maxDepth) {
+    yield path;
+    return;
+  }
+  const children = isJsonObject(value) ? Object.entries(value) : (value as List).entries();
+  for (const [part, child] of children) {
+    yield* leafPaths(child, [...path, part]);
+  }
+}
+
+/** Returns where a field of one value is in a different version of it, in which list elements can have moved; undefined if it is not there. */
+export function samePathIn(other: JsonValue, value: JsonValue, path: FieldPath): FieldPath | undefined {
+  const found: (string | number)[] = [];
+  let [here, there]: (JsonValue | undefined)[] = [value, other];
+  for (const part of path) {
+    const match =
+      typeof part === 'number' && Array.isArray(here) && Array.isArray(there) ? matchesOf(there, here)[part] : part;
+    [here, there] = [childOf(here, part), match === undefined ? undefined : childOf(there, match)];
+    if (match === undefined || there === undefined) {
+      return undefined;
+    }
+    found.push(match);
+  }
+  return found;
+}
+
+/** Longer lists are matched by index. */
+const maxMatched = 400;
+
+/** Each field of an element needs the same matches. */
+const knownMatches = new WeakMap<List, WeakMap<List, readonly (number | undefined)[]>>();
+
+function matchesOf(other: List, list: List): readonly (number | undefined)[] {
+  const known = knownMatches.get(list) ?? new WeakMap<List, readonly (number | undefined)[]>();
+  knownMatches.set(list, known);
+  if (!known.has(other)) {
+    const matches = Math.max(other.length, list.length) > maxMatched ? [...list.keys()] : matchElements(other, list);
+    // An element that only took the place of one with a different name has none of its history.
+    const nameOf = (element: JsonValue | undefined) => identityOf(element ?? null)?.value;
+    known.set(
+      other,
+      matches.map((match, index) =>
+        match !== undefined && nameOf(other[match]) === nameOf(list[index]) ? match : undefined,
+      ),
+    );
+  }
+  return known.get(other) ?? [];
+}

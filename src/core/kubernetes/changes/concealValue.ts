@@ -1,0 +1,161 @@
+/** Removes what is secret from values, for readers who must never see it, such as agents. What cannot be read counts as secret. */
+import { bytesFromText, concatBytes } from '../../base/bytes';
+import { readAtRestNames } from '../atRest/atRestNames';
+import { isJsonObject, type JsonValue } from '../json';
+import { decodeContent } from '../layers/decodeContent';
+import { describeRegistryKey } from '../registryPath';
+import { writeJson } from '../render/renderValue';
+import { isHelmConfigMap } from '../secretContent';
+import { containsSecretObject, isSecretByName } from './secretKeys';
+import { hasSecretText, isSecretKind, lastApplied, namesSecret } from './shownValue';
+
+export interface ConcealOptions {
+  /** Returns the text that replaces a secret. Equal secrets should have equal texts. */
+  readonly replacement: (secret: Uint8Array) => string;
+  /** True if the value was encrypted at rest: somebody found all of it worth hiding. */
+  readonly wasEncrypted?: boolean;
+}
+
+/** In bytes: what etcd accepts by default. Larger contents of packed values are hidden as a whole. */
+const maxUnpacked = 1.5 * 1024 * 1024;
+/** Deeper objects are hidden as a whole. */
+const maxDepth = 64;
+
+/** The fields of a secret object that identify it. */
+const publicFields = new Set(['apiVersion', 'kind', 'type', 'immutable']);
+const secretFields = new Set(['binaryData', lastApplied]);
+/** Fields of Kubernetes whose names speak of secrets, but which only refer to one. */
+const references =
+  /^(secretName|secretRef|secretKeyRef|imagePullSecrets|automountServiceAccountToken|serviceAccountToken)$/;
+
+/** More than lists in VS Code hide, because nobody sees what an agent has read. Each repetition is bounded. */
+const words = 'pass(?:word|wd|phrase)?|pwd|secret|token|credentials?|(?:private|api|access).?key';
+const credentials = [
+  // An option in a command, an element of XML, and JSON within JSON.
+  new RegExp(`(?:^|\\s)--?[\\w-]{0,40}(?:${words})\\s`, 'i'),
+  new RegExp(`(?:${words})(?:>|\\\\{0,8}["']\\s?:|=)`, 'i'),
+  /:\/\/[^\s/:@]{0,256}:[^\s@]{1,256}@|@(?:tcp|unix)\(/,
+  /\b(?:Bearer|Basic) [\w+/=.-]{8}|\beyJ[\w-]{8,2000}\.eyJ/,
+];
+
+function isSecretName(name: string): boolean {
+  return namesSecret(name) || /(?:^|[_.-])(?:pass|pwd|auth|authorization|cookie|dsn)$|access.?key/i.test(name);
+}
+
+/**
+ * Returns a value in which each secret is replaced: the data and annotations of Secrets, `last-applied-configuration`, fields, variables and
+ * keys whose names indicate a secret, texts that contain one, and all bytes that are not text. Objects come back as JSON, unless nothing in
+ * them is hidden. An encrypted value keeps only its label. Never throws.
+ */
+export function concealValue(key: Uint8Array, value: Uint8Array, options: ConcealOptions): Uint8Array {
+  const hidden = () => bytesFromText(options.replacement(value));
+  const label = readAtRestNames(value);
+  if (label) {
+    return label.problem ? hidden() : concatBytes(value.subarray(0, label.bodyStart), hidden());
+  }
+  if (isSecretByName(key)) {
+    return hidden();
+  }
+  const { object, text, format, kind, problem, unknownFields, structure } = decodeContent(key, value, maxUnpacked);
+  const isSecret = options.wasEncrypted === true || describeRegistryKey(key)?.what === 'secret';
+  if (object === undefined) {
+    return text === undefined || isSecret || isSecretText(text) ? hidden() : bytesFromText(text);
+  }
+  // Of a field that JSON has twice, the object has only one: the other `kind` can be that of a Secret.
+  if (text !== undefined && kindsIn(text) > kindsIn(writeJson(object))) {
+    return hidden();
+  }
+  let isChanged = false;
+  const hide = (secret: Uint8Array) => {
+    isChanged = true;
+    return options.replacement(secret);
+  };
+  const concealed = conceal(object, { hide, isKubernetes: kind !== undefined, depth: 0 }, isSecret ? 'object' : 'none');
+  const isWhole = format === 'kubernetes-protobuf' && !problem && !unknownFields && !structure;
+  return isWhole && !isChanged ? value : bytesFromText(writeJson(concealed));
+}
+
+function kindsIn(json: string): number {
+  return json.match(/"kind"\s*:/g)?.length ?? 0;
+}
+
+interface Walk {
+  readonly hide: (secret: Uint8Array) => string;
+  readonly isKubernetes: boolean;
+  readonly depth: number;
+}
+
+/** `object`: all but what identifies it. `metadata`: its annotations. `base64`: all, as the data of a Secret. */
+type Secrecy = 'none' | 'object' | 'metadata' | 'base64' | 'all';
+
+function conceal(value: JsonValue, outer: Walk, given: Secrecy): JsonValue {
+  const walk = { ...outer, depth: outer.depth + 1 };
+  if (value === null || typeof value === 'boolean') {
+    return value;
+  }
+  if (typeof value !== 'object') {
+    const text = String(value);
+    const isHidden = given !== 'none' || isSecretText(text);
+    return isHidden && text !== '' ? walk.hide(Buffer.from(text, given === 'base64' ? 'base64' : 'utf8')) : value;
+  }
+  if (walk.depth > maxDepth) {
+    return walk.hide(new Uint8Array());
+  }
+  if (!isJsonObject(value)) {
+    // As in `["--password", "…"]`.
+    const followsFlag = (before: JsonValue | undefined) =>
+      typeof before === 'string' && /^-[\w-]{1,80}$/.test(before) && isSecretName(before);
+    return value.map((item, index) =>
+      conceal(item, walk, given !== 'none' || followsFlag(value[index - 1]) ? 'all' : 'none'),
+    );
+  }
+  const secrecy = given === 'none' && isSecretObject(value) ? 'object' : given;
+  // As in the variables of a container.
+  const isSecretPair = [value.name, value.key].some(name => typeof name === 'string' && isSecretName(name));
+  const secrecyOf = (name: string, field: JsonValue): Secrecy => {
+    switch (secrecy) {
+      case 'object':
+        if (walk.isKubernetes && publicFields.has(name) && typeof field !== 'object') {
+          return 'none';
+        }
+        if (walk.isKubernetes && name === 'metadata') {
+          return 'metadata';
+        }
+        return name === 'data' && value.kind === 'Secret' ? 'base64' : 'all';
+      case 'metadata':
+        return name === 'annotations' ? 'all' : 'none';
+      case 'none': {
+        const isNamed = isSecretName(name) && !(walk.isKubernetes && references.test(name));
+        return isNamed || secretFields.has(name) || (isSecretPair && name === 'value') ? 'all' : 'none';
+      }
+      default:
+        return secrecy;
+    }
+  };
+  return Object.fromEntries(
+    Object.entries(value).map(([name, field]) => [name, conceal(field, walk, secrecyOf(name, field))]),
+  );
+}
+
+function isSecretObject(value: JsonValue & object): boolean {
+  const kind = isJsonObject(value) ? value.kind : undefined;
+  // An owner reference or a role also names the kind, but has no content.
+  const hasContent = isJsonObject(value) && !('uid' in value || 'name' in value);
+  // `kty` marks a JSON Web Key (RFC 7517).
+  return (
+    'kty' in value ||
+    isHelmConfigMap(value) ||
+    (isSecretKind(kind) && (hasContent || 'data' in value || 'stringData' in value))
+  );
+}
+
+/** In several lines, a secret can be on any line after its name. */
+function isSecretText(text: string): boolean {
+  return (
+    hasSecretText(text) ||
+    credentials.some(pattern => pattern.test(text)) ||
+    text.includes('PRIVATE KEY-----') ||
+    (text.trimEnd().includes('\n') && namesSecret(text)) ||
+    (text.includes('kind') && containsSecretObject(bytesFromText(text)))
+  );
+}

@@ -1,0 +1,59 @@
+/** What an API server would have done with an edit, and nothing does for one that is written to etcd. */
+import type { FieldPath } from '../json';
+import { equalJson, type JsonObject } from '../json';
+import { objectIn, objectsIn, without } from '../manifests/storedObject';
+
+export interface Omission {
+  /** `unallocated`: an address or a port is missing. `unreserved`: the user chose one. */
+  readonly code: 'generation' | 'unallocated' | 'unreserved';
+  readonly path: FieldPath;
+}
+
+/** @param stored undefined for a new object. */
+export function omissionsOf(object: JsonObject, stored: JsonObject | undefined): readonly Omission[] {
+  const isService = object.apiVersion === 'v1' && object.kind === 'Service';
+  return [
+    ...(stored && keepsGeneration(object, stored)
+      ? [{ code: 'generation', path: ['metadata', 'generation'] } as const]
+      : []),
+    ...(isService ? allocations(objectIn(object, 'spec'), stored && objectIn(stored, 'spec')) : []),
+  ];
+}
+
+/** Kinds with a generation count the changes of everything but metadata and status (kubernetes, pkg/registry, PrepareForUpdate). */
+function keepsGeneration(object: JsonObject, stored: JsonObject): boolean {
+  const { generation } = objectIn(stored, 'metadata');
+  const desired = (each: JsonObject) => without(each, 'apiVersion', 'metadata', 'status');
+  return (
+    Boolean(generation) &&
+    generation === objectIn(object, 'metadata').generation &&
+    !equalJson(desired(object), desired(stored))
+  );
+}
+
+/** Source: kubernetes, pkg/registry/core/service/storage/alloc.go. */
+function allocations(spec: JsonObject, stored: JsonObject | undefined): readonly Omission[] {
+  const before = stored ? allocated(stored) : [];
+  const known = new Set(before.map(({ value }) => value));
+  const lacking = new Set(before.filter(({ value }) => !value).map(({ path }) => path.join()));
+  return allocated(spec).flatMap(({ path, value }): Omission[] => {
+    if (!value) {
+      return lacking.has(path.join()) ? [] : [{ code: 'unallocated', path }];
+    }
+    return value === 'None' || known.has(value) ? [] : [{ code: 'unreserved', path }];
+  });
+}
+
+function allocated(spec: JsonObject): readonly { readonly path: FieldPath; readonly value: unknown }[] {
+  const { type, clusterIP, healthCheckNodePort } = spec;
+  const isBalanced = type === 'LoadBalancer';
+  const needsPorts = type === 'NodePort' || (isBalanced && spec.allocateLoadBalancerNodePorts !== false);
+  const needsCheck = isBalanced && spec.externalTrafficPolicy === 'Local';
+  return [
+    ...(type === 'ExternalName' ? [] : [{ path: ['spec', 'clusterIP'], value: clusterIP }]),
+    ...(needsCheck ? [{ path: ['spec', 'healthCheckNodePort'], value: healthCheckNodePort }] : []),
+    ...objectsIn(spec, 'ports').flatMap(({ nodePort }, index) =>
+      needsPorts || nodePort ? [{ path: ['spec', 'ports', index, 'nodePort'], value: nodePort }] : [],
+    ),
+  ];
+}

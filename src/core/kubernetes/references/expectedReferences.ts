@@ -1,0 +1,23 @@
+import { fieldAt, isJsonObject, type JsonValue } from '../json';
+import { objectIn } from '../manifests/storedObject';
+import { isKnownKind } from './objectKinds';
+import type { Reference } from './referencesOf';
+
+/** Fields whose names describe something, and require nothing. */
+const descriptive: ReadonlySet<unknown> = new Set(
+  'status labels annotations matchLabels selector nodeSelector'.split(' '),
+);
+
+/** Returns true if something is probably wrong while the object that a reference names does not exist. */
+export function isExpected(object: JsonValue, { path, kind, isGuess }: Reference): boolean {
+  if (!isJsonObject(object) || isGuess || object.kind === 'Event' || path.some(part => descriptive.has(part))) {
+    return false;
+  }
+  // The fields of a custom resource can mean anything, such as a Secret that its controller creates.
+  if (!isKnownKind(String(object.kind))) {
+    return path[0] === 'metadata';
+  }
+  // A volume that an administrator created is bound by the name of a class, which needs no object.
+  const isBound = object.kind === 'PersistentVolume' || Boolean(objectIn(object, 'spec').volumeName);
+  return fieldAt(object, [...path.slice(0, -1), 'optional']) !== true && !(kind === 'StorageClass' && isBound);
+}

@@ -1,0 +1,82 @@
+/** Reads a search as kubectl would read its arguments: `svc`, `cm app-config`, `deploy/web -n shop`. */
+import { pluralOf } from '../references/objectKinds';
+import { knownResources, type RegistryKey } from '../registryPath';
+
+/** The short names that `kubectl api-resources` lists for Kubernetes and for OpenShift, as `short=resource`. */
+const shortNames = new Map(
+  `po=pods svc=services cm=configmaps ns=namespaces no=nodes ep=endpoints ev=events sa=serviceaccounts rc=replicationcontrollers
+  pv=persistentvolumes pvc=persistentvolumeclaims limits=limitranges quota=resourcequotas deploy=deployments rs=replicasets
+  ds=daemonsets sts=statefulsets cj=cronjobs hpa=horizontalpodautoscalers ing=ingresses netpol=networkpolicies ip=ipaddresses
+  pdb=poddisruptionbudgets psp=podsecuritypolicies pc=priorityclasses sc=storageclasses vac=volumeattributesclasses
+  csr=certificatesigningrequests crd=customresourcedefinitions crds=customresourcedefinitions dc=deploymentconfigs bc=buildconfigs
+  is=imagestreams`
+    .split(/\s+/)
+    .map(row => row.split('=') as [string, string]),
+);
+
+const builtIn = new Set([
+  ...[...knownResources].map(([directory, { resource = directory }]) => resource),
+  ...shortNames.values(),
+]);
+
+/** One way to read the words: one of them names resources, the others are parts of a namespace or a name. */
+export interface KindReading {
+  isKindOf(object: RegistryKey): boolean;
+  /** True if Kubernetes itself has the resource. Any other word can be the kind of a custom resource. */
+  readonly isBuiltIn: boolean;
+  readonly otherWords: readonly string[];
+  /** The key of each object of the kind contains one of these, such as `/minions/`. */
+  readonly directories: readonly string[];
+}
+
+export interface ObjectQuery {
+  /** In lowercase, without the command and its options. */
+  readonly words: readonly string[];
+  readonly namespace: string | undefined;
+  /** True if there was a command or an option, so that the text is certainly meant for kubectl. */
+  readonly hasSyntax: boolean;
+  readonly readings: readonly KindReading[];
+}
+
+/** Each reading has all other words, so only the first ones are tried as a kind. */
+const maxKindWords = 8;
+
+export function parseObjectQuery(text: string): ObjectQuery {
+  const all = text.split(' ').filter(token => token !== '');
+  const isCommand = /^(kubectl|k|oc)$/.test(all[0] ?? '') && /^(get|describe|edit|delete)$/.test(all[1] ?? '');
+  const tokens = all.slice(isCommand ? 2 : 0);
+  const words: string[] = [];
+  let namespace: string | undefined;
+  for (let at = 0; at < tokens.length; at++) {
+    const token = tokens[at] as string;
+    const [, option, attached] = /^(-n|--namespace|-o|--output)(?:=(.+))?$/.exec(token) ?? [];
+    const value = option && (attached ?? tokens[++at]);
+    if (value) {
+      namespace = option.includes('-n') ? value.toLowerCase() : namespace;
+    } else if (token !== '-A' && token !== '--all-namespaces') {
+      words.push(token.toLowerCase());
+    }
+  }
+  const readings = words.slice(0, maxKindWords).map((_, index) => readingOf(words, index));
+  return { words, namespace, hasSyntax: words.length < all.length, readings };
+}
+
+/** Reads one word as `kind`, `kind.group` or `kind,kind`, each optionally followed by `/name`. */
+function readingOf(words: readonly string[], index: number): KindReading {
+  const [list = '', ...name] = (words[index] as string).split('/');
+  const kinds = list.split(',').map(each => {
+    const [kind = '', ...group] = each.split('.');
+    return { resources: kind ? [kind, pluralOf(kind), shortNames.get(kind) ?? kind] : [], group: group.join('.') };
+  });
+  const named = kinds.flatMap(({ resources }) => resources);
+  const renamed = [...knownResources].filter(([, { resource }]) => resource !== undefined && named.includes(resource));
+  return {
+    directories: [...new Set([...named, ...renamed.map(([path]) => path.split('/').at(-1))])].map(each => `/${each}/`),
+    isKindOf: object =>
+      kinds.some(
+        ({ resources, group }) => resources.includes(object.resource) && (object.group ?? '').startsWith(group),
+      ),
+    isBuiltIn: kinds.some(({ resources }) => resources.some(resource => builtIn.has(resource))),
+    otherWords: [...words.filter((_, at) => at !== index), ...(name.length > 0 ? [name.join('/')] : [])],
+  };
+}

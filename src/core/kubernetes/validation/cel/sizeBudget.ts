@@ -1,0 +1,58 @@
+/**
+ * Limits what one evaluation can build. Neither a time limit nor a thread does: for a string or an array that is too large, V8 ends the whole
+ * process.
+ */
+import type { ASTNode, Environment, ParseResult } from '@marcbachmann/cel-js';
+
+/** Characters, bytes and elements together. A whole object has at most 1.5 million. */
+const budget = 4_000_000;
+let left = budget;
+
+/** @throws RangeError if the evaluation cannot afford something of this size. */
+export function spend(size: number): void {
+  left -= size;
+  if (left < 0) {
+    throw new RangeError('too large');
+  }
+}
+
+/** @throws RangeError also if the expression has ignored that error, as `||` can. */
+export function withinBudget(parsed: ParseResult, variables: Record<string, unknown>): unknown {
+  left = budget;
+  try {
+    refuseJoin(parsed.ast);
+    return parsed(variables);
+  } finally {
+    spend(0);
+  }
+}
+
+/** The library's `join` builds its result before it can be charged. It is left only if the renaming has missed it, as before a comment. */
+function refuseJoin(node: ASTNode): void {
+  if (node.op === 'rcall' && node.args[0] === 'join') {
+    spend(Number.POSITIVE_INFINITY);
+  }
+}
+
+interface Evaluator {
+  run(node: ASTNode, context: unknown): unknown;
+}
+
+const building = new Set(['+', 'call', 'rcall']);
+
+/** Charges the result of each operation. The library has no option for that, but hands its evaluator to the nodes of an expression. */
+export function chargeResults(environment: Environment): void {
+  const probe = environment.parse('true');
+  const evaluate = (evaluator: Evaluator) => {
+    const run = evaluator.run.bind(evaluator);
+    evaluator.run = (node, context) => {
+      refuseJoin(node);
+      const result = run(node, context);
+      const hasLength = typeof result === 'string' || Array.isArray(result) || result instanceof Uint8Array;
+      spend(hasLength && building.has(node.op) ? result.length : 0);
+      return result;
+    };
+  };
+  Object.assign(probe.ast, { evaluate });
+  probe();
+}

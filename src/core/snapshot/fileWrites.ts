@@ -1,0 +1,114 @@
+import { emptyBytes, startsWithBytes } from '../base/bytes';
+import { yieldIfDue } from '../base/yieldIfDue';
+import { idOfKey, type ReadWrites, type Write, type WriteSpan } from '../keyspace/history/writeHistory';
+import type { KeyIndex } from './keyIndex/keyIndex';
+
+interface RowSource {
+  readonly index: KeyIndex;
+  readonly valueOf: (row: number) => Uint8Array | undefined;
+  /** Throws if the read must end. */
+  readonly check: () => void;
+}
+
+interface NamedKey {
+  /** The first place of the key in key order. */
+  readonly place: number;
+  readonly key: Uint8Array;
+  readonly id: string;
+  readonly isWanted: boolean;
+}
+
+/** The number of keys that are kept, because putting one together takes longer than judging a routine write. */
+const keptKeys = 1 << 16;
+/** In bytes. Longer keys are not kept. */
+const maxKeptKey = 512;
+/** The number of rows between two checks whether the event loop is due. */
+const rowsAStep = 128;
+
+/** Passes the rows of a file to `take`, in the order of their revisions. */
+export async function fileWrites(
+  source: RowSource,
+  { prefix = emptyBytes, progress, ...asked }: WriteSpan,
+  take: (write: Write) => void,
+): Promise<ReadWrites> {
+  const { index } = source;
+  const { revision, compactRevision } = index.data;
+  const since = asked.since !== undefined && asked.since > compactRevision ? asked.since : compactRevision;
+  const until = asked.until !== undefined && asked.until < revision ? asked.until : revision;
+  const [from, to] = [index.rowsUpTo(since), index.rowsUpTo(until)];
+  const { places, earlier } = linkRows(index);
+  const kept = new Array<NamedKey | undefined>(keptKeys).fill(undefined);
+  for (let row = from; row < to; row++) {
+    if ((row - from) % rowsAStep === 0) {
+      await yieldIfDue();
+      source.check();
+      progress?.((row - from) / (to - from));
+    }
+    const place = places[row] as number;
+    // Places are as far apart as keys have rows, so their lower bits alone would often be the same.
+    const slot = Math.imul(place, 0x9e3779b1) >>> 16;
+    let named = kept[slot];
+    if (named?.place !== place) {
+      const key = index.keys.ofRow(row);
+      named = { place, key, id: idOfKey(key), isWanted: prefix.length === 0 || startsWithBytes(key, prefix) };
+      kept[slot] = key.length > maxKeptKey ? undefined : named;
+    }
+    if (named.isWanted) {
+      take(new RowWrite(source, named, row, earlier[row] as number));
+    }
+  }
+  const isCompacted = compactRevision > 1n && (asked.since ?? since) < since;
+  return { since, until, gap: isCompacted ? 'compacted' : undefined };
+}
+
+/** Returns for each row the first place of its key, and the row of that key before it, or -1. */
+function linkRows({ keys }: KeyIndex): { readonly places: Uint32Array; readonly earlier: Int32Array } {
+  const [places, earlier] = [new Uint32Array(keys.count), new Int32Array(keys.count)];
+  for (let first = 0; first < keys.count; ) {
+    const end = keys.endOfKey(first);
+    for (let place = first, before = -1; place < end; place++) {
+      const row = keys.rowAt(place);
+      places[row] = first;
+      earlier[row] = before;
+      before = row;
+    }
+    first = end;
+  }
+  return { places, earlier };
+}
+
+class RowWrite implements Write {
+  readonly key: Uint8Array;
+  readonly id: string;
+  readonly action: Write['action'];
+
+  constructor(
+    private readonly source: RowSource,
+    { key, id }: NamedKey,
+    private readonly row: number,
+    private readonly earlier: number,
+  ) {
+    const { rows } = source.index;
+    this.key = key;
+    this.id = id;
+    const isNew = earlier < 0 ? rows.numbersOf(row).version === 1n : rows.isDeletion(earlier);
+    this.action = rows.isDeletion(row) ? 'deleted' : isNew ? 'created' : 'changed';
+  }
+
+  get revision(): bigint {
+    return this.source.index.rows.revisionOf(this.row);
+  }
+
+  lease(): bigint {
+    const row = this.action === 'deleted' ? this.earlier : this.row;
+    return row < 0 ? 0n : this.source.index.rows.numbersOf(row).lease;
+  }
+
+  value(): Uint8Array | undefined {
+    return this.action === 'deleted' ? undefined : this.source.valueOf(this.row);
+  }
+
+  before(): Uint8Array | undefined {
+    return this.action === 'created' || this.earlier < 0 ? undefined : this.source.valueOf(this.earlier);
+  }
+}

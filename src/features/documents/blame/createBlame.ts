@@ -1,0 +1,101 @@
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import { lastWriteText } from '../../../capabilities/blame/blameTexts';
+import { type Disposable, DisposableStore } from '../../../core/base/disposable';
+import { showInformationMessage } from '../../../host/dialogs/dialogs';
+import { withoutIcons } from '../../../host/dialogs/inertText';
+import { commands, keyScheme, settings } from '../../../host/ids';
+import { targetFromUri } from '../../../host/keys/keyUri';
+import type { Services } from '../../../host/services';
+import { showsBlame } from '../../../host/settings';
+import type { DocumentStates } from '../documentStates';
+import { findOpenDocument } from '../openDocuments';
+import { BlamedDocuments } from './blamedDocuments';
+import { blameHover, compareField, restoreField } from './blameHover';
+import { BlameMarks } from './blameMarks';
+import { registerTimeline } from './keyTimeline';
+
+/** The commands of blame, by their names. */
+export type Blame = Disposable &
+  Record<'showBlame' | 'compareField' | 'restoreField', (given: readonly unknown[]) => Promise<void>>;
+
+/** Milliseconds after which ages are written again. That reads nothing. */
+const ageInterval = 30_000;
+
+/** Shows who changed documents and their fields: in a code lens, at the end of lines, in hovers, and in the Timeline view. */
+export function createBlame(services: Services, bases: DocumentStates): Blame {
+  const disposables = new DisposableStore();
+  const documents = disposables.add(new BlamedDocuments(services, bases));
+  const marks = disposables.add(new BlameMarks(documents, services.log));
+  const lenses = disposables.add(new vscode.EventEmitter<void>());
+  const timelines = disposables.add(new vscode.EventEmitter<undefined>());
+  const redraw = () => {
+    lenses.fire();
+    marks.redraw();
+  };
+  const timer = setInterval(redraw, ageInterval);
+  const parts = [
+    { dispose: () => clearInterval(timer) },
+    documents.onDidChange(() => {
+      redraw();
+      timelines.fire(undefined);
+    }),
+    documents.onDidRead(() => lenses.fire()),
+    vscode.workspace.onDidChangeConfiguration(change => {
+      if (change.affectsConfiguration(`${settings.section}.${settings.blame}`)) {
+        redraw();
+      }
+    }),
+    vscode.languages.registerCodeLensProvider(
+      { scheme: keyScheme },
+      {
+        onDidChangeCodeLenses: lenses.event,
+        // Other lenses say what has happened since the text was read.
+        provideCodeLenses: ({ uri }) => (showsBlame() && !bases.newsOf(uri.toString()) ? lensOf(documents, uri) : []),
+      },
+    ),
+    vscode.languages.registerHoverProvider(
+      { scheme: keyScheme },
+      {
+        provideHover: (document, position) =>
+          showsBlame() || marks.isWhole(document)
+            ? blameHover(documents, document, position, marks.isWhole(document))
+            : undefined,
+      },
+    ),
+    registerTimeline(services, timelines.event),
+  ];
+  for (const part of parts.filter(each => each !== undefined)) {
+    disposables.add(part);
+  }
+  return {
+    showBlame: async ([uri]) => {
+      const document =
+        uri instanceof vscode.Uri ? findOpenDocument(uri.toString()) : vscode.window.activeTextEditor?.document;
+      if (document?.uri.scheme === keyScheme) {
+        await marks.toggle(document);
+      } else {
+        void showInformationMessage(l10n.t('Open a key first. Blame shows who changed each of its fields.'));
+      }
+    },
+    compareField: link => compareField(documents, link),
+    restoreField: link => restoreField(documents, link),
+    dispose: () => disposables.dispose(),
+  };
+}
+
+/** Does not wait for the cluster: VS Code shows no lens until all providers have answered, also not the one that reports an outage. */
+function lensOf(documents: BlamedDocuments, uri: vscode.Uri): vscode.CodeLens[] {
+  const state = documents.knownLastWrite(uri);
+  if (!state) {
+    return [];
+  }
+  const { connectionId, key } = targetFromUri(uri);
+  return [
+    new vscode.CodeLens(new vscode.Range(0, 0, 0, 0), {
+      title: `${withoutIcons(lastWriteText(state))} · ${l10n.t('History')}`,
+      command: commands.showHistory,
+      arguments: [{ connectionId, key }],
+    }),
+  ];
+}

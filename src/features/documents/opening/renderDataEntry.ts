@@ -1,0 +1,49 @@
+import * as l10n from '@vscode/l10n';
+import { editModeOf } from '../../../capabilities/values/documentFormat';
+import { bytesFromText, emptyBytes } from '../../../core/base/bytes';
+import type { DecodedValue } from '../../../core/kubernetes';
+import { entriesOf, isEditableAsText, type ShownEntry } from '../../../core/kubernetes/dataEntries';
+import { invalidJsonAt } from '../../../core/kubernetes/invalidJson';
+import { guessLanguage } from '../../../core/kubernetes/text/guessLanguage';
+import { binaryLanguage } from '../../../host/ids';
+import type { RenderedValue } from './loadedDocument';
+import { hasTooManyBrackets } from './manyBrackets';
+import { aboutValue } from './renderDocument';
+
+type EntryTools = Pick<typeof import('../../../core/kubernetes'), 'decodeValue' | 'textOfBytes'>;
+
+/** Returns how an entry opens: as text only if an editor can show it, and loses nothing of it. */
+export function shownEntry(name: string, bytes: Uint8Array): ShownEntry {
+  return { name, isBinary: !isEditableAsText(bytes) || hasTooManyBrackets(bytes) };
+}
+
+/** Renders one entry of a Secret or a ConfigMap. */
+export function renderDataEntry(
+  key: Uint8Array,
+  decoded: DecodedValue,
+  entry: ShownEntry,
+  { decodeValue, textOfBytes }: EntryTools,
+): RenderedValue {
+  const { name, isBinary } = entry;
+  const bytes = entriesOf(decoded.object).get(name);
+  if (!bytes || (!isBinary && shownEntry(name, bytes).isBinary)) {
+    const sentence = bytes
+      ? l10n.t("The entry '{0}' is not text. Open it again to edit its bytes.", name)
+      : l10n.t("This value has no entry '{0}' that can be read.", name);
+    return { ...aboutValue(decoded, false), entry, content: bytesFromText(`${sentence}\n`), language: binaryLanguage };
+  }
+  const about = { ...aboutValue(decoded, editModeOf(key, decoded) === 'object'), entry };
+  if (isBinary) {
+    return { ...about, content: bytesFromText(textOfBytes(bytes, 'hex')), language: binaryLanguage };
+  }
+  const content = decodeValue(emptyBytes, bytes);
+  const invalidAt = invalidJsonAt(content);
+  const isJson = content.format === 'json' || name.endsWith('.json');
+  const isYaml = /\.ya?ml$/.test(name) || guessLanguage(content.text ?? '') === 'yaml';
+  return {
+    ...about,
+    content: bytes,
+    ...((isJson || isYaml) && { language: isJson ? 'json' : 'yaml' }),
+    ...(invalidAt !== undefined && { invalidJsonAt: invalidAt }),
+  };
+}

@@ -1,0 +1,35 @@
+/** What the questions before a save say about an edit of a Kubernetes object. */
+import * as l10n from '@vscode/l10n';
+import type { Remark } from '../../../capabilities/values/reviewEdit';
+import { describeRegistryKey } from '../../../core/kubernetes/registryPath';
+import { firstTexts } from '../../../report/firstTexts';
+import { quoted } from '../../../report/keyInput';
+
+/** Maximum number of remarks in a question. The Problems view has all. */
+const maxRemarks = 6;
+
+/** For these, kubectl compares the generation with status.observedGeneration (kubectl, pkg/polymorphichelpers/rollout_status.go). */
+const rolledOut: ReadonlySet<string> = new Set(['deployments', 'statefulsets', 'daemonsets']);
+
+export function remarkLines(remarks: readonly Remark[]): readonly string[] {
+  return firstTexts([...new Set(remarks.map(({ sentence }) => sentence))], maxRemarks);
+}
+
+/** Returns what it means for this key and this edit to bypass the API server. */
+export function bypassLines(key: Uint8Array, remarks: readonly Remark[]): readonly string[] {
+  const hidesRollout =
+    remarks.some(({ code }) => code === 'generation') && rolledOut.has(describeRegistryKey(key)?.resource ?? '');
+  return [
+    l10n.t('Key: {0}', quoted(key)),
+    l10n.t('Admission and validation are skipped: etcd stores what you wrote, even if the API server would reject it.'),
+    ...(hidesRollout
+      ? [
+          l10n.t(
+            "Controllers act on the change, but metadata.generation stays the same. 'kubectl rollout status' can therefore report success before the rollout has started. A quick fix on that field raises it.",
+          ),
+        ]
+      : []),
+    ...remarkLines(remarks.filter(({ code }) => !hidesRollout || code !== 'generation')),
+    l10n.t('You are asked once per connection and window, not for each object.'),
+  ];
+}

@@ -1,0 +1,74 @@
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import { isSecret } from '../../../capabilities/values/documentFormat';
+import { equalBytes } from '../../../core/base/bytes';
+import { EtcdscopeError } from '../../../core/base/errors';
+import { entriesOf } from '../../../core/kubernetes/dataEntries';
+import { showInformationMessage, showQuickPick, showWarningMessage } from '../../../host/dialogs/dialogs';
+import { givenTarget } from '../../../host/keys/commandTarget';
+import { nameOfDocument } from '../../../host/keys/documentTitle';
+import { uriFromKey } from '../../../host/keys/keyUri';
+import type { DocumentServices } from '../createDocuments';
+import type { OnceNotice } from '../onceNotice';
+import { readDecoded } from '../opening/readDecoded';
+import { shownEntry } from '../opening/renderDataEntry';
+import type { EditingParts } from '../saving/backupNotice';
+
+/**
+ * Opens one entry of a Secret or a ConfigMap in a text editor.
+ * @param name asks for the entry if this is not a string.
+ */
+export async function editEntry(
+  services: DocumentServices,
+  { entryNotice, permissions }: EditingParts,
+  given: unknown,
+  name: unknown,
+): Promise<void> {
+  const target = givenTarget(given);
+  if (!target) {
+    throw new EtcdscopeError('key.invalid');
+  }
+  const { keyValue, plaintext, decoded } = await readDecoded(services, target);
+  const entries = entriesOf(decoded.object);
+  const chosen = typeof name === 'string' || entries.size === 0 ? String(name) : await pickEntry([...entries.keys()]);
+  const bytes = entries.get(chosen);
+  if (!bytes) {
+    void showInformationMessage(l10n.t('There is no such entry to open. Edit the object itself instead.'));
+    return;
+  }
+  const isDecrypted = !equalBytes(plaintext, keyValue.value);
+  if (isSecret(decoded) || isDecrypted) {
+    await explainEditors(entryNotice);
+  }
+  const uri = uriFromKey(target, { revision: target.revision, entry: shownEntry(chosen, bytes) });
+  permissions.allow(uri);
+  await vscode.commands.executeCommand('vscode.open', uri, { preview: false }, `${nameOfDocument(target)} › ${chosen}`);
+}
+
+async function pickEntry(names: readonly string[]): Promise<string> {
+  const items = names.map(label => ({ label }));
+  const picked = await showQuickPick(items, { title: l10n.t('Edit Entry') });
+  if (!picked) {
+    throw new EtcdscopeError('cancelled');
+  }
+  return picked.label;
+}
+
+/** @throws EtcdscopeError `cancelled` if the user declines. */
+async function explainEditors(notice: OnceNotice): Promise<void> {
+  if (!notice.isNeeded) {
+    return;
+  }
+  const open = l10n.t('Open in Editor');
+  const detail = [
+    l10n.t("VS Code's chat and other extensions can read the text of an editor."),
+    l10n.t(
+      'While it has unsaved changes, VS Code keeps a backup in plaintext in your user profile. Save or revert the document to delete that copy.',
+    ),
+  ].join('\n');
+  const message = l10n.t('Open this value in plaintext in a text editor?');
+  if ((await showWarningMessage(message, { modal: true, detail }, open)) !== open) {
+    throw new EtcdscopeError('cancelled');
+  }
+  await notice.given();
+}

@@ -1,0 +1,74 @@
+import type { ClusterKnowledge } from '../../capabilities/overview/overviewView';
+import type { Disposable } from '../../core/base/disposable';
+import { hasCode } from '../../core/base/errors';
+import { loadHealth } from '../../core/lazy';
+import { Poller } from '../../host/connections/poller';
+import type { Services } from '../../host/services';
+
+/** Milliseconds between two readings. */
+const pause = 5000;
+
+type Readings = Pick<ClusterKnowledge, 'live' | 'firstAnswers'>;
+
+interface Readers {
+  /** Returns false if nobody sees the readings of a connection. Then they end. */
+  readonly isShown: (connectionId: string) => boolean;
+  readonly changed: (connectionId: string) => void;
+}
+
+/** Asks the members of the clusters whose Overview is visible, again and again. It reads no keys, and never connects. */
+export class LiveMembers implements Disposable {
+  private readonly read = new Map<string, { readonly poller: Poller; last?: Readings }>();
+
+  constructor(
+    private readonly services: Pick<Services, 'connections' | 'log'>,
+    private readonly readers: Readers,
+  ) {}
+
+  last(connectionId: string): Readings | undefined {
+    return this.read.get(connectionId)?.last;
+  }
+
+  /** Begins the readings of a cluster with a new one. */
+  readNow(connectionId: string): void {
+    const entry = this.read.get(connectionId) ?? {
+      poller: new Poller({ work: signal => this.readOnce(connectionId, signal), pauseAfter: () => pause }),
+    };
+    this.read.set(connectionId, entry);
+    entry.poller.restart();
+  }
+
+  dispose(): void {
+    for (const { poller } of this.read.values()) {
+      poller.dispose();
+    }
+  }
+
+  private async readOnce(id: string, signal: AbortSignal): Promise<void> {
+    const entry = this.read.get(id);
+    const state = this.services.connections.find(id)?.state;
+    if (!entry || !this.readers.isShown(id)) {
+      entry?.poller.stop();
+      this.read.delete(id);
+      return;
+    }
+    try {
+      if (state?.kind === 'connected' && state.store && !state.store.isKine) {
+        const onAnswer = (firstAnswers: Readings['firstAnswers']) => {
+          if (!entry.last?.live) {
+            entry.last = { firstAnswers };
+            this.readers.changed(id);
+          }
+        };
+        const { collectMembers } = await loadHealth();
+        entry.last = { live: await collectMembers(state.store, { signal, isLinearizableEnough: true, onAnswer }) };
+      }
+      // The ages change in any case.
+      this.readers.changed(id);
+    } catch (error) {
+      if (!hasCode(error, 'cancelled')) {
+        this.services.log.error(`Reading the members of ${id}`, error);
+      }
+    }
+  }
+}

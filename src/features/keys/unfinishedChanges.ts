@@ -1,0 +1,29 @@
+import { type Disposable, DisposableStore } from '../../core/base/disposable';
+import { leftIn } from '../../core/base/ownNames';
+import { sharedFolder } from '../../core/base/workNotes';
+import type { Connection } from '../../host/connections/connection';
+import { followLostWrites } from '../../host/keys/settleWrites';
+import type { Services } from '../../host/services';
+
+/**
+ * Reports the changes that killed windows did not finish, as soon as their clusters are connected. Does the same for the writes of this
+ * window that a cluster does not confirm.
+ */
+export function followUnfinishedChanges(services: Services): Disposable {
+  const { connections, log } = services;
+  const failed = (error: unknown) => log.error('Reporting the changes of earlier windows', error);
+  const report = (connection: Connection) => void reportChanges(services, connection).catch(failed);
+  connections.all.forEach(report);
+  const disposables = new DisposableStore();
+  disposables.add(connections.onDidChangeState(report));
+  disposables.add(followLostWrites(services));
+  return disposables;
+}
+
+async function reportChanges(services: Services, { configuration, state }: Connection): Promise<void> {
+  const store = state.kind === 'connected' ? state.store : undefined;
+  if (store && (await leftIn(sharedFolder('changes'))).length > 0) {
+    const { reportInterruptedChanges } = await import('./interruptedChanges');
+    await reportInterruptedChanges(services, configuration.id, store);
+  }
+}

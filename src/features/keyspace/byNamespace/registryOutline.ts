@@ -1,0 +1,113 @@
+/** Finds the namespaces and the directories of resources, with a number of small reads that does not depend on the number of keys. */
+import { bytesFromText, emptyBytes, equalBytes, startsWithBytes, textFromBytes } from '../../../core/base/bytes';
+import { type CallOptions, prefixRange, type RangeRequest, type RangeResult } from '../../../core/base/keyValue';
+import { Limiter } from '../../../core/base/limiter';
+import { type KeyspaceReader, maxRangesTogether } from '../../../core/keyspace/keyspaceReader';
+import { keyText } from '../../../core/keyspace/keyText';
+import type { LevelChild } from '../../../core/keyspace/level';
+import { listLevel } from '../../../core/keyspace/listLevel';
+import { describeGroupedKey } from '../../../core/kubernetes/registryObjects';
+import { describeRegistryKey, knownResources } from '../../../core/kubernetes/registryPath';
+
+export interface RegistryOutline {
+  /** Directories of resources, named as kubectl does. */
+  readonly namespaced: readonly LevelChild[];
+  readonly clusterWide: readonly LevelChild[];
+  /** Everything else in the keyspace, named by its whole text. */
+  readonly others: readonly LevelChild[];
+  /** The namespaces of the first objects of each resource. Their Namespace can be gone. */
+  readonly seenNamespaces: ReadonlySet<string>;
+  /** False if a level had too many children. */
+  readonly isComplete: boolean;
+}
+
+/** Large clusters have a few hundred resources. */
+const maxChildren = 1000;
+const maxDirectories = 3000;
+const maxCallsAtOnce = 4;
+/** Keys that are read of each resource: most have no more, and a transaction of them stays below 2 MB. */
+const firstKeys = 100;
+const slash = 0x2f;
+
+/** Directories that contain several resources, although they are not named like a group. */
+const sharedDirectories = new Set([
+  'oauth',
+  ...[...knownResources.keys()].filter(path => path.includes('/')).map(path => path.split('/')[0]),
+]);
+
+/** @param registries Prefixes with a slash at the end. */
+export async function readOutline(
+  reader: KeyspaceReader,
+  registries: readonly Uint8Array[],
+  { signal }: CallOptions,
+): Promise<RegistryOutline> {
+  const limiter = new Limiter(maxCallsAtOnce);
+  const resources: LevelChild[] = [];
+  const others: LevelChild[] = [];
+  let isComplete = true;
+  const descend = async (prefix: Uint8Array, place: 'outside' | 'registry' | 'group'): Promise<void> => {
+    const { children, next } = await limiter.run(async () => {
+      const isFull = resources.length + others.length >= maxDirectories;
+      return isFull ? { children: [], next: true } : listLevel(reader, prefix, { limit: maxChildren, signal });
+    }, signal);
+    isComplete &&= !next;
+    await Promise.all(
+      children.map(async child => {
+        const { key, name, isLeaf } = child;
+        if (!isLeaf && registries.some(registry => startsWithBytes(registry, key))) {
+          await descend(key, registries.some(registry => equalBytes(registry, key)) ? 'registry' : 'outside');
+        } else if (isLeaf || place === 'outside') {
+          others.push({ ...child, name: keyText(isLeaf || key.length === 1 ? key : key.subarray(0, -1)) });
+        } else if (place === 'registry' && (name.includes('.') || sharedDirectories.has(name))) {
+          await descend(key, 'group');
+        } else {
+          resources.push(child);
+        }
+      }),
+    );
+  };
+  await descend(emptyBytes, 'outside');
+  const requests = resources.map(({ key }) => ({ ...prefixRange(key), limit: firstKeys, keysOnly: true }));
+  const firsts = await readRanges(reader, requests, { signal });
+  const namespaced: LevelChild[] = [];
+  const clusterWide: LevelChild[] = [];
+  const seenNamespaces = new Set<string>();
+  for (const [index, directory] of resources.entries()) {
+    const namespaces = (firsts[index]?.keyValues ?? []).map(({ key }) =>
+      describeRegistryKey(key)?.namespace === undefined ? undefined : namespaceIn(directory.key, key),
+    );
+    // One key without a namespace would have no row otherwise.
+    const isNamespaced = namespaces.length > 0 && !namespaces.includes(undefined);
+    (isNamespaced ? namespaced : clusterWide).push({ ...directory, name: resourceName(directory) });
+    for (const namespace of isNamespaced ? namespaces : []) {
+      seenNamespaces.add(namespace as string);
+    }
+  }
+  return { namespaced, clusterWide, others, seenNamespaces, isComplete };
+}
+
+/** Returns the namespace of a key or a directory below the directory of its resource; undefined if it is in none. */
+export function namespaceIn(directory: Uint8Array, key: Uint8Array): string | undefined {
+  // By its position: the directory of a namespace of a custom resource looks like an object without a namespace.
+  const end = key.indexOf(slash, directory.length);
+  return end > directory.length ? textFromBytes(key.subarray(directory.length, end)) : undefined;
+}
+
+/** Custom resources have their group, because two groups can use the same plural. */
+function resourceName({ key, name }: LevelChild): string {
+  const { resource, group, what } = describeGroupedKey(key) ?? {};
+  return resource ? keyText(bytesFromText(what === 'customResource' ? `${resource}.${group}` : resource)) : name;
+}
+
+/** As `reader.ranges`, for any number of them. */
+export async function readRanges(
+  reader: KeyspaceReader,
+  requests: readonly RangeRequest[],
+  options: CallOptions,
+): Promise<readonly RangeResult[]> {
+  const results: RangeResult[] = [];
+  for (let start = 0; start < requests.length; start += maxRangesTogether) {
+    results.push(...(await reader.ranges(requests.slice(start, start + maxRangesTogether), options)));
+  }
+  return results;
+}

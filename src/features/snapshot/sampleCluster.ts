@@ -1,0 +1,45 @@
+/** Opens the recordings of real clusters that the package has, for users who have no etcd at hand. */
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import { bytesFromText } from '../../core/base/bytes';
+import { replacePrivateFile } from '../../core/base/partialFiles';
+import { readRegularFile, statRegularFile } from '../../core/base/regularFile';
+import { commands, views } from '../../host/ids';
+import { type SnapshotServices, snapshotEntry } from './snapshotEntry';
+
+const maxBytes = 2 ** 20;
+
+/** An object of the sample that has a history. */
+const firstKey = '/registry/deployments/shop/web';
+
+/** @param kind `incident` for the write-ahead log of a rollout that failed. */
+export async function openSample(services: SnapshotServices, kind: unknown): Promise<void> {
+  const { connections, openSnapshots, extensionUri, storageUri } = services;
+  const isIncident = kind === 'incident';
+  const name = isIncident ? 'sample-incident.tar.gz' : 'sample-cluster.db.gz';
+  // The row outlives an update of the extension, whose folder does not.
+  const copy = join(storageUri.fsPath, name);
+  const entry = {
+    ...snapshotEntry(copy, [], isIncident ? { databases: [], logs: [] } : undefined),
+    name: isIncident ? l10n.t('Sample incident') : l10n.t('Sample cluster'),
+  };
+  const connectionId = entry.id;
+  const bytes = await readRegularFile(join(extensionUri.fsPath, 'dist', name), maxBytes);
+  // A different window can have the copy open, and would report that it has changed.
+  if ((await statRegularFile(copy).catch(() => undefined))?.size !== bytes.length) {
+    await mkdir(storageUri.fsPath, { recursive: true });
+    await replacePrivateFile(copy, bytes);
+  }
+  await vscode.commands.executeCommand(`${views.keyspace}.focus`);
+  await openSnapshots.add(entry);
+  await connections.connect(connectionId);
+  if (isIncident) {
+    await vscode.commands.executeCommand(commands.showTimeline, { connectionId });
+    return;
+  }
+  const target = { connectionId, key: bytesFromText(firstKey) };
+  await vscode.commands.executeCommand(commands.openKey, target);
+  await vscode.commands.executeCommand(commands.revealInTree, target, { preserveFocus: true });
+}

@@ -1,0 +1,20 @@
+import * as vscode from 'vscode';
+import type { Disposable } from '../../core/base/disposable';
+import { registerCommand } from '../../host/commandRegistry';
+import { commands, twinSuffix } from '../../host/ids';
+import type { Services } from '../../host/services';
+import type { DeclaredCommand } from './taskList';
+
+/** Registers All Tasks…, and the twins that stand in for commands in the Command Palette (`src/manifest/paletteList.ts`). */
+export function register(services: Services, declared: readonly DeclaredCommand[]): Disposable {
+  return vscode.Disposable.from(
+    registerCommand(services, commands.allTasks, async target =>
+      (await import('./allTasks')).showAllTasks(declared, target),
+    ),
+    ...declared
+      .filter(({ command }) => command.endsWith(twinSuffix))
+      .map(({ command }) =>
+        vscode.commands.registerCommand(command, () => vscode.commands.executeCommand(command.replace(twinSuffix, ''))),
+      ),
+  );
+}

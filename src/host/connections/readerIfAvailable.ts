@@ -1,0 +1,8 @@
+import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
+import type { Connection } from './connection';
+
+/** Returns the reader for reads that the user did not ask for; none during an outage, in which each would wait for its deadline. */
+export function readerIfAvailable(connection: Connection | undefined): KeyspaceReader | undefined {
+  const { state, condition } = connection ?? {};
+  return state?.kind === 'connected' && !condition?.outage ? state.reader : undefined;
+}

@@ -1,0 +1,21 @@
+import * as l10n from '@vscode/l10n';
+import { type ChangedCopies, keyMove, type MoveOutcome } from '../../capabilities/keys/keyMoves';
+import type { MoveRequest } from '../../core/changes';
+import { withCancellableProgress } from '../dialogs/progress';
+import type { Services } from '../services';
+import { type ConnectedCluster, changeCluster } from './clusterChanges';
+
+/** Moves or copies keys, as `changeCluster` does. */
+export async function askToMove(
+  services: Services,
+  cluster: ConnectedCluster,
+  request: MoveRequest,
+  { skipsDialog, changed }: { readonly skipsDialog: boolean; readonly changed?: ChangedCopies | undefined },
+): Promise<MoveOutcome | undefined> {
+  const change = await withCancellableProgress(
+    l10n.t('Looking for names that are taken'),
+    undefined,
+    (_report, signal) => keyMove(cluster, request, { changed, signal }),
+  );
+  return changeCluster(services, cluster, change, { skipsDialog });
+}

@@ -1,0 +1,89 @@
+import * as l10n from '@vscode/l10n';
+import { decrypting } from '../../capabilities/atRest/decrypting';
+import type { Capability, KeyspaceSource } from '../../capabilities/capability';
+import type { KeptSubject } from '../../capabilities/overview/keptResults';
+import { isCluster } from '../../report/connectionConfiguration';
+import type { Connection } from '../connections/connection';
+import { keptOf } from '../connections/keptOf';
+import { isPartlyReadable } from '../connections/partlyReadable';
+import { shownKeyspace } from '../connections/shownKeyspace';
+import { chooseConnection } from '../dialogs/chooseConnection';
+import { withCancellableProgress } from '../dialogs/progress';
+import type { Services } from '../services';
+import type { ReportKind } from './reportTabs';
+
+/** What a tab needs besides its capability. */
+interface CapabilityTab<T> extends Pick<ReportKind<T>, 'icon' | 'tabTitle' | 'act'> {
+  /** Asks for the input, and runs the capability, usually with {@link runWithProgress}. Returns undefined if the user closes a question. */
+  readonly inspect: (source: KeyspaceSource) => Promise<T | undefined>;
+  /** The title of the dialog that exports the report, and the end of the file's name. */
+  readonly exported?: { readonly title: string; readonly suffix: string };
+  /** Its name in the Overview, which shows its last verdict. */
+  readonly keptAs?: KeptSubject;
+}
+
+/** Returns the tab of a capability, for `registerReport`: it chooses a connection, shows the report, runs it again and exports it. */
+export function capabilityReport<T>(
+  services: Services,
+  capability: Capability<'keyspace' | 'cluster', unknown, T>,
+  { inspect, exported, keptAs, ...tab }: CapabilityTab<T>,
+): ReportKind<T> {
+  const { title, needs, formats } = capability;
+  const clusters = { applies: isCluster, none: l10n.t('There is no connection to a cluster. Add one first.') };
+  return {
+    ...tab,
+    title,
+    view: ({ content, takenAt }) => ({ ...capability.report(content), takenAt }),
+    exported: { title: l10n.t('Export the Report'), suffix: 'report', formats, ...exported },
+    run: async target => {
+      const connection = await chooseConnection(services, target, {
+        title,
+        ...(needs === 'cluster' && clusters),
+      });
+      const content = connection && (await inspect(await inspectedKeyspace(services, connection)));
+      if (!connection || content === undefined) {
+        return undefined;
+      }
+      const { configuration, browsedRevision } = connection;
+      if (keptAs && browsedRevision === undefined) {
+        (await services.clusterStatus()).keep(configuration, keptAs, capability.report(content).verdict);
+      }
+      return { configuration, content };
+    },
+  };
+}
+
+/** Returns the keyspace of a connection. Connects if necessary, and throws the errors of connecting. */
+export async function inspectedKeyspace(
+  services: Pick<Services, 'connections'>,
+  { configuration }: Connection,
+): Promise<KeyspaceSource> {
+  const { reader, revision } = await shownKeyspace(services.connections, configuration.id);
+  const state = services.connections.find(configuration.id)?.state;
+  const store = revision === undefined && state?.kind === 'connected' ? state.store : undefined;
+  // kine cannot omit unchanged keys, and a connection does not notice when its database is restored.
+  const kept = store && !store.isKine ? keptOf(reader) : undefined;
+  return {
+    configuration,
+    reader,
+    store,
+    kept,
+    isPartlyReadable: () => isPartlyReadable(services, configuration.id),
+  };
+}
+
+/** Runs a capability with progress and a button that cancels it. Values are decrypted as the connection permits. */
+export async function runWithProgress<Input, Result>(
+  services: Services,
+  capability: Capability<'keyspace', Input, Result>,
+  source: KeyspaceSource,
+  { input, title }: { readonly input: Input; readonly title: string },
+): Promise<Result> {
+  return withCancellableProgress(title, undefined, (report, signal) =>
+    capability.run(source, input, {
+      signal,
+      progress: share => report({ share }),
+      decrypt: decrypting(services, source.configuration.id, signal),
+    }),
+  );
+}

@@ -1,0 +1,9 @@
+import type { Tab } from './tab';
+
+/** The tabs of this window. Apart from `Tab`, which activation does not load. */
+export const openTabs = new Set<Tab>();
+
+/** Returns the id of the connection that the active tab is about, if that is one of our webviews. */
+export function connectionOfActiveTab(): string | undefined {
+  return [...openTabs].find(tab => tab.webviewPanel.active)?.connectionId;
+}

@@ -1,0 +1,762 @@
+/**
+ * Every command, with its title and its places in menus. `npm run generate:manifest` writes them to package.json and package.nls.json. Only
+ * All Tasks… loads this list; the rest of the extension imports its type. paletteList.ts says what the Command Palette makes of it.
+ */
+import { contextKeys as context } from '../host/ids';
+import {
+  type CommandEntry,
+  differences,
+  editorTab,
+  editorTitle,
+  explorer,
+  history,
+  inCheck,
+  inConnection,
+  inCopy,
+  inSearch,
+  inTransfer,
+  is,
+  isAmong,
+  keyspace,
+  member,
+  not,
+  replacements,
+  search,
+  watchedEvent,
+} from './menuPlaces';
+
+const one = '!listMultiSelection';
+const several = 'listMultiSelection';
+const notPlain = not(is('plain'));
+const notKine = not(is('kine'));
+const hasConnections = not(context.noConnections);
+const hasSnapshots = not(context.noSnapshots);
+const hasKubernetes = not(context.onlyPlainKeyspaces);
+const isAutoRefreshing = 'config.etcdscope.keyspace.autoRefresh';
+const isByNamespace = 'config.etcdscope.keyspace.byNamespace';
+const isKeyDocument = 'resourceScheme == etcd';
+const isOfCluster = not('resource =~ /^etcd:\\/\\/snapshot-[0-9a-f]{16}\\//');
+const isOnDisk = 'resourceScheme =~ /^(file|vscode-remote)$/';
+
+export const commandList = {
+  addConnection: { title: 'Add Connection…', icon: 'add', menus: [keyspace.title('navigation@0')] },
+  allTasks: { title: 'All Tasks…', icon: 'checklist', menus: [keyspace.title('3_tasks@9')] },
+  editConnection: {
+    title: 'Edit Connection…',
+    icon: 'edit',
+    palette: [hasConnections],
+    menus: [inConnection('2_edit@1', is('connection live'))],
+  },
+  renameConnection: { title: 'Rename Connection…', palette: false },
+  moveToGroup: {
+    title: 'Move to Group…',
+    palette: false,
+    menus: [inConnection('2_edit@9', is('connection live'), one)],
+  },
+  importConnections: { title: 'Import Connections…', menus: [keyspace.title('0_connection@8')] },
+  exportConnections: {
+    title: 'Export Connections…',
+    palette: [hasConnections],
+    menus: [keyspace.title('0_connection@9', hasConnections), keyspace.row('7_configuration@1', is('group'), one)],
+  },
+  removeConnection: {
+    title: 'Remove Connection…',
+    palette: [hasConnections],
+    menus: [inConnection('9_delete@1', is('connection live'))],
+  },
+  connect: {
+    title: 'Connect',
+    icon: 'plug',
+    palette: [hasConnections],
+    menus: [
+      keyspace.row('inline@1', is('disconnected'), is('live')),
+      keyspace.row('1_connection@1', is('disconnected', 'failed'), is('live')),
+    ],
+  },
+  disconnect: {
+    title: 'Disconnect',
+    icon: 'debug-disconnect',
+    palette: [hasConnections],
+    menus: [keyspace.row('8_connection@2', is('connected', 'connecting'), is('live'))],
+  },
+  retryConnection: { title: 'Retry', icon: 'refresh', palette: false, menus: [keyspace.row('inline@1', is('failed'))] },
+  setEncryptionConfiguration: {
+    title: 'Set EncryptionConfiguration…',
+    palette: [hasConnections, hasKubernetes],
+    menus: [inConnection('2_edit@3', is('connection'), notPlain)],
+  },
+  setKmsPlugin: {
+    title: 'Set KMS Plugin…',
+    palette: [hasConnections, hasKubernetes],
+    // The form of a cluster has a row for it.
+    menus: [inConnection('2_edit@4', is('connection snapshot'), notPlain)],
+  },
+  showLog: {
+    title: 'Show Log',
+    icon: 'output',
+    menus: [keyspace.title('8_settings@2'), keyspace.row('inline@8', is('tunneled'))],
+  },
+  openSettings: { title: 'Open Settings', icon: 'gear', menus: [keyspace.title('8_settings@1')] },
+  refresh: {
+    title: 'Refresh',
+    icon: 'refresh',
+    palette: false,
+    menus: [
+      keyspace.row('inline@9', is('connected'), is('live')),
+      keyspace.row('inline@9', is('prefix')),
+      inConnection('1_open@1', is('connected'), is('live')),
+      keyspace.row('6_refresh@1', is('prefix'), one),
+    ],
+  },
+  refreshAll: {
+    title: 'Refresh All',
+    icon: 'refresh',
+    palette: [hasConnections],
+    menus: [keyspace.title('navigation@2', hasConnections)],
+  },
+  startAutoRefresh: {
+    title: 'Start Auto-Refresh',
+    icon: 'sync',
+    palette: [hasConnections, not(isAutoRefreshing)],
+    menus: [keyspace.title('2_refresh@1', hasConnections, not(isAutoRefreshing))],
+  },
+  stopAutoRefresh: {
+    title: 'Stop Auto-Refresh',
+    icon: 'sync-ignored',
+    palette: [isAutoRefreshing],
+    menus: [keyspace.title('2_refresh@1', hasConnections, isAutoRefreshing)],
+  },
+  groupByNamespace: {
+    title: 'Group by Namespace',
+    icon: 'symbol-namespace',
+    palette: [hasConnections, hasKubernetes, not(isByNamespace)],
+    menus: [keyspace.title('navigation@3', hasConnections, hasKubernetes, not(isByNamespace))],
+  },
+  showKeysAsStored: {
+    title: 'Show Keys as Stored',
+    icon: 'list-tree',
+    palette: [isByNamespace],
+    menus: [keyspace.title('navigation@3', hasConnections, hasKubernetes, isByNamespace)],
+  },
+  loadMore: { title: 'Load Next or Previous Keys', palette: false },
+  openKey: {
+    title: 'Open Key',
+    icon: 'go-to-file',
+    palette: false,
+    menus: [keyspace.row('1_open@1', is('key'), one), differences.row('1_open@2', is('existing'), one)],
+  },
+  goToKey: {
+    title: 'Go to Key…',
+    icon: 'go-to-file',
+    menus: [keyspace.title('1_open@1', hasConnections), inSearch('1_search@3', is('connected'))],
+  },
+  searchKeys: {
+    title: 'Search Keys…',
+    icon: 'search',
+    menus: [
+      keyspace.title('navigation@1', hasConnections),
+      inSearch('1_search@1', is('connected')),
+      inSearch('1_search@1', is('prefix'), one),
+    ],
+  },
+  revealInTree: {
+    title: 'Reveal in etcd View',
+    icon: 'list-tree',
+    palette: [isKeyDocument],
+    menus: [
+      search.row('1_open@1', one),
+      differences.row('1_open@3', is('existing'), one),
+      editorTitle('1_open@1', isKeyDocument),
+      editorTab('2_files@1', isKeyDocument),
+    ],
+  },
+  copyKey: {
+    title: 'Copy Key',
+    palette: false,
+    menus: [
+      search.row('3_copy@1'),
+      inCopy('5_copy@1', is('key', 'prefix')),
+      differences.row('5_copy@1', is('difference')),
+    ],
+    keybinding: { key: 'ctrl+c', mac: 'cmd+c', args: 'focused', when: keyspace.hasFocus },
+  },
+  copyName: { title: 'Copy Name', palette: false, menus: [inCopy('5_copy@2', is('key', 'prefix'))] },
+  newKey: {
+    title: 'New Key…',
+    icon: 'new-file',
+    menus: [
+      keyspace.row('inline@1', is('prefix'), is('writable')),
+      keyspace.row('inline@1', is('connected'), is('writable')),
+      keyspace.row('3_edit@1', is('prefix'), is('writable'), one),
+      keyspace.row('3_edit@1', is('connected'), is('writable')),
+    ],
+  },
+  renameKey: {
+    title: 'Rename or Move…',
+    palette: [hasConnections],
+    menus: [search.row('4_edit@1', is('key'), one), keyspace.row('3_edit@3', is('key', 'prefix'), is('writable'), one)],
+  },
+  duplicateKey: {
+    title: 'Duplicate…',
+    palette: [hasConnections],
+    menus: [search.row('4_edit@2', is('key'), one), keyspace.row('3_edit@4', is('key', 'prefix'), is('writable'), one)],
+  },
+  copyValue: {
+    title: 'Copy Value',
+    palette: [hasConnections],
+    menus: [search.row('3_copy@2', is('key'), one), inCopy('5_copy@3', is('key'), one)],
+  },
+  copyAsCommand: {
+    title: 'Copy as etcdctl Command…',
+    palette: [hasConnections],
+    menus: [search.row('3_copy@3', is('key'), one), inCopy('5_copy@4', is('key', 'prefix'), one)],
+  },
+  copyAsOwnCommand: {
+    title: 'Copy as etcdscope Command…',
+    palette: [hasConnections],
+    menus: [search.row('3_copy@4', is('key'), one), inCopy('5_copy@4', is('key', 'prefix'), one)],
+  },
+  addToAgents: { title: 'Add to Agents…', palette: [hasConnections] },
+  saveValue: {
+    title: 'Save Value to File…',
+    palette: [hasConnections],
+    menus: [inTransfer('1_export@1', is('key'), one)],
+  },
+  loadValue: {
+    title: 'Load Value from File…',
+    palette: [hasConnections],
+    menus: [inTransfer('2_import@1', is('key'), is('writable'), one)],
+  },
+  importKeys: {
+    title: 'Import Keys…',
+    palette: [hasConnections],
+    menus: [inTransfer('2_import@1', is('connected'), is('writable'))],
+  },
+  showLeases: {
+    title: 'Show Leases…',
+    palette: [hasConnections],
+    menus: [inCheck('3_leases@1', is('connected'), is('live'), notKine)],
+  },
+  setTimeToLive: {
+    title: 'Set Time to Live…',
+    palette: [hasConnections],
+    menus: [keyspace.row('3_edit@6', is('key'), is('writable'), one)],
+  },
+  showLocks: {
+    title: 'Show Locks and Elections…',
+    palette: [hasConnections],
+    menus: [
+      inCheck('3_leases@2', is('connected'), is('live'), notKine),
+      keyspace.row('4_watch@2', is('prefix'), is('live'), notKine, one),
+    ],
+  },
+  exportKeys: {
+    title: 'Export Keys…',
+    palette: [hasConnections],
+    menus: [
+      inTransfer('1_export@2', is('prefix')),
+      inTransfer('1_export@2', is('connected')),
+      inTransfer('1_export@2', is('key'), several),
+      search.row('3_copy@4'),
+    ],
+  },
+  copyToConnection: {
+    title: 'Copy to Connection…',
+    palette: [hasConnections],
+    menus: [inTransfer('1_export@4', is('key', 'prefix', 'connected')), search.row('3_copy@5')],
+  },
+  deleteKey: {
+    title: 'Delete Key…',
+    icon: 'trash',
+    palette: [hasConnections],
+    menus: [
+      search.row('9_delete@1', is('key'), one),
+      keyspace.row('9_delete@1', is('key'), is('writable'), one),
+      differences.row('9_delete@1', is('removable'), one),
+      editorTitle('9_delete@1', isKeyDocument, isOfCluster, '!(resource =~ /\\?revision/)'),
+    ],
+  },
+  deletePrefix: {
+    title: 'Delete Prefix…',
+    icon: 'trash',
+    palette: [hasConnections],
+    menus: [keyspace.row('9_delete@1', is('prefix'), is('writable'), one)],
+  },
+  deleteKeys: {
+    title: 'Delete Keys…',
+    palette: false,
+    menus: [
+      differences.row('9_delete@1', is('removable'), several),
+      keyspace.row('9_delete@1', is('key', 'prefix'), is('writable'), several),
+      search.row('9_delete@1', several),
+    ],
+  },
+  undoLastChange: {
+    title: 'Undo Last Change',
+    palette: [hasConnections],
+    keybinding: { key: 'ctrl+z', mac: 'cmd+z', args: 'focused', when: keyspace.hasFocus },
+  },
+  deleteSelected: {
+    title: 'Delete the Selected Row…',
+    palette: false,
+    keybinding: { key: 'delete', mac: 'cmd+backspace', when: keyspace.hasFocus },
+  },
+  renameSelected: {
+    title: 'Rename the Selected Row…',
+    palette: false,
+    keybinding: { key: 'f2', when: keyspace.hasFocus },
+  },
+  openAs: {
+    title: 'Open As…',
+    palette: [isKeyDocument],
+    menus: [
+      keyspace.row('1_open@2', is('key'), one),
+      history.row('1_open@4', is('put')),
+      editorTitle('1_open@2', isKeyDocument),
+      editorTab('2_files@2', isKeyDocument),
+    ],
+  },
+  openAsFolder: {
+    title: 'Open as Folder',
+    palette: [hasConnections],
+    menus: [keyspace.row('1_open@7', is('prefix'), one), inConnection('1_open@2', is('connected'), is('live'))],
+  },
+  showManagedFields: {
+    title: 'Show managedFields',
+    icon: 'eye',
+    palette: [isAmong(context.documentsHidingFields)],
+    menus: [editorTitle('navigation@1', isAmong(context.documentsHidingFields))],
+  },
+  hideManagedFields: {
+    title: 'Hide managedFields',
+    icon: 'eye-closed',
+    palette: [isAmong(context.documentsShowingFields)],
+    menus: [editorTitle('navigation@1', isAmong(context.documentsShowingFields))],
+  },
+  showDecodedData: {
+    title: 'Show Decoded Data',
+    icon: 'unlock',
+    palette: [isAmong(context.secretDocuments)],
+    menus: [editorTitle('1_open@3', isAmong(context.secretDocuments))],
+  },
+  showUsers: { title: 'Who Uses This?', palette: false },
+  editEntry: { title: 'Edit Entry…', palette: false },
+  editDecryptedValue: {
+    title: 'Edit Decrypted Value…',
+    icon: 'edit',
+    palette: [isAmong(context.decryptedDocuments)],
+    menus: [editorTitle('navigation@2', isAmong(context.decryptedDocuments))],
+  },
+  auditEncryption: {
+    title: 'Audit Encryption at Rest…',
+    icon: 'shield',
+    palette: [hasKubernetes],
+    menus: [inCheck('1_content@0', is('connected'), notPlain)],
+  },
+  showEncryptionAudit: { title: 'Show the Last Encryption Audit', palette: false },
+  showRawBytes: {
+    title: 'Show Raw Bytes at Rest',
+    icon: 'file-binary',
+    palette: [isKeyDocument, hasKubernetes],
+    menus: [
+      keyspace.row('1_open@8', is('key'), notPlain, one),
+      history.row('1_open@8', is('put')),
+      editorTitle('1_open@8', isKeyDocument, hasKubernetes),
+    ],
+  },
+  createEncryptionConfiguration: { title: 'Create EncryptionConfiguration…', icon: 'key', palette: [hasKubernetes] },
+  rotateEncryptionKey: {
+    title: 'Rotate Encryption Key…',
+    icon: 'key',
+    palette: [hasKubernetes],
+    menus: [inCheck('4_maintain@2', is('connection live connected'), notKine, notPlain)],
+  },
+  analyzeSpace: { title: 'Analyze Space…', icon: 'pie-chart', menus: [inCheck('1_content@1', is('connected'))] },
+  checkKubernetesUpgrade: {
+    title: 'Check Kubernetes Upgrade…',
+    icon: 'versions',
+    palette: [hasKubernetes],
+    menus: [inCheck('2_upgrade@1', is('connected'), notPlain)],
+  },
+  checkEtcdUpgrade: {
+    title: 'Check etcd Upgrade…',
+    icon: 'versions',
+    menus: [inCheck('2_upgrade@2', is('connected'), is('live'), notKine)],
+  },
+  findLeftovers: {
+    title: 'Find Leftovers…',
+    icon: 'trash',
+    palette: [hasKubernetes],
+    menus: [inCheck('1_content@2', is('connected'), notPlain)],
+  },
+  showAccess: {
+    title: 'Show Access…',
+    palette: [hasConnections],
+    menus: [inCheck('1_content@3', is('connected'), is('live'), notKine)],
+  },
+  measureLoad: { title: 'Measure Load', palette: false },
+  searchValues: {
+    title: 'Search Values…',
+    menus: [
+      keyspace.title('2_search@1', hasConnections),
+      inSearch('1_search@2', is('connected')),
+      inSearch('1_search@2', is('prefix'), one),
+      explorer('4_search@1', isKeyDocument, 'explorerResourceIsFolder'),
+    ],
+  },
+  replaceValues: {
+    title: 'Replace in Values…',
+    icon: 'replace-all',
+    palette: [context.hasSearch, context.canReplace],
+    menus: [search.title('navigation@0', context.canReplace)],
+  },
+  applyReplacements: {
+    title: 'Apply Replacements…',
+    icon: 'check',
+    palette: [context.hasReplacements],
+    menus: [replacements.title('navigation@1')],
+  },
+  discardReplacements: {
+    title: 'Discard Replacements',
+    icon: 'discard',
+    palette: [context.hasReplacements],
+    menus: [replacements.title('navigation@2')],
+  },
+  dismissResult: {
+    title: 'Dismiss',
+    icon: 'close',
+    palette: false,
+    menus: [search.row('5_results@1', is('key'), one), search.row('inline@1', is('key'))],
+    keybinding: { key: 'delete', mac: 'cmd+backspace', when: search.hasFocus },
+  },
+  repeatSearch: {
+    title: 'Search Again',
+    icon: 'refresh',
+    palette: false,
+    menus: [search.title('navigation@1', not(context.isSearching))],
+  },
+  stopSearch: {
+    title: 'Stop Search',
+    icon: 'debug-stop',
+    palette: false,
+    menus: [search.title('navigation@1', context.isSearching)],
+  },
+  clearSearch: { title: 'Close Search Results', icon: 'close', palette: false, menus: [search.title('navigation@2')] },
+  watch: {
+    title: 'Watch…',
+    icon: 'eye',
+    menus: [
+      keyspace.title('1_open@2', hasConnections),
+      search.row('2_watch@1'),
+      keyspace.row('4_watch@1', is('key', 'prefix'), is('live')),
+      keyspace.row('4_watch@1', is('connected'), not(is('snapshot'))),
+      editorTitle('1_open@9', isKeyDocument, isOfCluster),
+    ],
+  },
+  whatChanged: { title: 'What Changed…' },
+  showIncidentTimeline: { title: 'Show Incident Timeline', palette: [hasConnections] },
+  watchedCompare: { title: 'Before and After', palette: false, menus: [watchedEvent('2_compare@1')] },
+  watchedCompareWithNow: { title: 'Compare with Current', palette: false, menus: [watchedEvent('2_compare@2')] },
+  watchedOpen: { title: 'Open Key', palette: false, menus: [watchedEvent('1_open@1')] },
+  watchedReveal: { title: 'Reveal in etcd View', palette: false, menus: [watchedEvent('1_open@2')] },
+  watchedHistory: { title: 'Show History…', palette: false, menus: [watchedEvent('1_open@3')] },
+  watchedCopyKey: { title: 'Copy Key', palette: false, menus: [watchedEvent('5_copy@1')] },
+  watchedPin: { title: 'Pin or Unpin Key', palette: false, menus: [watchedEvent('6_pin@1')] },
+  watchedDelete: { title: 'Delete Key…', palette: false, menus: [watchedEvent('9_delete@1', 'watchIsWritable')] },
+  openSample: { title: 'Explore a Sample Cluster', menus: [keyspace.title('1_open@9')] },
+  openSnapshot: {
+    title: 'Open Snapshot File…',
+    icon: 'archive',
+    menus: [
+      keyspace.title('1_open@2'),
+      explorer(
+        '3_etcd@1',
+        isOnDisk,
+        'resourceFilename =~ /(\\.db|\\.db\\.gz|^db|^(etcd-snapshot|on-demand)-.*|^(Full|Incr)-[0-9]+-.*)$/',
+        '!explorerResourceIsFolder',
+      ),
+    ],
+  },
+  closeSnapshot: {
+    title: 'Close File',
+    icon: 'close',
+    palette: [hasSnapshots],
+    menus: [
+      keyspace.row('inline@10', is('connection snapshot')),
+      keyspace.row('8_connection@2', is('connection snapshot')),
+    ],
+  },
+  reopenSnapshot: {
+    title: 'Open File Again',
+    icon: 'refresh',
+    palette: false,
+    menus: [
+      keyspace.row('inline@1', is('snapshot'), is('changed')),
+      inConnection('1_open@1', is('connection snapshot connected')),
+    ],
+  },
+  saveSnapshot: {
+    title: 'Save Snapshot…',
+    menus: [keyspace.row('4_audit@3', is('connected'), is('live'), notKine)],
+  },
+  openLog: {
+    title: 'Open Write-Ahead Log…',
+    menus: [
+      keyspace.title('1_open@3'),
+      explorer('3_etcd@3', isOnDisk, 'resourceFilename =~ /^(member|wal|.*\\.(tgz|tar|tar\\.gz))$/'),
+    ],
+  },
+  showTimeline: {
+    title: 'Show Timeline',
+    palette: [hasSnapshots],
+    menus: [keyspace.row('2_open@6', is('connection snapshot'))],
+  },
+  recoverDeletedKeys: {
+    title: 'Recover Deleted Keys…',
+    menus: [keyspace.row('2_open@6', is('connection live'), notKine)],
+  },
+  compareWith: {
+    title: 'Compare With…',
+    icon: 'compare-changes',
+    menus: [keyspace.row('4_audit@2', is('connection')), keyspace.row('4_audit@2', is('prefix'), one)],
+  },
+  compareSelected: {
+    title: 'Compare Selected',
+    palette: false,
+    menus: [keyspace.row('4_compare@1', is('key'), several), search.row('3_compare@1', several)],
+  },
+  openDifference: {
+    title: 'Open Difference',
+    icon: 'diff',
+    palette: false,
+    menus: [differences.row('1_open@1', is('difference'), one)],
+  },
+  restoreKey: {
+    title: 'Restore This Key…',
+    icon: 'discard',
+    palette: false,
+    menus: [
+      differences.row('3_edit@1', is('difference'), is('restorable'), one),
+      differences.row('inline@1', is('difference'), is('restorable')),
+    ],
+  },
+  restoreKeys: {
+    title: 'Restore All…',
+    palette: [context.hasComparison, not(context.comparesPlaces)],
+    menus: [
+      differences.title('4_restore@1', not(context.comparesPlaces)),
+      differences.row('3_edit@1', is('directory'), is('restorable')),
+      differences.row('3_edit@1', is('difference'), is('restorable'), several),
+    ],
+  },
+  copyToLeft: {
+    title: 'Copy to Left Side…',
+    icon: 'arrow-left',
+    palette: [context.comparesPlaces],
+    menus: [
+      differences.title('4_restore@2', context.comparesPlaces),
+      differences.row('3_edit@3', is('toLeft')),
+      differences.row('inline@1', is('toLeft')),
+    ],
+  },
+  copyToRight: {
+    title: 'Copy to Right Side…',
+    icon: 'arrow-right',
+    palette: [context.comparesPlaces],
+    menus: [
+      differences.title('4_restore@1', context.comparesPlaces),
+      differences.row('3_edit@2', is('toRight')),
+      differences.row('inline@2', is('toRight')),
+    ],
+  },
+  restoreRevision: {
+    title: 'Restore This Revision…',
+    palette: [isKeyDocument],
+    menus: [history.row('3_restore@1', is('put'))],
+  },
+  refreshComparison: {
+    title: 'Compare Again',
+    icon: 'refresh',
+    palette: [context.hasComparison],
+    menus: [differences.title('navigation@2')],
+  },
+  swapComparison: {
+    title: 'Swap the Sides of the Comparison',
+    icon: 'arrow-swap',
+    palette: [context.hasComparison],
+    menus: [differences.title('1_compare@1')],
+  },
+  filterDifferences: {
+    title: 'Filter Differences…',
+    icon: 'filter',
+    palette: [context.hasComparison],
+    menus: [differences.title('navigation@1', not(context.comparisonIsFiltered)), differences.title('2_filter@1')],
+  },
+  filterDifferenceKinds: {
+    title: 'Filter Differences by Kind…',
+    palette: [context.hasComparison],
+    menus: [differences.title('2_filter@2')],
+  },
+  clearDifferenceFilter: {
+    title: 'Show All Differences',
+    icon: 'filter-filled',
+    palette: [context.comparisonIsFiltered],
+    menus: [differences.title('navigation@1', context.comparisonIsFiltered)],
+  },
+  exportDifferences: {
+    title: 'Export Differences…',
+    icon: 'export',
+    palette: [context.hasComparison],
+    menus: [differences.title('3_export@1')],
+  },
+  clearComparison: {
+    title: 'Clear the Comparison',
+    icon: 'clear-all',
+    palette: [context.hasComparison],
+    menus: [differences.title('navigation@3')],
+  },
+  showDashboard: {
+    title: 'Show Member Dashboard',
+    icon: 'dashboard',
+    menus: [
+      keyspace.row('inline@2', is('connected'), is('live'), notKine),
+      inCheck('0_health@2', is('connected'), is('live'), notKine),
+    ],
+  },
+  showSnapshotStatus: {
+    title: 'Snapshot Status',
+    icon: 'info',
+    palette: [hasSnapshots],
+    menus: [
+      keyspace.row('4_audit@2', is('connection snapshot'), not(is('log'))),
+      explorer('3_etcd@2', isOnDisk, 'resourceFilename =~ /(\\.db|\\.db\\.gz|^db)$/', '!explorerResourceIsFolder'),
+    ],
+  },
+  scheduleBackups: {
+    title: 'Schedule Backups…',
+    icon: 'calendar',
+    menus: [inTransfer('3_backup@1', is('connection live'), notKine)],
+  },
+  exportManifests: {
+    title: 'Export as YAML for kubectl apply…',
+    palette: [hasConnections, hasKubernetes],
+    menus: [
+      inTransfer('1_export@3', is('key', 'prefix'), notPlain),
+      inTransfer('1_export@3', is('connected'), notPlain),
+    ],
+  },
+  restoreFrom: {
+    title: 'Restore…',
+    palette: false,
+    menus: [keyspace.row('3_edit@2', is('key', 'prefix'), is('former'))],
+  },
+  showDeletedKeys: {
+    title: 'Show Deleted Keys',
+    palette: [hasConnections],
+    menus: [inSearch('2_deleted@1', is('connected')), inSearch('2_deleted@1', is('prefix'), one)],
+  },
+  exportDifferenceManifests: {
+    title: 'Export as YAML for kubectl apply…',
+    palette: false,
+    menus: [
+      differences.title('3_export@2', hasKubernetes),
+      differences.row('5_copy@6', is('changed', 'deleted', 'directory'), hasKubernetes),
+    ],
+  },
+  planRestore: {
+    title: 'Restore Plan…',
+    menus: [keyspace.row('4_audit@3', is('connection snapshot'), not(is('log')))],
+  },
+  startLocalMember: {
+    title: 'Start Local Member…',
+    palette: [hasSnapshots],
+    menus: [keyspace.row('4_audit@4', is('connection snapshot'), not(is('log')))],
+  },
+  freeSpace: {
+    title: 'Free Space…',
+    menus: [inCheck('4_maintain@1', is('connection live'), notKine)],
+  },
+  compact: { title: 'Compact…', palette: [hasConnections] },
+  defragment: {
+    title: 'Defragment…',
+    menus: [member('1_keep@1', 'memberRole =~ /leader|follower/')],
+  },
+  moveLeader: {
+    title: 'Move Leader…',
+    palette: [hasConnections],
+    menus: [member('1_keep@2', 'memberRole =~ /leader|follower/')],
+  },
+  disarmAlarm: { title: 'Disarm Alarm…', palette: [hasConnections] },
+  addMember: { title: 'Add Member…', palette: [hasConnections], menus: [member('3_add@1')] },
+  replaceMember: { title: 'Replace Member…', menus: [member('9_remove@1')] },
+  removeMember: { title: 'Remove Member…', palette: [hasConnections], menus: [member('9_remove@2')] },
+  promoteMember: {
+    title: 'Promote Member…',
+    palette: [hasConnections],
+    menus: [member('2_member@1', 'memberRole =~ /learner|unstarted/')],
+  },
+  editPeerUrls: { title: 'Edit Peer URLs…', palette: [hasConnections], menus: [member('2_member@2')] },
+  showHistory: {
+    title: 'Show History…',
+    icon: 'history',
+    menus: [
+      keyspace.row('1_open@5', is('key'), one),
+      editorTitle('1_open@5', isKeyDocument),
+      editorTab('2_files@3', isKeyDocument),
+    ],
+  },
+  showBlame: {
+    title: 'Show Blame',
+    palette: [isKeyDocument],
+    menus: [editorTitle('1_open@5', isKeyDocument)],
+  },
+  compareField: { title: 'Compare', palette: false },
+  restoreField: { title: 'Restore This Field', palette: false },
+  refreshHistory: { title: 'Refresh', icon: 'refresh', palette: false, menus: [history.title('navigation@1')] },
+  closeHistory: { title: 'Close', icon: 'close', palette: false, menus: [history.title('navigation@2')] },
+  openRevision: {
+    title: 'Open This Revision',
+    icon: 'go-to-file',
+    palette: false,
+    menus: [history.row('inline@1', is('revision')), history.row('1_open@1', is('revision'))],
+  },
+  compareWithPrevious: {
+    title: 'Compare with Previous',
+    icon: 'diff',
+    palette: false,
+    menus: [history.row('1_open@2', is('comparable'))],
+  },
+  compareWithCurrent: {
+    title: 'Compare with Current',
+    icon: 'diff',
+    palette: false,
+    menus: [history.row('1_open@3', is('put'))],
+  },
+  browseAtRevision: {
+    title: 'Browse at Revision…',
+    icon: 'history',
+    menus: [keyspace.row('2_open@3', is('connected')), history.row('2_browse@1', is('revision'))],
+  },
+  browseNow: {
+    title: 'Back to Current Revision',
+    icon: 'debug-step-back',
+    palette: [context.isBrowsingRevision],
+    menus: [keyspace.row('2_open@4', is('past')), keyspace.row('inline@1', is('past'))],
+  },
+  runHealthCheck: {
+    title: 'Run Health Check',
+    icon: 'pulse',
+    menus: [inCheck('0_health@1', is('connection live'), notKine)],
+  },
+  showOverview: {
+    title: 'Open Overview',
+    category: 'etcdscope',
+    icon: 'home',
+    menus: [
+      keyspace.row('inline@5', is('connected'), is('live')),
+      keyspace.row('0_overview@1', is('connected'), is('live')),
+    ],
+  },
+  showAllClusters: { title: 'All Clusters', palette: false },
+  exportHealthReport: { title: 'Export Health Report…', icon: 'save', palette: [hasConnections] },
+} satisfies Record<string, CommandEntry>;

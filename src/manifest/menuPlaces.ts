@@ -1,0 +1,111 @@
+/** The terms in which commandList.ts says where a command appears. */
+import { type ContextKey, panels, views } from '../host/ids';
+
+export interface CommandEntry {
+  readonly title: string;
+  /** What precedes the title in the Command Palette; by default `etcd`. */
+  readonly category?: string;
+  /** The name of one of VS Code's icons. */
+  readonly icon?: string;
+  /** The conditions under which the Command Palette and All Tasks… offer the command: by default always, with `false` never. */
+  readonly palette?: false | readonly string[];
+  readonly menus?: readonly MenuPlace[];
+  readonly keybinding?: { readonly key: string; readonly mac?: string; readonly args?: string; readonly when: string };
+}
+
+export interface MenuPlace {
+  readonly menu: string;
+  /** The name of the group, and the position in it. */
+  readonly group: `${string}@${number}`;
+  /** All of them must be true. */
+  readonly conditions: readonly string[];
+}
+
+/** Words in the `contextValue` of a row. */
+type RowToken =
+  | 'changed'
+  | 'comparable'
+  | 'connected'
+  | 'connecting'
+  | 'connection live connected'
+  | 'connection live'
+  | 'connection snapshot connected'
+  | 'connection snapshot'
+  | 'connection'
+  | 'deleted'
+  | 'difference'
+  | 'directory'
+  | 'disconnected'
+  | 'existing'
+  | 'failed'
+  | 'former'
+  | 'group'
+  | 'key'
+  | 'kine'
+  | 'live'
+  | 'log'
+  | 'past'
+  | 'plain'
+  | 'prefix'
+  | 'put'
+  | 'removable'
+  | 'restorable'
+  | 'revision'
+  | 'snapshot'
+  | 'tunneled'
+  | 'toLeft'
+  | 'toRight'
+  | 'writable';
+
+/** True for a row that has one of the tokens. */
+export const is = (...tokens: readonly RowToken[]) =>
+  `viewItem =~ /\\b${tokens.length > 1 ? `(${tokens.join('|')})` : tokens[0]}\\b/`;
+export const not = (condition: string) => (condition.includes(' ') ? `!(${condition})` : `!${condition}`);
+export const isAmong = (documents: ContextKey) => `resource in ${documents}`;
+
+function placeIn(menu: string, ...always: readonly string[]) {
+  return (group: MenuPlace['group'], ...conditions: readonly string[]): MenuPlace => ({
+    menu,
+    group,
+    conditions: [...always, ...conditions],
+  });
+}
+
+function placesOf(view: string) {
+  return {
+    title: placeIn('view/title', `view == ${view}`),
+    row: placeIn('view/item/context', `view == ${view}`),
+    hasFocus: `focusedView == ${view} && listFocus && !inputFocus`,
+  };
+}
+
+function placeInPage(panel: string, section: string, ...always: readonly string[]) {
+  return placeIn('webview/context', `webviewId == '${panel}'`, `webviewSection == '${section}'`, ...always);
+}
+
+export const keyspace = placesOf(views.keyspace);
+export const history = placesOf(views.history);
+export const differences = placesOf(views.differences);
+export const search = placesOf(views.search);
+export const replacements = placesOf(views.replacements);
+export const editorTitle = placeIn('editor/title');
+export const editorTab = placeIn('editor/title/context');
+export const explorer = placeIn('explorer/context');
+export const member = placeInPage(panels.pages, 'member', 'isWritable');
+export const watchedEvent = placeInPage(panels.watch, 'event');
+
+/** The submenus of the rows of the keyspace. VS Code omits one that has no entry for a row. */
+export const submenus = {
+  searchMenu: { label: 'Search', group: '1_open@1' },
+  checkMenu: { label: 'Check and Maintain', group: '5_more@1' },
+  copyMenu: { label: 'Copy', group: '5_more@2' },
+  transferMenu: { label: 'Export and Import', group: '5_more@3' },
+  connectionMenu: { label: 'Connection', group: '8_connection@1' },
+} as const;
+
+const placeInSubmenu = (name: keyof typeof submenus) => placeIn(`etcdscope.${name}`, `view == ${views.keyspace}`);
+export const inSearch = placeInSubmenu('searchMenu');
+export const inCheck = placeInSubmenu('checkMenu');
+export const inCopy = placeInSubmenu('copyMenu');
+export const inTransfer = placeInSubmenu('transferMenu');
+export const inConnection = placeInSubmenu('connectionMenu');

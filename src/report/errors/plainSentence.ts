@@ -1,0 +1,46 @@
+import * as l10n from '@vscode/l10n';
+import { describeError, type EtcdscopeError, hasCode, isEtcdscopeError } from '../../core/base/errors';
+import { shortened } from '../messageText';
+import { errorSentence } from './errorSentences';
+import type { KnownConnections } from './knownConnections';
+
+/** Advice that only makes sense in a window of VS Code. */
+const windowAdvice =
+  /^Refresh |See the log|edit the connection|run Edit Connection|the settings?\b|Disconnect and|Connect again|…"/i;
+
+/** Like `errorSentence`, for a terminal and for agents. */
+export function plainSentence(error: unknown, connections: KnownConnections): string {
+  if (!isEtcdscopeError(error)) {
+    return l10n.t('An internal error occurred in etcdscope: {0}', describeError(error));
+  }
+  if (hasCode(error, 'file.unreadable', 'snapshot.unreadable') && error.facts.path !== undefined) {
+    return unreadableFileSentence(error);
+  }
+  if (error.code === 'key.notFound') {
+    return missingKeySentence(error);
+  }
+  const [fact = '', ...advice] = errorSentence(error, connections).split(/(?<=\.) (?=[A-Z])/);
+  return [fact, ...advice.filter(sentence => !windowAdvice.test(sentence))].join(' ');
+}
+
+function missingKeySentence({ facts }: EtcdscopeError): string {
+  if (facts.reason === 'noObjects') {
+    return `${l10n.t('There are no Kubernetes objects to export here.')} ${facts.omitted}`.trim();
+  }
+  const key = shortened(String(facts.key ?? ''));
+  return facts.isUncertain
+    ? l10n.t("'{0}' is not in this file, which lacks some keys.", key)
+    : l10n.t("'{0}' does not exist.", key);
+}
+
+function unreadableFileSentence({ facts: { path, reason } }: EtcdscopeError): string {
+  const name = shortened(String(path));
+  const reasons: Readonly<Record<string, string>> = {
+    ENOENT: l10n.t('{0} does not exist.', name),
+    EACCES: l10n.t('The current user has no permission to read {0}.', name),
+    notAFile: l10n.t('{0} is not a file.', name),
+    notJson: l10n.t('{0} is not valid JSON. Open it in VS Code and correct it.', name),
+    tooLarge: l10n.t('{0} is too large.', name),
+  };
+  return reasons[String(reason)] ?? l10n.t('{0} cannot be read ({1}).', name, String(reason));
+}

@@ -1,0 +1,71 @@
+import * as l10n from '@vscode/l10n';
+import type { ErrorTexts } from './errorText';
+
+/** Returns the texts of errors about the input of a capability, which a command line or an agent has written. */
+export function inputTexts(): ErrorTexts<'input'> {
+  return {
+    'input.badTime': {
+      summary: l10n.t('unknown time'),
+      sentence: ({ fact }) => {
+        const [time = l10n.t('this time'), oldest] = [fact('time'), fact('oldest')];
+        if (fact('reason') === 'malformed') {
+          return l10n.t(
+            "'{0}' is neither a revision nor a past time. Write 1469, 30m, 02:40 or 2026-12-24T02:40:00Z.",
+            time,
+          );
+        }
+        const newest = fact('newest');
+        if (newest !== undefined) {
+          return l10n.t(
+            'The file ends at {0}, before {1}. Give the time with its date, as in 2026-12-24T02:40:00Z.',
+            newest,
+            time,
+          );
+        }
+        return oldest === undefined
+          ? l10n.t(
+              'The revision of {0} is unknown: etcd stores no times, and there are no Leases of Kubernetes that show them. Give a revision.',
+              time,
+            )
+          : l10n.t(
+              'The history does not reach back to {0}. It begins at about {1}. For earlier times, read a write-ahead log or a snapshot.',
+              time,
+              oldest,
+            );
+      },
+    },
+    'input.badCondition': {
+      summary: l10n.t('not a condition'),
+      sentence: () =>
+        l10n.t(
+          'This is not a condition. Write a field, one of = != > >= < <= ~ and a value, such as spec.replicas > 3.',
+        ),
+    },
+    'input.noEarlierState': {
+      summary: l10n.t('nothing to compare with'),
+      sentence: () =>
+        l10n.t(
+          'There is nothing to compare with. Name a snapshot, a write-ahead log or a connection, or give a revision or a time.',
+        ),
+    },
+    'input.severalRegistries': {
+      summary: l10n.t('several Kubernetes clusters'),
+      sentence: () =>
+        l10n.t('Several API servers have a namespace of this name. Also give the prefix of one, such as /registry/.'),
+    },
+    'input.wrongSource': {
+      summary: l10n.t('wrong kind of source'),
+      sentence: ({ fact }) => {
+        const name = fact('name') ?? '';
+        switch (fact('needs')) {
+          case 'cluster':
+            return l10n.t("This requires a cluster, but '{0}' is a file.", name);
+          case 'snapshot':
+            return l10n.t("This requires a snapshot file, which '{0}' is not.", name);
+          default:
+            return l10n.t("This requires a snapshot or a write-ahead log, but '{0}' is a cluster.", name);
+        }
+      },
+    },
+  };
+}

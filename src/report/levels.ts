@@ -1,0 +1,22 @@
+/** Reports have one scale of severity. The checks and the audit in `core` keep theirs, which are part of their JSON. */
+import type { AuditSeverity } from '../core/encryption';
+import type { CheckStatus } from '../core/health';
+import type { Level } from './reportView';
+
+const levels = {
+  ok: 'good',
+  unknown: 'information',
+  notice: 'information',
+  warning: 'warning',
+  critical: 'bad',
+} as const;
+
+export function levelOfStatus<Status extends CheckStatus | AuditSeverity>(status: Status): (typeof levels)[Status] {
+  return levels[status];
+}
+
+/** For sorting, the most severe first. */
+export const levelRanks: Readonly<Record<Level, number>> = { bad: 0, warning: 1, information: 2, good: 3 };
+
+/** For readers who cannot rely on color. All systems have a font for them, and none shows them as emoji. */
+export const levelSymbols: Readonly<Record<Level, string>> = { good: '✓', information: '•', warning: '▲', bad: '✕' };

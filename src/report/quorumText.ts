@@ -1,0 +1,67 @@
+import * as l10n from '@vscode/l10n';
+import type { QuorumFacts } from '../core/health';
+import { numberTexts } from './numberText';
+
+/** Returns how many voting members are reachable and how many more can fail, as a sentence without a period. */
+export function quorumText(facts: Omit<QuorumFacts, 'learners' | 'tolerance'>): string {
+  const { voters, quorum, reachable, notAsked, isProven } = facts;
+  const tolerance = reachable - quorum;
+  const counts = numberTexts({ voters, quorum, reachable, notAsked, tolerance });
+  if (!isProven && reachable + notAsked < quorum) {
+    return l10n.t('Quorum is lost: {reachable} of {voters} voting members reachable, {quorum} needed', counts);
+  }
+  if (!isProven) {
+    return notAsked > 0
+      ? l10n.t(
+          'Linearizable reads fail: {reachable} of {voters} voting members reachable, {notAsked} not asked',
+          counts,
+        )
+      : l10n.t('Linearizable reads fail, although {reachable} of {voters} voting members are reachable', counts);
+  }
+  if (notAsked > 0) {
+    return l10n.t(
+      'The cluster has a quorum: {reachable} of {voters} voting members reachable, {notAsked} not asked',
+      counts,
+    );
+  }
+  if (tolerance < 0) {
+    return l10n.t(
+      'The cluster has a quorum, although only {reachable} of {voters} voting members are reachable from this machine',
+      counts,
+    );
+  }
+  if (voters === 1) {
+    return l10n.t('Single member: if it fails, the cluster is down');
+  }
+  if (reachable === voters) {
+    switch (tolerance) {
+      case 0:
+        // Only two members have no tolerance while both are reachable.
+        return l10n.t('Both voting members reachable; if one fails, quorum is lost');
+      case 1:
+        return l10n.t('All {voters} voting members reachable; one can fail', counts);
+      default:
+        return l10n.t('All {voters} voting members reachable; {tolerance} can fail', counts);
+    }
+  }
+  switch (tolerance) {
+    case 0:
+      return l10n.t('{reachable} of {voters} voting members reachable; if one more fails, quorum is lost', counts);
+    case 1:
+      return l10n.t('{reachable} of {voters} voting members reachable; one more can fail', counts);
+    default:
+      return l10n.t('{reachable} of {voters} voting members reachable; {tolerance} more can fail', counts);
+  }
+}
+
+/** Returns what to do if the only endpoint of a connection is not reachable, which says nothing about the other members. */
+export function onlyEndpointAdvice(): string {
+  return l10n.t('The cluster may still be healthy. Add the endpoints of its other members to this connection.');
+}
+
+/** Returns the way out for a single member to which a second one was added that never started. Backticks mark code. */
+export function forceNewClusterAdvice(): string {
+  return l10n.t(
+    'Stop the member that has the data, copy its data directory, and start it once with `--force-new-cluster`: it keeps its keys, and is the only member again. Remove the flag afterwards. Never do this if the other member has run.',
+  );
+}

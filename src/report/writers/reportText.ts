@@ -1,0 +1,179 @@
+import { levelSymbols } from '../levels';
+import type { Level, Prose, ReportFinding, ReportSection, ReportStep, ReportTable, ReportView } from '../reportView';
+import { stepSymbols, treemapTable } from './reportMarkdown';
+
+export interface TextOptions {
+  /** In characters. Sentences are wrapped; keys and commands never are, so that they can be copied. Defaults to no limit. */
+  readonly columns?: number;
+  readonly hasColors?: boolean;
+}
+
+/** Select Graphic Rendition (ECMA-48, 8.3.117). */
+const styles = { good: '1;32', information: '1', warning: '1;33', bad: '1;31', strong: '1', faint: '2' } as const;
+
+/** Replaces the characters with which a text could control a terminal or reorder a line. Tabs and line feeds stay. */
+export function terminalText(text: string): string {
+  return text.replaceAll(/(?![\t\n])[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu, '\uFFFD');
+}
+
+/** Returns a report as plain text, for a terminal or an agent. Text from a cluster stays in its line. */
+export function textOfReport(
+  { title, facts, notice, verdict, sections }: ReportView,
+  options: TextOptions = {},
+): string {
+  const page = new Page(options);
+  page.add([[title, ...facts].join(' · ')], { style: 'faint' });
+  page.gap();
+  page.headline(verdict.level, verdict.sentence);
+  page.add([verdict.detail], { first: '  ' });
+  if (notice) {
+    page.add(notice, { first: `${levelSymbols.warning} `, style: 'warning' });
+  }
+  for (const section of sections) {
+    page.section(section);
+  }
+  return `${page.lines.join('\n')}\n`;
+}
+
+interface Paragraph {
+  /** What precedes the first line. The others are indented as far. */
+  readonly first?: string;
+  readonly style?: keyof typeof styles;
+}
+
+/** Stands in for the spaces at which a line must not break. `oneLine` has removed it from all texts. */
+const glue = '\0';
+
+class Page {
+  readonly lines: string[] = [];
+  private readonly columns: number;
+
+  constructor(private readonly options: TextOptions) {
+    this.columns = options.columns ?? Number.POSITIVE_INFINITY;
+  }
+
+  gap(): void {
+    if (this.lines.at(-1) !== '') {
+      this.lines.push('');
+    }
+  }
+
+  add(prose: Prose, { first = '', style }: Paragraph = {}): void {
+    const text = prose
+      .map(part =>
+        typeof part === 'object' && 'code' in part ? oneLine(part.code).replaceAll(' ', glue) : plain([part]),
+      )
+      .join('');
+    const lines: string[] = [];
+    for (const word of text.trim() === '' ? [] : text.split(' ')) {
+      const last = lines.at(-1);
+      if (last !== undefined && first.length + last.length + 1 + word.length <= this.columns) {
+        lines[lines.length - 1] = `${last} ${word}`;
+      } else {
+        lines.push(word);
+      }
+    }
+    for (const [index, line] of lines.entries()) {
+      this.lines.push(
+        this.styled(`${index === 0 ? first : ' '.repeat(first.length)}${line.replaceAll(glue, ' ')}`, style),
+      );
+    }
+  }
+
+  headline(level: Level, sentence: string): void {
+    this.add([sentence], { first: `${levelSymbols[level]} `, style: level });
+  }
+
+  section(section: ReportSection): void {
+    const { title, text = [], bars = [], seats = [], steps = [], findings = [], items = [], commands = [] } = section;
+    this.gap();
+    this.add([title], { style: 'strong' });
+    this.add(text, { first: '  ' });
+    this.items([
+      ...bars.map(({ name, detail }) => [...name, `: ${detail}`]),
+      ...seats.map(({ name, detail }) => [`${name}: ${detail}`]),
+    ]);
+    steps.forEach(this.step, this);
+    findings.forEach(this.finding, this);
+    this.items(items);
+    for (const table of [section.treemap && treemapTable(section.treemap), section.table]) {
+      if (table) {
+        this.table(table);
+      }
+    }
+    this.commands(commands, '  ');
+  }
+
+  private step({ state, title, detail }: ReportStep, index: number): void {
+    this.add([...title, ...(detail.length > 0 ? [' (', ...detail, ')'] : [])], {
+      first: `  ${index + 1}. ${stepSymbols[state]} `,
+    });
+  }
+
+  private finding({ level, title, items, paragraphs, commands }: ReportFinding): void {
+    this.add([title], { first: `  ${levelSymbols[level]} `, style: level });
+    this.items(items, '    ');
+    for (const { label, text } of paragraphs) {
+      this.add([...(label === undefined ? [] : [`${label}: `]), ...text], { first: '    ' });
+    }
+    this.commands(commands, '      ');
+  }
+
+  private items(items: readonly Prose[], indent = '  '): void {
+    for (const item of items) {
+      this.add(item, { first: `${indent}- ` });
+    }
+  }
+
+  private commands(commands: readonly string[], indent: string): void {
+    for (const line of commands.flatMap(command => terminalText(command).split('\n'))) {
+      this.lines.push(`${indent}${line}`);
+    }
+  }
+
+  /** The last column is wrapped. If the others leave no room for it, each row becomes a paragraph. */
+  private table({ head, rows, numbers = [] }: ReportTable): void {
+    const all = [...(head ? [head] : []), ...rows];
+    const widths = (all[0] ?? []).map((_, column) =>
+      all.reduce((most, row) => Math.max(most, plain(row[column] ?? []).length), 0),
+    );
+    const start = widths.slice(0, -1).reduce((sum, width) => sum + width + 2, 2);
+    if (start + Math.min(widths.at(-1) ?? 0, minLastColumn) > this.columns) {
+      const labeled = (cell: Prose, column: number): Prose =>
+        plain(cell) === ''
+          ? []
+          : [column === 0 ? '' : ' · ', ...(head?.[column] && column > 0 ? [...head[column], ': '] : []), ...cell];
+      this.items(rows.map(row => row.flatMap(labeled)));
+      return;
+    }
+    for (const row of all) {
+      const cells = row.map((cell, column) =>
+        plain(cell)[numbers.includes(column) ? 'padStart' : 'padEnd'](widths[column] ?? 0),
+      );
+      const style = row === head ? 'faint' : undefined;
+      const line = `  ${cells.join('  ')}`.trimEnd();
+      if (line.length <= this.columns) {
+        this.lines.push(this.styled(line, style));
+      } else {
+        this.add(row.at(-1) ?? [], { first: line.slice(0, start), ...(style && { style }) });
+      }
+    }
+  }
+
+  private styled(line: string, style: Paragraph['style']): string {
+    return style && this.options.hasColors ? `\x1b[${styles[style]}m${line}\x1b[0m` : line;
+  }
+}
+
+/** In characters. */
+const minLastColumn = 40;
+
+function plain(prose: Prose): string {
+  return prose
+    .map(part => oneLine(typeof part === 'string' ? part : 'code' in part ? part.code : part.strong))
+    .join('');
+}
+
+function oneLine(text: string): string {
+  return terminalText(text).replaceAll(/[\t\n]/g, ' ');
+}

@@ -1,0 +1,81 @@
+import * as l10n from '@vscode/l10n';
+import { EtcdscopeError, isEtcdscopeError } from '../../core/base/errors';
+import { removeLeftFolders } from '../../core/base/ownNames';
+import { loadSnapshot } from '../../core/lazy';
+import type { SnapshotStore } from '../../core/snapshot';
+import { readFormat } from '../../core/snapshot/archive/unpacking';
+import { unpackArchivedSnapshot } from './unpackLog';
+import { type UnpackedSnapshot, type UnpackOptions, unpackSnapshot } from './unpackSnapshot';
+
+export interface FileOpening extends Pick<UnpackOptions, 'confirmSize'> {
+  /** The directory into which compressed files are unpacked. */
+  readonly unpackingDirectory: string;
+  readonly signal: AbortSignal;
+  /** Called with the share that is done, from 0 to 1, and what is being done. */
+  readonly onProgress?: (progress: { readonly share: number; readonly step: string }) => void;
+}
+
+export interface OpenedFile<Store> {
+  readonly store: Store;
+  /** The copy that `store` reads, if the file is compressed. */
+  readonly unpacked: UnpackedSnapshot | undefined;
+}
+
+/** The share of the progress for unpacking a compressed file. The rest is for reading its keys. */
+const unpackingShare = 0.6;
+
+/**
+ * Opens a snapshot file. Unpacks it first if it is compressed, or in an archive.
+ * @throws EtcdscopeError the errors of `unpackSnapshot` and `openSnapshot`, with the path that the user knows.
+ */
+export async function openSnapshotFile(path: string, opening: FileOpening): Promise<OpenedFile<SnapshotStore>> {
+  const { unpackingDirectory, signal } = opening;
+  let unpacked: UnpackedSnapshot | undefined;
+  try {
+    const { format, content } = await readFormat(path);
+    const isArchive = content === 'zip' || content === 'tar';
+    if (isArchive || format === 'gzip' || format === 'zlib') {
+      await removeLeftFolders(unpackingDirectory);
+      const options = { signal, onProgress: stepProgress(opening, l10n.t('Unpacking…'), 0, unpackingShare) };
+      unpacked = isArchive
+        ? await unpackArchivedSnapshot(path, unpackingDirectory, options)
+        : await unpackSnapshot(path, unpackingDirectory, { ...opening, ...options });
+    }
+    const { openSnapshot } = await loadSnapshot();
+    const onProgress = stepProgress(opening, l10n.t('Reading keys…'), unpacked ? unpackingShare : 0);
+    return { store: await openSnapshot(unpacked?.path ?? path, { signal, onProgress }), unpacked };
+  } catch (error) {
+    await unpacked?.remove();
+    throw withPath(error, path);
+  }
+}
+
+/** Returns the listener for a step that is the part of the whole between `from` and `to`. */
+export function stepProgress({ onProgress }: FileOpening, step: string, from = 0, to = 1): (share: number) => void {
+  return share => onProgress?.({ share: from + share * (to - from), step });
+}
+
+/**
+ * Closes the store and deletes the unpacked copy, which contains every Secret.
+ * @param checked settles when the file is no longer being checked.
+ */
+export async function closeFile(
+  { store, unpacked }: OpenedFile<{ close(): Promise<void> }>,
+  checked?: Promise<void>,
+): Promise<void> {
+  try {
+    unpacked?.removeNow();
+  } catch {
+    // Windows does not delete an open file. It is deleted below, or with the leftovers if the window itself is closing.
+  }
+  await checked;
+  await store.close();
+  await unpacked?.remove();
+}
+
+/** Replaces the path of the unpacked copy in an error with the path that the user knows. */
+export function withPath(error: unknown, path: string): unknown {
+  return isEtcdscopeError(error) && error.facts.path !== undefined
+    ? new EtcdscopeError(error.code, { ...error.facts, path }, { cause: error.cause })
+    : error;
+}

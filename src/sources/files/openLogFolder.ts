@@ -1,0 +1,81 @@
+import { access, readdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import * as l10n from '@vscode/l10n';
+import { removeLeftFolders } from '../../core/base/ownNames';
+import { fullPath } from '../../core/base/regularFile';
+import { loadSnapshot } from '../../core/lazy';
+import type { WriteAheadLog } from '../../core/snapshot';
+import { readFormat } from '../../core/snapshot/archive/unpacking';
+import type { LogFile } from '../../report/connectionConfiguration';
+import { openBackup } from './openBackup';
+import { type FileOpening, type OpenedFile, stepProgress, withPath } from './openFile';
+import { unpackLog } from './unpackLog';
+import type { UnpackedSnapshot } from './unpackSnapshot';
+
+/** Snapshots beside the log that are read with it. */
+const maxDatabases = 10;
+
+/** The share of the progress bar for unpacking an archive. The rest is for replaying the log. */
+const unpackingShare = 0.5;
+
+/**
+ * Opens the copy of a write-ahead log: a data directory, one of its folders, or an archive of them; or incremental backups. Snapshots in the same
+ * folder provide what was written before the log begins.
+ * @throws EtcdscopeError the errors of `unpackLog` and `openWriteAheadLog`, with the path that the user knows.
+ */
+export async function openLogFolder(
+  { path, databases, logs }: LogFile,
+  opening: FileOpening,
+): Promise<OpenedFile<WriteAheadLog>> {
+  const { unpackingDirectory, signal } = opening;
+  let unpacked: UnpackedSnapshot | undefined;
+  try {
+    const { findIncrements, openWriteAheadLog } = await loadSnapshot();
+    const isFolder = (await snapshotsIn(path)) !== undefined;
+    const isIncremental = isFolder || (await readFormat(path)).content === 'increments';
+    const backup = isIncremental ? await findIncrements(path) : undefined;
+    if (backup) {
+      await removeLeftFolders(unpackingDirectory);
+      const onProgress = stepProgress(opening, l10n.t('Reading changes…'));
+      return await openBackup(path, backup, unpackingDirectory, { signal, onProgress });
+    }
+    if (!isFolder) {
+      await removeLeftFolders(unpackingDirectory);
+      const onProgress = stepProgress(opening, l10n.t('Unpacking…'), 0, unpackingShare);
+      unpacked = await unpackLog(path, unpackingDirectory, { signal, onProgress });
+    }
+    const folder = unpacked?.path ?? path;
+    const store = await openWriteAheadLog(folder, {
+      databases: [...(await existing(databases)), ...((await snapshotsIn(folder)) ?? [])],
+      logs: await existing(logs),
+      signal,
+      onProgress: stepProgress(opening, l10n.t('Replaying the log…'), isFolder ? 0 : unpackingShare),
+    });
+    return { store, unpacked };
+  } catch (error) {
+    await unpacked?.remove();
+    throw withPath(error, path);
+  }
+}
+
+/** The unpacked copy of a compressed snapshot is deleted with the window that made it. */
+async function existing(paths: readonly string[]): Promise<readonly string[]> {
+  const found = await Promise.all(
+    paths.map(path =>
+      access(path).then(
+        () => path,
+        () => [],
+      ),
+    ),
+  );
+  return found.flat();
+}
+
+/** Returns the paths of the snapshots in a folder, or undefined if it is not one. */
+async function snapshotsIn(folder: string): Promise<readonly string[] | undefined> {
+  const names = await readdir(fullPath(folder)).catch(() => undefined);
+  return names
+    ?.filter(name => name.endsWith('.db'))
+    .slice(0, maxDatabases)
+    .map(name => join(folder, name));
+}

@@ -1,0 +1,40 @@
+import { lstat, mkdir } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { makeOwnFolder, removeLeftFolders, removeOwnFolder } from '../../core/base/ownNames';
+import { removeAtExit } from '../../core/base/regularFile';
+import { sharedFolder } from '../../core/base/workNotes';
+
+export interface TemporaryFolder {
+  readonly path: string;
+  /** Deletes the folder with its files. They contain every Secret. */
+  remove(): Promise<void>;
+}
+
+/** Creates a folder for snapshots that only the user can read. It is deleted with the window at the latest. */
+export async function temporaryFolder(): Promise<TemporaryFolder> {
+  const path = await makeTemporaryFolder();
+  const atExit = removeAtExit([path]);
+  return {
+    path,
+    remove: async () => {
+      await removeOwnFolder(path);
+      atExit.dispose();
+    },
+  };
+}
+
+/** Creates a folder that only the user can read. The next window deletes it if this one does not. */
+export async function makeTemporaryFolder(): Promise<string> {
+  const parent = await temporaryParent();
+  await removeLeftFolders(parent);
+  return makeOwnFolder(parent);
+}
+
+/** Returns where the temporary folders of all windows are: never in a folder of a different user, who could exchange them. */
+export async function temporaryParent(): Promise<string> {
+  const user = process.getuid?.();
+  const path = join(tmpdir(), `etcdscope-${user ?? 'snapshots'}`);
+  await mkdir(path, { recursive: true, mode: 0o700 });
+  return user === undefined || (await lstat(path)).uid === user ? path : sharedFolder('temporary');
+}

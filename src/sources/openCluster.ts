@@ -1,0 +1,39 @@
+/** Opens a cluster with the code that VS Code uses, for front ends that ask no questions. */
+import type { ClusterSource } from '../capabilities/capability';
+import { loadEtcd } from '../core/lazy';
+import type { ConnectionConfiguration } from '../report/connectionConfiguration';
+import { createOpenConnection } from './openConnection';
+import type { OpenedConnection, SecretKind } from './openedConnection';
+import type { ProgramTools } from './reach/programs';
+
+export interface ClusterOpening {
+  readonly signal?: AbortSignal;
+  readonly callTimeoutSeconds?: number;
+  /** For a connection that uses ssh, kubectl or talosctl. */
+  readonly programs?: ProgramTools;
+}
+
+export type ClusterSecrets = { readonly [Kind in SecretKind]?: string | undefined };
+
+/**
+ * Connects to a cluster.
+ * @param secrets A password is sent even without TLS, as etcdctl does. The caller decides whether that is acceptable.
+ * @throws EtcdscopeError the errors of `openEtcd`, and `file.unreadable` for a certificate.
+ */
+export async function openClusterSource(
+  configuration: ConnectionConfiguration,
+  { password = '', passphrase }: ClusterSecrets = {},
+  { signal = new AbortController().signal, callTimeoutSeconds = 10, programs = {} }: ClusterOpening = {},
+): Promise<OpenedConnection & ClusterSource> {
+  const { openEtcd } = await loadEtcd();
+  const open = createOpenConnection({
+    openEtcd,
+    secrets: { get: async (_, kind) => (kind === 'password' ? password : passphrase), remember: () => undefined },
+    askSecret: async () => undefined,
+    maySendPassword: async () => true,
+    onSecretProved: () => undefined,
+    callTimeoutSeconds: () => callTimeoutSeconds,
+    remoteTools: async () => programs,
+  });
+  return { ...(await open(configuration, { signal })), configuration };
+}

@@ -1,0 +1,238 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { EtcdscopeError, hasCode, isOutage } from '../core/base/errors';
+import { throwIfAborted } from '../core/base/limiter';
+import { readRegularFile } from '../core/base/regularFile';
+import type { EtcdOptions, EtcdStore, Timeouts, TlsOptions } from '../core/etcd';
+import type { ClusterCondition } from '../core/health';
+import { ReadableKeyspace, WritableKeys } from '../core/keyspace/readableKeyspace';
+import { loadHealth } from '../core/lazy';
+import { type ConnectionConfiguration, wayText } from '../report/connectionConfiguration';
+import type { OpenConnection, OpenedCluster, SecretKind } from './openedConnection';
+import type { RemoteAccess, RemoteTools } from './reach/openRemote';
+
+export interface SecretRequest {
+  readonly kind: SecretKind;
+  /** True if the previous secret was rejected. */
+  readonly wasRefused: boolean;
+}
+
+export interface OpeningTools {
+  openEtcd(options: EtcdOptions): Promise<EtcdStore>;
+  readonly secrets: {
+    get(owner: ConnectionConfiguration, kind: SecretKind): Promise<string | undefined>;
+    remember(owner: ConnectionConfiguration, kind: SecretKind, secret: string): void;
+  };
+  /** Asks the user for a secret. Returns undefined if the user declines. */
+  askSecret(
+    configuration: ConnectionConfiguration,
+    request: SecretRequest,
+    signal: AbortSignal,
+  ): Promise<string | undefined>;
+  /** Asks the user before the password is sent without TLS. Returns false if the user declines or cannot be asked. */
+  maySendPassword(configuration: ConnectionConfiguration, mayAsk: boolean): Promise<boolean>;
+  /** Called when a secret that the user entered was accepted. The result is not awaited. */
+  onSecretProved(configuration: ConnectionConfiguration, kind: SecretKind, secret: string): void;
+  callTimeoutSeconds(): number;
+  /** Called for a connection with tunnels, or with certificates that are not on this machine. */
+  remoteTools?(configuration: ConnectionConfiguration): Promise<RemoteTools>;
+}
+
+/** How often the user can enter a different secret after one was rejected. */
+const maxRefusals = 3;
+
+const maxMillisecondsToDial = 5000;
+
+/**
+ * Time for an election. By default, a member notices the loss of its leader after one second (etcd's
+ * --election-timeout), and then needs a few round trips.
+ */
+const electionMilliseconds = 2000;
+
+/** Opens live clusters: reads the certificate files, asks for secrets that are missing or wrong, and connects. */
+export function createOpenConnection(tools: OpeningTools): OpenConnection<OpenedCluster> {
+  return async (configuration, options) => {
+    if (!(wayText(configuration) ?? configuration.tls?.source)) {
+      return opening(tools, {})(configuration, options);
+    }
+    const { openRemote } = await import('./reach/openRemote');
+    const { signal, mayAsk = () => true } = options;
+    const remote = (await tools.remoteTools?.(configuration)) ?? {};
+    return openRemote(configuration, { signal, mayAsk }, remote, access =>
+      opening(tools, access)(configuration, options),
+    );
+  };
+}
+
+function opening(tools: OpeningTools, { way, credentials }: RemoteAccess): OpenConnection<OpenedCluster> {
+  return async (configuration, { signal, history, mayAsk = () => true }) => {
+    const { tls } = configuration;
+    const { password: readPassword, ...pem } = credentials ?? {};
+    const files = tls?.source ? { ...pem, serverName: tls.serverName } : await readTlsFiles(tls);
+    throwIfAborted(signal);
+    const typed = new Map<SecretKind, string>();
+
+    const secretFor = async (kind: SecretKind): Promise<string | undefined> =>
+      typed.get(kind) ??
+      (kind === 'password' ? readPassword : undefined) ??
+      (await tools.secrets.get(configuration, kind));
+    const ask = async (request: SecretRequest): Promise<boolean> => {
+      if (!mayAsk()) {
+        return false;
+      }
+      const secret = await tools.askSecret(configuration, request, signal);
+      throwIfAborted(signal);
+      if (secret !== undefined) {
+        typed.set(request.kind, secret);
+      }
+      return secret !== undefined;
+    };
+
+    const hasPassword = async (): Promise<boolean> => {
+      if (!(await tools.maySendPassword(configuration, mayAsk()))) {
+        return false;
+      }
+      throwIfAborted(signal);
+      return (await secretFor('password')) !== undefined || (await ask({ kind: 'password', wasRefused: false }));
+    };
+
+    if (configuration.username !== undefined && !(await hasPassword())) {
+      throw new EtcdscopeError('cancelled');
+    }
+    for (let refusals = 0; ; refusals++) {
+      const password = await secretFor('password');
+      const passphrase = await secretFor('passphrase');
+      throwIfAborted(signal);
+      try {
+        const store = await tools.openEtcd({
+          endpoints: [...configuration.endpoints],
+          way,
+          ...(files && { tls: { ...files, ...(passphrase !== undefined && { passphrase }) } }),
+          ...(configuration.username !== undefined && {
+            auth: { username: configuration.username, password: password ?? '' },
+          }),
+          readOnly: configuration.readOnly ?? false,
+          timeouts: timeoutsOf(tools.callTimeoutSeconds() * 1000),
+          signal,
+          ...(history && { history }),
+        });
+        const opened = await describeStore(store, signal);
+        for (const [kind, secret] of typed) {
+          tools.secrets.remember(configuration, kind, secret);
+          tools.onSecretProved(configuration, kind, secret);
+        }
+        return opened;
+      } catch (error) {
+        const request = secretAskedBy(error, configuration, passphrase !== undefined);
+        if (request === undefined || refusals >= maxRefusals || !(await ask(request))) {
+          throw withPath(error, configuration);
+        }
+      }
+    }
+  };
+}
+
+/** Returns what to ask for after a failure, if a different secret could help. */
+function secretAskedBy(
+  error: unknown,
+  { username }: ConnectionConfiguration,
+  hadPassphrase: boolean,
+): SecretRequest | undefined {
+  if (hasCode(error, 'auth.failed') && username !== undefined) {
+    return { kind: 'password', wasRefused: true };
+  }
+  return hasCode(error, 'tls.badPassphrase') ? { kind: 'passphrase', wasRefused: hadPassphrase } : undefined;
+}
+
+/** The setting applies to every call. Connecting to a member has a shorter timeout, so that the next member is tried in time. */
+function timeoutsOf(milliseconds: number): Timeouts {
+  return { connect: Math.min(milliseconds, maxMillisecondsToDial), call: milliseconds, range: milliseconds };
+}
+
+async function describeStore(store: EtcdStore, signal: AbortSignal): Promise<OpenedCluster> {
+  try {
+    const version = await versionOf(store, signal);
+    return {
+      reader: store,
+      store,
+      readable: new ReadableKeyspace(store),
+      writable: new WritableKeys(store),
+      version,
+      findCondition: during => findCondition(store, during),
+      close: () => store.close(),
+    };
+  } catch (error) {
+    store.close();
+    throw error;
+  }
+}
+
+/**
+ * Returns the condition of a cluster. An outage counts only if it outlasts an election. The second check asks all
+ * members, including those that are not endpoints of the connection, so that the members that are down can be named.
+ */
+async function findCondition(store: EtcdStore, signal: AbortSignal): Promise<ClusterCondition> {
+  if (store.isKine) {
+    const outage = await store.status({ signal }).then(
+      () => undefined,
+      (error: unknown) => error,
+    );
+    throwIfAborted(signal);
+    return { unreachable: [], ...(isOutage(outage) && { outage }) };
+  }
+  const { collectMembers, conditionOf } = await loadHealth();
+  const condition = conditionOf(await collectMembers(store, { isBrief: true, areEndpointsEnough: true, signal }));
+  if (!condition.outage) {
+    return condition;
+  }
+  await sleep(electionMilliseconds);
+  return conditionOf(await collectMembers(store, { isBrief: true, signal }));
+}
+
+/**
+ * Returns an empty string if the user has no permission: with authentication, etcd 3.6.0 to 3.6.11 report the version
+ * only to root.
+ */
+async function versionOf(store: EtcdStore, signal: AbortSignal): Promise<string> {
+  try {
+    return (await store.status({ signal })).version;
+  } catch (error) {
+    if (hasCode(error, 'auth.permissionDenied')) {
+      return '';
+    }
+    throw error;
+  }
+}
+
+/** Adds the path of the file to a TLS error. `core` knows the purpose of the file, but not its path. */
+function withPath(error: unknown, { tls }: ConnectionConfiguration): unknown {
+  const field = hasCode(error, 'tls.badCertificateFile') ? error.facts.field : undefined;
+  const path =
+    field === 'ca' ? tls?.caFile : field === 'certificate' ? tls?.certificateFile : field === 'key' ? tls?.keyFile : '';
+  return hasCode(error, 'tls.badCertificateFile') && path
+    ? new EtcdscopeError(error.code, { ...error.facts, path }, { cause: error.cause })
+    : error;
+}
+
+/**
+ * Maximum size in bytes. All public certificate authorities together are about 250 KB of PEM, so a larger file was
+ * chosen by mistake.
+ */
+const maxPemBytes = 4 * 1024 * 1024;
+
+/**
+ * Reads the PEM files of a configuration. They are read for each connection, so that a renewed certificate is used the
+ * next time. Returns undefined if there are none. Throws `file.unreadable` as {@link readRegularFile} does.
+ */
+export async function readTlsFiles(tls: ConnectionConfiguration['tls']): Promise<TlsOptions | undefined> {
+  if (tls === undefined) {
+    return undefined;
+  }
+  const read = (path: string | undefined) => (path === undefined ? undefined : readRegularFile(path, maxPemBytes));
+  const [ca, certificate, key] = await Promise.all([read(tls.caFile), read(tls.certificateFile), read(tls.keyFile)]);
+  return {
+    ...(ca && { ca }),
+    ...(certificate && { certificate }),
+    ...(key && { key }),
+    ...(tls.serverName !== undefined && { serverName: tls.serverName }),
+  };
+}

@@ -1,0 +1,64 @@
+/** Opens files with the code that VS Code uses, for front ends that ask no questions. */
+import type { KeyspaceSource } from '../capabilities/capability';
+import type { WriteAheadLog } from '../core/snapshot';
+import type { LogSources } from '../report/connectionConfiguration';
+import { type FileKind, looksLikeLog, otherKind } from './files/fileKind';
+import { closeFile, type FileOpening, openSnapshotFile } from './files/openFile';
+import { openLogFolder } from './files/openLogFolder';
+import { type Corruption, findCorruption } from './files/snapshotFile';
+import { temporaryParent } from './files/temporaryFolder';
+
+export interface OpenedFileSource extends KeyspaceSource {
+  /** Of a snapshot: the unpacked copy, if the file is compressed. */
+  readonly databasePath?: string;
+  /** Of a snapshot that differs from what the server saved. */
+  readonly corruption?: Corruption | undefined;
+  /** The reader, if it is a write-ahead log or incremental backups. */
+  readonly log?: WriteAheadLog;
+  /** Also deletes what was unpacked. */
+  close(): Promise<void>;
+}
+
+/**
+ * Opens a snapshot, a compressed backup, a data directory, the folder of a write-ahead log, or an archive of these.
+ * @throws EtcdscopeError the errors of `openSnapshotFile` and `openLogFolder`.
+ */
+export async function openFileSource(
+  path: string,
+  { databases = [], logs = [], ...options }: Partial<FileOpening & LogSources> = {},
+): Promise<OpenedFileSource> {
+  const opening = {
+    ...options,
+    signal: options.signal ?? new AbortController().signal,
+    unpackingDirectory: options.unpackingDirectory ?? (await temporaryParent()),
+  };
+  const common = { id: '', name: path, endpoints: [], readOnly: true };
+  const openAs = async ({ path, isLog }: FileKind): Promise<OpenedFileSource> => {
+    if (isLog) {
+      const file = { kind: 'log', path, databases, logs } as const;
+      const opened = await openLogFolder(file, opening);
+      const close = () => closeFile(opened);
+      return { configuration: { ...common, file }, reader: opened.store, log: opened.store, close };
+    }
+    const opened = await openSnapshotFile(path, opening);
+    const close = () => closeFile(opened);
+    try {
+      const corruption = await findCorruption(opened.store, opening.signal);
+      const configuration = { ...common, file: { kind: 'snapshot', path } } as const;
+      return { configuration, reader: opened.store, databasePath: opened.store.path, corruption, close };
+    } catch (error) {
+      await close();
+      throw error;
+    }
+  };
+  const guess = { path, isLog: await looksLikeLog(path) };
+  try {
+    return await openAs(guess);
+  } catch (error) {
+    const other = await otherKind(guess, error);
+    if (other === undefined) {
+      throw error;
+    }
+    return openAs(other);
+  }
+}

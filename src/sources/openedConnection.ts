@@ -1,0 +1,41 @@
+import type { EtcdStore, HistoryMark } from '../core/etcd';
+import type { ClusterCondition } from '../core/health';
+import type { KeyspaceReader } from '../core/keyspace/keyspaceReader';
+import type { ReadableKeyspace, WritableKeys } from '../core/keyspace/readableKeyspace';
+import type { WriteAheadLog } from '../core/snapshot';
+import type { ConnectionConfiguration } from '../report/connectionConfiguration';
+import type { OpenedSnapshot } from './files/snapshotFile';
+
+/** The password of a user, or the passphrase of a private key. */
+export type SecretKind = 'password' | 'passphrase';
+
+/** An open source, and how to close it. */
+export interface OpenedConnection {
+  readonly reader: KeyspaceReader;
+  readonly store?: EtcdStore;
+  readonly readable?: ReadableKeyspace;
+  readonly writable?: WritableKeys;
+  readonly snapshot?: OpenedSnapshot;
+  readonly log?: WriteAheadLog;
+  readonly version: string;
+  /** Checks the members of a live cluster. Rejects only with `cancelled`. */
+  findCondition?(signal: AbortSignal): Promise<ClusterCondition>;
+  /** Also ends running calls. */
+  close(): void;
+}
+
+/** Opens the source that a configuration describes, and may ask the user for secrets. Throws `cancelled` if the user declines. */
+export type OpenConnection<Opened = OpenedConnection> = (
+  configuration: ConnectionConfiguration,
+  options: {
+    readonly signal: AbortSignal;
+    /** Called when there is new information about the open source. */
+    readonly changed?: () => void;
+    /** Returns false if no caller expects a question to the user. If opening requires one, it throws `cancelled`. */
+    readonly mayAsk?: () => boolean;
+    /** What the last connection knew about the cluster. Opening throws `cluster.replaced` if it is a different cluster. */
+    readonly history?: HistoryMark | undefined;
+  },
+) => Promise<Opened>;
+
+export type OpenedCluster = OpenedConnection & { readonly store: EtcdStore };

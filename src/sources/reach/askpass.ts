@@ -1,0 +1,112 @@
+/** Passes the questions of ssh to the user: passwords, passphrases, codes and new host keys (ssh(1), SSH_ASKPASS). */
+import { once } from 'node:events';
+import { createServer, type Socket } from 'node:net';
+import { join } from 'node:path';
+import { Limiter } from '../../core/base/limiter';
+import { createPrivateFile } from '../../core/base/regularFile';
+
+export interface SshQuestion {
+  readonly host: string;
+  /** A `notice` has no answer, such as the request to touch a security key. */
+  readonly kind: 'secret' | 'confirmation' | 'notice';
+  /** Several lines, which a server can have written. */
+  readonly text: string;
+}
+
+export interface Asking {
+  /** Returns undefined if the user declines, and any string for a confirmation. The signal fires when ssh no longer waits. */
+  ask(question: SshQuestion, signal: AbortSignal): Promise<string | undefined>;
+  /** Passwords, passphrases and accepted host keys, so that the tunnel to each member does not ask again. In memory only. */
+  readonly answers: Map<string, string>;
+}
+
+const maxCharacters = 2000;
+
+/** The question is passed in the environment, so that nothing can take it for an option. */
+const script = '#!/bin/sh\nETCDSCOPE_QUESTION="$1" ELECTRON_RUN_AS_NODE=1 exec "$ETCDSCOPE_NODE" -e "$ETCDSCOPE_ASK"\n';
+const client = `const { env } = process;
+process.exitCode = 1;
+require('node:net').connect(env.ETCDSCOPE_SOCKET)
+  .on('data', answer => { process.exitCode = 0; process.stdout.write(answer); })
+  .write((env.SSH_ASKPASS_PROMPT ?? '') + ' ' + env.ETCDSCOPE_QUESTION.slice(0, ${maxCharacters}) + '\\0');`;
+
+/** Tunnels that start together ask one after the other, so that the first answer serves all of them. */
+const oneQuestion = new Limiter(1);
+
+/**
+ * Answers the questions of one ssh process.
+ * @param folder Only the user can access it.
+ */
+export async function serveQuestions(folder: string, host: string, asking: Asking, onDeclined: () => void) {
+  const [program, path] = [join(folder, 'askpass'), join(folder, 'questions')];
+  const file = await createPrivateFile(program);
+  await Promise.all([file.writeFile(script), file.chmod(0o700)]).finally(() => file.close());
+  /** If the same process asks again, the answer was wrong. */
+  const given = new Map<string, string>();
+
+  const answerTo = async (mode: string, text: string, signal: AbortSignal): Promise<string | undefined> => {
+    const isHostKey = text.includes('(yes/no');
+    const isReusable = isHostKey || (/passw|passphrase/i.test(text) && !/one.time|\botp\b|token/i.test(text));
+    const name = `${host} ${text}`;
+    let answer = asking.answers.get(name);
+    if (answer === undefined || answer === given.get(name)) {
+      asking.answers.delete(name);
+      const kind = isHostKey || mode === 'confirm' ? 'confirmation' : 'secret';
+      answer = await asking.ask({ host, kind, text }, signal);
+      answer = answer !== undefined && kind === 'confirmation' ? 'yes' : answer;
+    }
+    if (answer !== undefined && isReusable) {
+      asking.answers.set(name, answer);
+      given.set(name, answer);
+    }
+    return answer;
+  };
+
+  const sockets = new Set<Socket>();
+  const server = createServer(socket => {
+    const waiting = new AbortController();
+    const { signal } = waiting;
+    sockets.add(socket.on('error', () => undefined));
+    socket.once('close', () => {
+      sockets.delete(socket);
+      waiting.abort();
+    });
+    let received = '';
+    socket.setEncoding('utf8').on('data', async (part: string) => {
+      received = (received + part).slice(0, 2 * maxCharacters);
+      const [, mode = '', text] = /^(\w*) ([^\0]*)\0/.exec(received) ?? [];
+      if (text === undefined) {
+        return;
+      }
+      if (mode === 'none') {
+        await asking.ask({ host, kind: 'notice', text }, signal).catch(() => undefined);
+        return;
+      }
+      const answer = await oneQuestion.run(() => answerTo(mode, text, signal), signal).catch(() => undefined);
+      if (answer !== undefined) {
+        socket.end(`${answer}\n`);
+      } else if (!signal.aborted) {
+        // Without an answer, ssh would try an empty password.
+        onDeclined();
+      }
+    });
+  });
+  await once(server.listen(path), 'listening');
+  return {
+    environment: {
+      SSH_ASKPASS: program,
+      SSH_ASKPASS_REQUIRE: 'force',
+      // Before 8.4, OpenSSH uses the program only if there is a display.
+      DISPLAY: process.env.DISPLAY ?? 'none',
+      ETCDSCOPE_NODE: process.execPath,
+      ETCDSCOPE_ASK: client,
+      ETCDSCOPE_SOCKET: path,
+    },
+    close: () => {
+      server.close();
+      for (const socket of sockets) {
+        socket.destroy();
+      }
+    },
+  };
+}

@@ -1,0 +1,59 @@
+/** Finds the one cluster behind a host or a context, for front ends that ask no questions. */
+import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+import type { ClusterOpening } from '../openCluster';
+import { listEtcdPods, type Scope } from './kubectl';
+import { type FoundEtcd, findOnHost } from './nodeFinder';
+import { findInNamespace } from './podFinder';
+import { type Destination, programError } from './programs';
+
+export interface FindOptions extends Pick<ClusterOpening, 'signal' | 'programs'> {
+  /** Replaces fields of what is found. With `tls` that has no `source`, the certificates are files of this machine. */
+  readonly given?: Partial<Pick<ConnectionConfiguration, 'endpoints' | 'tls' | 'username'>>;
+}
+
+/**
+ * Returns a connection to the etcd that a control plane node uses. With given endpoints, the host is not searched.
+ * @throws EtcdscopeError `connection.tunnelDown`; `connection.tunnelRefused`, also unless exactly one cluster is found.
+ */
+export async function connectionThroughSsh(host: string, options: FindOptions & { readonly root?: string } = {}) {
+  const { given, root, programs = {}, signal = new AbortController().signal } = options;
+  const found: readonly FoundEtcd[] = given?.endpoints
+    ? [{ system: 'etcd', reach: { endpoints: given.endpoints, ssh: host } }]
+    : await findOnHost(host, programs, signal, root);
+  const names = found.map(({ system, reach }) => `${system} (${reach.endpoints.join(',')})`);
+  return connectionOf(onlyOf(found, names, { program: 'ssh', target: host }), host, options);
+}
+
+/**
+ * Returns a connection to the etcd that runs in a Kubernetes cluster, or in one namespace of it. Throws as {@link connectionThroughSsh}.
+ * @param scope `name` is that of a StatefulSet, for a namespace with several clusters.
+ */
+export async function connectionThroughKubectl(
+  { name, ...scope }: Scope & { readonly name?: string },
+  options: FindOptions = {},
+) {
+  const { given, programs = {}, signal = new AbortController().signal } = options;
+  const destination = { program: 'kubectl', target: scope.context } as const;
+  const namespaces = await listEtcdPods(scope, programs, signal);
+  const [namespace, pods] = onlyOf([...namespaces], [...namespaces.keys()], destination);
+  const all = await findInNamespace({ context: scope.context, namespace }, pods, programs, signal);
+  const found = all.filter(each => name === undefined || each.name === name);
+  const names = found.map(each => each.name);
+  const only = onlyOf(found, names, destination);
+  if (only.nodes && !given?.tls) {
+    throw programError(destination, 'onlyOnNode');
+  }
+  return connectionOf(only, `${namespace}/${only.name}`, options);
+}
+
+function onlyOf<T>([first, second]: readonly T[], names: readonly string[], destination: Destination): T {
+  if (first === undefined || second !== undefined) {
+    throw programError(destination, first === undefined ? 'nothingFound' : 'severalFound', names.join(', '));
+  }
+  return first;
+}
+
+function connectionOf({ reach }: FoundEtcd, name: string, { given }: FindOptions): ConnectionConfiguration {
+  const fields = Object.fromEntries(Object.entries(given ?? {}).filter(([, value]) => value !== undefined));
+  return { id: 'cluster', name, ...reach, ...fields };
+}

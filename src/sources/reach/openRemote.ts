@@ -1,0 +1,130 @@
+/** Opens a cluster that has tunnels, or certificates that are not on this machine. Loaded by the first such connection. */
+import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../core/base/errors';
+import type { Way } from '../../core/etcd';
+import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+import type { OpenedCluster } from '../openedConnection';
+import { kubectlForwarder, readReferences } from './kubectl';
+import { type Reach, readOnHost } from './nodeFinder';
+import type { ProgramTools } from './programs';
+import { sshForwarder } from './ssh';
+import { readFromTalos } from './talos';
+import { Tunnels } from './tunnels';
+
+/** What a program has read for a connection. The certificates and the key are in PEM format. */
+export type RemoteCredentials = { readonly [name in 'ca' | 'certificate' | 'key' | 'password']?: string };
+
+export interface RemoteAccess {
+  readonly way?: Way | undefined;
+  readonly credentials?: RemoteCredentials | undefined;
+}
+
+export interface RemoteTools extends ProgramTools {
+  /** Without it, credentials are read for each connection without a question, and kept in memory only. */
+  readonly keeper?: {
+    stored(): Promise<RemoteCredentials | undefined>;
+    store(credentials: RemoteCredentials): Promise<void>;
+    /** @param isRenewal True if the cluster has rejected the stored ones. */
+    mayRead(isRenewal: boolean): Promise<boolean>;
+    /** Asks the user to copy files that only root can read. Returns true to read again. */
+    askForCopies(): Promise<boolean>;
+  };
+}
+
+/** After these, newer credentials can help: certificates are renewed, usually once a year. */
+const outdatedCodes = [
+  'tls.clientCertificateRejected',
+  'tls.unknownAuthority',
+  'tls.badCertificateFile',
+  'tls.keyMismatch',
+  'auth.failed',
+] as const;
+
+/** Closing the result also ends its tunnels. Throws `cancelled` if a question is declined, or cannot be asked. */
+export async function openRemote(
+  configuration: ConnectionConfiguration,
+  { signal, mayAsk }: { readonly signal: AbortSignal; mayAsk(): boolean },
+  { keeper, asking, ...common }: RemoteTools,
+  open: (access: RemoteAccess) => Promise<OpenedCluster>,
+): Promise<OpenedCluster> {
+  let isOpen = false;
+  const tools: ProgramTools = {
+    ...common,
+    // The tunnels to other members, and those that are restarted, can require a new code.
+    asking: asking && { ...asking, ask: async (...args) => (isOpen || mayAsk() ? asking.ask(...args) : undefined) },
+  };
+  const read = async (isRenewal: boolean): Promise<RemoteCredentials | undefined> => {
+    if (keeper && !(mayAsk() && (await keeper.mayRead(isRenewal)))) {
+      return undefined;
+    }
+    for (;;) {
+      try {
+        const credentials = await readCredentials(configuration, tools, signal);
+        await keeper?.store(credentials);
+        return credentials;
+      } catch (error) {
+        if (!hasReason(error, 'onlyRoot') || !(await keeper?.askForCopies())) {
+          throw error;
+        }
+      }
+    }
+  };
+  const way = tunnelsOf(configuration, tools);
+  const openWithCredentials = async () => {
+    if (!configuration.tls?.source && !configuration.kubectl?.passwordFrom) {
+      return open({ way });
+    }
+    const stored = await keeper?.stored();
+    const credentials = stored ?? (await read(false));
+    if (!credentials) {
+      throw new EtcdscopeError('cancelled');
+    }
+    try {
+      return await open({ way, credentials });
+    } catch (error) {
+      const renewed = stored && hasCode(error, ...outdatedCodes) && (await read(true));
+      if (!renewed) {
+        throw error;
+      }
+      return open({ way, credentials: renewed });
+    }
+  };
+  try {
+    const opened = await openWithCredentials();
+    isOpen = true;
+    const close = () => {
+      opened.close();
+      way?.close();
+    };
+    return { ...opened, close };
+  } catch (error) {
+    way?.close();
+    throw hasReason(error, 'declined') ? new EtcdscopeError('cancelled') : error;
+  }
+}
+
+function hasReason(error: unknown, reason: string): boolean {
+  return isEtcdscopeError(error) && error.facts.reason === reason;
+}
+
+export function tunnelsOf({ ssh, kubectl }: Reach, tools: ProgramTools): Way | undefined {
+  const forwarder = ssh === undefined ? kubectl && kubectlForwarder(kubectl, tools) : sshForwarder(ssh, tools);
+  return forwarder && new Tunnels(forwarder, tools.log);
+}
+
+async function readCredentials(
+  { endpoints: [endpoint = ''], ssh = '', kubectl, tls }: Reach,
+  tools: ProgramTools,
+  signal: AbortSignal,
+): Promise<RemoteCredentials> {
+  if (tls?.source === 'talosctl') {
+    const [ca, certificate, key] = await readFromTalos(endpoint.replace(/^\w+:\/\/\[?|\]?:\d+$/g, ''), tools, signal);
+    return { ca, certificate, key };
+  }
+  const files = tls?.source && { ca: tls.caFile, certificate: tls.certificateFile, key: tls.keyFile };
+  const wanted = Object.entries({ ...files, password: kubectl?.passwordFrom }).filter(([, path]) => path);
+  const paths = wanted.map(([, path = '']) => path);
+  const contents = await (kubectl
+    ? readReferences(kubectl, paths, tools, signal)
+    : readOnHost(ssh, paths, tools, signal));
+  return Object.fromEntries(wanted.map(([name], index) => [name, contents[index]]));
+}

@@ -1,0 +1,128 @@
+/** Finds the etcd clusters that run in Kubernetes, and the Secrets with their certificates. Reads no Secret. */
+import { advertisedUrlOf, getObjects, listAt, nameGrammar } from './kubectl';
+import type { FoundEtcd, Reach } from './nodeFinder';
+import { fieldAt, type ProgramTools, textAt } from './programs';
+
+export interface FoundPods extends FoundEtcd {
+  /** That of the StatefulSet. */
+  readonly name: string;
+  /** The nodes of a control plane, if only they have the certificates. */
+  readonly nodes?: readonly string[];
+}
+
+/** What a system is recognized by, and what it requires of a client. */
+interface Recognized {
+  readonly system: string;
+  readonly certificates?: readonly [ca: string, certificate: string, key: string];
+  readonly passwordFrom?: string;
+  readonly isOnNode?: boolean;
+}
+
+/** In one namespace. Their names must fit on a command line. */
+const maxPods = 100;
+const maxMembers = 9;
+
+/** Labels that differ between the members of a cluster, or change with an update. */
+const unstableLabel = /hash|pod-name|pod-index|revision|version|chart|checksum/;
+
+/**
+ * Returns the clusters that the pods of a namespace form.
+ * @param names From `listEtcdPods`.
+ */
+export async function findInNamespace(
+  scope: { readonly context: string; readonly namespace: string },
+  names: readonly string[],
+  tools: ProgramTools,
+  signal: AbortSignal,
+): Promise<readonly FoundPods[]> {
+  const groups = new Map<string, unknown[]>();
+  for (const pod of await getObjects(scope, 'pods', names.slice(0, maxPods), tools, signal)) {
+    const [owner] = listAt(pod, 'metadata', 'ownerReferences');
+    const name = /^(Node)?$/.test(textAt(owner, 'kind')) ? 'etcd' : textAt(owner, 'name');
+    if (textAt(owner, 'kind') !== 'Job') {
+      groups.set(name, [...(groups.get(name) ?? []), pod].slice(0, maxMembers));
+    }
+  }
+  const found: FoundPods[] = [];
+  for (const [name, pods] of [...groups].slice(0, maxPods)) {
+    const selector = selectorOf(pods);
+    if (!nameGrammar.test(name) || selector === '') {
+      continue;
+    }
+    const place = { ...scope, selector };
+    const getEtcd = () => getObjects(scope, 'etcds.druid.gardener.cloud', [name], tools, signal).catch(() => []);
+    const { system, certificates, passwordFrom, isOnNode } = await recognize(pods[0], name, getEtcd);
+    const scheme = certificates || isOnNode ? 'https' : 'http';
+    const endpoints = [...new Set(pods.map(pod => advertisedUrlOf(pod) ?? `${scheme}://${hostOf(pod)}:2379`))];
+    const [caFile, certificateFile, keyFile] = certificates ?? [];
+    const reach: Reach = {
+      endpoints,
+      kubectl: { ...place, ...(passwordFrom && { passwordFrom }) },
+      ...(certificates && { tls: { source: 'kubectl', caFile, certificateFile, keyFile } }),
+      ...(passwordFrom && { username: 'root' }),
+    };
+    const nodes = isOnNode ? pods.map(pod => textAt(pod, 'spec', 'nodeName')) : undefined;
+    found.push({ system, name, reach, ...(nodes && { nodes }) });
+  }
+  return found;
+}
+
+/** Returns the labels that all pods have. */
+function selectorOf(pods: readonly unknown[]): string {
+  return Object.entries(fieldAt(pods[0], 'metadata', 'labels') ?? {})
+    .filter(([name, value]) => pods.every(pod => fieldAt(pod, 'metadata', 'labels', name) === value))
+    .map(([name, value]) => `${name}=${value}`)
+    .filter(label => /^\w[\w./-]{0,99}=[\w.-]{1,63}$/.test(label) && !unstableLabel.test(label.split('=')[0] ?? ''))
+    .slice(0, 5)
+    .join(',');
+}
+
+/** Returns the name of a pod in the Service of its StatefulSet, which outlasts its address. */
+function hostOf(pod: unknown): string {
+  const [subdomain, address] = [textAt(pod, 'spec', 'subdomain'), textAt(pod, 'status', 'podIP')];
+  const [name, namespace] = [textAt(pod, 'metadata', 'name'), textAt(pod, 'metadata', 'namespace')];
+  if (subdomain !== '' || address === '') {
+    return [name, subdomain, namespace, 'svc'].filter(part => part !== '').join('.');
+  }
+  return address.includes(':') ? `[${address}]` : address;
+}
+
+/** The names are those in the charts and operators of each system; docs/reaching.md lists them. */
+async function recognize(pod: unknown, name: string, getEtcd: () => Promise<readonly unknown[]>): Promise<Recognized> {
+  const label = (key: string) => textAt(pod, 'metadata', 'labels', key);
+  const secrets = listAt(pod, 'spec', 'volumes').map(volume => textAt(volume, 'secret', 'secretName'));
+  const pair = (secret: string) => [`secret/${secret}/tls.crt`, `secret/${secret}/tls.key`] as const;
+  if (textAt(pod, 'metadata', 'namespace') === 'openshift-etcd') {
+    return { system: 'OpenShift', certificates: ['configmap/etcd-ca-bundle/ca-bundle.crt', ...pair('etcd-client')] };
+  }
+  if (textAt(listAt(pod, 'metadata', 'ownerReferences')[0], 'kind') === 'Node') {
+    return { system: 'Kubernetes', isOnNode: true };
+  }
+  if (label('app') === 'vcluster-etcd') {
+    const file = (key: string) => `secret/${label('release')}-certs/${key}`;
+    const client = 'apiserver-etcd-client';
+    return { system: 'vcluster', certificates: [file('etcd-ca.crt'), file(`${client}.crt`), file(`${client}.key`)] };
+  }
+  if (label('app.kubernetes.io/managed-by') === 'etcd-druid') {
+    const tls = fieldAt((await getEtcd())[0], 'spec', 'etcd', 'clientUrlTls');
+    const ca = `secret/${textAt(tls, 'tlsCASecretRef', 'name')}/${textAt(tls, 'tlsCASecretRef', 'dataKey') || 'ca.crt'}`;
+    const client = textAt(tls, 'clientTLSSecretRef', 'name');
+    return { system: 'etcd-druid', ...(client && { certificates: [ca, ...pair(client)] }) };
+  }
+  if (secrets.includes(`${name}-server-tls`)) {
+    const client = `${name}-client-tls`;
+    return { system: 'etcd-operator', certificates: [`secret/${client}/ca.crt`, ...pair(client)] };
+  }
+  const variables = listAt(pod, 'spec', 'containers').flatMap(container => listAt(container, 'env'));
+  const variable = (key: string) => variables.find(each => textAt(each, 'name') === key);
+  if (variable('BITNAMI_DEBUG')) {
+    const from = (key: string) => textAt(variable('ETCD_ROOT_PASSWORD'), 'valueFrom', 'secretKeyRef', key);
+    const passwordFrom = `secret/${from('name') || name}/${from('key') || 'etcd-root-password'}`;
+    const hasPassword = variable('ETCD_ROOT_PASSWORD') ?? variable('ETCD_ROOT_PASSWORD_FILE');
+    return { system: 'Bitnami', ...(hasPassword !== undefined && { passwordFrom }) };
+  }
+  if (secrets.includes(`${name}-certs`)) {
+    return { system: 'Kamaji', certificates: [`secret/${name}-certs/ca.crt`, ...pair(`${name}-root-client-certs`)] };
+  }
+  return { system: 'etcd' };
+}

@@ -1,0 +1,242 @@
+/** Starts ssh, kubectl and talosctl: with a list of arguments, never through a shell, and never for longer than this process runs. */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { mkdtemp, rm } from 'node:fs/promises';
+import type { Socket } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { EtcdscopeError } from '../../core/base/errors';
+import { throwIfAborted } from '../../core/base/limiter';
+import type { TunnelReason } from '../../report/errors/texts/tunnelTexts';
+import { shortened } from '../../report/messageText';
+import { type Asking, serveQuestions } from './askpass';
+
+export interface ProgramTools {
+  /** Answers the questions of ssh. Without it, ssh asks in the terminal of this process. */
+  readonly asking?: Asking | undefined;
+  /** Receives the messages of the programs, each a short line without control characters. */
+  readonly log?: ((line: string) => void) | undefined;
+  readonly environment?: NodeJS.ProcessEnv | undefined;
+}
+
+/** A program, and the host or context that it connects to. */
+export interface Destination {
+  readonly program: 'ssh' | 'kubectl' | 'talosctl';
+  readonly target: string;
+}
+
+export interface Invocation extends Destination {
+  /** @param folder A private folder, which is deleted when the program has ended. */
+  args(folder: string): readonly string[];
+  readonly input?: string;
+  /** The program gets no input, and no end of it either. */
+  readonly isInputOpen?: boolean;
+  /** What the messages of the program mean. The first match counts. */
+  readonly reasons: readonly (readonly [RegExp, TunnelReason])[];
+  onOutput?(text: string): void;
+  onMessage?(line: string): void;
+}
+
+/** The time for a sign-in, in milliseconds: sshd waits as long for a person (sshd_config(5), LoginGraceTime). */
+export const maxStartMilliseconds = 120_000;
+/** The time that a program has to end, and that its children have to close its pipes, in milliseconds. */
+const endMilliseconds = 2000;
+const maxLineCharacters = 2000;
+const maxLoggedLines = 200;
+/** A line for each pod of the largest clusters. */
+const maxOutputCharacters = 32 * 1024 * 1024;
+
+/** A later attempt can succeed without the user. After any other reason there is none: failed sign-ins get an address banned. */
+const transient: readonly TunnelReason[] = ['hostNotFound', 'unreachable', 'noPod', 'portTaken', 'silent', 'ended'];
+
+export function programError({ program, target }: Destination, reason: TunnelReason, path?: string): EtcdscopeError {
+  const code = transient.includes(reason) ? 'connection.tunnelDown' : 'connection.tunnelRefused';
+  return new EtcdscopeError(code, { program, target, reason, path });
+}
+
+/** Returns a name if it has its grammar. None permits a leading hyphen, with which it would be an option. */
+export function checkedName(program: Destination['program'], name: string, grammar: RegExp): string {
+  if (name.length > 1000 || !grammar.test(name)) {
+    throw programError({ program, target: shortened(name) }, 'badName');
+  }
+  return name;
+}
+
+/**
+ * Runs a program until it ends, or until the signal fires.
+ * @throws {EtcdscopeError} `connection.tunnelDown` or `connection.tunnelRefused` unless it succeeds; `cancelled`.
+ */
+export async function superviseProgram(call: Invocation, tools: ProgramTools, signal: AbortSignal): Promise<void> {
+  const folder = await mkdtemp(join(tmpdir(), 'etcdscope-'));
+  const declined = new AbortController();
+  const asking = call.program === 'ssh' && process.platform !== 'win32' ? tools.asking : undefined;
+  let questions: Awaited<ReturnType<typeof serveQuestions>> | undefined;
+  let child: ChildProcess | undefined;
+  try {
+    questions = asking && (await serveQuestions(folder, call.target, asking, () => declined.abort()));
+    throwIfAborted(signal);
+    child = spawn(call.program, call.args(folder), {
+      env: { ...(tools.environment ?? process.env), ...questions?.environment },
+      windowsHide: true,
+      // Windows searches the current folder first.
+      ...(process.platform === 'win32' && { cwd: folder }),
+    });
+    guard(child, folder);
+    const reasonOf = listen(child, call, tools);
+    const code = await untilEnd(child, [signal, declined.signal]);
+    throwIfAborted(signal);
+    if (code !== 0 || declined.signal.aborted) {
+      throw programError(call, declined.signal.aborted ? 'declined' : code === 'missing' ? code : reasonOf());
+    }
+  } finally {
+    questions?.close();
+    await rm(folder, { recursive: true, force: true, maxRetries: 3 }).catch(() => undefined);
+    guard(child, undefined);
+  }
+}
+
+/** Returns the output of a program, which is never logged. Throws as {@link superviseProgram}. */
+export async function outputOf(call: Invocation, tools: ProgramTools, signal: AbortSignal): Promise<string> {
+  const limit = new AbortController();
+  const timer = setTimeout(() => limit.abort(), maxStartMilliseconds);
+  let output = '';
+  const onOutput = (text: string) => {
+    if (output.length > maxOutputCharacters) {
+      limit.abort();
+    } else {
+      output += text;
+    }
+  };
+  try {
+    await superviseProgram({ ...call, onOutput }, tools, AbortSignal.any([signal, limit.signal]));
+    return output;
+  } catch (error) {
+    throw limit.signal.aborted ? programError(call, 'ended') : error;
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+/** Returns the value at a path in JSON of any shape. */
+export function fieldAt(value: unknown, ...path: readonly string[]): unknown {
+  return path.reduce((outer, name) => (outer as Record<string, unknown> | null | undefined)?.[name], value);
+}
+
+/** Returns the string at a path in JSON of any shape; empty if there is none. */
+export function textAt(value: unknown, ...path: readonly string[]): string {
+  const found = fieldAt(value, ...path);
+  return typeof found === 'string' ? found : '';
+}
+
+/** Like {@link outputOf}, for a program that prints JSON. */
+export async function jsonOf(call: Invocation, tools: ProgramTools, signal: AbortSignal): Promise<unknown> {
+  const output = await outputOf(call, tools, signal);
+  try {
+    return JSON.parse(output);
+  } catch {
+    throw programError(call, 'ended');
+  }
+}
+
+/** Connects the pipes. Returns a function that gives the reason of a failure. */
+function listen(child: ChildProcess, call: Invocation, { log }: ProgramTools): () => TunnelReason {
+  const seen = new Set<TunnelReason>();
+  let rest = '';
+  let logged = 0;
+  child.stdin?.on('error', () => undefined);
+  if (!call.isInputOpen) {
+    child.stdin?.end(call.input);
+  }
+  child.stdout?.setEncoding('utf8').on('data', (text: string) => call.onOutput?.(text));
+  child.stderr?.setEncoding('utf8').on('data', (text: string) => {
+    const lines = (rest + text).split('\n').map(line => line.slice(0, maxLineCharacters));
+    rest = lines.pop() ?? '';
+    for (const line of lines.map(each => each.trim()).filter(each => each !== '')) {
+      call.onMessage?.(line);
+      // What ssh prints with -v.
+      if (/^(debug\d:|OpenSSH_)/.test(line)) {
+        continue;
+      }
+      seen.add(call.reasons.find(([words]) => words.test(line))?.[1] ?? 'ended');
+      if (logged++ < maxLoggedLines) {
+        log?.(`${call.program} ${shortened(call.target)}: ${shortened(line)}`);
+      }
+    }
+  });
+  return () => call.reasons.find(([, reason]) => seen.has(reason))?.[1] ?? 'ended';
+}
+
+/** Returns the exit code. Ends the program when a signal fires. */
+function untilEnd(child: ChildProcess, signals: readonly AbortSignal[]): Promise<number | null | 'missing'> {
+  return new Promise(resolve => {
+    let timer: NodeJS.Timeout | undefined;
+    const stop = () => {
+      // On SIGTERM, ssh also ends its jump hosts. A stopped process takes no other signal than SIGKILL.
+      child.kill();
+      timer ??= setTimeout(() => child.kill('SIGKILL'), endMilliseconds);
+    };
+    const finish = (code: number | null | 'missing') => {
+      clearTimeout(timer);
+      for (const signal of signals) {
+        signal.removeEventListener('abort', stop);
+      }
+      child.stdin?.destroy();
+      child.stdout?.destroy();
+      child.stderr?.destroy();
+      resolve(code);
+    };
+    for (const signal of signals) {
+      signal.addEventListener('abort', stop);
+    }
+    child.on('error', () => finish('missing'));
+    child.once('close', finish);
+    child.once('exit', code => {
+      clearTimeout(timer);
+      timer = setTimeout(() => finish(code), endMilliseconds);
+    });
+  });
+}
+
+/**
+ * Runs in a separate process while any program runs. However this process ends, the pipe closes: the guard then ends the programs of
+ * the last line that it has read, and deletes their folders.
+ */
+const guardScript = `let programs = [];
+require('node:readline').createInterface({ input: process.stdin }).on('line', line => { programs = JSON.parse(line); }).on('close', () => {
+  for (const [pid, folder] of programs) {
+    try { process.kill(pid); process.kill(pid, 'SIGCONT'); } catch {}
+    try { require('node:fs').rmSync(folder, { recursive: true, force: true, maxRetries: 10 }); } catch {}
+  }
+});`;
+
+const guarded = new Map<number, string>();
+let guardInput: Socket | undefined;
+
+/** @param folder undefined if the program has ended. */
+function guard(child: ChildProcess | undefined, folder: string | undefined): void {
+  if (child?.pid === undefined) {
+    return;
+  }
+  if (folder === undefined) {
+    guarded.delete(child.pid);
+  } else {
+    guarded.set(child.pid, folder);
+  }
+  guardInput ??= startGuard();
+  guardInput.write(`${JSON.stringify([...guarded])}\n`);
+  if (guarded.size === 0) {
+    guardInput.end();
+    guardInput = undefined;
+  }
+}
+
+function startGuard(): Socket {
+  const child = spawn(process.execPath, ['-e', guardScript], {
+    // Otherwise, signals to this process and its children would end the guard as well.
+    detached: true,
+    windowsHide: true,
+    stdio: ['pipe', 'ignore', 'ignore'],
+    env: { ...process.env, ELECTRON_RUN_AS_NODE: '1' },
+  });
+  child.on('error', () => undefined).unref();
+  return (child.stdin as Socket).on('error', () => undefined).unref();
+}

@@ -1,0 +1,148 @@
+/** The tunnels of a connection: one for each member. The answer of etcd shows whether one works, not the life of its process. */
+import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../core/base/errors';
+import type { Endpoint, LocalAddress, Route, Way } from '../../core/etcd';
+import { type Destination, maxStartMilliseconds, programError } from './programs';
+
+export interface ForwardListener {
+  onReady(address: LocalAddress): void;
+  /** The other end could not connect to the member. So the tunnel itself works. */
+  onRefused(error: EtcdscopeError): void;
+}
+
+export interface Forwarder extends Destination {
+  /** Forwards to a member until the signal fires or the program ends. Throws as `superviseProgram`. */
+  forward(endpoint: Endpoint, listener: ForwardListener, signal: AbortSignal): Promise<void>;
+}
+
+/** One life of a program. */
+interface Run {
+  readonly controller: AbortController;
+  address?: Promise<LocalAddress>;
+  isReady?: boolean;
+  lastRefusal?: EtcdscopeError;
+}
+
+interface Tunnel {
+  run?: Run | undefined;
+  /** Since etcd last answered through it. */
+  failures: number;
+  backoff?: { readonly until: number; readonly error: EtcdscopeError };
+}
+
+/** The time before a restart, in milliseconds. The first one is immediate; each further one doubles it. */
+const minBackoff = 250;
+const maxBackoff = 15_000;
+
+export class Tunnels implements Way {
+  private readonly tunnels = new Map<string, Tunnel>();
+  /** Once set, no program is started. */
+  private finalError: EtcdscopeError | undefined;
+
+  constructor(
+    private readonly forwarder: Forwarder,
+    private readonly log?: (line: string) => void,
+  ) {}
+
+  async routeTo(endpoint: Endpoint): Promise<Route> {
+    const tunnel = this.tunnels.get(endpoint.url) ?? { failures: 0 };
+    this.tunnels.set(endpoint.url, tunnel);
+    const run = tunnel.run ?? this.start(tunnel, endpoint);
+    const address = await (run.address as Promise<LocalAddress>);
+    const earlierRefusal = run.lastRefusal;
+    return {
+      address,
+      answered: () => {
+        tunnel.failures = 0;
+      },
+      failed: error => {
+        if (!isSilence(error)) {
+          return error;
+        }
+        if (run.lastRefusal && run.lastRefusal !== earlierRefusal) {
+          return at(endpoint, run.lastRefusal);
+        }
+        // A member that hangs cannot be distinguished from a tunnel that hangs.
+        const problem = error.code === 'connection.timeout' ? error : programError(this.forwarder, 'silent');
+        this.end(tunnel, run, at(endpoint, problem));
+        return at(endpoint, problem);
+      },
+    };
+  }
+
+  close(): void {
+    this.finalError = new EtcdscopeError('connection.closed');
+    for (const { run } of this.tunnels.values()) {
+      run?.controller.abort();
+    }
+    this.tunnels.clear();
+  }
+
+  private start(tunnel: Tunnel, endpoint: Endpoint): Run {
+    const { backoff } = tunnel;
+    const obstacle = this.finalError ?? (backoff && performance.now() < backoff.until ? backoff.error : undefined);
+    if (obstacle) {
+      throw at(endpoint, obstacle);
+    }
+    const run: Run = { controller: new AbortController() };
+    tunnel.run = run;
+    run.address = new Promise((resolve, reject) => {
+      const fail = (cause?: unknown) => {
+        clearTimeout(timer);
+        const error = isEtcdscopeError(cause) ? cause : programError(this.forwarder, 'ended');
+        if (error.code === 'connection.tunnelRefused') {
+          this.refuse(error);
+        }
+        const problem = at(endpoint, this.finalError ?? error);
+        this.end(tunnel, run, problem);
+        reject(problem);
+      };
+      const timer = setTimeout(fail, maxStartMilliseconds);
+      const listener: ForwardListener = {
+        onReady: address => {
+          clearTimeout(timer);
+          run.isReady = true;
+          this.log?.(`The tunnel to ${endpoint.url} is open`);
+          resolve(address);
+        },
+        onRefused: error => {
+          run.lastRefusal = error;
+        },
+      };
+      this.forwarder.forward(endpoint, listener, run.controller.signal).then(fail, fail);
+    });
+    return run;
+  }
+
+  /** The other tunnels that are starting would fail in the same way, or ask the same question. */
+  private refuse(error: EtcdscopeError): void {
+    this.finalError ??= error;
+    for (const { run } of this.tunnels.values()) {
+      if (!run?.isReady) {
+        run?.controller.abort();
+      }
+    }
+  }
+
+  private end(tunnel: Tunnel, run: Run, error: EtcdscopeError): void {
+    if (tunnel.run === run) {
+      const delay = tunnel.failures === 0 ? 0 : Math.min(minBackoff * 2 ** (tunnel.failures - 1), maxBackoff);
+      tunnel.run = undefined;
+      tunnel.failures++;
+      tunnel.backoff = { until: performance.now() + delay, error };
+      run.controller.abort();
+      this.log?.(`A tunnel has ended: ${error.message}`);
+    }
+  }
+}
+
+function at({ url }: Endpoint, { code, facts }: EtcdscopeError): EtcdscopeError {
+  return new EtcdscopeError(code, { ...facts, endpoint: url });
+}
+
+/** Returns true if not a byte came through the tunnel. */
+function isSilence(error: EtcdscopeError): boolean {
+  return (
+    error.facts.answer === 'closed' ||
+    hasCode(error, 'connection.timeout', 'connection.refused', 'connection.unreachable', 'connection.lost')
+  );
+}

@@ -1,0 +1,69 @@
+/** Connections as a file for a colleague or a different machine. A file that is imported is hostile. */
+import { isRecord } from '../../core/base/isRecord';
+import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+import { parseEntry } from './connectionEntry';
+import type { ConfigurationProblem } from './parseConnections';
+
+export type SharedConnection = Omit<ConnectionConfiguration, 'id' | 'connectOnStart'>;
+
+export interface ConnectionImport {
+  readonly added: readonly SharedConnection[];
+  /** The names that are taken. These entries are not imported. */
+  readonly taken: readonly string[];
+  /** The names of those that became production or read-only, because a connection with one of their endpoints is. */
+  readonly marked: readonly string[];
+  /** Entries and fields that are not imported, because they are wrong or unknown. */
+  readonly problems: readonly ConfigurationProblem[];
+}
+
+const setting = 'etcdscope.connections';
+export const maxImported = 200;
+
+/** An id can have permissions and stored secrets on the other machine, and nothing from a file may connect without a click. */
+function shared({ id: _id, connectOnStart: _start, ...fields }: Omit<ConnectionConfiguration, 'id'> & { id?: string }) {
+  return fields;
+}
+
+/** Parsed connections have only known fields, so a password that somebody wrote into the settings is not exported. */
+export function connectionsFileText(connections: readonly (SharedConnection | ConnectionConfiguration)[]): string {
+  return `${JSON.stringify({ [setting]: connections.map(shared) }, undefined, 2)}\n`;
+}
+
+/** Returns what a file adds; it never changes an existing connection. Undefined if it is no such file, or has too many entries. */
+export function planImport(text: string, existing: readonly ConnectionConfiguration[]): ConnectionImport | undefined {
+  let entries: unknown;
+  try {
+    const file: unknown = JSON.parse(text.replace(/^\uFEFF/, ''));
+    entries = isRecord(file) ? file[setting] : undefined;
+  } catch {
+    return undefined;
+  }
+  if (!Array.isArray(entries) || entries.length > maxImported) {
+    return undefined;
+  }
+  const parsed = entries.map((entry, index) => parseEntry(entry, `connections[${index}]`));
+  // The command line finds a connection by its name or its id.
+  const names = new Set(existing.flatMap(({ id, name }) => [id, name.toLowerCase()]));
+  const added: SharedConnection[] = [];
+  const taken: string[] = [];
+  const marked: string[] = [];
+  for (const fields of parsed.flatMap(entry => entry.fields ?? [])) {
+    if (names.has(fields.name.toLowerCase())) {
+      taken.push(fields.name);
+      continue;
+    }
+    names.add(fields.name.toLowerCase());
+    const addresses = new Set(fields.endpoints.map(addressOf));
+    const same = existing.filter(({ endpoints }) => endpoints.some(endpoint => addresses.has(addressOf(endpoint))));
+    const marks = (['production', 'readOnly'] as const).filter(mark => !fields[mark] && same.some(each => each[mark]));
+    if (marks.length > 0) {
+      marked.push(fields.name);
+    }
+    added.push({ ...shared(fields), ...Object.fromEntries(marks.map(mark => [mark, true])) });
+  }
+  return { added, taken, marked, problems: parsed.flatMap(({ problems }) => problems) };
+}
+
+function addressOf(endpoint: string): string {
+  return endpoint.replace(/^\w+:\/\//, '').toLowerCase();
+}

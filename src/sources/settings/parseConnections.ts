@@ -1,0 +1,107 @@
+import { isRecord } from '../../core/base/isRecord';
+import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+import { parseEntry } from './connectionEntry';
+import type { EndpointProblem } from './endpointInput';
+
+export interface ParsedConnections {
+  /** In the order of the setting, with unique ids. */
+  readonly connections: readonly ConnectionConfiguration[];
+  readonly problems: readonly ConfigurationProblem[];
+  /** The index of each connection in the setting, by id. */
+  readonly positions: ReadonlyMap<string, number>;
+}
+
+const root = 'connections';
+
+/** Maximum length of an id in characters. */
+const maxIdLength = 63;
+
+/**
+ * Reads the setting `etcdscope.connections`, whatever its content. Never throws: entries that cannot be used are
+ * reported as problems, and the other entries are used.
+ */
+export function parseConnections(setting: unknown): ParsedConnections {
+  if (setting === undefined || setting === null) {
+    return { connections: [], problems: [], positions: new Map() };
+  }
+  if (!Array.isArray(setting)) {
+    const problem: ConfigurationProblem = { path: root, kind: 'notAList', isIgnored: true };
+    return { connections: [], problems: [problem], positions: new Map() };
+  }
+  const entries: readonly unknown[] = setting;
+  const parsed = entries.map((entry, index) => parseEntry(entry, `${root}[${index}]`));
+  const problems = parsed.map(entry => [...entry.problems]);
+
+  // Ids in the setting come first, so that an id generated from a name never takes one of them.
+  const written = new Map<string, number>();
+  parsed.forEach(({ fields }, index) => {
+    if (fields?.id === undefined) {
+      return;
+    }
+    if (written.has(fields.id)) {
+      problems[index]?.push({ path: `${root}[${index}].id`, kind: 'duplicateId', isIgnored: true });
+    } else {
+      written.set(fields.id, index);
+    }
+  });
+
+  const connections: ConnectionConfiguration[] = [];
+  const positions = new Map<string, number>();
+  parsed.forEach(({ fields }, index) => {
+    if (fields === undefined || problems[index]?.some(problem => problem.isIgnored)) {
+      return;
+    }
+    const id = fields.id ?? makeConnectionId(fields.name, taken => written.has(taken) || positions.has(taken));
+    connections.push({ ...fields, id });
+    positions.set(id, index);
+  });
+  const named = problems.flatMap((found, index) => {
+    const entry = entries[index];
+    const name = isRecord(entry) && typeof entry.name === 'string' ? entry.name.trim() : '';
+    return found.map(problem => (name === '' ? problem : { ...problem, name }));
+  });
+  return { connections, problems: named, positions };
+}
+
+/** Returns an id made from the letters and digits of a name, with a number if the id is already taken. */
+export function makeConnectionId(name: string, isTaken: (id: string) => boolean): string {
+  const slug = name
+    .normalize('NFKD')
+    .toLowerCase()
+    .replace(/\p{Mark}+/gu, '')
+    .replace(/[^a-z0-9]+/g, '-')
+    .replace(/^-+|-+$/g, '');
+  const base = slug === '' ? 'etcd' : slug;
+  let id = base.slice(0, maxIdLength);
+  for (let number = 2; isTaken(id); number++) {
+    const ending = `-${number}`;
+    id = `${base.slice(0, maxIdLength - ending.length)}${ending}`;
+  }
+  return id;
+}
+
+/** A problem at one place of the setting. Never repeats a value that the user wrote, except the name: it could be a password. */
+export interface ConfigurationProblem {
+  /** The place inside the setting, such as `connections[2].tls.caFile`. */
+  readonly path: string;
+  /** The name of the connection, if it has one. */
+  readonly name?: string;
+  readonly kind:
+    | EndpointProblem
+    | 'notAList'
+    | 'notAnObject'
+    | 'notAText'
+    | 'notABoolean'
+    | 'missing'
+    | 'empty'
+    | 'badId'
+    | 'duplicateId'
+    | 'relativePath'
+    | 'certificateWithoutKey'
+    | 'keyWithoutCertificate'
+    | 'unclearWay'
+    | 'unknownColor'
+    | 'unknownField';
+  /** True if the whole connection is ignored because of the problem, false if only this field is. */
+  readonly isIgnored: boolean;
+}

@@ -1,0 +1,61 @@
+/** Reads the settings of VS Code from outside of it. Its secret storage is closed to other programs. */
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+import { type ParseError, parse } from 'jsonc-parser';
+import { EtcdscopeError, hasCode } from '../../core/base/errors';
+import { isRecord } from '../../core/base/isRecord';
+import { readRegularFile } from '../../core/base/regularFile';
+import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+import { parseConnections } from './parseConnections';
+
+export interface UserSettings {
+  /** Absent if no file has connections. */
+  readonly path?: string;
+  readonly connections: readonly ConnectionConfiguration[];
+  /** The setting `etcdscope.agents.connections`, unchecked. */
+  readonly agentAccess?: unknown;
+}
+
+const maxBytes = 8 * 1024 * 1024;
+
+/** code.visualstudio.com, "User and workspace settings". On a remote machine, settings of the scope `machine` are those of the server. */
+function usualFiles(): readonly string[] {
+  const { env, platform } = process;
+  const folder =
+    platform === 'win32'
+      ? (env.APPDATA ?? homedir())
+      : platform === 'darwin'
+        ? join(homedir(), 'Library/Application Support')
+        : env.XDG_CONFIG_HOME || join(homedir(), '.config');
+  return [
+    ...['Code', 'Code - Insiders', 'VSCodium', 'Cursor'].map(editor => join(folder, editor, 'User/settings.json')),
+    join(homedir(), '.vscode-server/data/Machine/settings.json'),
+  ];
+}
+
+/**
+ * Returns the connections in a settings file, or in the first of the usual ones that has any.
+ * @throws EtcdscopeError `file.unreadable`, also with the reason `notJson`: a mark such as `readOnly` could be lost in a broken file.
+ */
+export async function readUserSettings(given?: string): Promise<UserSettings> {
+  for (const path of given === undefined ? usualFiles() : [given]) {
+    const bytes = await readRegularFile(path, maxBytes).catch((error: unknown) => {
+      if (given !== undefined || !hasCode(error, 'file.unreadable')) {
+        throw error;
+      }
+    });
+    const text = bytes?.toString().replace(/^\uFEFF/, '') ?? '';
+    if (text.includes('etcdscope.connections')) {
+      const errors: ParseError[] = [];
+      const settings: unknown = parse(text, errors, { allowTrailingComma: true });
+      if (errors.length > 0 || !isRecord(settings)) {
+        throw new EtcdscopeError('file.unreadable', { path, reason: 'notJson' });
+      }
+      const { connections } = parseConnections(settings['etcdscope.connections']);
+      if (connections.length > 0) {
+        return { path, connections, agentAccess: settings['etcdscope.agents.connections'] };
+      }
+    }
+  }
+  return { connections: [] };
+}

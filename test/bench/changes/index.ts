@@ -1,0 +1,104 @@
+/**
+ * Tells the story of a write-ahead log, beside replaying it alone. The log has the values of a recorded cluster, for 1,000 nodes: of each
+ * 1,000 writes, 35 are a rollout, 100 are Events and the status of Pods and nodes, and the others renew Leases.
+ *
+ *   npm run bench -- changes [WRITES]
+ */
+import { execFile } from 'node:child_process';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { decodeValue } from '../../../src/core/kubernetes';
+import { type AnyObject, type RecordedWrite, recordedWrites } from '../../support/recordedIncidents';
+import { guardedPut, LogWriter, message } from '../../unit/snapshot/logWriter';
+
+const rounds = 3;
+const nodes = 1000;
+const writesAFile = 50_000;
+/** Each node renews its Lease every ten seconds. */
+const writesASecond = 115;
+
+function* writesOf(recorded: readonly RecordedWrite[]): Generator<RecordedWrite, never> {
+  const [quiet, rollout] = [recorded.slice(0, 502), recorded.slice(502, 537)];
+  const last = (prefix: string) =>
+    Buffer.from(quiet.findLast(([key]) => key.startsWith(`/registry/${prefix}`))?.[1] ?? []);
+  const [lease, pod, node, event] = [
+    last('leases/kube-node-lease/'),
+    last('pods/'),
+    last('minions/'),
+    last('events/shop/'),
+  ];
+  const start = Math.floor(Date.parse((decodeValue(lease, lease).object as AnyObject).spec.renewTime) / 1000);
+  const seconds = (time: number) => message({ 1: time });
+  const renewed = lease.lastIndexOf(seconds(start));
+  const earlier = quiet.filter(([key]) =>
+    /^\/registry\/(deployments|replicasets|pods|endpointslices)\/shop\/web/.test(key),
+  );
+  for (let count = 0, leases = 0; ; count++) {
+    const [round, at] = [Math.floor(count / 1000), count % 1000];
+    if (at === 0) {
+      // The namespace of the rollout has the state before it.
+      const writes = [...new Map(earlier), ...rollout];
+      yield* writes.map(([key, value]) => [key.replace('/shop/', `/shop-${round}/`), value] as const);
+      count += writes.length;
+    } else if (at % 10 !== 0) {
+      const value = Buffer.from(lease);
+      value.set(seconds(start + Math.floor(count / writesASecond)), renewed);
+      yield [`/registry/leases/kube-node-lease/node-${leases++ % nodes}`, value];
+    } else if (at % 20 === 0) {
+      yield [`/registry/events/ns-${round % 50}/web.${count}`, event];
+    } else {
+      const number = Math.floor(count / 20);
+      yield at % 100 === 10
+        ? [`/registry/minions/node-${number % nodes}`, node]
+        : [`/registry/pods/ns/web-${number % 5000}`, pod];
+    }
+  }
+}
+
+async function writeLog(folder: string, count: number): Promise<void> {
+  const writes = writesOf(await recordedWrites('bad-rollout'));
+  const revisions = new Map<string, number>();
+  const hexadecimal = (number: number) => number.toString(16).padStart(16, '0');
+  for (let index = 1, file = 0, sum = 0; index <= count; file++) {
+    const name = `${hexadecimal(file)}-${hexadecimal(file === 0 ? 0 : index)}.wal`;
+    const log = new LogWriter(sum);
+    for (const end = Math.min(count, index + writesAFile - 1); index <= end; index++) {
+      const [key, value] = writes.next().value;
+      const deletion = () => message({ 1: 9, 5: message({ 1: Buffer.from(key) }) });
+      log.entry(index, value ? guardedPut(key, revisions.get(key) ?? 0, value) : deletion());
+      revisions.set(key, value ? index + 1 : 0);
+    }
+    sum = log.commit(index - 1).sum;
+    await writeFile(join(folder, name), log.finish(0));
+  }
+}
+
+export async function run([size = '1000000']: readonly string[]): Promise<void> {
+  const folder = await mkdtemp(join(tmpdir(), 'etcdscope-bench-'));
+  try {
+    await mkdir(join(folder, 'wal'));
+    await writeLog(join(folder, 'wal'), Number(size));
+    const measured: Record<'replay' | 'story' | 'replayMegabytes' | 'megabytes' | 'writes', number>[] = [];
+    for (let round = 0; round < rounds; round++) {
+      const { stdout } = await promisify(execFile)(process.execPath, [join(__dirname, 'storyOnce.js'), folder]);
+      measured.push(JSON.parse(stdout));
+    }
+    const best = (name: keyof (typeof measured)[number]) => Math.round(Math.min(...measured.map(each => each[name])));
+    console.log(
+      JSON.stringify({
+        bench: 'changes',
+        writes: best('writes'),
+        replayMilliseconds: best('replay'),
+        storyMilliseconds: best('story'),
+        bothToReplay: Number((1 + best('story') / best('replay')).toFixed(2)),
+        replayMegabytes: best('replayMegabytes'),
+        bothMegabytes: best('megabytes'),
+        aim: { bothToReplay: 1.5, bothMegabytes: 200 },
+      }),
+    );
+  } finally {
+    await rm(folder, { recursive: true });
+  }
+}

@@ -1,0 +1,61 @@
+import { waitForActiveTab, waitForEditorText } from './support/editor';
+import { dialog, pressDialogButton } from './support/messages';
+import { panelPage } from './support/panel';
+import { pick, quickInput, runCommand } from './support/quickInput';
+import { renewTour } from './support/tour';
+import { historyRow, openViewContainer, treeRow } from './support/tree';
+import { useWorkbench } from './support/workbench';
+
+describe('the first hour, without a cluster', () => {
+  const workbench = useWorkbench({
+    settings: { 'workbench.tree.enableStickyScroll': false, 'editor.minimap.enabled': false, 'etcdscope.blame': true },
+  });
+
+  it('says that a managed cluster is not reachable, and opens the sample instead', async () => {
+    const { page, screenshot } = workbench();
+    await openViewContainer(page, 'etcd');
+    await page.getByRole('button', { name: 'Explore a Sample Cluster' }).waitFor();
+    await page.getByRole('button', { name: 'Add Connection', exact: true }).click();
+    await quickInput(page).getByText('EKS, GKE or AKS').waitFor();
+    await screenshot('tour connect');
+    await pick(page, 'EKS, GKE or AKS');
+    await dialog(page).getByText('nobody else can connect to it').waitFor();
+    await pressDialogButton(page, 'Explore a Sample Cluster');
+    await waitForActiveTab(page, 'web');
+    await waitForEditorText(page, 'kind: Deployment');
+    await treeRow(page, 'web').waitFor();
+  });
+
+  it('shows who changed an object, from the line above it', async () => {
+    const { page, screenshot } = workbench();
+    const lens = page.locator('.codelens-decoration').getByText(/[Cc]hange.*History/);
+    await lens.waitFor();
+    await screenshot('tour sample');
+    await runCommand(page, 'etcd: Show Blame');
+    await page.waitForFunction(
+      `[...document.querySelectorAll('.view-line span')].some(span => /kubectl/.test(getComputedStyle(span, '::before').content))`,
+    );
+    await screenshot('tour history');
+    await lens.click();
+    await historyRow(page, '1,314').and(page.locator('.monaco-list:focus .selected')).waitFor();
+  });
+
+  it('has a walkthrough, which leads to an incident', async () => {
+    const { page, screenshot } = workbench();
+    await runCommand(page, 'Welcome: Open Walkthrough...');
+    await pick(page, 'Get Started with etcdscope');
+    await page.getByText('Find what was deleted').first().click();
+    await page.getByText('recorded incident').click();
+    await waitForActiveTab(page, /Sample incident/);
+    // A page takes the focus when it has loaded, which would close the palette.
+    await panelPage(page).getByRole('heading', { name: 'Timeline' }).first().waitFor();
+    await runCommand(page, 'etcd: What Changed…');
+    await pick(page, 'All History');
+    await panelPage(page)
+      .getByText(/Deployment shop\/web: .*web:1\.9\.0-rc1/)
+      .first()
+      .waitFor();
+    await screenshot('tour story');
+    await renewTour(['sample', 'history', 'story', 'connect'], ['sample', 'history', 'connect']);
+  });
+});

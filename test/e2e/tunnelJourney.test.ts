@@ -1,0 +1,136 @@
+import assert from 'node:assert/strict';
+import { delimiter, join } from 'node:path';
+import type { Page } from 'playwright-core';
+import { bytesFromText } from '../../src/core/base/bytes';
+import { openEtcd } from '../../src/core/etcd';
+import { type RunningEtcd, startEtcd } from '../support/etcd';
+import { orSkip, untilPassing } from '../support/reach/debianPrograms';
+import { type KubeApi, pod, secret, startKubeApi } from '../support/reach/kubeApi';
+import {
+  behindSsh,
+  hiddenHost,
+  placeCertificates,
+  type SshServer,
+  sshPassphrase,
+  startApiServerLookalike,
+  startSshServer,
+} from '../support/reach/sshServer';
+import { dialog, pressDialogButton } from './support/messages';
+import { enterText, pick, quickInput, runCommand } from './support/quickInput';
+import { openViewContainer, treeRow } from './support/tree';
+import { useWorkbench } from './support/workbench';
+
+describe('a cluster that only ssh and kubectl reach', function () {
+  this.timeout(180_000);
+  const environment = { ...process.env };
+  let api: KubeApi;
+  let sshd: SshServer;
+  let etcd: RunningEtcd;
+  let endpoint: string;
+  let apiServer: ReturnType<typeof startApiServerLookalike> | undefined;
+
+  before(async function () {
+    sshd = await orSkip(this, startSshServer());
+    api = await orSkip(this, startKubeApi());
+    etcd = await startEtcd(behindSsh);
+    endpoint = behindSsh.advertise({ url: etcd.endpoints[0] ?? '' });
+    const tls = { ca: etcd.certificates?.ca, ...etcd.certificates?.client, serverName: hiddenHost };
+    const store = await openEtcd({ endpoints: etcd.endpoints, tls });
+    await store.put(bytesFromText('/greeting'), bytesFromText('hello')).finally(() => store.close());
+    apiServer = startApiServerLookalike(endpoint, await placeCertificates(join(sshd.home, 'pki'), etcd));
+    const folders = [sshd, api].map(server => server.environment.PATH?.split(delimiter)[0]);
+    Object.assign(process.env, api.environment, { PATH: [...folders, environment.PATH].join(delimiter) });
+    // Otherwise, VS Code takes the PATH of a login shell.
+    process.env.VSCODE_CLI = '1';
+  });
+  after(async () => {
+    for (const name of ['VSCODE_CLI', 'KUBECONFIG', 'KUBECACHEDIR']) {
+      delete process.env[name];
+    }
+    Object.assign(process.env, environment);
+    await api?.stop();
+    apiServer?.stdin.end();
+    await etcd?.stop();
+    await sshd?.stop();
+  });
+  const workbench = useWorkbench();
+
+  const untilDialog = (page: Page, text: string) => dialog(page).getByText(text).waitFor();
+  const untilInput = (page: Page, text: string) => quickInput(page).getByText(text).first().waitFor();
+
+  it('is found on its node, after the questions of ssh', async () => {
+    const { page, screenshot } = workbench();
+    await openViewContainer(page, 'etcd');
+    await page.getByRole('button', { name: 'Add Connection', exact: true }).click();
+    await untilInput(page, 'Through ssh');
+    await screenshot('ssh 1 where');
+    await pick(page, 'Through ssh');
+    await quickInput(page).getByPlaceholder('admin@10.0.0.1').waitFor();
+    await enterText(page, 'asking');
+    await untilDialog(page, 'SHA256:');
+    await screenshot('ssh 2 host key');
+    await pressDialogButton(page, 'Continue');
+    await untilInput(page, 'Enter passphrase for key');
+    await enterText(page, sshPassphrase);
+    await untilInput(page, endpoint);
+    await screenshot('ssh 3 found');
+    await pick(page, endpoint);
+    await untilInput(page, 'Add Connection (2/3)');
+    await enterText(page, 'lab');
+  });
+
+  it('is tested step by step, after a question about its key', async () => {
+    const { page, screenshot } = workbench();
+    await untilInput(page, 'ssh asking');
+    await screenshot('ssh 4 form');
+    await pick(page, 'Test Connection');
+    await untilDialog(page, join(sshd.home, 'pki/client.key'));
+    await screenshot('ssh 5 key');
+    await pressDialogButton(page, 'Read and Save');
+    await untilDialog(page, '✓ Sign-in: accepted by asking');
+    await screenshot('ssh 6 steps');
+    await pressDialogButton(page, 'OK');
+  });
+
+  it('opens without another question, and shows its way and its log', async () => {
+    const { page, screenshot } = workbench();
+    await pick(page, 'Save and Connect');
+    await treeRow(page, 'greeting').waitFor();
+    const row = treeRow(page, 'lab').filter({ hasText: 'through ssh asking' });
+    await row.hover();
+    await row.getByRole('button', { name: 'Show Log' }).click();
+    await page.locator('.part.panel').getByText('tunnel').first().waitFor();
+    await screenshot('ssh 7 tree');
+  });
+
+  it('is also found and opened through kubectl', async () => {
+    const { page, screenshot } = workbench();
+    const { ca, client } = etcd.certificates ?? {};
+    const container = { args: [`--advertise-client-urls=${endpoint}`] };
+    api.objects.push(
+      pod('db/store-0', { container, secrets: ['store-server-tls'], localPort: etcd.members[0]?.port }),
+      secret('db/store-client-tls', { 'ca.crt': ca, 'tls.crt': client?.certificate, 'tls.key': client?.key }),
+    );
+    await runCommand(page, 'Add Connection…');
+    await pick(page, 'Through kubectl');
+    await quickInput(page).getByPlaceholder('Choose a context').waitFor();
+    await enterText(page, 'lab');
+    await untilInput(page, 'store (etcd-operator)');
+    await screenshot('kubectl 1 found');
+    await pick(page, 'store (etcd-operator)');
+    await untilInput(page, 'Add Connection (2/3)');
+    await enterText(page, 'pods');
+    await pick(page, 'Save and Connect');
+    await untilDialog(page, 'secret/store-client-tls/tls.key');
+    await pressDialogButton(page, 'Read and Save');
+    await treeRow(page, 'pods').getByText(`etcd ${etcd.binaries.version} · through kubectl lab`).waitFor();
+    await screenshot('kubectl 2 tree');
+  });
+
+  it('loses its tunnel with an extension host that is killed', async () => {
+    const [tunnel] = sshd.clients();
+    assert.ok(tunnel);
+    process.kill(tunnel.parent, 'SIGKILL');
+    await untilPassing(() => assert.ok(sshd.clients().every(({ pid }) => pid !== tunnel.pid)));
+  });
+});

@@ -1,0 +1,345 @@
+import assert from 'node:assert/strict';
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { chmod, cp, mkdtemp, readdir, rm, stat, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { delimiter, join } from 'node:path';
+import { parseXml } from '@rgrove/parse-xml';
+import { parse, parseAllDocuments } from 'yaml';
+import { type CapabilityName, capabilities } from '../../../src/capabilities';
+import { bytesFromText } from '../../../src/core/base/bytes';
+import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
+import { countKeys } from '../../../src/core/keyspace/countKeys';
+import { readKey } from '../../../src/core/keyspace/readKey';
+import { openFileSource } from '../../../src/sources/openSource';
+import { neededSource, runSourceOf } from '../../../src/sources/runSource';
+import {
+  commandLinePath,
+  type Environment,
+  ended,
+  plainEnvironment,
+  runCommandLine,
+  startCommandLine,
+} from '../../support/commandLine';
+import { type RunningEtcd, startEtcd } from '../../support/etcd';
+import { storedKeys, truthFiles } from '../../support/kubernetesA';
+import { putTogether } from '../../support/putTogether';
+import { repositoryRoot } from '../../support/repositoryRoot';
+
+const incident = (name: string) => join(repositoryRoot, 'test/fixtures/incidents', `${name}.tar.gz`);
+const web = '/registry/deployments/shop/web';
+
+describe('the command line @anyEtcd', function () {
+  this.timeout(120_000);
+  let etcd: RunningEtcd;
+  let store: EtcdStore;
+  let folder: string;
+  let variables: Environment;
+  const run = (args: readonly string[], more?: Environment) => runCommandLine(args, { ...variables, ...more });
+  const stored = async (key: string) => (await readKey(store, bytesFromText(key)))?.value;
+
+  before(async () => {
+    folder = await mkdtemp(join(tmpdir(), 'etcdscope-command-line-'));
+    etcd = await startEtcd();
+    const [endpoint = ''] = etcd.endpoints;
+    variables = { ETCDCTL_ENDPOINTS: endpoint };
+    store = await openEtcd({ endpoints: etcd.endpoints });
+    await Promise.all(storedKeys().map(({ key, value }) => store.put(key, value)));
+  });
+  after(async () => {
+    store?.close();
+    await etcd?.stop();
+    await rm(folder, { recursive: true, force: true });
+  });
+
+  it('prints an object as the API server returns it', async () => {
+    const { items } = truthFiles().get('deployments.apps.json') as { items: { metadata: Record<string, unknown> }[] };
+    const expected = items.find(({ metadata }) => metadata.name === 'web') ?? assert.fail();
+    const { managedFields: _, resourceVersion: _version, ...metadata } = expected.metadata;
+    const { code, stdout } = await run(['get', web]);
+    assert.deepEqual([code, parse(stdout)], [0, { ...expected, metadata }]);
+  });
+
+  it('ends with 1 for a missing key and a failed check, and with 2 for an error', async () => {
+    const cases: readonly (readonly [number, RegExp, ...string[]])[] = [
+      [1, /^'\/missing' does not exist\.$/m, 'get', '/missing'],
+      [1, /Nothing was found/, 'search', 'no-such-name'],
+      [0, /^\/registry\/pods\/.+\/registry\/apiregistration/s, 'search', 'po', '-o', 'name'],
+      [1, /The policy is not met/, 'audit'],
+      [1, /cannot read 2 objects/, 'upgrade-check', 'kubernetes', '1.37'],
+      [0, /Single member/, 'members'],
+      [2, /refused the connection/, 'health', '--endpoints', '127.0.0.1:1'],
+      [2, /is encrypted at rest.+--encryption-configuration/, 'get', '/registry/secrets/shop/cbc-opaque'],
+      [2, /requires a snapshot or a write-ahead log/, 'log'],
+      [2, /Unknown command 'helth'\n\(Did you mean health\?\)/, 'helth'],
+      [2, /Use: etcdscope members/, 'alarm', 'list'],
+      [2, /Use: etcdscope list PREFIX/, 'get', '--prefix', '/a'],
+      [1, /'namespaces\/shp' does not exist/, 'diff', '--since', '700', '--namespace', 'shp'],
+      [
+        1,
+        /✕ The database of \S+ is at/,
+        'members',
+        '--thresholds',
+        '{"quotaUse":{"warning":0.00001,"critical":0.00002}}',
+      ],
+      [2, /--limit is not valid/, 'list', '--limit', '0'],
+    ];
+    for (const [expected, text, ...args] of cases) {
+      const { code, stdout, stderr } = await run(args);
+      assert.equal(code, expected, args.join(' '));
+      assert.match(stdout + stderr, text);
+    }
+  });
+
+  it('reports errors as JSON if JSON was asked for', async () => {
+    const codes = [];
+    for (const args of [
+      ['get', '/missing', '-o', 'json'],
+      ['get', '-w', 'json'],
+    ]) {
+      const { stdout, stderr } = await run(args);
+      codes.push([stdout, JSON.parse(stderr).error.code]);
+    }
+    assert.deepEqual(codes, [
+      ['', 'key.notFound'],
+      ['', 'usage'],
+    ]);
+  });
+
+  it("prints the capability's own result as JSON", async () => {
+    const path = join(folder, 'member');
+    execFileSync('tar', ['-xzf', incident('bad-rollout'), '-C', folder]);
+    const opened = await openFileSource(path);
+    const cases: readonly (readonly [CapabilityName, object, ...string[]])[] = [
+      ['get', { key: web, at: '504' }, web, '--at', '504'],
+      ['list', { prefix: '/registry/' }, '/registry/'],
+      ['search', { text: '1.9.0', in: 'values' }, '1.9.0', '--in', 'values'],
+      ['history', { key: web }, web],
+      ['deleted', {}],
+      ['diff', { since: '500' }, '--since', '500'],
+      ['log', {}],
+    ];
+    for (const [name, input, ...args] of cases) {
+      const capability = await capabilities[name]();
+      const result = await capability.run(
+        neededSource(capability.needs, runSourceOf(opened.configuration, opened)),
+        input,
+        {},
+      );
+      const { stdout } = await run([name, ...args, '--log', path, '-o', 'json']);
+      assert.equal(stdout, capability.formats?.[0]?.write(result), name);
+    }
+    await opened.close();
+  });
+
+  it('keeps keys and values that are not text, through put, get, export and import', async () => {
+    const [key, value] = [
+      Buffer.from('/bytes/\xff\x00\\', 'latin1'),
+      Buffer.from(Array.from({ length: 256 }, (_, byte) => byte)),
+    ];
+    const [valueFile, exported] = [join(folder, 'value'), join(folder, 'keys.jsonl')];
+    await writeFile(valueFile, value);
+    await run(['put', '/bytes/\\xff\\x00\\\\', '--file', valueFile, '--yes']);
+    const listed = (await run(['list', '/bytes/'])).stdout.trimEnd();
+    assert.deepEqual((await run(['get', listed, '-o', 'raw'])).bytes, value);
+    await run(['export', '/bytes/', '--out', exported]);
+    assert.equal((await stat(exported)).mode & 0o077, 0);
+    await store.delete(key);
+    assert.equal((await run(['import', exported, '--yes'])).code, 0);
+    assert.deepEqual(Buffer.from((await readKey(store, key))?.value ?? []), value);
+  });
+
+  it('changes nothing without --yes, and nothing of production without its name', async () => {
+    await store.put(bytesFromText('/app/a'), bytesFromText('1'));
+    const settings = join(folder, 'settings.json');
+    const entry = (name: string, mark: string) =>
+      `{ "name": "${name}", "endpoints": ["${etcd.endpoints[0]}"], "${mark}": true },`;
+    const safe = join(folder, 'safe.json');
+    await writeFile(settings, `{ // comment\n "etcdscope.connections": [${entry('Live', 'production')}] }`);
+    await writeFile(
+      safe,
+      `{ "etcdscope.connections": [${entry('Other', 'connectOnStart')} ${entry('Safe', 'readOnly')}] }`,
+    );
+    const otherName = etcd.endpoints[0]?.replace('127.0.0.1', 'localhost') ?? '';
+    const cases: readonly (readonly [number, RegExp, ...string[]])[] = [
+      [2, /Delete[\s\S]+Nothing was changed.+--yes$/m],
+      [0, /Nothing was changed/, '--yes', '--dry-run'],
+      [2, /--yes --confirm=Live/, '--yes', '--settings', settings, '-c', 'Live'],
+      [2, /--yes --confirm=Live/, '--yes', '--settings', settings, '--confirm', 'wrong'],
+      [2, /read-only/, '--yes', '--settings', safe, '-c', 'safe'],
+      [2, /read-only/, '--yes', '--settings', safe, '--endpoints', otherName],
+    ];
+    for (const [expected, text, ...args] of cases) {
+      const { code, stdout, stderr } = await run(['delete', '/app/a', ...args]);
+      assert.match(stdout + stderr, text);
+      assert.deepEqual([code, (await stored('/app/a'))?.length], [expected, 1]);
+    }
+    const { code, stdout } = await run([
+      'delete',
+      '/app/a',
+      '--yes',
+      '--settings',
+      settings,
+      '--confirm',
+      'Live',
+      '-o',
+      'json',
+    ]);
+    assert.deepEqual([code, JSON.parse(stdout).outcome.level, await stored('/app/a')], [0, 'good', undefined]);
+    assert.match(
+      (await run(['connections', '--settings', settings])).stdout,
+      /live +Live +\S+ +production, not for agents/,
+    );
+  });
+
+  it('wraps at 80 columns, and has colors only if they are wanted', async () => {
+    const narrow = await run(['health'], { COLUMNS: '80', FORCE_COLOR: '1', NO_COLOR: '1' });
+    // Commands are not wrapped.
+    const long = narrow.stdout.split('\n').filter(line => line.length > 80 && !/^ {6}\S/.test(line));
+    assert.deepEqual([long, narrow.stdout.includes('\x1b'), narrow.stderr], [[], false, '']);
+    assert.ok((await run(['members'], { FORCE_COLOR: '1' })).stdout.includes('\x1b['));
+    assert.deepEqual(
+      (await run(['--help'])).stdout.split('\n').filter(line => line.length > 80),
+      [],
+    );
+  });
+
+  it('writes JUnit for pipelines', async () => {
+    const { code, stdout } = await run(['upgrade-check', 'kubernetes', '1.37', '-o', 'junit']);
+    assert.deepEqual(
+      [code, { ...parseXml(stdout).root?.attributes }],
+      [1, { name: 'etcdscope', tests: '3', failures: '2' }],
+    );
+  });
+
+  it('ends quietly if its reader has gone', async () => {
+    const child = startCommandLine(['export'], variables);
+    await once(child.stdout, 'data');
+    child.stdout.destroy();
+    const { code, stderr } = await ended(child);
+    assert.deepEqual([code, stderr], [0, '']);
+  });
+
+  it('prints writes until Ctrl+C, without the values of secrets', async () => {
+    const { revision } = await store.put(bytesFromText('/watched/db-password'), bytesFromText('first'));
+    await store.put(bytesFromText('/watched/db-password'), bytesFromText('second'));
+    const child = startCommandLine(['watch', '/watched/', '--since', String(revision)], variables);
+    const result = ended(child);
+    await once(child.stdout, 'data');
+    child.kill('SIGINT');
+    const { code, stdout } = await result;
+    assert.deepEqual([code, stdout], [0, `${revision + 1n}\tput\t/watched/db-password\t\tnew value\n`]);
+  });
+
+  it('leaves no file after Ctrl+C while a cluster does not answer', async () => {
+    const target = await mkdtemp(join(folder, 'interrupted-'));
+    const silent = createServer(socket => socket.on('error', () => undefined).resume()).listen(0, '127.0.0.1');
+    await once(silent, 'listening');
+    const endpoint = `127.0.0.1:${(silent.address() as { port: number }).port}`;
+    const child = startCommandLine(['snapshot', 'save', join(target, 'a.db'), '--endpoints', endpoint]);
+    const result = ended(child);
+    await once(silent, 'connection');
+    child.kill('SIGINT');
+    const { code } = await result;
+    silent.close();
+    assert.deepEqual([code, await readdir(target)], [130, []]);
+  });
+
+  it('completes commands, options and keys in bash', async () => {
+    const program = join(folder, 'etcdscope');
+    await writeFile(program, `#!/bin/sh\nexec '${process.execPath}' '${commandLinePath}' "$@"\n`);
+    await chmod(program, 0o700);
+    await store.put(bytesFromText('/registry/deployments/shop/w$(id)'), bytesFromText('{}'));
+    const lines = [
+      'snapshot st',
+      'get --sho',
+      'get -o ya',
+      'get /registry/deploy',
+      'history /registry/deployments/shop/w',
+    ];
+    const script = lines.map(
+      line => `COMP_LINE='etcdscope ${line}'; COMP_POINT=\${#COMP_LINE}; _etcdscope; echo "\${COMPREPLY[*]}"`,
+    );
+    const env = plainEnvironment({ ...variables, PATH: `${folder}${delimiter}${process.env.PATH}` });
+    const { stdout } = await ended(
+      spawn('bash', ['-c', ['eval "$(etcdscope completion bash)"', ...script].join('\n')], { env }),
+    );
+    await store.delete(bytesFromText('/registry/deployments/shop/w$(id)'));
+    assert.deepEqual(stdout.trimEnd().split('\n'), [
+      'status',
+      '--show-managed-fields',
+      'yaml',
+      '/registry/deployments/',
+      web,
+    ]);
+  });
+
+  it('finds a namespace that disappeared, and prints its objects as they were', async () => {
+    const log = ['--log', incident('namespace-deleted')];
+    const { stdout } = await run(['log', ...log]);
+    assert.match(stdout, /Namespace 'payments' was deleted between 08:53:\d\d and 08:53:\d\d/);
+    assert.match(stdout, /was requested at 2026-12-22 08:53:14 UTC/);
+    assert.match(
+      (await run(['manifests', '--namespace', 'payments', '--at', '560', ...log])).stderr,
+      /already being deleted/,
+    );
+    assert.match((await run(['diff', '--since', '5m', ...log])).stderr, /^The file ends at 2026-12-22 08:53/);
+    const [, advised = ''] = /etcdscope (manifests .+) SOURCE/.exec(stdout) ?? [];
+    for (const args of [advised.split(' '), ['manifests', '--namespace', 'payments', '--at', '2026-12-22T08:53:10Z']]) {
+      const objects = parseAllDocuments((await run([...args, '--include-secrets', ...log])).stdout).map(each =>
+        each.toJS(),
+      );
+      const count = (kind: string) => objects.filter(each => each.kind === kind).length;
+      assert.deepEqual(['Namespace', 'Deployment', 'Secret', 'Pod'].map(count), [1, 1, 6, 0]);
+      assert.ok(objects.every(({ metadata }) => metadata.deletionTimestamp === undefined));
+    }
+    assert.match(
+      (await run(['get', web, '--at', '2026-12-22T08:00:00Z', ...log])).stderr,
+      /does not reach back.+2026-12-22 08:52/,
+    );
+  });
+
+  it('restores from a snapshot and a log together', async () => {
+    const [endpoint = ''] = etcd.endpoints;
+    const [backup, copy] = [join(folder, 'night.db'), join(folder, 'night')];
+    assert.equal((await run(['snapshot', 'save', backup])).code, 0);
+    await putTogether(
+      endpoint,
+      ['a', 'b'].map(name => ({ key: `/night/${name}`, value: bytesFromText(name) })),
+    );
+    await store.deletePrefix(bytesFromText('/night/'));
+    await store.put(bytesFromText('/later'), bytesFromText(''));
+    await cp(join(etcd.members[0]?.dataDirectory ?? '', 'member/wal'), copy, { recursive: true });
+    assert.match((await run(['diff', backup])).stdout, /1 created, 0 changed, 0 deleted/);
+    const { code, stdout } = await run(['restore', '/night/', '--prefix', '--from', copy, '--from', backup, '--yes']);
+    assert.deepEqual([code, await countKeys(store, bytesFromText('/night/'))], [0, 2], stdout);
+  });
+
+  it("takes etcdctl's certificates and user", async () => {
+    const secured = await startEtcd({ tls: 'mutual', auth: { rootPassword: 'pass:word' } });
+    try {
+      const { ca, client } = secured.certificates ?? assert.fail();
+      const files = { cacert: ca, cert: client.certificate, key: client.key };
+      const options = ['list', '--endpoints', secured.endpoints[0] ?? ''];
+      assert.match((await run(options)).stderr, /--cacert\.$/m);
+      for (const [name, content] of Object.entries(files)) {
+        await writeFile(join(folder, name), content);
+        options.push(`--${name}`, join(folder, name));
+      }
+      assert.match((await run([...options, '--user', 'root'])).stderr, /Set ETCDCTL_PASSWORD/);
+      const settings = join(folder, 'other.json');
+      await writeFile(
+        settings,
+        JSON.stringify({ 'etcdscope.connections': [{ name: 'other', endpoints: etcd.endpoints, username: 'root' }] }),
+      );
+      const compared = await run(['diff', 'other', ...options.slice(1), '--settings', settings], {
+        ETCDCTL_USER: 'root:pass:word',
+      });
+      assert.match(compared.stderr, /^'other' requires the password of root/);
+      assert.equal((await run(options, { ETCDCTL_USER: 'root:pass:word' })).code, 0);
+    } finally {
+      await secured.stop();
+    }
+  });
+});

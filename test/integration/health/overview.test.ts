@@ -1,0 +1,69 @@
+import assert from 'node:assert/strict';
+import { healthCapability } from '../../../src/capabilities/health/healthCapability';
+import type { HealthOutcome } from '../../../src/capabilities/health/healthOutcome';
+import { overviewView } from '../../../src/capabilities/overview/overviewView';
+import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
+import { collectMembers } from '../../../src/core/health';
+import type { ReportView } from '../../../src/report/reportView';
+import { type RunningEtcd, startEtcd } from '../../support/etcd';
+import { knowledge, putKubernetesKeys } from '../../support/overviewKnowledge';
+
+describe('the Overview of a real cluster @anyEtcd', function () {
+  this.timeout(120_000);
+  let etcd: RunningEtcd;
+  let store: EtcdStore;
+  let health: HealthOutcome;
+
+  before(async () => {
+    etcd = await startEtcd({ members: 3 });
+    store = await openEtcd({ endpoints: etcd.endpoints });
+    await putKubernetesKeys(store);
+    const source = { configuration: { id: 'a', name: 'production', endpoints: etcd.endpoints }, store };
+    // On a busy machine, a check can end before everything has answered.
+    do {
+      health = await healthCapability.run(source, { isLight: true }, { signal: new AbortController().signal });
+    } while (
+      health.kind !== 'examined' ||
+      !health.facts.kubernetes?.value?.secrets.sampled ||
+      health.facts.kubernetes.value.resources.length < 2 ||
+      !health.facts.valueSizes?.value ||
+      health.report.checks.some(({ id, status }) => ['quorum', 'endpointHealth'].includes(id) && status !== 'ok')
+    );
+  });
+  after(async () => {
+    store?.close();
+    await etcd?.stop();
+  });
+
+  const tilesOf = (view: ReportView) => view.sections[0]?.tiles ?? [];
+
+  it('counts the objects and finds plaintext, without hashing or reading the whole keyspace', () => {
+    assert.ok(health.kind === 'examined');
+    const { consistency, valueSizes } = health.facts;
+    assert.equal(consistency.problem?.facts.reason, 'notWanted');
+    assert.equal(valueSizes?.value?.bytes, undefined);
+    const view = overviewView(knowledge({ health }));
+    assert.ok(view.facts.includes('707 keys'), view.facts.join());
+    assert.deepEqual(
+      tilesOf(view)
+        .map(({ title, level }) => `${title} ${level}`)
+        .slice(2),
+      ['Backup unknown', 'Encryption bad', 'Upgrades unknown', 'Leftovers unknown'],
+    );
+    assert.ok(view.sections.some(({ lines }) => lines?.some(({ text }) => text === 'clusterroles')));
+  });
+
+  it('begins with a lost quorum before the next health check knows of it, and all but two tiles step back', async () => {
+    await Promise.all(etcd.members.slice(1).map(member => member.kill()));
+    let live = await collectMembers(store);
+    while (live.quorum?.reachable !== 1) {
+      live = await collectMembers(store);
+    }
+    const view = overviewView(knowledge({ health, live }));
+    assert.match(view.verdict.sentence, /^Quorum is lost: 1 of 3/);
+    assert.deepEqual(
+      tilesOf(view).flatMap(({ title, isDimmed }) => (isDimmed ? [] : [title])),
+      ['Members', 'Backup'],
+    );
+  });
+});

@@ -1,0 +1,105 @@
+import assert from 'node:assert/strict';
+import { inspect as printed } from 'node:util';
+import { bytesFromText, concatBytes, emptyBytes, textFromBytes } from '../../../src/core/base/bytes';
+import { prefixRange } from '../../../src/core/base/keyValue';
+import { findLeftovers, measureSpace, storedVersions } from '../../../src/core/inspection';
+import type { SummaryOptions } from '../../../src/core/inspection/inspectSummaries';
+import { KeptReadings } from '../../../src/core/keyspace/kept/keptReadings';
+import type { KeyspaceReader } from '../../../src/core/keyspace/keyspaceReader';
+import { ReadableKeyspace } from '../../../src/core/keyspace/readableKeyspace';
+import { withEtcd } from '../../support/etcd/withEtcd';
+import { storedKeys } from '../../support/kubernetesA';
+import { type Put, putTogether } from '../../support/putTogether';
+
+const objects = storedKeys().map(({ key, value }) => ({ key: textFromBytes(key) ?? '', value }));
+const firstIn = (prefix: string) => objects.find(({ key }) => key.startsWith(prefix)) as Put;
+
+async function inspectAll(reader: KeyspaceReader, options: SummaryOptions = {}) {
+  return {
+    space: await measureSpace(reader, options),
+    versions: await storedVersions(reader, { ...options, release: '1.37' }),
+    leftovers: await findLeftovers(reader, options),
+  };
+}
+
+async function putAll(endpoint = '', puts: readonly Put[]): Promise<void> {
+  for (let from = 0; from < puts.length; from += 40) {
+    await putTogether(endpoint, puts.slice(from, from + 40));
+  }
+}
+
+describe('a second inspection @newEtcd', () => {
+  it('transfers only the values that have changed, also after a compaction, and equals a first one', () =>
+    withEtcd({}, async ({ etcd, open }) => {
+      const filler = Array.from({ length: 2500 }, (_, index) => ({ key: `/app/${index}`, value: bytesFromText('a') }));
+      await putAll(etcd.endpoints[0], [...objects, ...filler]);
+      const store = await open();
+      let values = 0;
+      const reader: KeyspaceReader = {
+        ranges: (requests, options) => store.ranges(requests, options),
+        range: async (request, options) => {
+          const result = await store.range(request, options);
+          // Analyze Space reads single keys for their writers.
+          values += request.keysOnly || request.limit === 1 ? 0 : result.keyValues.length;
+          return result;
+        },
+      };
+      const kept = new KeptReadings();
+      const first = await inspectAll(reader, { kept });
+      assert.deepEqual(first, await inspectAll(store));
+
+      const pod = firstIn('/registry/pods/');
+      await store.delete(bytesFromText(firstIn('/registry/replicasets/').key));
+      await store.delete(bytesFromText('/registry/namespaces/default'));
+      await store.put(bytesFromText(`${pod.key}-copy`), pod.value);
+      const { revision } = await store.put(bytesFromText(pod.key), pod.value.subarray(0, 100));
+      await etcd.etcdctl(['compaction', String(revision)]);
+      values = 0;
+      const second = await inspectAll(reader, { kept });
+      assert.equal(values, 3 * 2);
+      assert.deepEqual(second, await inspectAll(store));
+      assert.notDeepEqual(second.leftovers.leftovers, first.leftovers.leftovers);
+    }));
+
+  it('keeps no value, and nothing that was learned by decrypting @anyEtcd', () =>
+    withEtcd({}, async ({ open }) => {
+      const store = await open();
+      const secret = {
+        apiVersion: 'v1',
+        kind: 'Secret',
+        metadata: { uid: 'a', annotations: { a: 'hunter2' } },
+        data: { a: 'hunter2' },
+      };
+      const value = bytesFromText(JSON.stringify(secret));
+      await store.put(bytesFromText('/registry/secrets/shop/plain'), value);
+      const kept = new KeptReadings();
+      await inspectAll(store, { kept });
+      const memory = printed(kept, { depth: null, maxStringLength: null });
+      assert.ok(memory.includes('Secret') && !memory.includes('hunter2'));
+
+      await store.put(
+        bytesFromText('/registry/secrets/shop/sealed'),
+        concatBytes(bytesFromText('k8s:enc:aescbc:v1:a:'), new Uint8Array(32)),
+      );
+      const locked = async (plaintext?: Uint8Array) =>
+        (await findLeftovers(store, { kept, decrypt: async () => plaintext })).encrypted.count;
+      assert.deepEqual([await locked(), await locked(value), await locked()], [1, 0, 1]);
+    }));
+
+  it('forgets the keys that the user may no longer read', () => {
+    const permissions = ['/a/', '/b/'].map(prefix => ({ prefix, type: 'read' as const }));
+    const auth = { rootPassword: 'password', users: [{ name: 'client', password: 'password', permissions }] };
+    return withEtcd({ auth }, async ({ etcd, open }) => {
+      for (const key of ['/a/1', '/b/1', '/c/1']) {
+        await etcd.etcdctl(['put', key, 'value']);
+      }
+      const reader = new ReadableKeyspace(await open({ auth: { username: 'client', password: 'password' } }));
+      const kept = new KeptReadings();
+      assert.equal((await measureSpace(reader, { kept })).keys, 2);
+      assert.ok(kept.named('space').covers(prefixRange(emptyBytes)));
+      // This changes no revision.
+      await etcd.etcdctl(['role', 'revoke-permission', '--prefix', 'client', '/b/']);
+      assert.equal((await measureSpace(reader, { kept })).keys, 1);
+    });
+  });
+});

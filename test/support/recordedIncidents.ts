@@ -1,0 +1,107 @@
+/** The recorded incidents of test/fixtures/incidents, and invented ones on the same cluster. */
+import { execFileSync } from 'node:child_process';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Write, WriteHistory } from '../../src/core/keyspace/history/writeHistory';
+import { decodeValue, encodeEdit } from '../../src/core/kubernetes';
+import { openWriteAheadLog, type WriteAheadLog } from '../../src/core/snapshot';
+import { repositoryRoot } from './repositoryRoot';
+
+export async function withIncident<T>(
+  name: string,
+  use: (log: WriteAheadLog, folder: string) => Promise<T>,
+): Promise<T> {
+  const folder = await mkdtemp(join(tmpdir(), 'etcdscope-incident-'));
+  try {
+    execFileSync('tar', ['-xzf', join(repositoryRoot, 'test/fixtures/incidents', `${name}.tar.gz`), '-C', folder]);
+    const log = await openWriteAheadLog(folder);
+    return await use(log, folder).finally(() => log.close());
+  } finally {
+    await rm(folder, { recursive: true });
+  }
+}
+
+export type RecordedWrite = readonly [key: string, value: Uint8Array | undefined];
+
+export async function recordedWrites(name: string): Promise<readonly RecordedWrite[]> {
+  const writes: RecordedWrite[] = [];
+  await withIncident(name, log => log.readWrites({}, write => writes.push([write.id, write.value()])));
+  return writes;
+}
+
+// biome-ignore lint/suspicious/noExplicitAny: tests change any field of any object.
+export type AnyObject = any;
+
+/** A list of writes in memory, each with its own revision. */
+export class WrittenHistory implements WriteHistory {
+  private readonly writes: Write[] = [];
+  private readonly current = new Map<string, { readonly value: Uint8Array; readonly lease: bigint }>();
+
+  constructor(recorded: readonly RecordedWrite[] = []) {
+    for (const [key, value] of recorded) {
+      this.write(key, value);
+    }
+  }
+
+  keys(prefix: string): readonly string[] {
+    return [...this.current.keys()].filter(key => key.startsWith(prefix));
+  }
+
+  object(key: string): AnyObject {
+    return structuredClone(this.decoded(key).object);
+  }
+
+  /** Deletes the key if there is no value. */
+  write(id: string, given?: Uint8Array | string, lease = 0n): void {
+    const [before, value] = [this.current.get(id), given === undefined ? undefined : Buffer.from(given)];
+    this.writes.push({
+      id,
+      key: Buffer.from(id),
+      revision: BigInt(this.writes.length + 2),
+      action: value ? (before ? 'changed' : 'created') : 'deleted',
+      lease: () => (value ? lease : (before?.lease ?? 0n)),
+      value: () => value,
+      before: () => before?.value,
+    });
+    void (value ? this.current.set(id, { value, lease }) : this.current.delete(id));
+  }
+
+  /** Changes an object in its stored format. */
+  edit(key: string, manager: string | undefined, change: (object: AnyObject) => unknown): void {
+    const object = this.object(key);
+    change(object);
+    const entries: AnyObject[] = object.metadata.managedFields ?? [];
+    const own = manager ? [{ manager, operation: 'Update', apiVersion: 'v1', time: this.time() }] : [];
+    object.metadata.managedFields = [...entries.filter(each => each.manager !== manager), ...own];
+    this.write(key, encodeEdit(this.decoded(key), JSON.stringify(object), 'json'));
+  }
+
+  create(key: string, manager: string, { metadata, ...object }: AnyObject): void {
+    const managedFields = [{ manager, operation: 'Update', time: this.time() }];
+    this.write(key, JSON.stringify({ apiVersion: 'v1', ...object, metadata: { ...metadata, managedFields } }));
+  }
+
+  /** Lets time pass, in which the Leases of nodes are renewed every two seconds. */
+  wait(seconds: number, except = ''): void {
+    for (let step = 0; step < seconds / 2; step++) {
+      const time = new Date(Date.parse(this.time()) + 2000).toISOString().replace('Z', '000Z');
+      for (const key of this.keys('/registry/leases/kube-node-lease/').filter(each => each !== except)) {
+        this.edit(key, undefined, ({ spec }) => Object.assign(spec, { renewTime: time }));
+      }
+    }
+  }
+
+  async readWrites(_span: unknown, take: (write: Write) => void) {
+    this.writes.forEach(take);
+    return { since: 1n, until: BigInt(this.writes.length + 1) };
+  }
+
+  private time(): string {
+    return `${this.object('/registry/leases/kube-node-lease/worker-1').spec.renewTime.slice(0, 19)}Z`;
+  }
+
+  private decoded(key: string) {
+    return decodeValue(Buffer.from(key), this.current.get(key)?.value ?? new Uint8Array());
+  }
+}

@@ -1,0 +1,63 @@
+import assert from 'node:assert/strict';
+import { type KeyMatch, keyQuery } from '../../../src/capabilities/search/keyQuery';
+import { bytesFromText } from '../../../src/core/base/bytes';
+import { keyPattern } from '../../../src/core/keyspace/keyPattern';
+import { keyText } from '../../../src/core/keyspace/keyText';
+import { storedKeys } from '../../support/kubernetesA';
+
+const matchOf = (text: string, key: string) => keyQuery(text).matchOf(bytesFromText(key));
+
+describe('a search in the language of kubectl', () => {
+  const cases: readonly (readonly [text: string, key: string, match: KeyMatch | undefined])[] = [
+    ['svc', 'services/specs/shop/web', 'kind'],
+    ['svc', 'services/endpoints/shop/web', undefined],
+    ['ep web', 'services/endpoints/shop/web', 'name'],
+    ['cm app-config', 'configmaps/shop/app-config', 'name'],
+    ['app ConfigMap', 'configmaps/shop/app-config', 'kind'],
+    ['cm map', 'configmaps/shop/app-config', undefined],
+    ['deploy/web', 'deployments/shop/web', 'name'],
+    ['deploy/web', 'replicasets/shop/web-1', undefined],
+    ['deployments.apps/w*b', 'deployments/shop/web', 'kind'],
+    ['deployments.batch', 'deployments/shop/web', undefined],
+    ['po,svc', 'pods/shop/web-1', 'kind'],
+    ['node worker-1', 'minions/worker-1', 'name'],
+    ['nodes worker', 'minions/worker-1', 'kind'],
+    ['minions worker-1', 'minions/worker-1', 'text'],
+    ['replicationcontroller', 'controllers/shop/old', 'kind'],
+    ['networkpolicy', 'networkpolicies/shop/deny', 'kind'],
+    ['ingress', 'ingress/shop/web', 'kind'],
+    ['widget', 'example.com/widgets/shop/one', 'kind'],
+    ['po api', 'apiregistration.k8s.io/apiservices/v1.policy', 'text'],
+    ['-n shop', 'pods/shop/web-1', 'text'],
+    ['-n shop', 'namespaces/shop', 'text'],
+    ['-n shop', 'pods/other/my-new-shop', undefined],
+    ['-n shop', 'pods/shop-2/web-1', undefined],
+    ['-n shop', 'minions/worker-1', undefined],
+    ['no -n shop', 'minions/worker-1', 'kind'],
+    ['cm --namespace=shop', 'pods/shop/acme', undefined],
+    ['kubectl get pods web-1 -n shop -o yaml', 'pods/shop/web-1', 'name'],
+    ['k get po -A', 'pods/shop/web-1', 'kind'],
+    ['-n', 'pods/other/my-new-shop', 'text'],
+  ];
+
+  it('knows kinds, short names and namespaces', () => {
+    assert.deepEqual(
+      cases.map(([text, key]) => [text, key, matchOf(text, `/registry/${key}`)]),
+      cases,
+    );
+  });
+
+  it('takes the text literally for other keys', () => {
+    assert.equal(matchOf('-n shop', '/apps/my-new-shop'), 'text');
+    assert.equal(matchOf('svc', '/services/web'), undefined);
+  });
+
+  it('still finds every key of a real cluster that contains the words', () => {
+    const keys = storedKeys().map(({ key }) => key);
+    for (const text of ['', 'po', 'secrets/*opaque', 'shop web', '/registry/pods/', 'pods/shop', 'node']) {
+      const expected = keys.filter(key => keyPattern(text)(keyText(key)));
+      assert.ok(expected.length > 0, text);
+      assert.deepEqual(expected.filter(keyQuery(text).matches), expected, text);
+    }
+  });
+});

@@ -1,0 +1,95 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { agentsMayUse } from '../../../src/agents/agentAccess';
+import { agentFields, tools } from '../../../src/agents/toolList';
+import { capabilities, capabilityNames } from '../../../src/capabilities';
+import { keyWord, optionName } from '../../../src/capabilities/commandText';
+import { agentTools } from '../../../src/host/ids';
+import { keyFromInput } from '../../../src/report/keyInput';
+import { runCommandLine } from '../../support/commandLine';
+import { repositoryRoot } from '../../support/repositoryRoot';
+import { seededRandom } from '../../support/seededRandom';
+
+const read = (path: string) => readFileSync(join(repositoryRoot, path), 'utf8');
+
+describe('the front ends of the capabilities', () => {
+  it('have no input field whose option the command line already has', async function () {
+    this.timeout(60_000);
+    const { stdout } = await runCommandLine(['--help']);
+    const taken = [...stdout.matchAll(/^ {2}(?:-\w, )?(--[\w-]+)/gm)].map(([, option]) => option);
+    assert.ok(taken.includes('--endpoints'));
+    for (const name of capabilityNames) {
+      const options = Object.entries((await capabilities[name]()).input.fields).flatMap(([id, { isArgument }]) =>
+        isArgument ? [] : [optionName(id)],
+      );
+      const own = ['--output', '--out', '--yes', '--confirm', '--fail-on'];
+      assert.deepEqual(
+        options.filter(option => [...taken, ...own].includes(option)),
+        [],
+        name,
+      );
+    }
+  });
+
+  it('are all in the documentation', () => {
+    const page = read('docs/command-line.md');
+    assert.deepEqual(
+      capabilityNames.filter(name => !page.includes(`\`${name}`)),
+      [],
+    );
+  });
+
+  it('give each argument of a tool one type, and only the tool that prepares changes has any', async () => {
+    assert.deepEqual(Object.keys(tools), agentTools);
+    for (const [tool, { choices }] of Object.entries(tools)) {
+      const types = new Map(Object.entries({ connection: 'own', what: 'own', page: 'own', maxBytes: 'own' }));
+      for (const choice of choices) {
+        const { input, effect } = await capabilities[choice]();
+        assert.equal(effect, tool === 'etcd_prepare_change' ? 'changes' : 'reads');
+        for (const [name, { type }] of agentFields(input.fields)) {
+          assert.equal(types.get(name) ?? type, type, `${choice} ${name}`);
+          types.set(name, type);
+        }
+      }
+    }
+  });
+
+  it('have skills that name only tools, choices and commands that exist', () => {
+    const { chatSkills } = JSON.parse(read('package.json')).contributes as { chatSkills: { path: string }[] };
+    const titles = Object.values(JSON.parse(read('package.nls.json')));
+    for (const { path } of chatSkills) {
+      const text = read(path).replaceAll(/\s+/g, ' ');
+      // VS Code drops a skill silently if these differ.
+      assert.ok(text.startsWith(`--- name: ${basename(dirname(path))} description: `));
+      for (const [, tool = '', what] of text.matchAll(/`(etcd_\w+)`(?: with `what: ([^`]+)`)?/g)) {
+        assert.ok(
+          tools[tool] && (what === undefined || tools[tool].choices.some(each => each === what)),
+          `${tool} ${what}`,
+        );
+      }
+      for (const [, title] of text.matchAll(/\*\*etcd: ([^*]+)\*\*/g)) {
+        assert.ok(titles.includes(title), title);
+      }
+    }
+  });
+
+  it('write any key as an argument without characters that a shell obeys', () => {
+    const random = seededRandom(1);
+    for (let round = 0; round < 500; round++) {
+      const key = random.bytes(1 + random.below(6));
+      const word = keyWord(key);
+      assert.match(word, /^(?:[\w/][\w@+=:./-]*|"(?!-)(?:[\w@+=:./-]|\\x[0-9a-f]{2})+")$/);
+      assert.deepEqual(keyFromInput(word.replaceAll('"', '')), key);
+    }
+  });
+
+  it('exclude production from agents until it is allowed, and everything if the setting is not understood', () => {
+    const [lab, live] = [false, true].map(production => ({ id: 'a', name: 'A', endpoints: [], production }));
+    const settings = [undefined, { '*': true }, { A: true }, { a: true, A: false }, { a: 'yes' }, { '*': false }, []];
+    assert.deepEqual(
+      settings.map(setting => [lab, live].map(each => Number(agentsMayUse(each ?? assert.fail(), setting))).join('')),
+      ['10', '10', '11', '00', '00', '00', '00'],
+    );
+  });
+});

@@ -1,0 +1,66 @@
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { runInNewContext } from 'node:vm';
+import { repositoryRoot } from '../../support/repositoryRoot';
+
+type Texts = Readonly<Record<string, string>>;
+
+const read = (path: string) => readFileSync(join(repositoryRoot, path), 'utf8');
+
+/** Returns the first argument of every `l10n.t`, in the order of the files, so that a translator finds related texts together. */
+function textsOfCode(): Texts {
+  const files = ['src', 'media'].flatMap(folder =>
+    readdirSync(join(repositoryRoot, folder), { recursive: true, encoding: 'utf8' }).map(name => join(folder, name)),
+  );
+  const texts = files
+    .filter(name => name.endsWith('.ts'))
+    .sort()
+    .flatMap(name =>
+      [...read(name).matchAll(/l10n\.t\(\s*('(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*")?/g)].map(([, literal]) => {
+        assert.ok(literal, `${name} passes something else than a string literal to l10n.t`);
+        return literal;
+      }),
+    );
+  return Object.fromEntries((runInNewContext(`[${texts.join()}]`) as string[]).map(text => [text, text]));
+}
+
+/** What a translation must keep: its places for values, its icons and the targets of its links. */
+function fixedParts(text: string): readonly string[] {
+  return [...new Set(text.match(/\{\w+\}|\$\([\w~-]+\)|\]\([^)]+\)/g))].sort();
+}
+
+describe('the translations', () => {
+  const sources = [
+    { fileOf: (language: string) => `l10n/bundle.l10n.${language}.json`, english: textsOfCode() },
+    {
+      fileOf: (language: string) => `package.nls.${language}.json`,
+      english: JSON.parse(read('package.nls.json')) as Texts,
+    },
+  ];
+  for (const language of ['de', 'es', 'fr', 'ja', 'zh-cn']) {
+    for (const { fileOf, english } of sources) {
+      const file = fileOf(language);
+      it(`in ${file} are complete, and none is outdated`, () => {
+        const keys = Object.keys(english);
+        if (process.env.ETCDSCOPE_UPDATE) {
+          const before: Texts = JSON.parse(read(file));
+          const after = Object.fromEntries(keys.map(key => [key, before[key] ?? '']));
+          writeFileSync(join(repositoryRoot, file), `${JSON.stringify(after, undefined, 2)}\n`);
+        }
+        const translated: Texts = JSON.parse(read(file));
+        const keeps = (key: string) =>
+          String(fixedParts(translated[key] ?? '')) === String(fixedParts(english[key] ?? ''));
+        assert.deepEqual(
+          {
+            missing: keys.filter(key => !translated[key]),
+            outdated: Object.keys(translated).filter(key => !(key in english)),
+            broken: keys.filter(key => translated[key] && !keeps(key)),
+          },
+          { missing: [], outdated: [], broken: [] },
+          '`npm test -- unit --update` removes outdated texts, and adds missing ones with an empty translation',
+        );
+      });
+    }
+  }
+});
