@@ -7,6 +7,7 @@ import type { AllClustersRow } from './allClustersItem';
 import { connectionItem, isWritable } from './connectionItem';
 import type { KeyspaceModel } from './keyspaceModel';
 import type { RowTraits } from './levelItem';
+import { LevelRequests } from './levelRequests';
 import type { PlainKeyspaces } from './plainKeyspaces';
 import { type GroupNode, isParentNode, type TreeNode } from './treeNode';
 
@@ -21,8 +22,7 @@ export class KeyspaceTreeProvider implements vscode.TreeDataProvider<TreeNode>, 
   private readonly changes = this.disposables.add(new vscode.EventEmitter<TreeNode | TreeNode[] | undefined>());
   /** VS Code identifies a row by its object. */
   private readonly groups = new Map<string, GroupNode>();
-  private readonly requests = new Map<TreeNode | undefined, unknown>();
-  private lastItem: unknown;
+  private readonly requests = new LevelRequests<TreeNode>(node => this.changes.fire(node));
   private allClustersRow: Promise<AllClustersRow> | undefined;
 
   readonly onDidChangeTreeData = this.changes.event;
@@ -51,28 +51,8 @@ export class KeyspaceTreeProvider implements vscode.TreeDataProvider<TreeNode>, 
     this.disposables.dispose();
   }
 
-  /**
-   * If a reveal requests a level while the view waits for it too, VS Code answers the earlier request with no rows, and the view keeps
-   * that (`_fetchChildrenNodes` of its extension host, 1.139). So such a level is refreshed.
-   */
-  async getChildren(node?: TreeNode): Promise<TreeNode[]> {
-    const overlaps = this.requests.has(node);
-    const rows = this.rowsOf(node);
-    this.requests.set(node, rows);
-    try {
-      return await rows;
-    } finally {
-      // The request lasts until VS Code also has the items of the rows.
-      setImmediate(async () => {
-        await Promise.allSettled([this.lastItem]);
-        if (this.requests.get(node) === rows) {
-          this.requests.delete(node);
-          if (overlaps) {
-            this.changes.fire(node);
-          }
-        }
-      });
-    }
+  getChildren(node?: TreeNode): Promise<TreeNode[]> {
+    return this.requests.rows(node, this.rowsOf(node));
   }
 
   private async rowsOf(node?: TreeNode): Promise<TreeNode[]> {
@@ -98,9 +78,7 @@ export class KeyspaceTreeProvider implements vscode.TreeDataProvider<TreeNode>, 
   }
 
   async getTreeItem(node: TreeNode): Promise<vscode.TreeItem> {
-    const coming = this.itemOf(node);
-    this.lastItem = coming;
-    const item = await coming;
+    const item = await this.requests.item(node, () => this.itemOf(node));
     const connection = this.connections.find(node.connectionId);
     if (connection && this.plain.isPlain(connection)) {
       item.contextValue &&= `${item.contextValue} plain`;

@@ -151,7 +151,12 @@ export class KeyspaceView implements Disposable {
    */
   get selection(): readonly TreeNode[] {
     const selection = this.view.selection.filter(isTreeNode);
-    return selection[0] ? selection : this.lastSelected.filter(row => this.model.hasRow(row));
+    if (!selection[0]) {
+      return this.lastSelected.filter(row => this.model.hasRow(row));
+    }
+    // The event of a selection that was made at such a moment lacks them, too.
+    this.lastSelected = selection;
+    return selection;
   }
 
   /**
@@ -253,9 +258,11 @@ export class KeyspaceView implements Disposable {
 
   /**
    * Reveals one row at a time. Before VS Code 1.117, two calls that load the same level leave it empty (microsoft/vscode#192055).
+   * A reveal fails if the view loads its level at that moment, so it has a second attempt.
    */
   private show(node: TreeNode, options: Parameters<vscode.TreeView<TreeNode>['reveal']>[1]): Promise<void> {
-    const reveal = () => this.view.reveal(node, options);
+    const attempt = () => this.view.reveal(node, options);
+    const reveal = () => attempt().then(undefined, attempt);
     this.lastReveal = this.lastReveal.then(reveal, reveal);
     return this.lastReveal;
   }
