@@ -6,7 +6,7 @@ import * as vscode from 'vscode';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { commands } from '../../src/host/ids';
 import { notWrittenSentence } from '../../src/report/notWrittenSentence';
-import { startTestCluster, type TestCluster } from './testCluster';
+import { startTestCluster, type TestCluster, until } from './testCluster';
 
 describe('exporting keys to a file', function () {
   this.timeout(60_000);
@@ -67,6 +67,11 @@ describe('exporting keys to a file', function () {
     assert.deepEqual(await exported('one.jsonl'), ['/more/a']);
     await vscode.commands.executeCommand('list.collapse');
     await vscode.commands.executeCommand('list.expandSelectionDown');
+    // VS Code reports a selection some time after the command that changed it.
+    await until(async () => {
+      await vscode.commands.executeCommand(commands.copyKey);
+      return (await vscode.env.clipboard.readText()) === '/more/\n/other/';
+    });
     assert.deepEqual(await exported('two.jsonl'), ['/more/a', '/other/a']);
   });
 

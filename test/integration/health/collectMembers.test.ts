@@ -200,6 +200,8 @@ describe('facts of members @newEtcd', function () {
       const learner = await etcd.addLearner();
       // A member that is never started takes a vote, so it comes last.
       await etcd.etcdctl(['member', 'add', 'later', '--peer-urls=http://127.0.0.1:9']);
+      // Each member answers with the list that it has applied so far.
+      await Promise.all(etcd.endpoints.map(async endpoint => (await open({ endpoints: [endpoint] })).get(bytes('a'))));
       const facts = await collectMembers(store);
       assert.equal(facts.leader, heir.id);
       const added = factsAt(facts, learner);

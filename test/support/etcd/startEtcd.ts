@@ -136,6 +136,7 @@ async function startCluster(binaries: EtcdBinaries, options: StartEtcdOptions): 
         const member = memberOf(launch, layout, layouts, 'existing');
         members.push(member);
         await member.start(false);
+        await Promise.all(layouts.map(each => untilListed(each, layout)));
         return member;
       },
       useServerCertificate: pair => writeServerCertificate(folder, pair),
@@ -228,13 +229,22 @@ function memberOf(
 }
 
 /** A cluster is healthy before its leader has decided on its version. Until then, a member that joins ends with "incompatible". */
-async function untilVersionIsDecided({ peerPort }: Layout): Promise<void> {
+function untilVersionIsDecided(member: Layout): Promise<void> {
+  return untilPeerSays(member, 'version', text => !text.includes('not_decided'));
+}
+
+/** A learner serves metrics before it has published its name and its address. Until then, it is listed as not started. */
+function untilListed(member: Layout, { name }: Layout): Promise<void> {
+  return untilPeerSays(member, 'members', text => text.includes(`"name":"${name}"`));
+}
+
+async function untilPeerSays({ peerPort }: Layout, path: string, isReady: (text: string) => boolean): Promise<void> {
   for (const deadline = Date.now() + timeToChange; ; await sleep(20)) {
-    const response = await fetch(`http://127.0.0.1:${peerPort}/version`);
-    if (!(await response.text()).includes('not_decided')) {
+    const text = await (await fetch(`http://127.0.0.1:${peerPort}/${path}`)).text();
+    if (isReady(text)) {
       return;
     }
-    assert.ok(Date.now() < deadline, 'etcd decides on no cluster version');
+    assert.ok(Date.now() < deadline, `etcd still answers /${path} with ${text}`);
   }
 }
 
