@@ -40,7 +40,9 @@ export default class CountingReporter extends Mocha.reporters.Spec {
     runner.on(EVENT_TEST_PASS, () => {
       this.report.passed++;
     });
+    const errors: { title: string; error: unknown }[] = [];
     runner.on(EVENT_TEST_FAIL, (test, error: unknown) => {
+      errors.push({ title: test.fullTitle(), error });
       this.report.failed++;
       this.report.failures.push({ title: test.fullTitle(), message: failureText(error) });
     });
@@ -49,6 +51,8 @@ export default class CountingReporter extends Mocha.reporters.Spec {
     });
     runner.on(EVENT_RUN_END, () => {
       delete this.report.running;
+      // A hook can have added what it saw after the failure.
+      this.report.failures = errors.map(({ title, error }) => ({ title, message: failureText(error) }));
       writeSuiteReport(this.report);
       this.printSlowest();
       if (options.reporterOptions?.watchLeaks) {
@@ -82,5 +86,6 @@ export default class CountingReporter extends Mocha.reporters.Spec {
 
 function failureText(error: unknown): string {
   const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
-  return text.slice(0, failureCharacters);
+  const seen = error instanceof Error && 'seen' in error ? [String(error.seen)] : [];
+  return [text, ...seen].map(part => part.slice(0, failureCharacters)).join('\n');
 }

@@ -12,10 +12,11 @@ import { linkExtension } from '../../support/vscode/linkedExtension';
 import { machineSettingsFile, startVscodeServer } from '../../support/vscode/vscodeServer';
 import { findProblems } from './accessibility';
 import { installedPackage } from './installedPackage';
-import { notificationTexts } from './messages';
+import { dialog, notificationTexts } from './messages';
 import { inSizes, stickingOut } from './pageSizes';
 import { activeFrame, panelPage, visibleWebview } from './panel';
-import { viewContainerTab } from './tree';
+import { quickInput } from './quickInput';
+import { treeRows, viewContainerTab } from './tree';
 
 /** Opening a window may install a server and a browser first. */
 const openTimeoutMilliseconds = 5 * 60_000;
@@ -179,7 +180,7 @@ export async function openWorkbench(options: WorkbenchOptions = {}): Promise<Wor
 /**
  * Opens a window for the journey that a suite describes, and closes it after its last test. Each test continues where the one
  * before it ended, as a person does, so the first failure ends the journey. A picture of that moment stays in test-results, and the
- * notifications are printed. Returns a function that gives the window to a test.
+ * failure says what the window showed. Returns a function that gives the window to a test.
  */
 export function useWorkbench(options: WorkbenchOptions | (() => WorkbenchOptions) = {}): () => Workbench {
   let workbench: Workbench | undefined;
@@ -206,7 +207,8 @@ export function useWorkbench(options: WorkbenchOptions | (() => WorkbenchOptions
       // A dialog that is open blocks the button of the notifications.
       workbench.page.setDefaultTimeout(failedTimeoutMilliseconds);
       await screenshot(workbench.page, `failed ${this.currentTest.fullTitle()}`);
-      console.log('      notifications:', await notificationTexts(workbench.page).catch(String));
+      // The summary of the run repeats it, because a log is often all that remains of a run on another machine.
+      Object.assign(this.currentTest.err ?? {}, { seen: await windowText(workbench.page) });
     }
   });
   after(async () => {
@@ -220,6 +222,23 @@ export function useWorkbench(options: WorkbenchOptions | (() => WorkbenchOptions
     }
     return workbench;
   };
+}
+
+/** What a window shows, in a few lines. */
+async function windowText(page: Page): Promise<string> {
+  const parts = {
+    dialog: dialog(page),
+    input: quickInput(page),
+    menu: page.locator('.monaco-menu'),
+    tabs: page.locator('.tabs-container .tab'),
+    sidebar: treeRows(page),
+  };
+  const lines: string[] = [];
+  for (const [name, part] of Object.entries(parts)) {
+    const texts = await part.allInnerTexts().catch(error => [String(error)]);
+    lines.push(...(texts.length > 0 ? [`${name}: ${texts.join(' | ').replaceAll(/\s+/g, ' ').slice(0, 300)}`] : []));
+  }
+  return [...lines, `notifications: ${await notificationTexts(page).catch(String)}`].join('\n');
 }
 
 async function writeFiles(folder: string, files: Readonly<Record<string, string>>): Promise<void> {
