@@ -27,10 +27,10 @@ const unavailableExitCode = 77;
 const processors = Math.min(availableParallelism(), 6);
 /**
  * How much of a processor a process of each kind keeps busy, in percent. Processes start as long as their sum stays within the capacity:
- * enough to fill the pauses of the others, and never more than one window for each processor.
+ * enough to fill the pauses of the others. A window is a browser, a server, an extension host and etcd, which all work at the same moments.
  */
-const loads = { computing: 100, window: 125, servers: 60, waiting: 30 };
-const capacity = processors * loads.window;
+const loads = { computing: 100, window: Math.min(processors, 2) * 125, servers: 60, waiting: 30 };
+const capacity = processors * 125;
 /** How long each test file took when this was last renewed, in seconds, by its path in the folder of compiled tests. */
 const fileSecondsFile = join(root, 'test/fileSeconds.json');
 /** For a file that is new since then. */
@@ -109,7 +109,7 @@ const suites = [
     etcd: 'etcd-3.5',
     load: loads.window,
     // Nothing comes after them to fill a gap, so the last processes are short.
-    shares: [6, 2, 1].flatMap(share => Array(processors).fill(share)),
+    shares: [6, 2, 1].flatMap(share => Array(Math.floor(capacity / loads.window)).fill(share)),
     testTimeout: 120_000,
     minutes: 40,
   }),
