@@ -63,6 +63,8 @@ export interface RangeResult {
   readonly revision: bigint;
   /** True if there are more keys than the limit. */
   readonly more: boolean;
+  /** With `sharesMemory`: the response, if it contains these values and nothing else that is in use. The caller may free it. */
+  readonly memory?: Uint8Array | undefined;
 }
 
 export interface CallOptions {

@@ -29,7 +29,7 @@ export interface WireRangeRequest extends RangeRequest {
   readonly isSerializable?: boolean;
 }
 
-export interface WireRangeResponse {
+export interface WireRangeResponse extends Pick<RangeResult, 'memory'> {
   readonly header: ResponseHeader;
   readonly keyValues: readonly KeyValue[];
   readonly more: boolean;
@@ -101,8 +101,8 @@ export function rangeOf(response: TransactionResponse, index: number): WireRange
 }
 
 /** Converts a range response, with the revision of the whole response. */
-export function rangeResult({ keyValues, count, more }: WireRangeResponse, revision: bigint): RangeResult {
-  return { keyValues, count, more, revision };
+export function rangeResult({ keyValues, count, more, memory }: WireRangeResponse, revision: bigint): RangeResult {
+  return { keyValues, count, more, revision, ...(memory && { memory }) };
 }
 
 /**
@@ -131,7 +131,12 @@ export const rangeMethod: Method<WireRangeRequest, WireRangeResponse> = {
 /** Like {@link rangeMethod}, but the values are views of the response buffer. */
 export const sharingRangeMethod: typeof rangeMethod = {
   ...rangeMethod,
-  decode: (bytes, request) => decodeRangeResponse(bytes, request, reader => reader.bytes()),
+  decode: (bytes, request) => {
+    const response = decodeRangeResponse(bytes, request, reader => reader.bytes());
+    // A key that is most of the response is a view, too.
+    const hasOwnKeys = response.keyValues.every(({ key }) => key.length * 2 <= bytes.length);
+    return hasOwnKeys ? { ...response, memory: bytes } : response;
+  },
 };
 
 export function encodeRange(request: WireRangeRequest): Uint8Array {

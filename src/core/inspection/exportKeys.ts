@@ -19,7 +19,7 @@ export interface ExportOptions extends ReadOptions {
 }
 
 /**
- * Yields the content of a file with all keys of a keyspace, or of some prefixes, in key order. Keeps up to twelve pages of about 2 MiB in memory.
+ * Yields the content of a file with all keys of a keyspace, or of some prefixes, in key order. Keeps up to nine pages of at most about 2 MiB in memory.
  * @throws EtcdscopeError as `inspect` does.
  */
 export async function* exportKeys(

@@ -1,7 +1,7 @@
 import { emptyBytes, startsWithBytes } from '../base/bytes';
 import type { CallOptions, KeyValue } from '../base/keyValue';
 import { isIncompleteAt, type KeyspaceReader, type ScannedPage } from '../keyspace/keyspaceReader';
-import { partsOf, type ValuesPage, walkValues } from '../keyspace/walkValues';
+import { partsOf, type ValuesPage, type WalkValuesOptions, walkValues } from '../keyspace/walkValues';
 import { isEncryptedAtRest } from '../kubernetes/atRest/atRestNames';
 
 /** Learns from each key of an inspection. Several collectors share one read. */
@@ -52,7 +52,7 @@ export interface Inspection {
 }
 
 /**
- * Reads a keyspace once and passes each key to all collectors. Keeps up to twelve pages of about 2 MiB in memory.
+ * Reads a keyspace once and passes each key to all collectors. Keeps up to nine pages of at most about 2 MiB in memory.
  * @throws EtcdscopeError `cancelled`, `revision.compacted` for a requested revision, and whatever the reader throws.
  */
 export async function inspect(reader: KeyspaceReader, options: InspectOptions): Promise<Inspection> {
@@ -88,8 +88,9 @@ export interface ReadPage extends ValuesPage, Pick<InspectionProgress, 'withoutV
  */
 export function readPages(
   reader: KeyspaceReader,
-  { prefixes = [emptyBytes], revision, signal, takesAnyOrder }: ReadOptions & { readonly takesAnyOrder: boolean },
+  options: ReadOptions & Pick<WalkValuesOptions, 'freesValues'> & { readonly takesAnyOrder: boolean },
 ): AsyncIterable<ReadPage> {
+  const { prefixes = [emptyBytes], revision, signal, takesAnyOrder, freesValues = false } = options;
   return revision === undefined && reader.scan && takesAnyOrder
     ? scannedPages(reader.scan({ signal }), prefixes)
     : withValues(
@@ -97,6 +98,7 @@ export function readPages(
           revision,
           signal,
           sharesMemory: true,
+          freesValues,
           allowsMissingValues: true,
           readsAhead: true,
         }),

@@ -20,6 +20,11 @@ export class PageSize {
     return this.current;
   }
 
+  /** True while the most keys that a page can have fill at most half of it. */
+  get hasSmallValues(): boolean {
+    return this.average * this.most <= wantedBytes / 2;
+  }
+
   /** @param bytes The size of all values of a page. */
   learn(keys: number, bytes: number): void {
     const average = Math.max(1, bytes / Math.max(1, keys));

@@ -1,6 +1,7 @@
 import { compareBytes } from '../base/bytes';
 import { type BatchLimits, batchesOf } from '../base/collections';
 import { EtcdscopeError, hasCode } from '../base/errors';
+import { free } from '../base/freeMemory';
 import { type KeyValue, nextKey, prefixRange, type RangeRequest, type RangeResult } from '../base/keyValue';
 import { throwIfAborted } from '../base/limiter';
 import { yieldIfDue } from '../base/yieldIfDue';
@@ -13,6 +14,11 @@ import { SpanStream } from './spanStream';
 export interface WalkValuesOptions extends Pick<RangeRequest, 'allowsMissingValues'> {
   /** True if values can share the memory of their page: for callers that do not keep them. */
   readonly sharesMemory?: boolean;
+  /**
+   * With `sharesMemory`: true if the caller is done with all values when it asks for the next page. They are empty afterwards. Otherwise, V8
+   * lets about 60 MB of responses pile up before it collects them.
+   */
+  readonly freesValues?: boolean;
   /** The revision to read at. Defaults to the current revision, which is then used for the whole walk. */
   readonly revision?: bigint;
   /** Omits the values. The pages contain more keys, each with its revisions and version. */
@@ -21,7 +27,10 @@ export interface WalkValuesOptions extends Pick<RangeRequest, 'allowsMissingValu
   readonly except?: readonly Uint8Array[];
   /** Yields pages as they were read, up to 2 MiB: for callers that send requests for each page, instead of working on its values. */
   readonly wholePages?: boolean;
-  /** Has two requests under way instead of one, and keeps up to twelve pages. etcd answers each request on one processor. */
+  /**
+   * Has two requests under way instead of one while values are small, and keeps up to nine pages. etcd answers each request on one
+   * processor, and its work is mostly for each key. For large values, the caller is the slower one.
+   */
   readonly readsAhead?: boolean;
   readonly signal?: AbortSignal;
 }
@@ -43,7 +52,7 @@ const maxPagesOfRange = 10;
 /** Without values, keys are small enough for pages as large as those of `walkKeys`. */
 const maxKeysWithoutValues = 5_000;
 /** See `readsAhead`: the number of ranges that are read at once, and of the pages of each. */
-const [rangesAhead, pagesAhead] = [2, 4];
+const [rangesAhead, pagesAhead] = [2, 3];
 const maxFruitlessMoves = 3;
 /**
  * What a caller gets at once. It can take 10 µs for each byte of a value, and the event loop has to wait for that: a page of 2 MiB would
@@ -99,12 +108,15 @@ export async function* walkSpans(
       const total = walked + walk.count;
       yield { keyValues: [], revision: walk.revision, walked, total, moves };
       const { next } = walk;
-      for await (const keyValues of oneAhead(next.bind(walk))) {
+      for await (const { keyValues, memory } of oneAhead(next.bind(walk))) {
         fruitlessMoves = 0;
         spans = spansBehind(spans, (keyValues.at(-1) as KeyValue).key);
         for await (const part of options.wholePages ? [keyValues] : partsOf(keyValues)) {
           walked += part.length;
           yield { keyValues: part, revision: walk.revision, walked, total, moves };
+        }
+        if (options.freesValues && memory) {
+          free(memory);
         }
       }
       return;
@@ -125,12 +137,14 @@ interface WalkContext extends WalkValuesOptions {
   readonly size: PageSize;
 }
 
+type Page = Pick<RangeResult, 'keyValues' | 'memory'>;
+
 interface Rest extends Span {
   readonly count: number;
   /** The key before the range, if a part of the original range was already read. */
   readonly behind?: Uint8Array;
   /** Its first pages, if they were requested before their turn. */
-  ahead?: Promise<readonly (readonly KeyValue[])[]>;
+  ahead?: Promise<readonly Page[]>;
 }
 
 /** Reads pages at one revision. */
@@ -149,7 +163,7 @@ class RevisionWalk {
     /** In reverse order: the nearest is the last. */
     private readonly rests: Rest[],
     /** The first page, if it was read together with the count. */
-    private firstPage?: readonly KeyValue[],
+    private firstPage?: Page,
   ) {}
 
   static async start(context: WalkContext, spans: readonly Span[]): Promise<RevisionWalk> {
@@ -160,13 +174,7 @@ class RevisionWalk {
       // The server counts the whole range for its first page anyway. For a million keys, that takes longer than the page.
       const page = await readPage(context, only, revision);
       const rest = { ...only, count: page.count };
-      return new RevisionWalk(
-        context,
-        revision ?? page.revision,
-        page.count,
-        page.count > 0 ? [rest] : [],
-        page.keyValues,
-      );
+      return new RevisionWalk(context, revision ?? page.revision, page.count, page.count > 0 ? [rest] : [], page);
     }
     const rests: Rest[] = [];
     for (let from = 0; from < spans.length; from += maxRangesTogether) {
@@ -182,10 +190,9 @@ class RevisionWalk {
   }
 
   /** Returns the next pages, or undefined after the last. */
-  async next(): Promise<readonly (readonly KeyValue[])[] | undefined> {
-    const { signal, readsAhead } = this.context;
-    throwIfAborted(signal);
-    if (readsAhead && !this.firstPage && !this.stream) {
+  async next(): Promise<readonly Page[] | undefined> {
+    throwIfAborted(this.context.signal);
+    if (this.readsAhead && !this.firstPage && !this.stream) {
       this.readAhead();
     }
     const rest = this.rests.pop();
@@ -199,7 +206,7 @@ class RevisionWalk {
       this.rests.push(...(await this.cut(rest, rest.behind)));
       return this.next();
     }
-    const single = streamed ?? this.firstPage;
+    const single = streamed ? { keyValues: streamed } : this.firstPage;
     const pages = single ? [single] : await (rest.ahead ?? this.readPages(rest, 1));
     this.firstPage = undefined;
     const left = pages.reduce(restAfter, rest);
@@ -219,10 +226,13 @@ class RevisionWalk {
     this.closeStream();
   }
 
+  private get readsAhead(): boolean {
+    return this.context.readsAhead === true && this.context.size.hasSmallValues;
+  }
+
   /** Only ranges that are read ahead as a whole keep two requests under way. */
   private isLong({ count }: Rest): boolean {
-    const { size, readsAhead } = this.context;
-    return count > (readsAhead ? pagesAhead : maxPagesOfRange) * size.limit;
+    return count > (this.readsAhead ? pagesAhead : maxPagesOfRange) * this.context.size.limit;
   }
 
   /** Requests the nearest ranges, up to one that has to be cut. */
@@ -241,14 +251,14 @@ class RevisionWalk {
   }
 
   /** Returns at least one page. */
-  private async readPages(whole: Rest, most: number): Promise<readonly (readonly KeyValue[])[]> {
-    const pages: (readonly KeyValue[])[] = [];
+  private async readPages(whole: Rest, most: number): Promise<readonly Page[]> {
+    const pages: Page[] = [];
     let rest = whole;
     do {
       const page = await readPage(this.context, rest, this.revision);
       checkSameCount(page, rest.count);
-      pages.push(page.keyValues);
-      rest = restAfter(rest, page.keyValues);
+      pages.push(page);
+      rest = restAfter(rest, page);
     } while (rest.count > 0 && pages.length < most && !this.isClosed);
     return pages;
   }
@@ -276,7 +286,8 @@ class RevisionWalk {
 
   /** Returns the ranges that contain the remaining keys after a key, in reverse order. */
   private async cut({ rangeEnd, count }: Rest, behind: Uint8Array): Promise<readonly Rest[]> {
-    const { reader, signal, readsAhead } = this.context;
+    const { readsAhead } = this;
+    const { reader, signal } = this.context;
     // As many pieces as for a large range.
     const size = readsAhead ? Number.POSITIVE_INFINITY : count + 1;
     const pieces = cutBetweenNames({ first: behind, rangeEnd, count: size }, nextKey(behind));
@@ -305,9 +316,9 @@ function joined(rests: readonly Rest[], most: number): Rest[] {
   return all;
 }
 
-function restAfter({ rangeEnd, count }: Rest, page: readonly KeyValue[]): Rest {
-  const { key: last } = page.at(-1) as KeyValue;
-  return { key: nextKey(last), rangeEnd, count: count - page.length, behind: last };
+function restAfter({ rangeEnd, count }: Rest, { keyValues }: Page): Rest {
+  const { key: last } = keyValues.at(-1) as KeyValue;
+  return { key: nextKey(last), rangeEnd, count: count - keyValues.length, behind: last };
 }
 
 /** Reads the first keys of a span. The count is that of the whole span. */

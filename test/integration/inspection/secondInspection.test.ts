@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
 import { inspect as printed } from 'node:util';
-import { bytesFromText, concatBytes, emptyBytes, textFromBytes } from '../../../src/core/base/bytes';
-import { prefixRange } from '../../../src/core/base/keyValue';
+import { bytesFromText, concatBytes, emptyBytes, equalBytes, textFromBytes } from '../../../src/core/base/bytes';
+import { type KeyValue, prefixRange } from '../../../src/core/base/keyValue';
 import { findLeftovers, measureSpace, storedVersions } from '../../../src/core/inspection';
 import type { SummaryOptions } from '../../../src/core/inspection/inspectSummaries';
 import { KeptReadings } from '../../../src/core/keyspace/kept/keptReadings';
 import type { KeyspaceReader } from '../../../src/core/keyspace/keyspaceReader';
 import { ReadableKeyspace } from '../../../src/core/keyspace/readableKeyspace';
+import { walkValues } from '../../../src/core/keyspace/walkValues';
 import { withEtcd } from '../../support/etcd/withEtcd';
 import { storedKeys } from '../../support/kubernetesA';
 import { type Put, putTogether } from '../../support/putTogether';
@@ -102,4 +103,32 @@ describe('a second inspection @newEtcd', () => {
       assert.equal((await measureSpace(reader, { kept })).keys, 1);
     });
   });
+});
+
+describe('a walk that frees its values', () => {
+  it('frees each page when the next one is requested, and leaves the keys, also one that is most of its page', () =>
+    withEtcd({}, async ({ etcd, open }) => {
+      const value = new Uint8Array(1000).fill(1);
+      const keys = Array.from({ length: 400 }, (_, index) => `/app/${String(index).padStart(3, '0')}`);
+      const long = `/long/${'k'.repeat(20_000)}`;
+      await putAll(
+        etcd.endpoints[0],
+        [...keys, long].map(key => ({ key, value })),
+      );
+      const store = await open();
+      const walk = async (prefix: string) => {
+        const all: KeyValue[] = [];
+        const options = { sharesMemory: true, freesValues: true, readsAhead: true };
+        for await (const { keyValues } of walkValues(store, [bytesFromText(prefix)], options)) {
+          assert.ok(keyValues.every(each => equalBytes(each.value, value)));
+          all.push(...keyValues);
+        }
+        return all.map(each => [textFromBytes(each.key), each.value.length]);
+      };
+      assert.deepEqual(
+        await walk('/app/'),
+        keys.map(key => [key, 0]),
+      );
+      assert.deepEqual(await walk('/long/'), [[long, value.length]]);
+    }));
 });

@@ -88,20 +88,28 @@ describe('walking over values', () => {
     }
   });
 
-  it('reads at most twelve pages ahead, however often a range is cut', async () => {
-    const value = new Uint8Array(1024 * 1024);
-    const names = ['a', 'n'].flatMap(letter => [...'01234567'].map(digit => letter + digit));
-    const reader = new MemoryReader();
-    reader.put(
-      ...Array.from({ length: 60 }, (_, depth) => names.map(name => ['m'.repeat(depth) + name, value] as const)).flat(),
-    );
-    let most = 0;
-    for await (const { walked } of walkValues(reader, [new Uint8Array(0)], { readsAhead: true })) {
-      await new Promise(setImmediate);
-      // The first page has 64 keys, and the others 2.
-      most = Math.max(most, walked > 64 ? reader.work.keysReturned - walked : 0);
-    }
-    assert.ok(most > 2 && most <= 12 * 2, String(most));
+  it('reads at most nine pages ahead, however often a range is cut, and only one of large values', async () => {
+    const aheadOf = async (keysEach: number, valueBytes: number) => {
+      const value = new Uint8Array(valueBytes);
+      const names = ['a', 'n'].flatMap(letter => [...'0123'].map(digit => letter + digit));
+      const reader = new MemoryReader();
+      for (let depth = 0; depth < 12; depth++) {
+        for (const name of names) {
+          const prefix = 'm'.repeat(depth) + name;
+          reader.put(...Array.from({ length: keysEach }, (_, index) => [prefix + index, value] as const));
+        }
+      }
+      let most = 0;
+      for await (const { walked } of walkValues(reader, [new Uint8Array(0)], { readsAhead: true, wholePages: true })) {
+        await new Promise(setImmediate);
+        // The first page has 64 keys, whatever their size.
+        most = Math.max(most, walked > 64 ? reader.work.keysReturned - walked : 0);
+      }
+      return most;
+    };
+    const ofSmall = await aheadOf(1000, 1);
+    assert.ok(ofSmall > 1000 && ofSmall <= 9 * 1000, String(ofSmall));
+    assert.equal(await aheadOf(4, 1024 * 1024), 2);
   });
 
   it('reads at one revision, and goes on behind the last key where that is gone', async () => {

@@ -67,7 +67,7 @@ export async function* searchValues(
   const skippedKeys: Uint8Array[] = [];
   const notTextKeys: Uint8Array[] = [];
   let [locked, skipped, notText] = [0, 0, 0];
-  const pages = readPages(reader, { ...readOptions, takesAnyOrder: true });
+  const pages = readPages(reader, { ...readOptions, takesAnyOrder: true, freesValues: true });
   for await (const { keyValues, walked, total, withoutValue } of pages) {
     const candidates: Candidate[] = [];
     for (const keyValue of keyValues) {

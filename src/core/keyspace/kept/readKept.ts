@@ -184,6 +184,7 @@ class RevisionRead {
       keysOnly: !summarizer,
       wholePages: !summarizer,
       sharesMemory: true,
+      freesValues: true,
       readsAhead: summarizer !== undefined,
     };
     for await (const { keyValues, walked, total } of walkSpans(reader, [gap], walk)) {
