@@ -27,6 +27,8 @@ if (!names.includes(name)) {
   console.error(`Name one of these: ${names.join(', ')}.`);
   process.exit(2);
 }
+// As real members run, and unlike those of tests (test/support/etcd/member.ts).
+process.env.GOGC ??= '100';
 requireNode();
 await installDependencies();
 await runToEnd(node('scripts/build.mjs', '--tests', '--production'), { cwd: root });

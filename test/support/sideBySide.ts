@@ -1,6 +1,7 @@
 /** What benchmarks share: turns with a rival and with other builds, a process for each measurement, medians and spreads. */
 import { execFile } from 'node:child_process';
 import { createRequire } from 'node:module';
+import { cpus } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { repositoryRoot } from './repositoryRoot';
@@ -37,7 +38,12 @@ export async function compare({ bench, rival, works, rounds = 3 }: Comparison): 
     for (const { work, build, measured } of round % 2 === 0 ? rows : rows.toReversed()) {
       const figures = await work.run(build);
       if (figures) {
-        measured.push({ ...figures, ...(base && { ratio: figures.milliseconds / base.milliseconds }) });
+        const { milliseconds, onAllProcessors } = figures;
+        measured.push({
+          ...figures,
+          ...(base && { ratio: milliseconds / base.milliseconds }),
+          ...(base && onAllProcessors !== undefined && { ratioOnAllProcessors: onAllProcessors / base.milliseconds }),
+        });
       }
     }
   }
@@ -65,10 +71,32 @@ export function median(numbers: readonly number[]): number {
   return numbers.toSorted((a, b) => a - b)[Math.floor(numbers.length / 2)] ?? Number.NaN;
 }
 
-export async function timed(work: () => Promise<unknown>): Promise<Figures> {
+type Times = {
+  readonly milliseconds: number;
+  /**
+   * The milliseconds that the work would take if it kept all processors busy, the server's part included. More threads or requests at once
+   * cannot go below it; only less work can. It requires a quiet machine.
+   */
+  readonly onAllProcessors: number;
+};
+
+/** Returns a function that gives the times since this call. */
+export function stopwatch(): () => Times {
+  const busy = busyMilliseconds();
   const start = performance.now();
+  return () => ({ milliseconds: performance.now() - start, onAllProcessors: busyMilliseconds() - busy });
+}
+
+export async function timed(work: () => Promise<unknown>): Promise<Times> {
+  const stop = stopwatch();
   await work();
-  return { milliseconds: performance.now() - start };
+  return stop();
+}
+
+/** Returns how long each processor has worked so far, on average. */
+function busyMilliseconds(): number {
+  const all = cpus();
+  return all.reduce((sum, { times }) => sum + times.user + times.nice + times.sys + times.irq, 0) / all.length;
 }
 
 /** Runs a script that ends with {@link measureOnce} in a new process, so that its memory and its compiled code are its own. */

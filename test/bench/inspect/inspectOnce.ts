@@ -4,7 +4,7 @@
  */
 import type { EtcdStore } from '../../../src/core';
 import { putTogether } from '../../support/putTogether';
-import { type Core, type Figures, measureOnce, peakMegabytes, timed } from '../../support/sideBySide';
+import { type Core, measureOnce, peakMegabytes, timed } from '../../support/sideBySide';
 import { keyOf } from '../snapshot/loadKeys';
 import { generatedKeys, storedObject } from './generatedKeys';
 
@@ -27,10 +27,16 @@ measureOnce(async (core, what = '', where = '') => {
   const again = cluster && kept && (await afterAnHour(core, cluster, inspect));
   cluster?.close();
   await file?.close();
-  return { ...first, ...(again && { againToFirst: again.milliseconds / first.milliseconds }) };
+  return {
+    ...first,
+    ...(again && {
+      againToFirst: again.milliseconds / first.milliseconds,
+      againOnAllProcessors: again.onAllProcessors / first.milliseconds,
+    }),
+  };
 });
 
-async function afterAnHour(core: Core, store: EtcdStore, inspect: () => Promise<Figures>): Promise<Figures> {
+async function afterAnHour<Result>(core: Core, store: EtcdStore, inspect: () => Promise<Result>): Promise<Result> {
   const [endpoint = ''] = store.endpoints;
   const { count, keyValues } = await store.range({ ...core.prefixRange(new Uint8Array(0)), limit: 1 });
   const keys = (each: number, offset: number) =>

@@ -34,11 +34,13 @@ measureOnce(async (core, what, endpoint = '', text = '') => {
 async function twoHits(found: AsyncIterable<unknown>): Promise<Figures> {
   const start = performance.now();
   const hits: number[] = [];
-  for await (const _ of found) {
-    hits.push(performance.now() - start);
-  }
+  const figures = await timed(async () => {
+    for await (const _ of found) {
+      hits.push(performance.now() - start);
+    }
+  });
   assert.equal(hits.length, 2);
-  return { milliseconds: performance.now() - start, firstHit: hits[0] as number };
+  return { ...figures, firstHit: hits[0] as number };
 }
 
 /** As Search Keys… does it. */

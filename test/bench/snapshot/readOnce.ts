@@ -1,32 +1,40 @@
 /** Reads a snapshot in its own process: `node readOnce.js BUILD open|describe FILE`. */
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { type Core, type Figures, measureOnce, median, peakMegabytes, timed } from '../../support/sideBySide';
+import {
+  type Core,
+  type Figures,
+  measureOnce,
+  median,
+  peakMegabytes,
+  stopwatch,
+  timed,
+} from '../../support/sideBySide';
 
 /** How often the level is listed again. */
 const levels = 15;
 
 async function measureOpen({ listLevel, openSnapshot }: Core, path: string): Promise<Figures> {
   const prefix = bytesFromText('/registry/');
-  const start = performance.now();
+  const stop = stopwatch();
   const store = await openSnapshot(path);
   const { children } = await listLevel(store, prefix);
-  const milliseconds = performance.now() - start;
+  const first = stop();
   const times: number[] = [];
   for (let round = 0; round < levels; round++) {
     times.push((await timed(() => listLevel(store, prefix))).milliseconds);
   }
   await store.close();
   const keys = children.reduce((sum, { count }) => sum + count, 0);
-  return { milliseconds, megabytes: peakMegabytes(), levelMilliseconds: median(times), keys };
+  return { ...first, megabytes: peakMegabytes(), levelMilliseconds: median(times), keys };
 }
 
 async function measureDescription({ describeSnapshot }: Core, path: string): Promise<Figures> {
-  const start = performance.now();
+  const stop = stopwatch();
   const { status, digest } = await describeSnapshot(path);
   if (digest !== 'right') {
     throw new Error(`The digest is ${digest}`);
   }
-  return { milliseconds: performance.now() - start, megabytes: peakMegabytes(), keys: status.totalKey };
+  return { ...stop(), megabytes: peakMegabytes(), keys: status.totalKey };
 }
 
 measureOnce((core, work, path = '') => (work === 'open' ? measureOpen : measureDescription)(core, path));

@@ -22,8 +22,11 @@ export interface EtcdMember {
 
 const timeToAnswer = 30_000;
 const timeToStop = 5000;
-/** The heap of a member in a test is so small that Go would collect its garbage all the time (https://go.dev/doc/gc-guide). */
-const environment = { GOGC: '400' };
+/**
+ * The heap of a member in a test is so small that Go would collect its garbage all the time (https://go.dev/doc/gc-guide). Benchmarks set
+ * the default, which real members have.
+ */
+const environment = { GOGC: process.env.GOGC ?? '400' };
 
 export interface MemberLayout {
   readonly clientPort: number;
