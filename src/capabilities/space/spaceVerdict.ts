@@ -97,6 +97,7 @@ const [warningShare, badShare] = [0.8, 0.95];
 /** If a part has at least this share of its parent, the part is named instead. */
 const nearlyAll = 0.9;
 const most = 0.75;
+const few = 0.1;
 /** The share of everything from which a part is worth a headline. */
 const smallest = 0.02;
 
@@ -110,7 +111,10 @@ function mainArea(root: Area): Area | undefined {
   for (let next = largestIn(area); next?.isPrefix && next.bytes >= area.bytes * nearlyAll; next = largestIn(area)) {
     area = next;
   }
-  const main = largestIn(area) ?? area;
+  const part = largestIn(area);
+  // A flood that is spread over many namespaces has no culprit below its resource.
+  const isSpread = area !== root && area !== largestIn(root) && (part?.bytes ?? 0) < area.bytes * few;
+  const main = part && !isSpread ? part : area;
   if (main === root || main.bytes < root.bytes * smallest) {
     return undefined;
   }

@@ -268,6 +268,8 @@ export class ReportTabs<T> implements Disposable {
     const time = dateTimeText(tab.takenAt, textLanguage);
     return {
       ...view,
+      // Nobody knows whether it is still true.
+      verdict: view.verdict.level === 'good' ? { ...view.verdict, level: 'information' } : view.verdict,
       notice: [l10n.t('This result is from {time}. A new attempt failed: {reason}', { time, reason })],
     };
   }

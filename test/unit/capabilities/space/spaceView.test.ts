@@ -31,6 +31,12 @@ describe('the analysis of space in words', () => {
     assert.match(sentence, /^\/registry\/events\/shop\/ takes 8\d% of 1\.\d+ KiB$/);
   });
 
+  it('names the resource if a flood is spread over many namespaces', async () => {
+    const flood = Array.from({ length: 40 }, (_, index) => [`/registry/configmaps/team-${index}/a`, index ? 300 : 500]);
+    const { sentence } = viewOf(await analysisOf({ '/registry/pods/shop/a': 9, ...Object.fromEntries(flood) })).verdict;
+    assert.match(sentence, /^\/registry\/configmaps\/ takes /);
+  });
+
   it('is alarmed by a database that is nearly full, or will be', async () => {
     const levelOf = async (changes: Partial<SpaceAnalysis>) => viewOf(await analysisOf(sizes, changes)).verdict.level;
     const quota = 100 * mebibyte;
