@@ -1,12 +1,14 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type * as vscode from 'vscode';
+import * as vscode from 'vscode';
+import { bytesFromText } from '../../src/core/base/bytes';
 import { commands } from '../../src/host/ids';
+import { putTogether } from '../support/putTogether';
 import { quickPickOf } from './quickInput';
-import { startTestCluster, type TestCluster, until } from './testCluster';
+import { closeEditors, startTestCluster, type TestCluster, until, uriOf } from './testCluster';
 
-describe('Search Keys… for the second time', function () {
-  this.timeout(60_000);
+describe('the keys that a search has kept', function () {
+  this.timeout(90_000);
   let cluster: TestCluster;
 
   before(async () => {
@@ -16,7 +18,7 @@ describe('Search Keys… for the second time', function () {
 
   const labelsOf = (pick: vscode.QuickPick<vscode.QuickPickItem>) => pick.items.map(({ label }) => label);
 
-  it('lists the keys that it has kept while the cluster does not answer, with their age, and then the current ones', async function () {
+  it('are listed by Search Keys… while the cluster does not answer, with their age, and then the current ones', async function () {
     const target = { connectionId: 'writable', query: 'apple' };
     await cluster.put('/fruit/apple-1', '');
     const first = await quickPickOf(this, commands.searchKeys, target);
@@ -41,5 +43,91 @@ describe('Search Keys… for the second time', function () {
     assert.deepEqual(labelsOf(second), ['/fruit/apple-1', '/fruit/apple-2']);
     assert.doesNotMatch(second.title ?? '', /ago/);
     second.hide();
+  });
+
+  it('stay listed after the cluster has failed to answer, which the title says, until it answers again', async function () {
+    const [member] = cluster.etcd.members;
+    await cluster.put('/fruit/apple-3', '');
+    member?.pause();
+    let search: vscode.QuickPick<vscode.QuickPickItem>;
+    try {
+      search = await quickPickOf(this, commands.searchKeys, { connectionId: 'writable', query: 'apple' });
+      await until(() => / ago · no answer in time$/.test(search.title ?? ''));
+      const { title } = search;
+      // The age keeps counting.
+      await until(() => search.title !== title);
+      assert.deepEqual(labelsOf(search), ['/fruit/apple-1', '/fruit/apple-2', 'no answer in time']);
+    } finally {
+      member?.resume();
+    }
+    await until(() => !/ago|answer/.test(search.title ?? '') && labelsOf(search).at(-1) === '/fruit/apple-3');
+    search.hide();
+  });
+
+  it('are not opened by an Enter that follows a different text at once, whose only match opens instead', async function () {
+    const search = await quickPickOf(this, commands.searchKeys, { connectionId: 'writable', query: 'apple-1' });
+    await until(() => !search.busy && search.activeItems.length === 1);
+    search.value = 'apple-2';
+    // VS Code sends the text to the window from a timer.
+    await sleep(1);
+    await vscode.commands.executeCommand('workbench.action.acceptSelectedQuickOpenItem');
+    await until(() => vscode.window.activeTextEditor !== undefined);
+    assert.equal(vscode.window.activeTextEditor?.document.uri.toString(), uriOf('/fruit/apple-2').toString());
+    await closeEditors();
+  });
+
+  it('can be gone when they are opened, which offers their history', async () => {
+    const { showInformationMessage } = vscode.window;
+    try {
+      const shown = await new Promise(resolve => {
+        Object.assign(vscode.window, { showInformationMessage: async (...args: unknown[]) => resolve(args) });
+        void vscode.commands.executeCommand(commands.openKey, {
+          connectionId: 'writable',
+          key: bytesFromText('/gone'),
+        });
+      });
+      assert.deepEqual(shown, ["'/gone' does not exist", 'Show History']);
+    } finally {
+      Object.assign(vscode.window, { showInformationMessage });
+      await closeEditors();
+    }
+  });
+
+  it('complete a key in Go to Key… while the cluster does not answer, with their age', async function () {
+    const [endpoint = ''] = cluster.etcd.endpoints;
+    // Fewer keys are counted as fast by etcd.
+    for (let from = 0; from < 52_000; from += 125) {
+      const keys = Array.from({ length: 125 }, (_, index) => `/many/${from < 1000 ? 'a' : 'b'}/${from + index}`);
+      await putTogether(
+        endpoint,
+        keys.map(key => ({ key, value: bytesFromText('1') })),
+      );
+    }
+    const search = await quickPickOf(this, commands.searchKeys, { connectionId: 'writable', query: 'pear' });
+    await until(() => !search.busy);
+    search.hide();
+
+    await cluster.put('/many/c/1', '');
+    await sleep(2100);
+    const [member] = cluster.etcd.members;
+    member?.pause();
+    let pick: vscode.QuickPick<vscode.QuickPickItem>;
+    const rows = () => pick.items.slice(1).map(({ label, description }) => `${label} ${description}`);
+    try {
+      pick = await quickPickOf(
+        this,
+        commands.goToKey,
+        { connectionId: 'writable', prefix: bytesFromText('/many/') },
+        true,
+      );
+      await until(() => / · as read \d+ seconds ago$/.test(pick.title ?? ''));
+      assert.deepEqual([rows(), pick.busy], [['a/ 1,000 keys', 'b/ 51,000 keys'], true]);
+    } finally {
+      member?.resume();
+    }
+    await until(() => !pick.busy);
+    assert.deepEqual(rows(), ['a/ 1,000 keys', 'b/ 51,000 keys', 'c/ 1 key']);
+    assert.doesNotMatch(pick.title ?? '', /ago/);
+    pick.hide();
   });
 });

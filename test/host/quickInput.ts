@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as vscode from 'vscode';
 import { skip } from '../support/skip';
+import { until } from './testCluster';
 
 /** Presses Enter in whatever quick input shows, until the command has ended. */
 export async function acceptUntilEnd(command: Thenable<unknown>): Promise<void> {
@@ -16,8 +17,11 @@ export async function acceptUntilEnd(command: Thenable<unknown>): Promise<void> 
   await end;
 }
 
-/** Runs a command, and returns the quick pick that it leaves open. */
-export async function quickPickOf(context: Mocha.Context, command: string, target?: object) {
+/**
+ * Runs a command, and returns the quick pick that it leaves open.
+ * @param waitsForChoice True for a command that only ends when its quick pick is closed.
+ */
+export async function quickPickOf(context: Mocha.Context, command: string, target?: object, waitsForChoice = false) {
   if (process.env.ETCDSCOPE_HOST_EXTENSION === 'packaged') {
     skip(context, 'quick picks can only be read from an extension under development');
   }
@@ -30,7 +34,8 @@ export async function quickPickOf(context: Mocha.Context, command: string, targe
   };
   Object.assign(vscode.window, { createQuickPick: create });
   try {
-    await vscode.commands.executeCommand(command, target);
+    const ended = vscode.commands.executeCommand(command, target);
+    await (waitsForChoice ? Promise.race([ended, until(() => created.length > 0)]) : ended);
   } finally {
     Object.assign(vscode.window, { createQuickPick: original });
   }

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { equalBytes } from '../../core/base/bytes';
 import { DisposableStore } from '../../core/base/disposable';
-import { hasCode } from '../../core/base/errors';
+import { hasCode, isOutage } from '../../core/base/errors';
 import { prefixRange } from '../../core/base/keyValue';
 import { delimiterAtEnd, delimitersFrom, parentOf } from '../../core/keyspace/delimiters';
 import { keptReader } from '../../core/keyspace/kept/keptReader';
@@ -22,13 +22,16 @@ import { errorSentence, errorSummary } from '../../report/errors/errorSentences'
 import { keyFromInput, prefixFromInput, prefixProblem } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
 import { keysText } from '../../report/numberText';
-import { keptKeysText } from './keptKeysText';
+import { type KeyListState, KeyListTitle } from './keyListTitle';
+import { whileUnavailable } from './whileUnavailable';
 
 /** Maximum number of keys and directories that are offered. To see others, users type more. */
 const maxOffered = 200;
 /** Milliseconds without typing before the next level is listed. */
 const typingPause = 80;
-/** Pages of kept keys, of about 1,000 each, from which they are shown first. etcd counts fewer keys in less than 10 ms. */
+/** Milliseconds without an answer after which the rows of the former text are replaced, by kept keys if there are any. */
+const slowAnswer = 500;
+/** Pages of kept keys, of about 1,000 each, from which they are shown at once. etcd counts fewer keys in less than 10 ms. */
 const minKeptPages = 50;
 
 interface PathItem extends vscode.QuickPickItem {
@@ -37,10 +40,15 @@ interface PathItem extends vscode.QuickPickItem {
   readonly isTyped?: boolean;
 }
 
+interface Offer extends Pick<KeyListState, 'readAt'> {
+  readonly items: readonly PathItem[];
+}
+
 /** A list that completes a key while the user types it, one level after the other. */
 export class KeyPathPick {
   private readonly disposables = new DisposableStore();
   private readonly pick = this.disposables.add(createQuickPick<PathItem>());
+  private readonly shownTitle = this.disposables.add(new KeyListTitle(this.pick));
   private listing = new AbortController();
   private title = '';
   private pause: NodeJS.Timeout | undefined;
@@ -102,52 +110,69 @@ export class KeyPathPick {
     this.listing = new AbortController();
     const { signal } = this.listing;
     this.pick.busy = true;
-    this.pause = setTimeout(() => void this.list(text, signal), typingPause);
+    const source = { connections: this.services.connections, id: this.configuration.id, signal };
+    this.pause = setTimeout(() => void whileUnavailable(source, () => this.list(text, signal)), typingPause);
   }
 
-  private async list(text: string, signal: AbortSignal): Promise<void> {
-    const show = (items: readonly PathItem[], age?: string) => {
-      const { pick } = this;
+  /** Returns the error that it has shown, if any. */
+  private async list(text: string, signal: AbortSignal): Promise<unknown> {
+    const show = (items: readonly PathItem[], state?: KeyListState) => {
       if (!signal.aborted) {
-        const active = this.listedFor === text ? pick.activeItems[0] : undefined;
-        pick.title = age ? `${this.title} · ${age}` : this.title;
-        pick.items = items;
-        const same = items.filter(({ label }) => label === active?.label);
-        if (same.length === 1) {
-          pick.activeItems = same;
-        }
-        this.listedFor = text;
+        this.show(text, items, state);
       }
     };
-    const problem = prefixProblem(text);
-    show(problem ? [informationItem(problem)] : await this.currentItems(text, signal, show));
-    this.pick.busy &&= signal.aborted;
-  }
-
-  /** @param showKept Called first, if a search has kept many keys that begin with the text. */
-  private async currentItems(
-    text: string,
-    signal: AbortSignal,
-    showKept: (items: readonly PathItem[], age?: string) => void,
-  ): Promise<readonly PathItem[]> {
+    let early: Offer = { items: text === '' ? [] : [this.itemOfTyped(text)] };
+    // After a failure, the list has these rows already, and says why they are not current.
+    const showEarly = () => this.pick.busy && show(early.items, early);
+    const timer = setTimeout(showEarly, slowAnswer);
     try {
+      const problem = prefixProblem(text);
+      if (problem) {
+        show([informationItem(problem)]);
+        return undefined;
+      }
       const { reader } = await shownKeyspace(this.services.connections, this.configuration.id);
       const kept = keptOf(reader).keys;
       const span = prefixRange(prefixFromInput(text));
-      const pages = kept.pagesIn(span);
-      if (pages.length >= minKeptPages && kept.covers(span)) {
-        const oldest = pages.reduce((time, { readAt }) => Math.min(time, readAt), Date.now());
-        showKept(await this.itemsFor(keptReader(pages), text, signal), keptKeysText(oldest));
+      const pages = kept.covers(span) ? kept.pagesIn(span) : [];
+      if (pages.length > 0) {
+        const readAt = pages.reduce((time, page) => Math.min(time, page.readAt), Date.now());
+        early = { items: await this.itemsFor(keptReader(pages), text, signal), readAt };
       }
-      return await this.itemsFor(reader, text, signal);
+      if (pages.length >= minKeptPages) {
+        showEarly();
+      }
+      show(await this.itemsFor(reader, text, signal));
+      return undefined;
     } catch (error) {
       if (hasCode(error, 'cancelled')) {
-        return [];
+        show([]);
+        return undefined;
       }
       this.services.log.error('Completing a key', error);
+      const note = errorSummary(error);
       const detail = errorSentence(error, this.services.connections);
-      return [...(text === '' ? [] : [this.itemOfTyped(text)]), { ...informationItem(errorSummary(error)), detail }];
+      // The user may no longer be permitted to read the kept keys.
+      const { items, readAt }: Offer = isOutage(error) ? early : { items: early.items.filter(item => item.isTyped) };
+      show([...items, { ...informationItem(note), detail }], { readAt, note });
+      return error;
+    } finally {
+      clearTimeout(timer);
+      this.pick.busy &&= signal.aborted;
     }
+  }
+
+  /** Replaces the rows, and keeps the active one. */
+  private show(text: string, items: readonly PathItem[], state?: KeyListState): void {
+    const { pick } = this;
+    const active = this.listedFor === text ? pick.activeItems[0] : undefined;
+    this.shownTitle.show(this.title, state);
+    pick.items = items;
+    const same = items.filter(({ label }) => label === active?.label);
+    if (same.length === 1) {
+      pick.activeItems = same;
+    }
+    this.listedFor = text;
   }
 
   private async itemsFor(reader: KeyspaceReader, text: string, signal: AbortSignal): Promise<readonly PathItem[]> {

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { keyQuery } from '../../capabilities/search/keyQuery';
 import { maxRankedKeys, RankedKeys } from '../../capabilities/search/rankedKeys';
 import { bytesFromText, emptyBytes, hexFromBytes } from '../../core/base/bytes';
 import { DisposableStore } from '../../core/base/disposable';
@@ -23,7 +24,8 @@ import { errorSentence, errorSummary } from '../../report/errors/errorSentences'
 import { readableKeysText } from '../../report/errors/errorSubject';
 import { shortened } from '../../report/messageText';
 import { numberText } from '../../report/numberText';
-import { keptKeysText } from './keptKeysText';
+import { KeyListTitle } from './keyListTitle';
+import { whileUnavailable } from './whileUnavailable';
 
 interface SearchItem extends vscode.QuickPickItem {
   /** Absent for rows that only show information. */
@@ -63,6 +65,7 @@ export async function searchKeys(services: Services, target: unknown): Promise<v
 class KeySearch {
   private readonly disposables = new DisposableStore();
   private readonly pick = this.disposables.add(createQuickPick<SearchItem>());
+  private readonly shownTitle = this.disposables.add(new KeyListTitle(this.pick));
   private readonly revealButton = {
     iconPath: new vscode.ThemeIcon('list-tree'),
     tooltip: l10n.t('Reveal in etcd View'),
@@ -70,6 +73,8 @@ class KeySearch {
   private readonly watchButton = { iconPath: new vscode.ThemeIcon('eye'), tooltip: l10n.t('Watch…') };
   private search = new AbortController();
   private query = '';
+  /** Set if Enter was pressed before the list had a match of the text: the command to run if there turns out to be only one. */
+  private earlyCommand: string | undefined;
   private readonly openedAt = Date.now();
   /** The same one for each query, so that keys are also kept at an earlier revision. */
   private keyspace: ShownKeyspace | undefined;
@@ -90,7 +95,7 @@ class KeySearch {
     pick.placeholder = l10n.t('Parts of a key with * and ?, or as for kubectl: svc, cm app-config, deploy/web -n shop');
     pick.keepScrollPosition = true;
     this.disposables.add(pick.onDidChangeValue(query => this.searchSoon(query)));
-    this.disposables.add(pick.onDidAccept(() => this.accept(pick.activeItems[0], command)));
+    this.disposables.add(pick.onDidAccept(() => this.acceptActive(command)));
     this.disposables.add(
       pick.onDidTriggerItemButton(({ item, button }) =>
         this.accept(item, button === this.watchButton ? commands.watch : commands.revealInTree),
@@ -107,6 +112,24 @@ class KeySearch {
     this.disposables.dispose();
   }
 
+  /** The list follows the text with a delay, so the active row can still be a match of the former one. */
+  private acceptActive(command: string): void {
+    const [active] = this.pick.activeItems;
+    if (active?.target && keyQuery(this.query).matchOf(active.target.key)) {
+      this.accept(active, command);
+    } else if (active?.target || this.pick.busy) {
+      this.earlyCommand = command;
+      this.acceptOnly();
+    }
+  }
+
+  private acceptOnly(): void {
+    const [only, other] = this.rows.values();
+    if (this.earlyCommand && !this.pick.busy && !other) {
+      this.accept(only, this.earlyCommand);
+    }
+  }
+
   private accept(item: SearchItem | undefined, command: string): void {
     if (item?.target) {
       this.pick.hide();
@@ -120,6 +143,7 @@ class KeySearch {
       return;
     }
     this.query = query;
+    this.earlyCommand = undefined;
     // The best match of the new text becomes active, and not that of the former one.
     this.rows.clear();
     this.search.abort();
@@ -127,22 +151,24 @@ class KeySearch {
     const { signal } = this.search;
     this.pick.busy = query !== '';
     if (query === '') {
-      this.pick.title = this.titleOfRange();
+      this.shownTitle.show(this.titleOfRange());
       this.list([]);
     } else {
-      void this.run(query, signal);
+      const { connections } = this.services;
+      void whileUnavailable({ connections, id: this.connectionId, signal }, () => this.run(query, signal));
     }
   }
 
-  private async run(query: string, signal: AbortSignal): Promise<void> {
+  /** Returns the error that it has shown, if any. */
+  private async run(query: string, signal: AbortSignal): Promise<unknown> {
     const found = new RankedKeys(query);
     // VS Code would move names that resemble the text to the top. Its types lack the property, and a version without it ignores it.
     Object.assign(this.pick, { sortByLabel: !found.query.isForKubectl });
     let earlier: readonly Uint8Array[] = [];
-    let detail: string | undefined;
-    const show = (keys: readonly Uint8Array[], last?: SearchItem, progress?: string) => {
+    let readAt: number | undefined;
+    const show = (keys: readonly Uint8Array[], last?: SearchItem, note?: string) => {
       if (!signal.aborted) {
-        this.pick.title = [this.titleOfRange(), detail ?? [], progress ?? []].flat().join(' · ');
+        this.shownTitle.show(this.titleOfRange(), { readAt, note });
         this.list(keys, last);
       }
     };
@@ -151,9 +177,10 @@ class KeySearch {
       const { reader } = await this.currentKeyspace();
       const kept = keptOf(reader).keys;
       const first = new RankedKeys(query);
-      const readAt = await first.addKept(kept, this.prefix, signal);
-      if (readAt !== undefined) {
-        [earlier, detail] = [first.keys, keptKeysText(readAt)];
+      readAt = await first.addKept(kept, this.prefix, signal);
+      earlier = first.keys;
+      // After a failure, the list has these keys already, and says why they are not current.
+      if (readAt !== undefined && this.pick.busy) {
         show(earlier, first.hasMore ? moreItem() : undefined);
       }
       await sleep(typingPause, undefined, { signal });
@@ -171,16 +198,23 @@ class KeySearch {
           show(best(), undefined, l10n.t('{0} of {1} keys searched', numberText(step.walked), numberText(step.total)));
         }
       }
-      detail = oldest < startedAt ? keptKeysText(oldest) : undefined;
+      readAt = oldest < startedAt ? oldest : undefined;
       show(found.keys, found.hasMore ? moreItem() : found.keys.length === 0 ? nothingItem() : undefined);
+      if (!signal.aborted) {
+        this.pick.busy = false;
+        this.acceptOnly();
+      }
+      return undefined;
     } catch (error) {
       if (!signal.aborted && !hasCode(error, 'cancelled')) {
         this.services.log.error('Searching keys', error);
       }
-      show(best(), this.problemItem(error));
-    }
-    if (!signal.aborted) {
-      this.pick.busy = false;
+      show(best(), this.problemItem(error), errorSummary(error));
+      if (!signal.aborted) {
+        this.pick.busy = false;
+        this.earlyCommand = undefined;
+      }
+      return error;
     }
   }
 

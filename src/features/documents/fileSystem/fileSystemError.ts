@@ -3,6 +3,7 @@ import * as vscode from 'vscode';
 import { brokenSentence } from '../../../capabilities/values/brokenSentence';
 import { editProblemSentence } from '../../../capabilities/values/editProblemSentence';
 import { type EtcdscopeError, hasCode } from '../../../core/base/errors';
+import { keyText } from '../../../core/keyspace/keyText';
 import { type EditError, isEditError } from '../../../core/kubernetes/encode/editError';
 import type { Connections } from '../../../host/connections/connection';
 import { showErrorMessage, showInformationMessage } from '../../../host/dialogs/dialogs';
@@ -11,6 +12,7 @@ import { commands } from '../../../host/ids';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import { shortened } from '../../../report/messageText';
 import { findOpenDocument, hasEditor } from '../openDocuments';
+import { findTarget } from './fileOfKey';
 
 /**
  * Converts an error to one of VS Code's file system errors, whose code determines how VS Code handles it. VS Code shows the
@@ -111,8 +113,11 @@ export async function explainUnreadable(
   { code, message }: vscode.FileSystemError,
 ): Promise<void> {
   const id = uri.toString();
-  if (!hasEditor(id) || findOpenDocument(id) || code === 'FileNotFound') {
+  if (!hasEditor(id) || findOpenDocument(id)) {
     return;
+  }
+  if (code === 'FileNotFound') {
+    return offerHistory(uri);
   }
   const connectionId = uri.authority;
   const state = connections.find(connectionId)?.state.kind;
@@ -126,6 +131,17 @@ export async function explainUnreadable(
     offered.delete(connectionId);
     if (answer === connect && (await vscode.commands.executeCommand(commands.connect, { connectionId }))) {
       await vscode.commands.executeCommand('vscode.open', uri);
+    }
+  }
+}
+
+/** A key can be deleted while a list still shows it. VS Code's editor then only offers to create a file. */
+async function offerHistory(uri: vscode.Uri): Promise<void> {
+  const target = uri.query === '' && findTarget(uri);
+  if (target) {
+    const message = l10n.t("'{key}' does not exist", { key: shortened(keyText(target.key)) });
+    if (await showInformationMessage(message, l10n.t('Show History'))) {
+      await vscode.commands.executeCommand(commands.showHistory, target);
     }
   }
 }
