@@ -26,3 +26,9 @@ export function goodIfSeen<Seen extends boolean>(
 ): Verdict {
   return isAllSeen ? ({ ...good, level: 'good' } as Verdict) : otherwise;
 }
+
+/** Returns the verdict of a result that could not be renewed: nobody knows whether a good one is still true. */
+export function unconfirmed(verdict: Verdict): NotGoodVerdict {
+  const { sentence, detail, level } = verdict;
+  return { sentence, detail, level: level === 'good' ? 'information' : level };
+}

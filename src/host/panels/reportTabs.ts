@@ -14,6 +14,7 @@ import { textLanguage } from '../../report/numberText';
 import { againAction, exportAction, pageOfAction } from '../../report/reportActions';
 import type { ListPage, ListQuery, ReportArea, ReportView } from '../../report/reportView';
 import { dateTimeText } from '../../report/timeText';
+import { unconfirmed } from '../../report/verdict';
 import { visible } from '../../report/writers/markdownText';
 import { showError } from '../commandRegistry';
 import { saveResult } from '../dialogs/saveReport';
@@ -268,8 +269,7 @@ export class ReportTabs<T> implements Disposable {
     const time = dateTimeText(tab.takenAt, textLanguage);
     return {
       ...view,
-      // Nobody knows whether it is still true.
-      verdict: view.verdict.level === 'good' ? { ...view.verdict, level: 'information' } : view.verdict,
+      verdict: unconfirmed(view.verdict),
       notice: [l10n.t('This result is from {time}. A new attempt failed: {reason}', { time, reason })],
     };
   }
