@@ -17,6 +17,7 @@ export interface ReaderWork {
   operations: number;
   /** Keys that were sent. */
   keysReturned: number;
+  valuesReturned: number;
   /** Keys in all the ranges asked for: what a server walks in its index to count them. */
   keysWalked: number;
 }
@@ -25,7 +26,7 @@ export type KeyChange = readonly [key: Uint8Array | string, value?: Uint8Array];
 
 /** A sorted array of keys with its earlier revisions: a source of keys in its own right, as a snapshot file is one. */
 export class MemoryReader implements KeyspaceReader {
-  readonly work: ReaderWork = { calls: 0, operations: 0, keysReturned: 0, keysWalked: 0 };
+  readonly work: ReaderWork = { calls: 0, operations: 0, keysReturned: 0, valuesReturned: 0, keysWalked: 0 };
   /** Called before each call is answered, with the number of calls so far. */
   beforeCall: ((calls: number) => unknown) | undefined;
 
@@ -124,6 +125,7 @@ export class MemoryReader implements KeyspaceReader {
           .slice(0, sent)
       : state.slice(from, from + sent);
     this.work.keysReturned += keyValues.length;
+    this.work.valuesReturned += request.keysOnly ? 0 : keyValues.length;
     this.work.keysWalked += count;
     return {
       keyValues: keysOnly ? keyValues.map(keyValue => ({ ...keyValue, value: noValue })) : keyValues,

@@ -5,7 +5,7 @@ import { free } from '../base/freeMemory';
 import { type KeyValue, nextKey, prefixRange, type RangeRequest, type RangeResult } from '../base/keyValue';
 import { throwIfAborted } from '../base/limiter';
 import { yieldIfDue } from '../base/yieldIfDue';
-import { checkCount, checkSameCount } from './countedRead';
+import { checkCount, checkSameCount, countSpans } from './countedRead';
 import { type KeyspaceReader, maxRangesTogether } from './keyspaceReader';
 import { PageSize } from './pageSize';
 import { cutBetweenNames, cutSpan, isBelow, type Span } from './partition';
@@ -47,8 +47,11 @@ export interface ValuesPage {
   readonly moves: number;
 }
 
-/** For each page, the server counts the remaining keys of its range. Ranges with more pages than this are cut first. */
-const maxPagesOfRange = 10;
+/**
+ * For each page, the server counts the remaining keys of its range, which took etcd 3.5.30 0.8 µs a key. Ranges with more pages than this are
+ * cut first.
+ */
+const maxPagesOfRange = 4;
 /** Without values, keys are small enough for pages as large as those of `walkKeys`. */
 const maxKeysWithoutValues = 5_000;
 /** See `readsAhead`: the number of ranges that are read at once, and of the pages of each. */
@@ -143,6 +146,8 @@ interface Rest extends Span {
   readonly count: number;
   /** The key before the range, if a part of the original range was already read. */
   readonly behind?: Uint8Array;
+  /** Its first key, if it is to be cut before any page is read, for which the server would count it once more. */
+  readonly first?: Uint8Array;
   /** Its first pages, if they were requested before their turn. */
   ahead?: Promise<readonly Page[]>;
 }
@@ -191,8 +196,9 @@ class RevisionWalk {
 
   /** Returns the next pages, or undefined after the last. */
   async next(): Promise<readonly Page[] | undefined> {
-    throwIfAborted(this.context.signal);
-    if (this.readsAhead && !this.firstPage && !this.stream) {
+    const { signal, readsAhead, size } = this.context;
+    throwIfAborted(signal);
+    if (readsAhead && size.hasSmallValues && !this.firstPage && !this.stream) {
       this.readAhead();
     }
     const rest = this.rests.pop();
@@ -200,10 +206,11 @@ class RevisionWalk {
       return undefined;
     }
     this.ahead -= rest.ahead ? 1 : 0;
-    const isLong = !rest.ahead && rest.behind !== undefined && this.isLong(rest);
+    const known = rest.behind ?? rest.first;
+    const isLong = !rest.ahead && known !== undefined && this.isLong(rest);
     const streamed = isLong || this.stream ? await this.readStream(rest) : undefined;
-    if (!streamed && isLong && rest.behind) {
-      this.rests.push(...(await this.cut(rest, rest.behind)));
+    if (!streamed && isLong) {
+      this.rests.push(...(await this.cut(rest, known)));
       return this.next();
     }
     const single = streamed ? { keyValues: streamed } : this.firstPage;
@@ -226,13 +233,8 @@ class RevisionWalk {
     this.closeStream();
   }
 
-  private get readsAhead(): boolean {
-    return this.context.readsAhead === true && this.context.size.hasSmallValues;
-  }
-
-  /** Only ranges that are read ahead as a whole keep two requests under way. */
   private isLong({ count }: Rest): boolean {
-    return count > (this.readsAhead ? pagesAhead : maxPagesOfRange) * this.context.size.limit;
+    return count > maxPagesOfRange * this.context.size.limit;
   }
 
   /** Requests the nearest ranges, up to one that has to be cut. */
@@ -284,21 +286,23 @@ class RevisionWalk {
     return part;
   }
 
-  /** Returns the ranges that contain the remaining keys after a key, in reverse order. */
-  private async cut({ rangeEnd, count }: Rest, behind: Uint8Array): Promise<readonly Rest[]> {
-    const { readsAhead } = this;
-    const { reader, signal } = this.context;
+  /** Returns the parts of a range that have keys, in reverse order. @param known The key before it, or its first one. */
+  private async cut({ key, rangeEnd, count, behind }: Rest, known: Uint8Array): Promise<readonly Rest[]> {
+    const { reader, signal, size } = this.context;
     // As many pieces as for a large range.
-    const size = readsAhead ? Number.POSITIVE_INFINITY : count + 1;
-    const pieces = cutBetweenNames({ first: behind, rangeEnd, count: size }, nextKey(behind));
-    const requests = pieces.map(piece => ({ ...piece, countOnly: true, revision: this.revision }));
-    const results = await reader.ranges(requests, { signal });
-    const rests = pieces.map((piece, index) => ({ ...piece, count: results[index]?.count ?? 0 }));
-    if (rests.reduce((sum, rest) => sum + rest.count, 0) !== count) {
+    const span = { first: known, rangeEnd, count: Number.POSITIVE_INFINITY };
+    const pieces = cutBetweenNames(span, key);
+    const { counted } = await countSpans({ reader, signal, revision: this.revision }, pieces);
+    if (counted.reduce((sum, piece) => sum + piece.count, 0) !== count) {
       throw new EtcdscopeError('call.failed', { reason: 'counts of one revision contradict each other' });
     }
-    const filled = rests.filter(rest => rest.count > 0);
-    return (readsAhead ? joined(filled, (pagesAhead / 2) * this.context.size.limit) : filled).reverse();
+    // Cuts that follow each other without a page must halve the range, so that keys cannot be chosen to make them endless.
+    const rests = counted.map(({ first, ...piece }) => ({
+      ...piece,
+      key: first,
+      ...((behind || piece.count <= count / 2) && { first }),
+    }));
+    return joined(rests, (maxPagesOfRange / 2) * size.limit).reverse();
   }
 }
 

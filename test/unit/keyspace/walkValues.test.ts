@@ -64,9 +64,9 @@ describe('walking over values', () => {
     const { keys: walked } = await walk(reader, ['/registry/secrets/']);
     assert.equal(walked.length, keys.length);
     // In pages over the whole range, which hold some 800 of them, it would be some 40 times as many.
-    assert.ok(reader.work.keysWalked < 14 * keys.length, String(reader.work.keysWalked / keys.length));
+    assert.ok(reader.work.keysWalked < 5 * keys.length, String(reader.work.keysWalked / keys.length));
     assert.ok(reader.work.calls < 250, String(reader.work.calls));
-    assert.ok(reader.work.keysReturned === keys.length, String(reader.work.keysReturned));
+    assert.equal(reader.work.valuesReturned, keys.length);
   });
 
   it('has two requests under way if it reads ahead, otherwise one, and gives the same keys', async () => {
@@ -103,7 +103,7 @@ describe('walking over values', () => {
       for await (const { walked } of walkValues(reader, [new Uint8Array(0)], { readsAhead: true, wholePages: true })) {
         await new Promise(setImmediate);
         // The first page has 64 keys, whatever their size.
-        most = Math.max(most, walked > 64 ? reader.work.keysReturned - walked : 0);
+        most = Math.max(most, walked > 64 ? reader.work.valuesReturned - walked : 0);
       }
       return most;
     };
