@@ -97,6 +97,7 @@ const [warningShare, badShare] = [0.8, 0.95];
 /** If a part has at least this share of its parent, the part is named instead. */
 const nearlyAll = 0.9;
 const most = 0.75;
+/** Below this share of a resource, its largest part is not named. */
 const few = 0.1;
 /** The share of everything from which a part is worth a headline. */
 const smallest = 0.02;

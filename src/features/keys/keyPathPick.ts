@@ -31,7 +31,7 @@ const maxOffered = 200;
 const typingPause = 80;
 /** Milliseconds without an answer after which the rows of the former text are replaced, by kept keys if there are any. */
 const slowAnswer = 500;
-/** Pages of kept keys, of about 1,000 each, from which they are shown at once. etcd counts fewer keys in less than 10 ms. */
+/** Pages of kept keys, of about 1,000 each, from which they are shown at once. etcd counts that many keys in 10 to 40 ms. */
 const minKeptPages = 50;
 
 interface PathItem extends vscode.QuickPickItem {
@@ -123,7 +123,7 @@ export class KeyPathPick {
     };
     let early: Offer = { items: text === '' ? [] : [this.itemOfTyped(text)] };
     // After a failure, the list has these rows already, and says why they are not current.
-    const showEarly = () => this.pick.busy && show(early.items, early);
+    const showEarly = () => this.pick.busy && (this.pick.items.length > 0 || early.readAt) && show(early.items, early);
     const timer = setTimeout(showEarly, slowAnswer);
     try {
       const problem = prefixProblem(text);
@@ -162,10 +162,10 @@ export class KeyPathPick {
     }
   }
 
-  /** Replaces the rows, and keeps the active one. */
+  /** Replaces the rows, and keeps the active one if the user had a choice. */
   private show(text: string, items: readonly PathItem[], state?: KeyListState): void {
     const { pick } = this;
-    const active = this.listedFor === text ? pick.activeItems[0] : undefined;
+    const active = this.listedFor === text && pick.items.length > 1 ? pick.activeItems[0] : undefined;
     this.shownTitle.show(this.title, state);
     pick.items = items;
     const same = items.filter(({ label }) => label === active?.label);

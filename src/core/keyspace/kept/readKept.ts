@@ -33,7 +33,7 @@ export interface KeptProgress extends DatedPage {
 const maxKeys = 1000;
 const maxKeyBytes = 256 * 1024;
 const maxValueBytes = 2 * 1024 * 1024;
-/** Pages that are counted in one transaction: an index walk of about 10 ms. */
+/** Pages that are counted in one transaction: an index walk of 10 to 40 ms. */
 const maxPagesCounted = 50;
 /** The server reads one page while the response to the other is on its way. */
 const maxCallsAtOnce = 2;
