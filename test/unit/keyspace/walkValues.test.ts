@@ -69,6 +69,14 @@ describe('walking over values', () => {
     assert.equal(reader.work.valuesReturned, keys.length);
   });
 
+  it('has the server count a long range once on each level of its keys, and not for a page as well', async () => {
+    const keyOf = (index: number) => `/registry/resource-${index % 3}/team-${index % 5}/object-${index}`;
+    const reader = new MemoryReader(Array.from({ length: 90_000 }, (_, index) => keyOf(index)));
+    const { keys } = await walk(reader, ['/registry/']);
+    assert.equal(new Set(keys).size, 90_000);
+    assert.ok(reader.work.keysWalked < 7.5 * keys.length, String(reader.work.keysWalked / keys.length));
+  });
+
   it('has two requests under way if it reads ahead, otherwise one, and gives the same keys', async () => {
     const keys = Array.from({ length: 30_000 }, (_, index) => `/app/${index % 7}/${index}`);
     for (const readsAhead of [false, true]) {
