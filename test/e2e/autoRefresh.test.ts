@@ -1,8 +1,9 @@
-import { isDeepStrictEqual } from 'node:util';
+import assert from 'node:assert/strict';
 import type { Page } from 'playwright-core';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { type EtcdStore, openEtcd } from '../../src/core/etcd';
 import { type RunningEtcd, startEtcd } from '../support/etcd';
+import { eventually } from '../support/eventually';
 import { enterText, pick, quickInput, runCommand } from './support/quickInput';
 import { expandRow, openViewContainer, treeRow, treeTexts } from './support/tree';
 import { useWorkbench } from './support/workbench';
@@ -56,10 +57,7 @@ describe('a tree that follows what others write', () => {
     await treeRow(page, 'worker-0').waitFor({ state: 'detached' });
     await treeRow(page, 'secrets').waitFor();
     const texts = ['/registry 8', 'deployments 3', 'pods 4', 'shop 4', 'api-0', 'web-0', 'web-1', 'web-2', 'secrets 1'];
-    while (!isDeepStrictEqual(await rowTexts(page), texts)) {
-      // Counts may follow their rows; where they never do, the test fails by its time limit, and its picture tells them.
-      await page.waitForTimeout(50);
-    }
+    await eventually('the counts', async () => assert.deepEqual(await rowTexts(page), texts));
     await pictures('auto refresh');
   });
 });

@@ -3,6 +3,7 @@ import type { Page } from 'playwright-core';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { type EtcdStore, openEtcd } from '../../src/core/etcd';
 import { type RunningEtcd, startEtcd } from '../support/etcd';
+import { eventually } from '../support/eventually';
 import { editorText, save, typeOver, waitForActiveTab, waitForDirty, waitForEditorText } from './support/editor';
 import { dialog, dialogText, notificationTexts, pressDialogButton, pressNotificationButton } from './support/messages';
 import { acceptInput, enterText, quickInput, runCommand } from './support/quickInput';
@@ -20,11 +21,6 @@ describe('editing keys by hand', function () {
   const value = async (key: string) => {
     const found = await store.get(bytesFromText(key));
     return found && Buffer.from(found.value).toString();
-  };
-  const until = async (condition: () => Promise<boolean>) => {
-    while (!(await condition())) {
-      await workbench().page.waitForTimeout(20);
-    }
   };
   const openKey = async (name: string) => {
     await openRow(treeRow(workbench().page, name));
@@ -77,7 +73,9 @@ describe('editing keys by hand', function () {
     assert.match(await dialogText(page), /Overwrite discards the other client's changes/);
     assert.equal(await value('/shop/longer'), 'changed by somebody else');
     await pressDialogButton(page, 'Overwrite');
-    await until(async () => (await value('/shop/longer')) === 'edited by me');
+    await eventually('the value to be overwritten', async () =>
+      assert.equal(await value('/shop/longer'), 'edited by me'),
+    );
     await waitForDirty(page, false);
   });
 
@@ -102,7 +100,9 @@ describe('editing keys by hand', function () {
     await page.locator('.monaco-diff-editor .editor.modified .view-lines:not(.line-delete)').click();
     await save(page);
     await pressDialogButton(page, 'Overwrite');
-    await until(async () => (await value('/shop/same')) === 'edited by me');
+    await eventually('the value to be overwritten', async () =>
+      assert.equal(await value('/shop/same'), 'edited by me'),
+    );
     await report.waitFor({ state: 'detached' });
   });
 
@@ -127,7 +127,7 @@ describe('editing keys by hand', function () {
     const { page, screenshot } = workbench();
     await chooseFromContextMenu(treeRow(page, 'carts'), 'New Key…');
     const input = quickInput(page).locator('input').first();
-    await until(async () => (await input.inputValue()) === '/shop/carts/');
+    await eventually('the prefix in the input', async () => assert.equal(await input.inputValue(), '/shop/carts/'));
     await page.keyboard.type('new');
     await screenshot('new key');
     await acceptInput(page);
@@ -136,7 +136,7 @@ describe('editing keys by hand', function () {
     assert.equal(await value('/shop/carts/new'), undefined);
     await typeOver(page, 'first');
     await save(page);
-    await until(async () => (await value('/shop/carts/new')) === 'first');
+    await eventually('the new key', async () => assert.equal(await value('/shop/carts/new'), 'first'));
     await treeRow(page, 'carts').filter({ hasText: '13' }).waitFor();
   });
 
@@ -154,7 +154,7 @@ describe('editing keys by hand', function () {
     await screenshot('delete prefix typed');
     assert.equal(await value('/shop/carts/new'), 'first');
     await enterText(page, '/shop/carts/');
-    await until(async () => (await value('/shop/carts/new')) === undefined);
+    await eventually('the prefix to be deleted', async () => assert.equal(await value('/shop/carts/new'), undefined));
     await treeRow(page, 'carts').waitFor({ state: 'detached' });
     assert.equal(await value('/shop/longer'), 'edited by me');
   });
@@ -169,7 +169,7 @@ describe('editing keys by hand', function () {
     await acceptInput(page);
     assert.equal(await value('/shop/again'), 'mine again', 'Enter alone does not delete a key of production');
     await enterText(page, 'Shop');
-    await until(async () => (await value('/shop/again')) === undefined);
+    await eventually('the key to be deleted', async () => assert.equal(await value('/shop/again'), undefined));
     await treeRow(page, 'again').waitFor({ state: 'detached' });
     assert.equal(await dialog(page).count(), 0);
   });
@@ -203,13 +203,15 @@ describe('editing keys by hand', function () {
     await pressDialogButton(page, 'Delete Key');
     await quickInput(page).waitFor();
     await enterText(page, 'Shop');
-    await until(async () => (await value('/shop/longer')) === undefined);
+    await eventually('the key to be deleted', async () => assert.equal(await value('/shop/longer'), undefined));
   });
 
   it('says once that a key was already deleted, and keeps its editor', async () => {
     const { page, screenshot } = workbench();
     // The message about the last deletion can be later than its row.
-    await until(async () => (await notificationTexts(page))[0] === "Deleted '/shop/longer'.");
+    await eventually('the message about the deletion', async () =>
+      assert.equal((await notificationTexts(page))[0], "Deleted '/shop/longer'."),
+    );
     const messages = await notificationTexts(page);
     await openRow(treeRow(page, 'same'));
     await waitForActiveTab(page, 'same');
@@ -222,7 +224,9 @@ describe('editing keys by hand', function () {
     await store.delete(bytesFromText('/shop/reload'));
     await chooseFromContextMenu(treeRow(page, 'reload'), 'Delete Key…');
     await treeRow(page, 'reload').waitFor({ state: 'detached' });
-    await until(async () => (await notificationTexts(page)).length === messages.length + 2);
+    await eventually('two more messages', async () =>
+      assert.equal((await notificationTexts(page)).length, messages.length + 2),
+    );
     assert.deepEqual(await notificationTexts(page), [
       "'/shop/reload' was already deleted.",
       "'/shop/same' was already deleted.",

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { type RunningEtcd, startEtcd } from '../support/etcd';
+import { eventually } from '../support/eventually';
 import { assertAccessible } from './support/accessibility';
-import { notificationTexts } from './support/messages';
+import { waitForNotification } from './support/messages';
 import { activeFrame, panelPage } from './support/panel';
 import { runCommand } from './support/quickInput';
 import { openViewContainer, treeRow } from './support/tree';
@@ -84,9 +85,7 @@ describe('checking the health of a cluster', () => {
     const before = await activeFrame(page);
     // Not the page's own reload, which may come before VS Code has stored what is open.
     await runCommand(page, 'Developer: Reload Window');
-    while (!before.isDetached()) {
-      await page.waitForTimeout(100);
-    }
+    await eventually('the window to reload', () => before.isDetached());
     await report().getByRole('heading', { name: '1 of 3 members is unhealthy' }).waitFor();
     await screenshot('health report reloaded');
   });
@@ -95,9 +94,7 @@ describe('checking the health of a cluster', () => {
     const { page } = workbench();
     await etcd.members[1]?.kill();
     await report().locator('.verdict').getByRole('button', { name: 'Restore Plan…' }).click();
-    while (!(await notificationTexts(page)).includes('No snapshot is open.')) {
-      await page.waitForTimeout(100);
-    }
+    await waitForNotification(page, /^No snapshot is open\.$/);
   });
 });
 

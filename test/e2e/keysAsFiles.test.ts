@@ -5,6 +5,7 @@ import type { Page } from 'playwright-core';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { type EtcdStore, openEtcd } from '../../src/core/etcd';
 import { type RunningEtcd, startEtcd } from '../support/etcd';
+import { eventually } from '../support/eventually';
 import { dialog, dialogText, pressDialogButton } from './support/messages';
 import { chooseFromContextMenu, expandRow, openViewContainer, treeRow } from './support/tree';
 import { useWorkbench } from './support/workbench';
@@ -53,14 +54,11 @@ describe('keys in the Explorer', function () {
     await pressDialogButton(page, 'Delete Key');
   };
   /** VS Code ignores the keys while it is still finishing the deletion. */
-  const undo = async (page: Page, isUndone: () => Promise<boolean>) => {
-    for (let waits = 0; !(await isUndone()); waits++) {
-      if (waits % 50 === 0) {
-        await page.locator('.explorer-folders-view .monaco-list').press('ControlOrMeta+Z');
-      }
-      await page.waitForTimeout(50);
-    }
-  };
+  const undo = (page: Page, isUndone: () => Promise<boolean>) =>
+    eventually('VS Code to take Ctrl+Z', async () => {
+      await page.locator('.explorer-folders-view .monaco-list').press('ControlOrMeta+Z');
+      await eventually('the effect of Undo', isUndone, 2500);
+    });
 
   it('opens a binary key as a hex dump, and copies its value when it is moved to a disk', async () => {
     const { page, folder, screenshot } = workbench();
@@ -99,9 +97,7 @@ describe('keys in the Explorer', function () {
     const { page } = workbench();
     await treeRow(page, 'gadget').click();
     await deleteSelected(page);
-    while (await store.get(gadgetKey)) {
-      await page.waitForTimeout(20);
-    }
+    await eventually('the key to be deleted', async () => !(await store.get(gadgetKey)));
     await undo(page, async () => (await store.get(gadgetKey)) !== undefined);
     const restored = await store.get(gadgetKey);
     assert.equal(Buffer.from(restored?.value ?? []).toString(), widget);
@@ -112,9 +108,7 @@ describe('keys in the Explorer', function () {
     const { page, screenshot } = workbench();
     await treeRow(page, 'leased').click();
     await deleteSelected(page);
-    while (await store.get(leasedKey)) {
-      await page.waitForTimeout(20);
-    }
+    await eventually('the key to be deleted', async () => !(await store.get(leasedKey)));
     await etcd.etcdctl(['lease', 'revoke', lease.toString(16)]);
     const refusal = page.getByText("the lease of '/leased'").first();
     await undo(page, () => refusal.isVisible());

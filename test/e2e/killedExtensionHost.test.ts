@@ -3,9 +3,9 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { mkdtemp, rm, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { gunzipSync } from 'node:zlib';
 import { findEtcd } from '../support/etcd';
+import { eventually } from '../support/eventually';
 import { repositoryRoot } from '../support/repositoryRoot';
 import { skip } from '../support/skip';
 import { pressDialogButton } from './support/messages';
@@ -51,16 +51,12 @@ describe('an extension host that is killed', function () {
         () => true,
         () => false,
       );
-    while (!(await isServing())) {
-      await sleep(100);
-    }
+    await eventually('the local member to answer', () => isServing());
     const address = url();
     const host = startedProcess('--type=extensionHost');
     assert.ok(address && host);
     process.kill(host.pid, 'SIGKILL');
-    while (await isServing(address)) {
-      await sleep(100);
-    }
+    await eventually('the local member to end', async () => !(await isServing(address)));
   });
 });
 

@@ -3,9 +3,10 @@ import { bytesFromText } from '../../src/core/base/bytes';
 import { type EtcdStore, openEtcd } from '../../src/core/etcd';
 import { decodeValue, type JsonObject } from '../../src/core/kubernetes';
 import { type RunningEtcd, startEtcd } from '../support/etcd';
+import { eventually } from '../support/eventually';
 import { storedKeys } from '../support/kubernetesA';
 import { activeEditor, replaceLine, save, waitForActiveTab, waitForDirty, waitForEditorText } from './support/editor';
-import { dialogText, notificationTexts, pressDialogButton } from './support/messages';
+import { dialogText, pressDialogButton, waitForNotification } from './support/messages';
 import { enterText, pick, quickInput, runCommand } from './support/quickInput';
 import { openViewContainer, revealRow } from './support/tree';
 import { useWorkbench } from './support/workbench';
@@ -92,9 +93,7 @@ describe('editing objects of Kubernetes by hand', function () {
     assert.equal(await deadline(), before);
     await pressDialogButton(page, 'Save');
     // A tab that is drawn again during a save, such as for a new problem, has no mark for unsaved changes either.
-    while ((await deadline()) !== 777) {
-      await page.waitForTimeout(50);
-    }
+    await eventually('the new value', async () => assert.equal(await deadline(), 777));
     await waitForDirty(page, false);
     await waitForEditorText(page, '  progressDeadlineSeconds: 777');
   });
@@ -128,10 +127,7 @@ describe('editing objects of Kubernetes by hand', function () {
     await waitForEditorText(page, 'password: UzNjcjN0LXBsYWluIQ==');
     await replaceLine(page, 'password:', 'password: dHlwZWQ=');
     await waitForDirty(page, true);
-    const isExplained = (text: string) => /unsaved changes of this Secret in plaintext/.test(text);
-    while (!(await notificationTexts(page)).some(isExplained)) {
-      await page.waitForTimeout(100);
-    }
+    await waitForNotification(page, /unsaved changes of this Secret in plaintext/);
     await runCommand(page, 'Notifications: Clear All Notifications');
     await runCommand(page, 'File: Revert File');
     await waitForDirty(page, false);

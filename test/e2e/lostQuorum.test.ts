@@ -2,7 +2,7 @@ import { bytesFromText } from '../../src/core/base/bytes';
 import { openEtcd } from '../../src/core/etcd';
 import { type RunningEtcd, startEtcd } from '../support/etcd';
 import { save, typeOver, waitForEditorText } from './support/editor';
-import { notificationTexts } from './support/messages';
+import { waitForNotification } from './support/messages';
 import { expandRow, openRow, openViewContainer, revealRow, treeRow } from './support/tree';
 import { useWorkbench } from './support/workbench';
 
@@ -24,14 +24,6 @@ describe('a key of a cluster that lost its quorum', function () {
     settings: { 'etcdscope.connections': [{ id: 'shop', name: 'Shop', endpoints: etcd.endpoints }] },
   }));
 
-  const untilNotified = async (isExpected: (text: string) => boolean) => {
-    const { page } = workbench();
-    // VS Code closes the list of notifications if it is opened while it is empty.
-    while (!(await notificationTexts(page)).some(isExpected)) {
-      await page.waitForTimeout(100);
-    }
-  };
-
   it('says so when it is saved, and names the key and not the folder above it', async () => {
     const { page, screenshot } = workbench();
     await openViewContainer(page, 'etcd');
@@ -42,7 +34,7 @@ describe('a key of a cluster that lost its quorum', function () {
     await typeOver(page, '11');
     await Promise.all(etcd.members.slice(1).map(member => member.kill()));
     await save(page);
-    await untilNotified(text => /Failed to save.*'\/shop\/stock' cannot be read or written/.test(text));
+    await waitForNotification(page, /Failed to save.*'\/shop\/stock' cannot be read or written/);
     await screenshot('save without quorum');
   });
 

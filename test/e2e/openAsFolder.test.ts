@@ -4,7 +4,7 @@ import { basename, join } from 'node:path';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { openEtcd } from '../../src/core/etcd';
 import { type RunningEtcd, startEtcd } from '../support/etcd';
-import { dialogText, notificationTexts, pressDialogButton } from './support/messages';
+import { dialogText, pressDialogButton, waitForNotification } from './support/messages';
 import { panelPage } from './support/panel';
 import { enterText, quickInput } from './support/quickInput';
 import {
@@ -112,9 +112,7 @@ describe('a directory that is opened as a folder', function () {
     member.pause();
     try {
       await expandRow(treeRow(page, 'web'));
-      while (!(await notificationTexts(page)).some(text => text.includes('Laboratory'))) {
-        await page.waitForTimeout(100);
-      }
+      await waitForNotification(page, /Laboratory/);
       await screenshot('folder during an outage');
     } finally {
       member.resume();

@@ -3,10 +3,10 @@ import { readFileSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { gunzipSync } from 'node:zlib';
 import { startDemoEtcd } from '../support/demo/demoEtcd';
 import type { RunningEtcd } from '../support/etcd';
+import { eventually } from '../support/eventually';
 import { repositoryRoot } from '../support/repositoryRoot';
 import { backupsBeside } from '../support/vscode/backups';
 import { activeEditor, editorText, replaceLine, save, waitForDirty, waitForEditorText } from './support/editor';
@@ -57,9 +57,10 @@ describe('unsaved changes of Secrets', function () {
   const hasBackup = async (text: string) =>
     (await backupsBeside(workbench().folder)).some(backup => backup.includes(text));
   const untilBackup = async (text: string, isExpected: boolean) => {
-    while ((await hasBackup(text)) !== isExpected) {
-      await sleep(100);
-    }
+    await eventually(
+      `${isExpected ? 'a' : 'no'} backup with ${text}`,
+      async () => (await hasBackup(text)) === isExpected,
+    );
   };
 
   it('are impossible while a decrypted value is read-only', async () => {

@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { copyFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
+import { eventually } from '../support/eventually';
 import { repositoryRoot } from '../support/repositoryRoot';
 import { assertAccessible } from './support/accessibility';
 import { waitForEditorText } from './support/editor';
@@ -23,9 +24,6 @@ import {
 import { useWorkbench } from './support/workbench';
 
 const packed = join(repositoryRoot, 'test/fixtures/kubernetes-a/snapshot.db.gz');
-
-/** A pointer with something in hand opens what it rests on only while it is told to rest there. */
-const maxMoves = 100;
 
 describe('a snapshot file without a cluster', () => {
   const workbench = useWorkbench({
@@ -58,10 +56,12 @@ describe('a snapshot file without a cluster', () => {
     await page.mouse.move(file.x + 70, file.y + 12, { steps: 4 });
     // The view opens under a pointer that rests on its icon with something in hand.
     const row = treeRow(page, 'configmaps');
-    for (let moves = 0; moves < maxMoves && !(await row.isVisible()); moves++) {
-      await page.mouse.move(icon.x + 20 + (moves % 2), icon.y + 20, { steps: 8 });
+    let moves = 0;
+    await eventually('the view to open', async () => {
+      await page.mouse.move(icon.x + 20 + (moves++ % 2), icon.y + 20, { steps: 8 });
       await page.waitForTimeout(100);
-    }
+      return await row.isVisible();
+    });
     const place = await row.boundingBox();
     assert.ok(place);
     await page.mouse.move(place.x + 100, place.y + 10, { steps: 8 });

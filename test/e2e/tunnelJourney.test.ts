@@ -4,7 +4,8 @@ import type { Page } from 'playwright-core';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { openEtcd } from '../../src/core/etcd';
 import { type RunningEtcd, startEtcd } from '../support/etcd';
-import { orSkip, untilPassing } from '../support/reach/debianPrograms';
+import { eventually } from '../support/eventually';
+import { orSkip } from '../support/reach/debianPrograms';
 import { type KubeApi, pod, secret, startKubeApi } from '../support/reach/kubeApi';
 import {
   behindSsh,
@@ -131,6 +132,6 @@ describe('a cluster that only ssh and kubectl reach', function () {
     const [tunnel] = sshd.clients();
     assert.ok(tunnel);
     process.kill(tunnel.parent, 'SIGKILL');
-    await untilPassing(() => assert.ok(sshd.clients().every(({ pid }) => pid !== tunnel.pid)));
+    await eventually('the tunnel to end', () => assert.ok(sshd.clients().every(({ pid }) => pid !== tunnel.pid)));
   });
 });

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { type EtcdStore, openEtcd } from '../../src/core/etcd';
 import { type RunningEtcd, startEtcd } from '../support/etcd';
+import { eventually } from '../support/eventually';
 import { dialog, dialogText, pressDialogButton } from './support/messages';
 import { chooseFromContextMenu, expandRow, openViewContainer, treeRow } from './support/tree';
 import { useWorkbench } from './support/workbench';
@@ -91,8 +92,6 @@ describe('a workspace that names a cluster as a folder', function () {
       await treeRow(page, name).click();
     }
     await screenshot('a new folder');
-    while (!(await store.get(bytesFromText('/orders/first')))) {
-      await page.waitForTimeout(20);
-    }
+    await eventually('the new key', async () => (await store.get(bytesFromText('/orders/first'))) !== undefined);
   });
 });

@@ -5,7 +5,8 @@ import { bytesFromText } from '../../src/core/base/bytes';
 import { prefixItem } from '../../src/features/keyspace/levelItem';
 import type { PrefixNode } from '../../src/features/keyspace/treeNode';
 import { commands, settings, views } from '../../src/host/ids';
-import { startTestCluster, type TestCluster, until } from './testCluster';
+import { eventually } from '../support/eventually';
+import { startTestCluster, type TestCluster } from './testCluster';
 import { untilConnected } from './testConnections';
 
 /** `startTestCluster` connects the window three times to one cluster. */
@@ -21,7 +22,7 @@ describe('auto-refresh', function () {
   };
   const start = async () => {
     await vscode.commands.executeCommand(commands.startAutoRefresh);
-    await until(async () => (await watches()) === connections);
+    await eventually('a watch for each connection', async () => assert.equal(await watches(), connections));
   };
   const isSet = () => vscode.workspace.getConfiguration(settings.section).get(settings.autoRefresh);
 
@@ -47,9 +48,9 @@ describe('auto-refresh', function () {
     await start();
     assert.equal(isSet(), true);
     await vscode.commands.executeCommand('workbench.view.explorer');
-    await until(async () => (await watches()) === 0);
+    await eventually('the watches to end', async () => assert.equal(await watches(), 0));
     await vscode.commands.executeCommand(`${views.keyspace}.focus`);
-    await until(async () => (await watches()) === connections);
+    await eventually('a watch for each connection', async () => assert.equal(await watches(), connections));
   });
 
   it('leaves a directory its icon while it is marked', () => {
@@ -71,7 +72,7 @@ describe('auto-refresh', function () {
   it('lets go of a cluster that is disconnected', async () => {
     await start();
     await vscode.commands.executeCommand(commands.disconnect, { connectionId: 'frozen' });
-    await until(async () => (await watches()) === connections - 1);
+    await eventually('one watch to end', async () => assert.equal(await watches(), connections - 1));
     await untilConnected('frozen');
   });
 
@@ -79,6 +80,6 @@ describe('auto-refresh', function () {
     await start();
     await vscode.commands.executeCommand(commands.stopAutoRefresh);
     assert.equal(isSet(), false);
-    await until(async () => (await watches()) === 0);
+    await eventually('the watches to end', async () => assert.equal(await watches(), 0));
   });
 });

@@ -4,7 +4,8 @@ import type { TimelineApi } from '../../src/features/documents/blame/keyTimeline
 import { registerTimeline } from '../../src/features/documents/blame/keyTimeline';
 import { commands, settings } from '../../src/host/ids';
 import type { Services } from '../../src/host/services';
-import { openEditor, startTestCluster, type TestCluster, until, untilLens, uriOf, valueText } from './testCluster';
+import { eventually } from '../support/eventually';
+import { openEditor, startTestCluster, type TestCluster, untilLens, uriOf, valueText } from './testCluster';
 
 const hostile = '[x](command:workbench.action.quit) <b>https://example.com';
 const config = (level: string, manager: string, minute: number) =>
@@ -48,7 +49,7 @@ describe('blame in documents', function () {
 
     const { end } = document.lineAt(document.positionAt(document.getText().indexOf('level: debug'))).range;
     let text = '';
-    await until(async () => {
+    await eventually('the hover of the field', async () => {
       const hovers = await vscode.commands.executeCommand<vscode.Hover[]>(
         'vscode.executeHoverProvider',
         document.uri,
@@ -67,7 +68,7 @@ describe('blame in documents', function () {
 
     const given = JSON.parse(decodeURIComponent(decodeURIComponent(links[1]?.[2] ?? '')));
     await vscode.commands.executeCommand(commands.restoreField, ...given);
-    await until(() => document.isDirty);
+    await eventually('an unsaved change', () => document.isDirty);
     assert.match(document.getText(), /^ {2}level: .\[x\]\(command/m);
     assert.match(valueText(await cluster.get(key)) ?? '', /"debug"/);
   });

@@ -10,8 +10,9 @@ import type { DifferenceNode } from '../../src/features/compare/differenceTree';
 import { snapshotEntry } from '../../src/features/snapshot/snapshotEntry';
 import type { Connection, Connections } from '../../src/host/connections/connection';
 import { commands } from '../../src/host/ids';
+import { assertSome, eventually } from '../support/eventually';
 import { skip } from '../support/skip';
-import { answering, closeEditors, startTestCluster, type TestCluster, until, valueText } from './testCluster';
+import { answering, closeEditors, startTestCluster, type TestCluster, valueText } from './testCluster';
 
 const bytes = bytesFromText;
 
@@ -109,11 +110,13 @@ describe('comparing and restoring', function () {
   it('opens both values beside each other, an empty one for a key that is not there', async function () {
     await compare(this, 'Writable');
     await vscode.commands.executeCommand(commands.openDifference, row('changed'));
-    await until(() => vscode.window.visibleTextEditors.length === 2);
+    await eventually('both sides of the diff', () => assert.equal(vscode.window.visibleTextEditors.length, 2));
     const texts = vscode.window.visibleTextEditors.map(({ document }) => document.getText()).sort();
     assert.deepEqual(texts, ['new', 'old changed']);
     await vscode.commands.executeCommand(commands.openDifference, row('deleted'));
-    await until(() => vscode.window.visibleTextEditors.some(({ document }) => document.uri.scheme === 'etcd-missing'));
+    await eventually('the empty side of the diff', () =>
+      assertSome(vscode.window.visibleTextEditors, ({ document }) => document.uri.scheme === 'etcd-missing'),
+    );
     assert.match(tabs().at(-1)?.label ?? '', /^deleted: before\.db @ \d+ ↔ Writable \(does not exist\)$/);
   });
 
@@ -191,7 +194,9 @@ describe('comparing and restoring', function () {
     assert.match(dialogs[0]?.detail ?? '', /\nThe value will be: .?old changed/);
     assert.match(dialogs[1]?.detail ?? '', /does not exist and will be created\.\nThe value will be: .?old deleted/);
     assert.match(dialogs[2]?.detail ?? '', /keeps its lease/);
-    await until(() => tabs().every(({ input }) => !(input instanceof vscode.TabInputTextDiff)));
+    await eventually('the diff to close', () =>
+      tabs().every(({ input }) => !(input instanceof vscode.TabInputTextDiff)),
+    );
   });
 
   it('asks again where somebody else writes meanwhile, and writes nothing unseen', async function () {

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { setTimeout as sleep } from 'node:timers/promises';
 import * as vscode from 'vscode';
 import { ConnectionSecrets } from '../../src/host/connections/connectionSecrets';
 import { offerToStore } from '../../src/host/connections/secretPrompts';
 import { commands, extensionId } from '../../src/host/ids';
 import { freePorts, type RunningEtcd, startEtcd } from '../support/etcd';
+import { assertIncludes, eventually } from '../support/eventually';
 import { memoryStorage } from '../support/memoryStorage';
-import { acceptUntilEnd } from './quickInput';
+import { acceptUntilEnd, closeUntilEnd } from './quickInput';
 import { answering } from './testCluster';
 import { connectSoon, setConnections } from './testConnections';
 
@@ -17,19 +17,6 @@ function setting(): unknown {
 /** Answers whether it is connected now; undefined where there is no such connection. */
 function connect(connectionId: string): Thenable<boolean | undefined> {
   return vscode.commands.executeCommand(commands.connect, { connectionId });
-}
-
-/** Presses Escape until the command has ended. */
-async function closeUntilEnd(command: Thenable<unknown>): Promise<void> {
-  let ended = false;
-  const end = Promise.resolve(command).finally(() => {
-    ended = true;
-  });
-  while (!ended) {
-    await vscode.commands.executeCommand('workbench.action.closeQuickOpen');
-    await Promise.race([end, sleep(100)]);
-  }
-  await end;
 }
 
 describe('connections', () => {
@@ -60,9 +47,7 @@ describe('connections', () => {
     assert.equal(await connectSoon('wrong'), false);
     assert.equal(await vscode.commands.executeCommand(commands.retryConnection, { connectionId: 'wrong' }), false);
     await setConnections([{ id: 'wrong', name: 'Right', endpoints: etcd.endpoints }]);
-    while (!(await connect('wrong'))) {
-      await sleep(50);
-    }
+    await eventually('the new endpoints to be used', async () => assert.equal(await connect('wrong'), true));
   });
 
   it('stay closed when something other than the user reads a key, such as a schema that a value names', async () => {
@@ -71,9 +56,7 @@ describe('connections', () => {
     const read = async () => vscode.workspace.fs.readFile(uri);
     const problem = () => read().then(String, (error: Error) => error.message);
     // The setting arrives a moment later. Once connected, the problem would be that there is no such key.
-    while (!(await problem()).includes("Connect to 'Unused'")) {
-      await sleep(50);
-    }
+    await eventually('the refusal', async () => assertIncludes(await problem(), "Connect to 'Unused'"));
   });
 
   it('uses the good entries of a setting with bad ones', async () => {
@@ -97,9 +80,7 @@ describe('connections', () => {
     await setConnections([{ id: 'gone', name: 'Gone', endpoints: etcd.endpoints }]);
     assert.equal(await connectSoon('gone'), true);
     await setConnections([]);
-    while ((await connect('gone')) !== undefined) {
-      await sleep(50);
-    }
+    await eventually('the connection to be removed', async () => assert.equal(await connect('gone'), undefined));
   });
 
   it('asks before a password is sent without TLS, once for each address', async function () {

@@ -10,8 +10,9 @@ import { commands, extensionId } from '../../src/host/ids';
 import { Log } from '../../src/host/log';
 import type { Services } from '../../src/host/services';
 import { type RunningEtcd, startEtcd } from '../support/etcd';
+import { eventually } from '../support/eventually';
 import { exportedReport } from './exportedReport';
-import { closeEditors, until } from './testCluster';
+import { closeEditors } from './testCluster';
 import { setConnections, untilConnected } from './testConnections';
 
 const connectionId = 'watched';
@@ -69,7 +70,7 @@ describe('the member dashboard', function () {
 
   it('opens one tab a connection, by the command and by its row @packaged', async () => {
     await vscode.commands.executeCommand(commands.showDashboard, { connectionId });
-    await until(() => dashboards().length === 1);
+    await eventually('the dashboard', () => assert.equal(dashboards().length, 1));
     assert.match(dashboards()[0]?.label ?? '', /Watched/);
     await vscode.commands.executeCommand(commands.showDashboard);
     assert.equal(dashboards().length, 1, 'the only connection, which has its tab');
@@ -77,17 +78,17 @@ describe('the member dashboard', function () {
 
   it('closes with its connection', async () => {
     await vscode.commands.executeCommand(commands.showDashboard, { connectionId });
-    await until(() => dashboards().length === 1);
+    await eventually('one dashboard', () => assert.equal(dashboards().length, 1));
     const { endpoints } = etcd;
     await setConnections([]);
-    await until(() => dashboards().length === 0);
+    await eventually('the dashboard to close', () => assert.deepEqual(dashboards(), []));
     await setConnections([{ id: connectionId, name: 'Watched', endpoints }]);
     await untilConnected(connectionId);
   });
 
   it('tells each member by its own answer', async () => {
     const panel = open();
-    await until(() => panel.view?.quorum !== undefined);
+    await eventually('the quorum', () => assert.notEqual(panel.view?.quorum, undefined));
     const view = panel.view;
     assert.ok(view);
     assert.deepEqual(
@@ -101,26 +102,26 @@ describe('the member dashboard', function () {
 
   it('looks only while it is on screen', async () => {
     const panel = open();
-    await until(() => panel.view?.phase === 'live');
+    await eventually('the live view', () => assert.equal(panel.view?.phase, 'live'));
     assert.equal(panel.isLooking, true);
     await vscode.window.showTextDocument(await vscode.workspace.openTextDocument({ content: 'in front' }));
-    await until(() => !panel.isLooking);
+    await eventually('the polling to stop', () => !panel.isLooking);
     panel.reveal();
-    await until(() => panel.isLooking);
+    await eventually('the polling to resume', () => panel.isLooking);
     await vscode.commands.executeCommand('workbench.action.closeAllEditors');
-    await until(() => dashboards().length === 0);
+    await eventually('the dashboard to close', () => assert.deepEqual(dashboards(), []));
     assert.equal(panel.isLooking, false, 'nothing goes on after the tab is closed');
   });
 
   it('goes on with what was seen before its tab was closed', async () => {
     const { history } = memory;
     const first = open();
-    await until(() => history.view.times.length > 0);
+    await eventually('the first sample', () => history.view.times.length > 0);
     first.dispose();
     const [oldest] = history.view.times;
     const count = history.view.times.length;
     const second = open();
-    await until(() => history.view.times.length > count);
+    await eventually('another sample', () => history.view.times.length > count);
     assert.equal(history.view.times[0], oldest);
     second.dispose();
   });
@@ -128,14 +129,16 @@ describe('the member dashboard', function () {
   it('shows a member that ends, and that it is back', async () => {
     const panel = open();
     const reach = () => panel.view?.members[2]?.reach;
-    await until(() => reach() === 'reachable');
+    await eventually('a reachable member', () => assert.equal(reach(), 'reachable'));
     await etcd.members[2]?.kill();
-    await until(() => reach() === 'unreachable');
+    await eventually('an unreachable member', () => assert.equal(reach(), 'unreachable'));
     assert.equal(panel.view?.members[2]?.name, 'member3', 'the others know its name');
     // What was under way when it ended failed in a way of its own.
-    await until(() => /refused the connection/.test(panel.view?.members[2]?.notes[0]?.text ?? ''));
+    await eventually('the reason in the row', () =>
+      assert.match(panel.view?.members[2]?.notes[0]?.text ?? '', /refused the connection/),
+    );
     await etcd.members[2]?.restart();
-    await until(() => reach() === 'reachable');
+    await eventually('the member to be reachable again', () => assert.equal(reach(), 'reachable'));
     panel.dispose();
   });
 
@@ -145,13 +148,15 @@ describe('the member dashboard', function () {
     await untilConnected(single.id);
     const reportOf = async () => {
       await vscode.commands.executeCommand(commands.runHealthCheck, { connectionId: single.id });
-      await until(() => reports().length > 0);
+      await eventually('the report', () => reports().length > 0);
       return exportedReport(single.id, 'Markdown');
     };
     try {
       assert.match(await reportOf(), /3 members/);
       await etcd.members[0]?.kill();
-      await until(async () => /2 of 3 voting members reachable; if one more fails/.test(await reportOf()));
+      await eventually('the report to name the quorum', async () =>
+        assert.match(await reportOf(), /2 of 3 voting members reachable; if one more fails/),
+      );
       const [, suggested = ''] = /--endpoints=(\S+)/.exec(await reportOf()) ?? [];
       assert.deepEqual(suggested.split(',').sort(), [...etcd.endpoints].sort());
     } finally {
@@ -163,11 +168,11 @@ describe('the member dashboard', function () {
 
   it('says why there is nothing to show', async () => {
     const failed = open({ kind: 'failed', error: new EtcdscopeError('tls.unknownAuthority', { connectionId }) });
-    await until(() => failed.view?.phase === 'failed');
+    await eventually('the failed view', () => assert.equal(failed.view?.phase, 'failed'));
     assert.match(failed.view?.problem ?? '', /does not trust the CA/);
     failed.dispose();
     const ended = open({ kind: 'disconnected' });
-    await until(() => ended.view?.phase === 'failed');
+    await eventually('the failed view', () => assert.equal(ended.view?.phase, 'failed'));
     assert.equal(ended.view?.problem, "'Watched' is not connected. Refresh connects it.");
     ended.dispose();
   });
@@ -177,7 +182,9 @@ describe('the member dashboard', function () {
     const shown = new StatusDocuments();
     for (const text of ['[1]\n', '[2]\n']) {
       await shown.show(connectionId, 'Watched', text);
-      await until(() => vscode.window.activeTextEditor?.document.getText() === text);
+      await eventually('the text in an editor', () =>
+        assert.equal(vscode.window.activeTextEditor?.document.getText(), text),
+      );
     }
     const document = vscode.window.activeTextEditor?.document;
     assert.equal(document?.languageId, 'json');

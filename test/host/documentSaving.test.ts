@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../src/core/base/bytes';
+import { assertIncludes, eventually } from '../support/eventually';
 import {
   answering,
   closeEditors,
@@ -9,7 +10,6 @@ import {
   startTestCluster,
   type TestCluster,
   type as typeText,
-  until,
   uriOf,
   valueText,
 } from './testCluster';
@@ -60,7 +60,7 @@ describe('saving documents', function () {
       try {
         await cluster.put('/save/plain', '5000 ');
         const document = await openEditor(uriOf('/save/plain'));
-        await until(() => document.languageId === 'etcd-value');
+        await eventually('the language of values', () => assert.equal(document.languageId, 'etcd-value'));
         await typeText(document, '5001 ');
         assert.equal(await document.save(), true);
         assert.equal(valueText(await cluster.get('/save/plain')), '5001 ');
@@ -83,7 +83,7 @@ describe('saving documents', function () {
         await vscode.commands.executeCommand('workbench.action.files.save');
         await typeText(document, `${document.getText()}x`);
         await vscode.commands.executeCommand('undo');
-        await until(() => !document.isDirty);
+        await eventually('the document to be saved', () => !document.isDirty);
         await vscode.commands.executeCommand('workbench.action.files.save');
         assert.equal((await cluster.get(key))?.modRevision, revision, JSON.stringify(value));
       }
@@ -125,7 +125,7 @@ describe('saving documents', function () {
         const { revision } = await cluster.put('/save/auto.yaml', 'a: 1\n');
         const document = await openEditor(uriOf('/save/auto.yaml'));
         await typeText(document, 'a: 2\n');
-        await until(() => saves.includes(vscode.TextDocumentSaveReason.AfterDelay));
+        await eventually('Auto Save to try', () => assertIncludes(saves, vscode.TextDocumentSaveReason.AfterDelay));
         await typeText(document, 'a: 3\n');
         await files.update('autoSave', 'onFocusChange', vscode.ConfigurationTarget.Global);
         await cluster.put('/save/other', 'b');
@@ -174,7 +174,7 @@ describe('saving documents', function () {
       await cluster.put('/save/follow', 'first');
       const document = await openEditor(uriOf('/save/follow'));
       await vscode.workspace.fs.writeFile(document.uri, bytes('second'));
-      await until(() => document.getText() === 'second');
+      await eventually('the new value', () => assert.equal(document.getText(), 'second'));
       await typeText(document, 'third!');
       assert.equal(await document.save(), true, 'the text that was read again is the base of the next save');
     });
@@ -214,7 +214,9 @@ describe('saving documents', function () {
       const document = await open('/conflict/peek', 'mine');
       await typeText(document, 'edit');
       await cluster.put('/conflict/peek', 'them');
-      await until(async () => Buffer.from(await vscode.workspace.fs.readFile(document.uri)).toString() === 'them');
+      await eventually("the other client's value", async () =>
+        assert.equal(Buffer.from(await vscode.workspace.fs.readFile(document.uri)).toString(), 'them'),
+      );
       assert.equal(await document.save(), false);
       assert.equal(valueText(await cluster.get('/conflict/peek')), 'them');
     });
@@ -225,7 +227,10 @@ describe('saving documents', function () {
       await cluster.put('/conflict/revert', 'them');
       assert.equal(await document.save(), false);
       await vscode.commands.executeCommand('workbench.action.files.revert');
-      await until(() => document.getText() === 'them' && !document.isDirty);
+      await eventually('the reloaded value', () => {
+        assert.equal(document.getText(), 'them');
+        assert.equal(document.isDirty, false);
+      });
       await typeText(document, 'both');
       assert.equal(await document.save(), true);
       assert.equal(valueText(await cluster.get('/conflict/revert')), 'both');
@@ -263,7 +268,7 @@ describe('saving documents', function () {
       const { result } = await answering(this, ['Compare'], async () => document.save());
       assert.equal(result, false);
       const activeInput = () => vscode.window.tabGroups.activeTabGroup.activeTab?.input;
-      await until(() => activeInput() instanceof vscode.TabInputTextDiff);
+      await eventually('the diff', () => activeInput() instanceof vscode.TabInputTextDiff);
       const input = activeInput();
       assert.ok(input instanceof vscode.TabInputTextDiff);
       assert.match(input.original.query, /^revision=\d+$/);
@@ -280,7 +285,10 @@ describe('saving documents', function () {
       await cluster.put('/conflict/reload', 'them');
       const { result } = await answering(this, ['Reload'], async () => document.save());
       assert.equal(result, false);
-      await until(() => document.getText() === 'them' && !document.isDirty);
+      await eventually('the reloaded value', () => {
+        assert.equal(document.getText(), 'them');
+        assert.equal(document.isDirty, false);
+      });
       assert.equal(valueText(await cluster.get('/conflict/reload')), 'them');
     });
 
@@ -335,7 +343,7 @@ describe('saving documents', function () {
       await typeText(document, 'edit');
       assert.equal(await document.save(), true);
       await vscode.commands.executeCommand('undo');
-      await until(() => document.isDirty);
+      await eventually('an unsaved change', () => document.isDirty);
       await cluster.put('/conflict/undone', 'them');
       const { result, dialogs } = await answering(this, [undefined], async () => document.save());
       assert.equal(result, false);
@@ -349,7 +357,7 @@ describe('saving documents', function () {
       const document = await open('/conflict/typed', 'mine');
       await typeText(document, 'edit');
       await typeText(document, 'mine');
-      await until(() => document.isDirty);
+      await eventually('an unsaved change', () => document.isDirty);
       await cluster.put('/conflict/typed', 'them');
       const { result } = await answering(this, ['Overwrite'], async () => document.save());
       assert.equal(result, true);
@@ -361,7 +369,7 @@ describe('saving documents', function () {
       const { revision } = await cluster.put('/conflict/untouched', 'them');
       await vscode.commands.executeCommand('workbench.action.files.save');
       assert.equal((await cluster.get('/conflict/untouched'))?.modRevision, revision);
-      await until(() => document.getText() === 'them');
+      await eventually("the other client's value", () => assert.equal(document.getText(), 'them'));
     });
 
     it('does not put back an earlier value by a save while VS Code reads the newer one', async function () {
@@ -373,7 +381,7 @@ describe('saving documents', function () {
         await vscode.workspace.fs.writeFile(document.uri, bytes('them'));
         await sleep(delay);
         await vscode.commands.executeCommand('workbench.action.files.save');
-        await until(() => document.getText() === 'them');
+        await eventually("the other client's value", () => assert.equal(document.getText(), 'them'));
         assert.equal(valueText(await cluster.get(key)), 'them', `after ${delay} ms`);
       }
     });
@@ -390,7 +398,7 @@ describe('saving documents', function () {
       const { uri } = await openEditor(uriOf('/gone/key'));
       assert.equal(isShown(uri), true);
       await answering(this, ['Delete Key'], async () => vscode.workspace.fs.delete(uri));
-      await until(() => !isShown(uri));
+      await eventually('the editor to close', () => !isShown(uri));
     });
 
     it('stay open where they have unsaved changes, and can be saved again', async function () {

@@ -3,6 +3,7 @@ import * as vscode from 'vscode';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { commands } from '../../src/host/ids';
 import { documentFormats, targetFromUri, uriFromKey } from '../../src/host/keys/keyUri';
+import { eventually } from '../support/eventually';
 import { storedKeys } from '../support/kubernetesA';
 import { seededRandom } from '../support/seededRandom';
 import { MemoryDisk } from './memoryDisk';
@@ -13,7 +14,6 @@ import {
   startTestCluster,
   type TestCluster,
   type as typeText,
-  until,
   uriOf,
   valueText,
 } from './testCluster';
@@ -43,27 +43,27 @@ describe('documents', function () {
       await cluster.put('/open/text', 'first\nsecond');
       const document = await openEditor(uriOf('/open/text'));
       assert.equal(document.getText(), 'first\nsecond');
-      await until(() => document.languageId === 'etcd-value');
+      await eventually('the language of values', () => assert.equal(document.languageId, 'etcd-value'));
     });
 
     it('shows JSON as it is stored, not reformatted, as JSON whatever the key is called', async () => {
       await cluster.put('/open/json', '{"b":1,   "a":[]}');
       const document = await openEditor(uriOf('/open/json'));
       assert.equal(document.getText(), '{"b":1,   "a":[]}');
-      await until(() => document.languageId === 'json');
+      await eventually('the language JSON', () => assert.equal(document.languageId, 'json'));
     });
 
     it('marks where a value that is meant as JSON is invalid', async () => {
       await cluster.put('/skydns/local/test/c', '{"host":10.9.0.3,"ttl":60}');
       const document = await openEditor(uriOf('/skydns/local/test/c'));
       const problems = () => vscode.languages.getDiagnostics(document.uri).filter(({ source }) => source === 'etcd');
-      await until(() => problems().length > 0);
+      await eventually('a problem', () => problems().length > 0);
       assert.deepEqual(
         problems().map(({ range }) => document.getText(range)),
         ['10.9.0.3'],
       );
       await cluster.put('/skydns/local/test/c', '{"host":"10.9.0.3","ttl":60}');
-      await until(() => problems().length === 0);
+      await eventually('the problem to disappear', () => assert.deepEqual(problems(), []));
     });
 
     it('shows an object of Kubernetes as YAML @packaged', async () => {
@@ -72,7 +72,7 @@ describe('documents', function () {
       await cluster.put(namespace.key, namespace.value);
       const document = await openEditor(uriOf(namespace.key));
       assert.match(document.getText(), /^apiVersion: v1\nkind: Namespace\nmetadata:\n/);
-      await until(() => document.languageId === 'yaml');
+      await eventually('the language YAML', () => assert.equal(document.languageId, 'yaml'));
     });
 
     it('lets nobody edit what is shown otherwise than it is stored', async () => {
@@ -92,7 +92,7 @@ describe('documents', function () {
       const document = await openEditor(uriOf('/open/binary.json'));
       assert.match(document.lineAt(0).text, /hex dump/);
       assert.match(document.getText(), /ff 00 80/);
-      await until(() => document.languageId === 'etcd-binary');
+      await eventually('the language of hex dumps', () => assert.equal(document.languageId, 'etcd-binary'));
     });
 
     it('shows more brackets than VS Code can show as a hex dump', async () => {
@@ -100,7 +100,7 @@ describe('documents', function () {
       await cluster.put('/open/brackets.json', `[${'[],'.repeat(26_000)}0]`);
       const document = await openEditor(uriOf('/open/brackets.json'));
       assert.match(document.lineAt(0).text, /hex dump/);
-      await until(() => document.languageId === 'etcd-binary');
+      await eventually('the language of hex dumps', () => assert.equal(document.languageId, 'etcd-binary'));
     });
 
     it('names the provider of an encrypted value', async () => {
@@ -112,7 +112,7 @@ describe('documents', function () {
     it('keeps a language that the user chose', async () => {
       await cluster.put('/open/chosen', '{"a":1}');
       const document = await openEditor(uriOf('/open/chosen'));
-      await until(() => document.languageId === 'json');
+      await eventually('the language JSON', () => assert.equal(document.languageId, 'json'));
       const changed = await vscode.languages.setTextDocumentLanguage(document, 'plaintext');
       await typeText(changed, '{"a":2}');
       assert.equal(await changed.save(), true);
@@ -202,7 +202,9 @@ describe('documents', function () {
     it('opens by the command of a row', async () => {
       await cluster.put('/open/row', 'by command');
       await vscode.commands.executeCommand(commands.openKey, { connectionId: 'writable', key: bytes('/open/row') });
-      await until(() => vscode.window.activeTextEditor?.document.getText() === 'by command');
+      await eventually('the value in an editor', () =>
+        assert.equal(vscode.window.activeTextEditor?.document.getText(), 'by command'),
+      );
     });
   });
 
@@ -283,7 +285,7 @@ describe('documents', function () {
       );
       // As Save As does: the text of the editor under a new name.
       const dump = await openEditor(uriOf('/copy/binary'));
-      await until(() => dump.languageId === 'etcd-binary');
+      await eventually('the language of hex dumps', () => assert.equal(dump.languageId, 'etcd-binary'));
       await assert.rejects(
         async () => vscode.workspace.fs.writeFile(uriOf('/copy/third'), bytes(dump.getText())),
         isFileSystemError('NoPermissions'),
@@ -328,7 +330,7 @@ describe('documents', function () {
           };
           Object.assign(vscode.window, { showWarningMessage });
           await vscode.workspace.fs.rename(folder('/fewer'), folder('/moved'));
-          await until(() => messages.length > 0);
+          await eventually('a message', () => messages.length > 0);
         });
       } finally {
         Object.assign(vscode.window, { showInformationMessage });

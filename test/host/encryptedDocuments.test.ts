@@ -12,11 +12,12 @@ import { explainBackups } from '../../src/features/documents/saving/backupNotice
 import { commands, extensionId, settings } from '../../src/host/ids';
 import { startDemoEtcd } from '../support/demo/demoEtcd';
 import type { RunningEtcd } from '../support/etcd';
+import { assertSome, eventually } from '../support/eventually';
 import { startKmsPlugin, type TestKmsPlugin } from '../support/kmsPlugin';
 import { repositoryRoot } from '../support/repositoryRoot';
 import { backupsBeside } from '../support/vscode/backups';
 import { acceptUntilEnd } from './quickInput';
-import { answering, closeEditors, openEditor, type, until, uriOf } from './testCluster';
+import { answering, closeEditors, openEditor, type, uriOf } from './testCluster';
 import { setConnections, untilConnected } from './testConnections';
 
 const secret = '/registry/secrets/ci/gcm-regcred';
@@ -84,7 +85,7 @@ describe('documents of encrypted values', function () {
     await answering(context, ['Edit Value'], async () => allow()).catch(error => {
       assert.match(String(error), /dialogs that never showed/);
     });
-    await until(async () => {
+    await eventually('the editor to be writable', async () => {
       await vscode.commands.executeCommand('type', { text: ' ' });
       return document.isDirty;
     });
@@ -111,17 +112,23 @@ describe('documents of encrypted values', function () {
     const document = await openEditor(uriOf(secret, connectionId));
     assert.match(document.getText(), /^A value encrypted at rest by aesgcm v1 with the key 'gcm-128', as a hex dump/);
     assert.match(document.lineAt(1).text, /set the EncryptionConfiguration of the API server/);
-    await until(async () => (await lensTitles(document.uri)).some(title => title.includes('Choose EncryptionConf')));
+    await eventually('the lens that asks for the configuration', async () =>
+      assertSome(await lensTitles(document.uri), title => title.includes('Choose EncryptionConf')),
+    );
   });
 
   it('open once it is set, without being opened anew @packaged', async () => {
     await connect(undefined);
     const document = await openEditor(uriOf(secret, connectionId));
     await connect(await realConfiguration());
-    await until(() => document.getText().startsWith('apiVersion: v1\n'));
+    await eventually('the decrypted object', () => document.getText().startsWith('apiVersion: v1\n'));
     assert.match(document.getText(), /^kind: Secret$/m);
-    await until(() => vscode.window.activeTextEditor?.document.languageId === 'etcd-secret-yaml');
-    await until(async () => (await lensTitles(document.uri)).some(title => /Decrypted · gcm-128/.test(title)));
+    await eventually('the language of Secrets', () =>
+      assert.equal(vscode.window.activeTextEditor?.document.languageId, 'etcd-secret-yaml'),
+    );
+    await eventually('the lens that names the key', async () =>
+      assertSome(await lensTitles(document.uri), title => /Decrypted · gcm-128/.test(title)),
+    );
   });
 
   it('show their other forms decrypted, and their bytes as they are stored', async () => {
@@ -147,9 +154,9 @@ describe('documents of encrypted values', function () {
     await connect(await realConfiguration(fresh));
     const { document, text } = await openToEdit(this, '/registry/secrets/shop/cbc2-opaque');
     await type(document, text.replace(/^metadata:\n/m, 'metadata:\n  generateName: reverted\n'));
-    await until(() => hasBackup('generateName: reverted'));
+    await eventually('the backup', () => hasBackup('generateName: reverted'));
     await vscode.commands.executeCommand('workbench.action.files.revert');
-    await until(async () => !(await hasBackup('cbc2-opaque')));
+    await eventually('the backup to be deleted', async () => !(await hasBackup('cbc2-opaque')));
     assert.equal(document.getText(), text);
   });
 
@@ -159,10 +166,10 @@ describe('documents of encrypted values', function () {
     await connect(text);
     const { document, text: before } = await openToEdit(this, key);
     await type(document, before.replace(/^metadata:\n/m, 'metadata:\n  labels:\n    saved: "yes"\n'));
-    await until(() => hasBackup('saved: "yes"'));
+    await eventually('the backup', () => hasBackup('saved: "yes"'));
     const answers = ['Save', 'All API Servers Have Loaded It'];
     const { dialogs } = await answering(this, answers, async () => assert.equal(await document.save(), true));
-    await until(async () => !(await hasBackup(key)));
+    await eventually('the backup to be deleted', async () => !(await hasBackup(key)));
     assert.match(dialogs[0]?.message ?? '', /bypassing the Kubernetes API server/);
     assert.match(dialogs[1]?.message ?? '', /with the key 'fresh'\?$/);
     assert.equal(dialogs[1]?.choices[0], "Keep Its Current Key 'gcm-128'");
@@ -170,7 +177,9 @@ describe('documents of encrypted values', function () {
     assert.deepEqual([parseAtRest(value)?.provider, parseAtRest(value)?.keyName], ['aescbc', 'fresh']);
     const opened = await decryptAtRest(bytesFromText(key), value, parseEncryptionConfiguration(text));
     assert.match(Buffer.from(opened.plaintext).toString('latin1'), /saved/);
-    await until(async () => (await lensTitles(document.uri)).some(title => /Decrypted · fresh$/.test(title)));
+    await eventually('the lens that names the new key', async () =>
+      assertSome(await lensTitles(document.uri), title => /Decrypted · fresh$/.test(title)),
+    );
     assert.match(document.getText(), /saved: "?yes/);
   });
 
@@ -209,15 +218,19 @@ describe('documents of encrypted values', function () {
     await connect(text);
     const document = await openEditor(uri);
     assert.match(document.lineAt(1).text, /Only the plugin 'new-kms' \(kms v2\) can decrypt this value/);
-    await until(async () => (await lensTitles(uri)).some(title => /Set KMS Plugin 'new-kms'/.test(title)));
+    await eventually('the lens that asks for the plugin', async () =>
+      assertSome(await lensTitles(uri), title => /Set KMS Plugin 'new-kms'/.test(title)),
+    );
     const setting = () =>
       vscode.workspace.getConfiguration(settings.section).get<{ readonly kmsPlugins?: object }[]>(settings.connections);
     // The suggestion is the configuration's own socket, which nobody listens at here.
     await acceptUntilEnd(vscode.commands.executeCommand(commands.setKmsPlugin, { connectionId, plugin: 'new-kms' }));
     assert.deepEqual(setting()?.[0]?.kmsPlugins, { 'new-kms': '/run/elsewhere.sock' });
-    await until(() => /The socket \/run\/elsewhere\.sock/.test(document.lineAt(1).text));
+    await eventually('the name of the socket', () =>
+      assert.match(document.lineAt(1).text, /The socket \/run\/elsewhere\.sock/),
+    );
     await connect(text, { kmsPlugins: { 'new-kms': plugin.socket } });
-    await until(() => /^kind: Secret$/m.test(document.getText()));
+    await eventually('the decrypted Secret', () => assert.match(document.getText(), /^kind: Secret$/m));
   });
 
   // The last one, because the window itself explains backups only once, and an earlier test expects it.
@@ -231,7 +244,7 @@ describe('documents of encrypted values', function () {
         await store.put(bytesFromText(key), bytesFromText(`kind: ${kind}\nmetadata:\n  name: a\n`));
         const document = await openEditor(uriOf(key, connectionId));
         await type(document, `kind: ${kind}\nmetadata:\n  name: b\n`);
-        await until(() => document.isDirty);
+        await eventually('an unsaved change', () => document.isDirty);
         assert.equal(notice.isNeeded, kind !== 'Secret');
       }
     } finally {

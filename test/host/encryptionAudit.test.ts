@@ -14,11 +14,12 @@ import { commands, extensionId, rolloutScheme } from '../../src/host/ids';
 import { Log } from '../../src/host/log';
 import { startDemoEtcd } from '../support/demo/demoEtcd';
 import type { RunningEtcd } from '../support/etcd';
+import { assertIncludes, eventually } from '../support/eventually';
 import { repositoryRoot } from '../support/repositoryRoot';
 import { skip } from '../support/skip';
 import { acceptUntilEnd } from './quickInput';
 import { runAudit } from './runAudit';
-import { closeEditors, until } from './testCluster';
+import { closeEditors } from './testCluster';
 import { setConnections } from './testConnections';
 import { servicesOver } from './testServices';
 
@@ -41,7 +42,9 @@ describe('encryption at rest', function () {
     log = new Log();
     await vscode.extensions.getExtension(extensionId)?.activate();
     await setConnections([{ id: connectionId, name: 'Audited', endpoints: etcd.endpoints, readOnly: true }]);
-    await until(async () => (await vscode.commands.executeCommand(commands.connect, { connectionId })) === true);
+    await eventually('the connection', async () =>
+      assert.equal(await vscode.commands.executeCommand(commands.connect, { connectionId }), true),
+    );
   });
   after(async () => {
     await closeEditors();
@@ -61,12 +64,12 @@ describe('encryption at rest', function () {
 
   it('goes from the command to a panel, which Enter alone answers', async () => {
     await acceptUntilEnd(vscode.commands.executeCommand(commands.auditEncryption, { connectionId }));
-    await until(() => panels().length === 1);
+    await eventually('the tab of the audit', () => assert.equal(panels().length, 1));
     assert.match(panels()[0]?.label ?? '', /Audited/);
     await acceptUntilEnd(vscode.commands.executeCommand(commands.auditEncryption, { connectionId }));
     assert.equal(panels().length, 1, 'a second audit takes the same tab');
     await vscode.commands.executeCommand('workbench.action.closeAllEditors');
-    await until(() => panels().length === 0);
+    await eventually('the tab to close', () => assert.deepEqual(panels(), []));
   });
 
   it('judges the Secrets of a real cluster @packaged', async () => {
@@ -135,7 +138,9 @@ describe('encryption at rest', function () {
     for (const text of ['first', 'second']) {
       await store.put(bytesFromText(key), bytesFromText(text));
       await show(key);
-      await until(() => vscode.window.activeTextEditor?.document.getText().includes(text) === true);
+      await eventually('the text in an editor', () =>
+        assertIncludes(vscode.window.activeTextEditor?.document.getText(), text),
+      );
     }
     assert.match(await show('/registry/secrets/shop/nobody'), /nobody' no longer exists in 'Audited'/);
   });
@@ -194,7 +199,7 @@ describe('encryption at rest', function () {
         .flatMap(({ input }) =>
           input instanceof vscode.TabInputCustom && input.uri.scheme === rolloutScheme ? [input.uri] : [],
         );
-    await until(() => steps().length === 1);
+    await eventually('the next steps', () => assert.equal(steps().length, 1));
     const [uri] = steps();
     assert.ok(uri);
     assert.match((await vscode.workspace.openTextDocument(uri)).getText(), /^# Rolling Out .*created\.yaml/s);

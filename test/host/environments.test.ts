@@ -11,10 +11,11 @@ import { snapshotEntry } from '../../src/features/snapshot/snapshotEntry';
 import { commands, settings } from '../../src/host/ids';
 import { setMessageType } from '../../src/host/values/messageTypes';
 import { type RunningEtcd, startEtcd } from '../support/etcd';
+import { assertIncludes, assertSome, eventually } from '../support/eventually';
 import { repositoryRoot } from '../support/repositoryRoot';
 import { skip } from '../support/skip';
 import { startTcpProxy, type TcpProxy } from '../support/tcpProxy';
-import { answering, closeEditors, startTestCluster, type TestCluster, until } from './testCluster';
+import { answering, closeEditors, startTestCluster, type TestCluster } from './testCluster';
 import { setConnections, untilConnected } from './testConnections';
 
 const bytes = bytesFromText;
@@ -125,7 +126,9 @@ describe('environments that are prefixes', function () {
       '/shop/web/same same',
       '/shop/web/theme blue',
     ]);
-    await until(() => messages.includes('Copied 2 of 2 keys to production. | Undo'));
+    await eventually('the message about the copy', () =>
+      assertIncludes(messages, 'Copied 2 of 2 keys to production. | Undo'),
+    );
     await answering(this, ['Undo'], run(commands.undoLastChange));
     assert.deepEqual(await contents(other, '/'), before);
   });
@@ -165,7 +168,9 @@ describe('environments that are prefixes', function () {
     await setOrderType('/shop/staging/orders/');
     presses.push('Use for Both Sides');
     await vscode.commands.executeCommand(commands.compareSelected, left, [left, right]);
-    await until(() => vscode.workspace.textDocuments.some(each => each.getText().includes('callback_url: green')));
+    await eventually('the copied message in a document', () =>
+      assertSome(vscode.workspace.textDocuments, each => each.getText().includes('callback_url: green')),
+    );
     assert.match(messages.join(), /type shop\.v1\.Order\. Use it also for the keys that begin with '\/shop\/orders\/'/);
   });
 
@@ -240,7 +245,9 @@ describe('environments that are prefixes', function () {
     beforePress = () => proxy.redirect(port);
     presses.push('Retry');
     await answering(this, ['Copy'], run(commands.copyToConnection, { ...staging, prefix: bytes('/many/') }));
-    await until(() => messages.includes('Copied 300 of 300 keys to production. | Undo'));
+    await eventually('the message about the copy', () =>
+      assertIncludes(messages, 'Copied 300 of 300 keys to production. | Undo'),
+    );
     assert.match(messages[0] ?? '', /Copied 128 of 300 keys to production\. .* \| Retry \| Undo$/);
     assert.equal((await contents(other, '/many/')).length, 300);
     Object.assign(vscode.window, { showInputBox: async () => 'production' });

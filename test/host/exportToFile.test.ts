@@ -6,7 +6,8 @@ import * as vscode from 'vscode';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { commands } from '../../src/host/ids';
 import { notWrittenSentence } from '../../src/report/notWrittenSentence';
-import { startTestCluster, type TestCluster, until } from './testCluster';
+import { eventually } from '../support/eventually';
+import { startTestCluster, type TestCluster } from './testCluster';
 
 describe('exporting keys to a file', function () {
   this.timeout(60_000);
@@ -68,7 +69,7 @@ describe('exporting keys to a file', function () {
     await vscode.commands.executeCommand('list.collapse');
     await vscode.commands.executeCommand('list.expandSelectionDown');
     // VS Code reports a selection some time after the command that changed it.
-    await until(async () => {
+    await eventually('both rows to be selected', async () => {
       await vscode.commands.executeCommand(commands.copyKey);
       return (await vscode.env.clipboard.readText()) === '/more/\n/other/';
     });

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { commands } from '../../src/host/ids';
 import { watchersOf } from '../support/etcd/watchers';
+import { assertIncludes, assertSome, eventually } from '../support/eventually';
 import {
   answering,
   closeEditors,
@@ -10,7 +11,6 @@ import {
   startTestCluster,
   type TestCluster,
   type as typeText,
-  until,
   untilLens,
   uriOf,
   valueText,
@@ -31,12 +31,15 @@ describe('documents whose keys other clients write', function () {
     const document = await openEditor(uriOf('/follow/clean'));
     const dump = uriOf('/follow/clean').with({ query: 'format=hex' });
     const asBytes = (await vscode.window.showTextDocument(dump, { viewColumn: vscode.ViewColumn.Beside })).document;
-    await until(async () => (await watchersOf(cluster.etcd)) === 1);
+    await eventually('one watch', async () => assert.equal(await watchersOf(cluster.etcd), 1));
     await cluster.put('/follow/clean', 'new');
-    await until(() => document.getText() === 'new' && asBytes.getText().includes('6e 65 77'));
+    await eventually('the new value in both documents', () => {
+      assert.equal(document.getText(), 'new');
+      assertIncludes(asBytes.getText(), '6e 65 77');
+    });
     assert.equal(document.isDirty, false);
     await closeEditors();
-    await until(async () => (await watchersOf(cluster.etcd)) === 0);
+    await eventually('the watch to end', async () => assert.equal(await watchersOf(cluster.etcd), 0));
   });
 
   it('keep unsaved changes, say that there is a newer value, and still ask before they overwrite it', async function () {
@@ -48,7 +51,9 @@ describe('documents whose keys other clients write', function () {
     const { command, arguments: given = [] } = await untilLens(document.uri, /Changed by another client/);
     assert.equal(document.getText(), 'my text');
     await vscode.commands.executeCommand(command, ...given);
-    await until(() => vscode.workspace.textDocuments.some(other => other.getText() === 'ours'));
+    await eventually('our value in a document', () =>
+      assertSome(vscode.workspace.textDocuments, other => other.getText() === 'ours'),
+    );
     const { result, dialogs } = await answering(this, [undefined], async () => document.save());
     assert.equal(result, false);
     assert.match(dialogs[0]?.message ?? '', /Another client changed '.+' at revision \d+/);
@@ -62,7 +67,7 @@ describe('documents whose keys other clients write', function () {
     await openEditor(uriOf('/follow/front'));
     await cluster.put('/follow/behind', 'new');
     await vscode.window.showTextDocument(document);
-    await until(() => document.getText() === 'new');
+    await eventually('the new value', () => assert.equal(document.getText(), 'new'));
   });
 
   it('show the new value once unsaved changes are undone', async () => {
@@ -73,7 +78,7 @@ describe('documents whose keys other clients write', function () {
     await untilLens(document.uri, /Changed by another client/);
     await vscode.window.showTextDocument(document);
     await vscode.commands.executeCommand('undo');
-    await until(() => document.getText() === 'theirs');
+    await eventually("the other client's value", () => assert.equal(document.getText(), 'theirs'));
     assert.equal(document.isDirty, false);
     assert.deepEqual(await lensesOf(document.uri), []);
   });
@@ -85,7 +90,7 @@ describe('documents whose keys other clients write', function () {
     assert.equal((await untilLens(document.uri, /Deleted ·/)).command, commands.showHistory);
     assert.equal(document.getText(), 'old');
     await cluster.put('/follow/deleted', 'back');
-    await until(() => document.getText() === 'back');
+    await eventually('the restored value', () => assert.equal(document.getText(), 'back'));
     assert.deepEqual(await lensesOf(document.uri), []);
   });
 

@@ -15,11 +15,12 @@ import type { ReportView } from '../../src/report/reportView';
 import { markdownOfReport } from '../../src/report/writers/reportMarkdown';
 import { type RunningEtcd, startEtcd } from '../support/etcd';
 import { freePorts } from '../support/etcd/freePorts';
+import { assertSome, eventually } from '../support/eventually';
 import { skip } from '../support/skip';
 import { reportText } from '../unit/features/health/reportText';
 import { sampleCheck, sampleMember, sampleResult, sampleStatus } from '../unit/features/health/samples';
 import { exportedReport } from './exportedReport';
-import { closeEditors, until } from './testCluster';
+import { closeEditors } from './testCluster';
 import { setConnections, untilConnected } from './testConnections';
 import { servicesOver } from './testServices';
 
@@ -91,7 +92,7 @@ describe('health checks', function () {
   /** Runs a check, and returns the Overview once it is open. */
   const run = async (id: string) => {
     const view = await vscode.commands.executeCommand<ReportView>(commands.runHealthCheck, { connectionId: id });
-    await until(() => reports().length > 0);
+    await eventually('the report', () => reports().length > 0);
     return view;
   };
   const findingsOf = ({ sections }: ReportView) =>
@@ -111,9 +112,9 @@ describe('health checks', function () {
     const isFine = (view: ReportView) => !findingsOf(view).some(title => /voting member/.test(title));
     assert.equal(isFine(await run(connectionId)), false);
     await setThresholds({ ...patience, memberCount: { warning: 1 }, nonsense: 1 });
-    await until(async () => isFine(await run(connectionId)));
+    await eventually('a good verdict', async () => isFine(await run(connectionId)));
     await setThresholds(patience);
-    await until(async () => !isFine(await run(connectionId)));
+    await eventually('a verdict that is not good', async () => !isFine(await run(connectionId)));
   });
 
   it('copy their summary for a channel', async () => {
@@ -158,7 +159,7 @@ describe('health checks', function () {
       await etcd.restart();
     }
     await untilConnected(connectionId);
-    await until(async () => (await run(connectionId)).verdict.level === 'warning');
+    await eventually('a warning', async () => assert.equal((await run(connectionId)).verdict.level, 'warning'));
   });
 
   it('repeat by themselves, and leave nothing running when they are turned off', async () => {
@@ -169,7 +170,7 @@ describe('health checks', function () {
     const outcomes = new Set<unknown>();
     try {
       health.repeatEvery(0.0001);
-      await until(() => outcomes.add(health.latest(connectionId).health).size > 3);
+      await eventually('four automatic checks', () => outcomes.add(health.latest(connectionId).health).size > 3);
       health.repeatEvery(0);
     } finally {
       health.dispose();
@@ -196,10 +197,10 @@ describe('health checks', function () {
       health.repeatEvery(day);
       assert.equal(textOf(health), '');
       states.fire(connection);
-      await until(() => /^\*\*▲ /m.test(textOf(health)));
+      await eventually('a warning in the report', () => assert.match(textOf(health), /^\*\*▲ /m));
       const another = healthOf({ ...services, connections: { ...connections, all: [connection] } });
       another.repeatEvery(day);
-      await until(() => /^\*\*▲ /m.test(textOf(another)));
+      await eventually('a warning in the other report', () => assert.match(textOf(another), /^\*\*▲ /m));
       another.dispose();
     } finally {
       health.dispose();
@@ -218,12 +219,12 @@ describe('health checks', function () {
     const health = healthOf({ ...services, connections });
     try {
       health.repeatEvery(24 * 60);
-      await until(() => /^\*\*▲ /m.test(textOf(health)));
+      await eventually('a warning in the report', () => assert.match(textOf(health), /^\*\*▲ /m));
       assert.doesNotMatch(textOf(health), /has changed since/);
       await etcd.kill();
       conditions.fire(connection);
       assert.match(textOf(health), /has changed since this check\. A new check is running/);
-      await until(() => /^\*\*✕ /m.test(textOf(health)));
+      await eventually('a failure in the report', () => assert.match(textOf(health), /^\*\*✕ /m));
       assert.doesNotMatch(textOf(health), /has changed since/);
     } finally {
       health.dispose();
@@ -272,10 +273,10 @@ describe('health checks', function () {
     const secret = bytesFromText('/registry/secrets/default/token');
     try {
       health.repeatEvery(0.0001);
-      await until(() => /^\*\*▲ /m.test(textOf(health)));
+      await eventually('a warning in the report', () => assert.match(textOf(health), /^\*\*▲ /m));
       assert.equal(messages.length, 0, 'warnings of the first report interrupt nobody');
       await store.put(secret, bytesFromText('plaintext'));
-      await until(() => messages.length > 0);
+      await eventually('a message', () => messages.length > 0);
       assert.deepEqual(messages[0]?.slice(0, 2), [
         'warning',
         'Examined: 1 of 1 checked Secrets are stored in plaintext.',
@@ -283,14 +284,17 @@ describe('health checks', function () {
       assert.match(textOf(health), /^\*\*✕ /m);
       await etcd.kill();
       const outcomes = new Set<unknown>();
-      await until(() => messages.length > 1 && outcomes.add(health.latest(connectionId).health).size > 2);
+      await eventually(
+        'a second message',
+        () => messages.length > 1 && outcomes.add(health.latest(connectionId).health).size > 2,
+      );
       health.repeatEvery(0);
       assert.equal(messages.length, 2);
       const [kind, sentence, button] = messages[1] ?? [];
       assert.deepEqual([kind, button], ['error', 'Open Overview']);
       // A check that was running when the member ended may still have reached it.
       assert.match(sentence ?? '', /^Examined: Critical\. (?:.* not reachable|Linearizable reads fail)/);
-      await until(() => reports().length === 1);
+      await eventually('one report', () => assert.equal(reports().length, 1));
     } finally {
       Object.assign(vscode.window, { showErrorMessage, showWarningMessage });
       health.dispose();
@@ -327,7 +331,9 @@ describe('health checks', function () {
     const health = healthOf({ ...services, connections });
     try {
       health.repeatEvery(24 * 60);
-      await until(() => items.some(({ text }) => text === '$(error) Dead: not reachable'));
+      await eventually('the entry in the status bar', () =>
+        assertSome(items, ({ text }) => text === '$(error) Dead: not reachable'),
+      );
       assert.deepEqual(messages, []);
     } finally {
       Object.assign(vscode.window, { showErrorMessage, createStatusBarItem });

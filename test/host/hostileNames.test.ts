@@ -24,10 +24,11 @@ import { type CommandName, commands } from '../../src/host/ids';
 import { uriFromKey } from '../../src/host/keys/keyUri';
 import { commandList } from '../../src/manifest/commandList';
 import { changeWords } from '../../src/report/changeWords';
+import { assertSome, eventually } from '../support/eventually';
 import { repositoryRoot } from '../support/repositoryRoot';
 import { skip } from '../support/skip';
 import { startTcpProxy, type TcpProxy } from '../support/tcpProxy';
-import { closeEditors, openEditor, startTestCluster, type TestCluster, until } from './testCluster';
+import { closeEditors, openEditor, startTestCluster, type TestCluster } from './testCluster';
 import { setConnections, untilConnected } from './testConnections';
 
 const link = '[open](command:workbench.action.terminal.new)';
@@ -217,8 +218,8 @@ describe('hostile names', function () {
       const rendered = await renderedBy(async () =>
         vscode.commands.executeCommand(commands.showSnapshotStatus, target),
       );
-      await until(() =>
-        vscode.window.tabGroups.all.some(({ tabs }) => tabs.some(({ label }) => label.includes('command:'))),
+      await eventually('the tab of the file', () =>
+        assertSome(vscode.window.tabGroups.all, ({ tabs }) => tabs.some(({ label }) => label.includes('command:'))),
       );
       assertInert(rendered);
     } finally {

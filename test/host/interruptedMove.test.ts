@@ -3,8 +3,9 @@ import * as vscode from 'vscode';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { countKeys } from '../../src/core/keyspace/countKeys';
 import { commands } from '../../src/host/ids';
+import { eventually } from '../support/eventually';
 import { startWork } from '../support/startWork';
-import { answering, startTestCluster, type TestCluster, until } from './testCluster';
+import { answering, startTestCluster, type TestCluster } from './testCluster';
 import { untilConnected } from './testConnections';
 
 describe('a move that was interrupted with its window', function () {
@@ -31,7 +32,7 @@ describe('a move that was interrupted with its window', function () {
     Object.assign(vscode.window, { showInputBox: async (options: vscode.InputBoxOptions) => options.placeHolder });
     const { dialogs } = await answering(this, ['Finish Move', 'Move'], async () => {
       await untilConnected('writable');
-      await until(async () => (await count('new/')) === 200);
+      await eventually('all keys to be moved', async () => assert.equal(await count('new/'), 200));
     }).finally(() => Object.assign(vscode.window, { showInputBox }));
     assert.match(
       dialogs[0]?.message ?? '',

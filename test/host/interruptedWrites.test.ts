@@ -5,10 +5,11 @@ import { prefixRange } from '../../src/core/base/keyValue';
 import { applyChanges, planChanges } from '../../src/core/changes';
 import { linksOf } from '../../src/core/changes/restoration/objectLinks';
 import { commands } from '../../src/host/ids';
+import { eventually } from '../support/eventually';
 import { ownedObjects } from '../support/ownedObjects';
 import { skip } from '../support/skip';
 import { startTcpProxy, type TcpProxy } from '../support/tcpProxy';
-import { startTestCluster, type TestCluster, until, valueText } from './testCluster';
+import { startTestCluster, type TestCluster, valueText } from './testCluster';
 import { setConnections, untilConnected } from './testConnections';
 
 const bytes = bytesFromText;
@@ -55,7 +56,7 @@ describe('a change of many keys that loses its cluster', function () {
   /** Waits for a message, and returns each only once. */
   async function next(pattern: RegExp) {
     const index = () => shown.findIndex(({ text }) => pattern.test(text));
-    await until(() => index() >= 0);
+    await eventually('the message', () => index() >= 0);
     return shown.splice(index(), 1)[0] ?? assert.fail();
   }
 
@@ -78,7 +79,7 @@ describe('a change of many keys that loses its cluster', function () {
         () => true,
         () => false,
       );
-    await until(isRead);
+    await eventually('the value to be read', isRead);
   }
 
   it('is undone also if the cluster carries it out after Undo was chosen', async () => {

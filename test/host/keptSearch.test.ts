@@ -3,9 +3,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { commands } from '../../src/host/ids';
+import { eventually } from '../support/eventually';
 import { putTogether } from '../support/putTogether';
 import { quickPickOf } from './quickInput';
-import { closeEditors, startTestCluster, type TestCluster, until, uriOf } from './testCluster';
+import { closeEditors, startTestCluster, type TestCluster, uriOf } from './testCluster';
 
 describe('the keys that a search has kept', function () {
   this.timeout(90_000);
@@ -22,7 +23,7 @@ describe('the keys that a search has kept', function () {
     const target = { connectionId: 'writable', query: 'apple' };
     await cluster.put('/fruit/apple-1', '');
     const first = await quickPickOf(this, commands.searchKeys, target);
-    await until(() => !first.busy);
+    await eventually('the first search to end', () => !first.busy);
     assert.deepEqual(labelsOf(first), ['/fruit/apple-1']);
     first.hide();
 
@@ -34,12 +35,12 @@ describe('the keys that a search has kept', function () {
     let second: vscode.QuickPick<vscode.QuickPickItem>;
     try {
       second = await quickPickOf(this, commands.searchKeys, target);
-      await until(() => / · as read \d+ seconds ago$/.test(second.title ?? ''));
+      await eventually('the age in the title', () => assert.match(second.title ?? '', / · as read \d+ seconds ago$/));
       assert.deepEqual([labelsOf(second), second.busy], [['/fruit/apple-1'], true]);
     } finally {
       member?.resume();
     }
-    await until(() => !second.busy);
+    await eventually('the second search to end', () => !second.busy);
     assert.deepEqual(labelsOf(second), ['/fruit/apple-1', '/fruit/apple-2']);
     assert.doesNotMatch(second.title ?? '', /ago/);
     second.hide();
@@ -52,26 +53,32 @@ describe('the keys that a search has kept', function () {
     let search: vscode.QuickPick<vscode.QuickPickItem>;
     try {
       search = await quickPickOf(this, commands.searchKeys, { connectionId: 'writable', query: 'apple' });
-      await until(() => / ago · no answer in time$/.test(search.title ?? ''));
+      await eventually('the outage in the title', () => assert.match(search.title ?? '', / ago · no answer in time$/));
       const { title } = search;
       // The age keeps counting.
-      await until(() => search.title !== title);
+      await eventually('a new title', () => assert.notEqual(search.title, title));
       assert.deepEqual(labelsOf(search), ['/fruit/apple-1', '/fruit/apple-2', 'no answer in time']);
     } finally {
       member?.resume();
     }
-    await until(() => !/ago|answer/.test(search.title ?? '') && labelsOf(search).at(-1) === '/fruit/apple-3');
+    await eventually('the current rows', () => {
+      assert.doesNotMatch(search.title ?? '', /ago|answer/);
+      assert.equal(labelsOf(search).at(-1), '/fruit/apple-3');
+    });
     search.hide();
   });
 
   it('are not opened by an Enter that follows a different text at once, whose only match opens instead', async function () {
     const search = await quickPickOf(this, commands.searchKeys, { connectionId: 'writable', query: 'apple-1' });
-    await until(() => !search.busy && search.activeItems.length === 1);
+    await eventually('the match', () => {
+      assert.equal(search.busy, false);
+      assert.equal(search.activeItems.length, 1);
+    });
     search.value = 'apple-2';
     // VS Code sends the text to the window from a timer.
     await sleep(1);
     await vscode.commands.executeCommand('workbench.action.acceptSelectedQuickOpenItem');
-    await until(() => vscode.window.activeTextEditor !== undefined);
+    await eventually('an editor', () => assert.notEqual(vscode.window.activeTextEditor, undefined));
     assert.equal(vscode.window.activeTextEditor?.document.uri.toString(), uriOf('/fruit/apple-2').toString());
     await closeEditors();
   });
@@ -104,7 +111,7 @@ describe('the keys that a search has kept', function () {
       );
     }
     const search = await quickPickOf(this, commands.searchKeys, { connectionId: 'writable', query: 'pear' });
-    await until(() => !search.busy);
+    await eventually('the search to end', () => !search.busy);
     search.hide();
 
     await cluster.put('/many/c/1', '');
@@ -120,12 +127,12 @@ describe('the keys that a search has kept', function () {
         { connectionId: 'writable', prefix: bytesFromText('/many/') },
         true,
       );
-      await until(() => / · as read \d+ seconds ago$/.test(pick.title ?? ''));
+      await eventually('the age in the title', () => assert.match(pick.title ?? '', / · as read \d+ seconds ago$/));
       assert.deepEqual([rows(), pick.busy], [['a/ 1,000 keys', 'b/ 51,000 keys'], true]);
     } finally {
       member?.resume();
     }
-    await until(() => !pick.busy);
+    await eventually('the list to be complete', () => !pick.busy);
     assert.deepEqual(rows(), ['a/ 1,000 keys', 'b/ 51,000 keys', 'c/ 1 key']);
     assert.doesNotMatch(pick.title ?? '', /ago/);
     pick.hide();

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { commands } from '../../src/host/ids';
+import { eventually } from '../support/eventually';
 import { acceptUntilEnd } from './quickInput';
 import {
   answering,
@@ -13,7 +14,6 @@ import {
   startTestCluster,
   type TestCluster,
   type as typeText,
-  until,
   uriOf,
   valueText,
 } from './testCluster';
@@ -155,7 +155,7 @@ describe('creating and deleting keys', function () {
     it('leaves nothing behind when its editor is closed', async () => {
       const { uri } = await openNew('/new/closed');
       await vscode.commands.executeCommand('workbench.action.closeActiveEditor');
-      await until(async () => {
+      await eventually('the key to be gone', async () => {
         try {
           await vscode.workspace.fs.stat(uri);
           return false;
@@ -224,7 +224,9 @@ describe('creating and deleting keys', function () {
       const { uri } = await openEditor(uriOf('/delete/open'));
       await answering(this, ['Delete Key'], () => run(commands.deleteKey, undefined));
       assert.equal(await cluster.get('/delete/open'), undefined);
-      await until(() => vscode.window.activeTextEditor?.document.uri.toString() !== uri.toString());
+      await eventually('the editor to close', () =>
+        assert.notEqual(vscode.window.activeTextEditor?.document.uri.toString(), uri.toString()),
+      );
     });
 
     it('asks again when the key was changed since the question', async function () {
@@ -307,7 +309,7 @@ describe('creating and deleting keys', function () {
     try {
       await cluster.put(name, object.slice(0, 30));
       await answering(this, ['Replace', 'Save'], () => run(commands.loadValue, key(name)));
-      await until(() => messages.length > 0);
+      await eventually('a message', () => messages.length > 0);
     } finally {
       Object.assign(vscode.window, { showInformationMessage, showOpenDialog });
       await rm(folder, { recursive: true, force: true });

@@ -10,8 +10,9 @@ import type { TreeNode } from '../../src/features/keyspace/treeNode';
 import { commands, settings } from '../../src/host/ids';
 import { focusedRow } from '../../src/host/keys/focusedRow';
 import { targetFromUri, uriFromKey } from '../../src/host/keys/keyUri';
+import { eventually } from '../support/eventually';
 import { acceptUntilEnd } from './quickInput';
-import { answering, openEditor, startTestCluster, type TestCluster, until, uriOf } from './testCluster';
+import { answering, openEditor, startTestCluster, type TestCluster, uriOf } from './testCluster';
 
 const connectionId = 'writable';
 
@@ -95,9 +96,13 @@ describe('keyspace', function () {
     await vscode.commands.executeCommand(commands.refreshAll);
     assert.equal(await reveal('/application/web'), '/application/web');
     await vscode.workspace.fs.writeFile(uriOf('/application/own'), bytesFromText('text'));
-    await until(async () => (await reveal('/application/own')) === '/application/own');
+    await eventually('the row of the key', async () =>
+      assert.equal(await reveal('/application/own'), '/application/own'),
+    );
     await answering(this, ['Delete Key'], async () => vscode.workspace.fs.delete(uriOf('/application/own')));
-    await until(async () => (await reveal('/application/own')) === '/application/');
+    await eventually('the row of the directory', async () =>
+      assert.equal(await reveal('/application/own'), '/application/'),
+    );
   });
 
   it('tells awkward keys apart, and copies those that are no text as they are spelled', async () => {
@@ -140,7 +145,7 @@ describe('keyspace', function () {
   it('goes to a key by opening it, and to a directory by selecting it @packaged', async () => {
     const key = bytesFromText('/registry/secrets/kube-system/token');
     await acceptUntilEnd(vscode.commands.executeCommand(commands.goToKey, { connectionId, key }));
-    await until(() => {
+    await eventually('the editor of the key', () => {
       const input = vscode.window.tabGroups.activeTabGroup.activeTab?.input;
       return (
         input instanceof vscode.TabInputText &&

@@ -4,6 +4,7 @@ import { bytesFromText, equalBytes } from '../../src/core/base/bytes';
 import { decodeValue, encodeEdit, type JsonObject, renderYaml } from '../../src/core/kubernetes';
 import { commands, settings } from '../../src/host/ids';
 import { type DocumentFormat, uriFromKey } from '../../src/host/keys/keyUri';
+import { assertIncludes, eventually } from '../support/eventually';
 import { storedKeys } from '../support/kubernetesA';
 import { acceptUntilEnd } from './quickInput';
 import {
@@ -13,7 +14,6 @@ import {
   startTestCluster,
   type TestCluster,
   type as typeText,
-  until,
   uriOf,
 } from './testCluster';
 
@@ -52,13 +52,17 @@ describe('documents of Kubernetes', function () {
     const document = await openEditor(uriOf(key, connectionId));
     // A document of an earlier test may still be there, and is read again only now.
     const text = renderYaml(decodeValue(bytes(key), storedValue(of)), { hideManagedFields: true });
-    await until(() => document.languageId.endsWith('yaml') && document.getText() === text && !document.isDirty);
+    await eventually('the YAML of the object', () => {
+      assert.ok(document.languageId.endsWith('yaml'));
+      assert.equal(document.getText(), text);
+      assert.equal(document.isDirty, false);
+    });
     return document;
   };
   const edit = async (document: vscode.TextDocument, from: RegExp, to: string) => {
     assert.match(document.getText(), from);
     await typeText(document, document.getText().replace(from, to));
-    await until(() => document.isDirty);
+    await eventually('an unsaved change', () => document.isDirty);
   };
   const setReplicas = (document: vscode.TextDocument, count: number) =>
     edit(document, /^ {2}replicas: \d+$/m, `  replicas: ${count}`);
@@ -115,7 +119,10 @@ describe('documents of Kubernetes', function () {
       await typeText(document, `# a remark\n${text}`);
       assert.equal(await document.save(), true);
       assert.equal((await get(deployment)).modRevision, modRevision);
-      await until(() => document.getText() === text && !document.isDirty);
+      await eventually('the saved text', () => {
+        assert.equal(document.getText(), text);
+        assert.equal(document.isDirty, false);
+      });
     });
 
     it('shows numbers and fields as they were stored', async function () {
@@ -123,7 +130,10 @@ describe('documents of Kubernetes', function () {
       await edit(document, /^ {2}replicas: \d+$/m, '  minReadySeconds: 0x10 # a while\n  replicas: 4');
       await answering(this, [], async () => assert.equal(await document.save(), true));
       assert.equal((await specOf(deployment)).minReadySeconds, 16);
-      await until(() => /^ {2}minReadySeconds: 16$/m.test(document.getText()) && !document.isDirty);
+      await eventually('the saved field', () => {
+        assert.match(document.getText(), /^ {2}minReadySeconds: 16$/m);
+        assert.equal(document.isDirty, false);
+      });
       await setReplicas(document, 5);
       await answering(this, [], async () => assert.equal(await document.save(), true));
       assert.equal((await specOf(deployment)).replicas, 5);
@@ -161,7 +171,10 @@ describe('documents of Kubernetes', function () {
         /You changed: spec\.replicas\nThe other client changed: metadata\.annotations\.note/,
       );
       assert.equal((await specOf(deployment)).replicas, 8);
-      await until(() => /^ {4}note: theirs$/m.test(document.getText()) && !document.isDirty);
+      await eventually("the other client's annotation", () => {
+        assert.match(document.getText(), /^ {4}note: theirs$/m);
+        assert.equal(document.isDirty, false);
+      });
     });
 
     it('warns before it stores text where the API server lists objects', async function () {
@@ -212,7 +225,7 @@ describe('documents of Kubernetes', function () {
     it('show while the text is being typed, and go when it is right @packaged', async () => {
       const document = await open(deployment);
       await edit(document, /^ {2}replicas: \d+$/m, '  replicas: many\n  paused: "no"');
-      await until(() => problemsOf(document).length === 2);
+      await eventually('two problems', () => assert.equal(problemsOf(document).length, 2));
       assert.deepEqual(
         problemsOf(document).map(({ range, code }) => [document.getText(range), code]),
         [
@@ -221,20 +234,20 @@ describe('documents of Kubernetes', function () {
         ],
       );
       await edit(document, /replicas: many\n {2}paused: "no"/, 'replicas: 2\n  paused: true');
-      await until(() => problemsOf(document).length === 0);
+      await eventually('the problems to disappear', () => assert.deepEqual(problemsOf(document), []));
     });
 
     it('go with the changes that made them', async () => {
       const document = await open(deployment);
       await edit(document, /^kind: .*$/m, 'kind: Secret');
-      await until(() => problemsOf(document).length > 0);
+      await eventually('a problem', () => problemsOf(document).length > 0);
       await vscode.commands.executeCommand('workbench.action.files.revert');
-      await until(() => problemsOf(document).length === 0);
+      await eventually('the problem to disappear', () => assert.deepEqual(problemsOf(document), []));
     });
 
     it('say where the key and the object disagree', async () => {
       const document = await open('/registry/pods/payments/other', deployment);
-      await until(() => problemsOf(document).length === 3);
+      await eventually('three problems', () => assert.equal(problemsOf(document).length, 3));
       const lines = problemsOf(document).map(({ range, severity, message }) => {
         assert.equal(severity, vscode.DiagnosticSeverity.Warning);
         return `${document.lineAt(range.start).text.trim()} | ${message}`;
@@ -251,12 +264,12 @@ describe('documents of Kubernetes', function () {
       const { uri } = document;
       assert.doesNotMatch(document.getText(), /managedFields/);
       await vscode.commands.executeCommand(commands.showManagedFields, uri);
-      await until(() => document.getText().includes('managedFields'));
+      await eventually('managedFields', () => assertIncludes(document.getText(), 'managedFields'));
       await setReplicas(document, 2);
       await answering(this, [], async () => assert.equal(await document.save(), true));
       assert.match(document.getText(), /managedFields/);
       await vscode.commands.executeCommand(commands.hideManagedFields, uri);
-      await until(() => !document.getText().includes('managedFields'));
+      await eventually('managedFields to be hidden', () => !document.getText().includes('managedFields'));
       assert.ok(((await objectOf(deployment)).metadata as JsonObject).managedFields);
     });
 
@@ -272,11 +285,11 @@ describe('documents of Kubernetes', function () {
       const document = await open(deployment);
       try {
         await setSetting(settings.kubernetesHideManagedFields, false);
-        await until(() => document.getText().includes('managedFields'));
+        await eventually('managedFields', () => assertIncludes(document.getText(), 'managedFields'));
       } finally {
         await setSetting(settings.kubernetesHideManagedFields, undefined);
       }
-      await until(() => !document.getText().includes('managedFields'));
+      await eventually('managedFields to be hidden', () => !document.getText().includes('managedFields'));
     });
   });
 
@@ -286,7 +299,10 @@ describe('documents of Kubernetes', function () {
       try {
         await restore(deployment);
         const document = await openEditor(uriOf(deployment));
-        await until(() => document.languageId === 'json' && document.getText().includes('"replicas": 3'));
+        await eventually('the object as JSON', () => {
+          assert.equal(document.languageId, 'json');
+          assertIncludes(document.getText(), '"replicas": 3');
+        });
         assert.equal(JSON.parse(document.getText()).spec.replicas, 3);
         await edit(document, /"replicas": 3/, '"replicas": 11');
         await answering(this, [], async () => assert.equal(await document.save(), true));
@@ -308,7 +324,7 @@ describe('documents of Kubernetes', function () {
         const uri = formatUri(deployment, format);
         const document = await openEditor(uri);
         assert.match(document.getText(), text);
-        await until(() => document.languageId === language);
+        await eventually('the language of the form', () => assert.equal(document.languageId, language));
         assert.equal((await vscode.workspace.fs.stat(uri)).permissions, vscode.FilePermission.Readonly);
         await assert.rejects(async () => vscode.workspace.fs.writeFile(uri, bytes('{}')), /read-only view/);
       }
@@ -320,7 +336,7 @@ describe('documents of Kubernetes', function () {
       const json = await openEditor(formatUri(widget, 'json'));
       await edit(own, /^ {2}size: \d+$/m, '  size: 99');
       await answering(this, [], async () => assert.equal(await own.save(), true));
-      await until(() => json.getText().includes('"size": 99'));
+      await eventually('the new value as JSON', () => assertIncludes(json.getText(), '"size": 99'));
     });
 
     it('knows no other queries', async () => {
@@ -353,16 +369,19 @@ describe('documents of Kubernetes', function () {
       const document = await open(secret);
       assert.match(document.getText(), /^ {2}password: UzNjcjN0LXBsYWluIQ==$/m);
       // VS Code suggests the words of one document in all others of its language.
-      await until(() => document.languageId === 'etcd-secret-yaml');
+      await eventually('the language of Secrets', () => assert.equal(document.languageId, 'etcd-secret-yaml'));
       let lens: vscode.CodeLens | undefined;
-      await until(async () => {
+      await eventually('a lens', async () => {
         [lens] = await lensesOf(document);
         return lens !== undefined;
       });
       assert.ok(lens?.command);
       assert.equal(document.lineAt(lens.range.start).text, 'data:');
       await vscode.commands.executeCommand(lens.command.command, ...(lens.command.arguments ?? []));
-      await until(() => vscode.window.tabGroups.activeTabGroup.activeTab?.input instanceof vscode.TabInputWebview);
+      await eventually(
+        'the tab of the decoded data',
+        () => vscode.window.tabGroups.activeTabGroup.activeTab?.input instanceof vscode.TabInputWebview,
+      );
       assert.equal(vscode.window.tabGroups.activeTabGroup.activeTab?.label, 'plain-opaque (decoded)');
       const opened = vscode.workspace.textDocuments.filter(each => !earlier.has(each));
       assert.ok(opened.every(each => !each.getText().includes('S3cr3t-plain!')));
@@ -385,7 +404,7 @@ describe('documents of Kubernetes', function () {
     it('begins with the smallest one, which is complete after the save, and keeps its uid', async function () {
       const path = '/registry/deployments/shop/made-here';
       const document = await openNew(path);
-      await until(() => document.languageId === 'yaml');
+      await eventually('the language YAML', () => assert.equal(document.languageId, 'yaml'));
       assert.match(document.getText(), /^ {2}name: made-here\n {2}namespace: shop\nspec:$/m);
       assert.equal(document.isDirty, false);
       assert.equal(await cluster.store.get(bytes(path)), undefined);
@@ -394,7 +413,10 @@ describe('documents of Kubernetes', function () {
       assert.match(String(metadata.uid), /^[\da-f]{8}-[\da-f]{4}-4[\da-f]{3}-[89ab][\da-f]{3}-[\da-f]{12}$/);
       assert.match(String(metadata.creationTimestamp), /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ$/);
       assert.deepEqual([metadata.generation, spec.replicas], [1, 1]);
-      await until(() => document.getText().includes(`uid: ${metadata.uid}`) && !document.isDirty);
+      await eventually('the uid of the new object', () => {
+        assertIncludes(document.getText(), `uid: ${metadata.uid}`);
+        assert.equal(document.isDirty, false);
+      });
 
       const { modRevision } = await get(path);
       await edit(document, /^ {2}uid: .*$/m, '  uid: another');
@@ -448,7 +470,7 @@ describe('documents of Kubernetes', function () {
 
     it('is a Secret from the beginning, whose words no other document suggests', async () => {
       const document = await openNew('/registry/secrets/shop/made-here');
-      await until(() => document.languageId === 'etcd-secret-yaml');
+      await eventually('the language of Secrets', () => assert.equal(document.languageId, 'etcd-secret-yaml'));
     });
 
     const key = '/registry/configmaps/shop/made-here';
@@ -458,9 +480,9 @@ describe('documents of Kubernetes', function () {
     it('is stored as the API server would store it', async function () {
       await cluster.store.delete(bytes(key));
       const document = await openNew(key);
-      await until(() => document.languageId === 'yaml');
+      await eventually('the language YAML', () => assert.equal(document.languageId, 'yaml'));
       await typeText(document, text.replace('kind: ConfigMap', 'kind: ConfigMap\nspec: {}'));
-      await until(() => problemsOf(document).length === 1);
+      await eventually('a problem', () => assert.equal(problemsOf(document).length, 1));
       assert.equal(problemsOf(document)[0]?.code, 'unknownField');
       assert.equal(await document.save(), false);
       assert.equal(await cluster.store.get(bytes(key)), undefined);
@@ -469,7 +491,10 @@ describe('documents of Kubernetes', function () {
       assert.equal(decodeValue(bytes(key), (await get(key)).value).format, 'kubernetes-protobuf');
       assert.deepEqual((await objectOf(key)).data, { on: '1e3' });
       const shown = renderYaml(decodeValue(bytes(key), (await get(key)).value));
-      await until(() => !document.isDirty && document.getText() === shown);
+      await eventually('the saved text', () => {
+        assert.equal(document.isDirty, false);
+        assert.equal(document.getText(), shown);
+      });
     });
   });
 

@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import { LevelRequests } from '../../src/features/keyspace/levelRequests';
 import { setContext } from '../../src/host/commandRegistry';
 import { contextKeys, views } from '../../src/host/ids';
-import { until } from './testCluster';
+import { assertIncludes, eventually } from '../support/eventually';
 
 describe('the requests of a tree for its levels', () => {
   after(() => setContext(contextKeys.hasReplacements, false));
@@ -32,13 +32,13 @@ describe('the requests of a tree for its levels', () => {
     try {
       await setContext(contextKeys.hasReplacements, true);
       await vscode.commands.executeCommand(`${views.replacements}.focus`);
-      await until(async () => {
+      await eventually('the row to be selected', async () => {
         // This fails until the view shows the row.
         await view.reveal('connection').then(undefined, () => undefined);
         return view.selection.length > 0;
       });
       await view.reveal('connection', { expand: true });
-      await until(() => asked.includes('directory'));
+      await eventually('the request for the directory', () => assertIncludes(asked, 'directory'));
     } finally {
       view.dispose();
     }

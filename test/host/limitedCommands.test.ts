@@ -7,6 +7,7 @@ import { type CommandName, commands } from '../../src/host/ids';
 import { commandList } from '../../src/manifest/commandList';
 import { type RunningEtcd, startEtcd } from '../support/etcd';
 import { skip } from '../support/skip';
+import { closeUntilEnd } from './quickInput';
 import { closeEditors } from './testCluster';
 import { setConnections, untilConnected } from './testConnections';
 
@@ -126,16 +127,7 @@ describe('every command, for a user who can read a part of the keyspace', functi
 
   /** Closes the lists that a command leaves open, until it has ended. */
   const run = (name: CommandName, target: object) =>
-    answering({ accepts: false }, async () => {
-      let hasEnded = false;
-      const end = Promise.resolve(vscode.commands.executeCommand(commands[name], target)).finally(() => {
-        hasEnded = true;
-      });
-      while (!hasEnded) {
-        await Promise.race([end, sleep(500)]);
-        await vscode.commands.executeCommand('workbench.action.closeQuickOpen');
-      }
-    });
+    answering({ accepts: false }, () => closeUntilEnd(vscode.commands.executeCommand(commands[name], target)));
 
   it('refuses to write before its first question', async () => {
     const results: Record<string, unknown> = {};

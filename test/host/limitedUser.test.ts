@@ -7,10 +7,11 @@ import { bytesFromText } from '../../src/core/base/bytes';
 import { openEtcd } from '../../src/core/etcd';
 import { commands } from '../../src/host/ids';
 import { type RunningEtcd, startEtcd } from '../support/etcd';
+import { assertSome, eventually } from '../support/eventually';
 import { skip } from '../support/skip';
 import { acceptUntilEnd, quickPickOf } from './quickInput';
 import { searchValues } from './replaceInValues';
-import { answering, closeEditors, openEditor, type as typeText, until, untilLens, uriOf } from './testCluster';
+import { answering, closeEditors, openEditor, type as typeText, untilLens, uriOf } from './testCluster';
 import { setConnections, untilConnected } from './testConnections';
 
 const connectionId = 'limited';
@@ -142,7 +143,9 @@ describe('a user with limited permissions', function () {
         const document = await openEditor(uri);
         await typeText(document, document.getText().replace(/^ *finalizers:\n *- .*\n?/m, ''));
         assert.equal(await document.save(), true);
-        await until(() => warnings.some(warning => warning.startsWith('Kubernetes no longer deletes')));
+        await eventually('the warning', () =>
+          assertSome(warnings, warning => warning.startsWith('Kubernetes no longer deletes')),
+        );
       } finally {
         Object.assign(vscode.window, { showWarningMessage: original });
       }
@@ -186,7 +189,9 @@ describe('a user with limited permissions', function () {
 
   it('is offered the keys that can be watched, instead of being refused', async () => {
     await acceptUntilEnd(vscode.commands.executeCommand(commands.watch, { connectionId }));
-    await until(() => vscode.window.tabGroups.activeTabGroup.activeTab?.label === 'Watch: notices');
+    await eventually('the tab of the watch', () =>
+      assert.equal(vscode.window.tabGroups.activeTabGroup.activeTab?.label, 'Watch: notices'),
+    );
     await closeEditors();
   });
 
@@ -211,7 +216,7 @@ describe('a user with limited permissions', function () {
   it('reads which keys were searched', async function () {
     const pick = await quickPickOf(this, commands.searchKeys, { connectionId });
     pick.value = 'port';
-    await until(() => pick.items.length > 0 && !pick.busy);
+    await eventually('the rows of the list', () => pick.items.length > 0 && !pick.busy);
     assert.deepEqual(
       pick.items.map(({ label }) => label),
       ['/team/web/port'],

@@ -4,7 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as vscode from 'vscode';
 import { commands } from '../../src/host/ids';
-import { startTestCluster, type TestCluster, until } from './testCluster';
+import { eventually } from '../support/eventually';
+import { startTestCluster, type TestCluster } from './testCluster';
 
 /** The text of the log. VS Code has it as a document while it is visible. */
 const logText = () =>
@@ -40,7 +41,7 @@ describe('the log', function () {
     try {
       await vscode.commands.executeCommand(commands.importKeys, { connectionId: 'writable' });
       await vscode.commands.executeCommand(commands.showLog);
-      await until(() => {
+      await eventually('the error in a message and in the log', () => {
         log = logText();
         return messages.length > 0 && log.includes('file.notAnExport');
       });

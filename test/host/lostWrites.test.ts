@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { commands, settings } from '../../src/host/ids';
+import { assertSome, eventually } from '../support/eventually';
 import { startTcpProxy, type TcpProxy } from '../support/tcpProxy';
-import { answering, startTestCluster, type TestCluster, until, valueText } from './testCluster';
+import { answering, startTestCluster, type TestCluster, valueText } from './testCluster';
 import { setConnections, untilConnected } from './testConnections';
 
 const bytes = bytesFromText;
@@ -66,18 +67,20 @@ describe('a write that the cluster did not confirm', function () {
         return names >= 3 && names <= 5 && !sent.includes('/namespaces/');
       });
       const running = answering(context, answers, async () => command());
-      await until(isWritten);
+      await eventually('the write to reach the cluster', isWritten);
       proxy.stall();
       await running;
       // What the test before has undone can still be reported, too.
-      await until(() => messages.some(message => message.includes('may or may not have gone through')));
+      await eventually('the message about the unknown outcome', () =>
+        assertSome(messages, message => message.includes('may or may not have gone through')),
+      );
       await vscode.commands.executeCommand(commands.undoLastChange);
-      await until(() =>
-        messages.some(message => /^It is not known yet whether the last change went through/.test(message)),
+      await eventually('the message about the unknown outcome', () =>
+        assertSome(messages, message => /^It is not known yet whether the last change went through/.test(message)),
       );
       proxy.cut();
       proxy.resume();
-      await until(async () => !(await isWritten()));
+      await eventually('the write to be undone', async () => !(await isWritten()));
       return messages;
     } finally {
       Object.assign(vscode.window, { showInformationMessage, showErrorMessage });
@@ -123,7 +126,9 @@ describe('a write that the cluster did not confirm', function () {
       messages.includes("This went through after all: the deletion of 3 keys with the prefix '/lost/'."),
       messages.join('\n'),
     );
-    await until(async () => valueText(await cluster.get('/lost/c')) === '/lost/c');
+    await eventually('the key to be restored', async () =>
+      assert.equal(valueText(await cluster.get('/lost/c')), '/lost/c'),
+    );
   });
 
   it('can be undone as soon as the cluster responds: a deleted key', async function () {

@@ -3,6 +3,7 @@ import * as vscode from 'vscode';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { decodeValue, encodeNew, type JsonObject } from '../../src/core/kubernetes';
 import { commands } from '../../src/host/ids';
+import { assertIncludes, assertSome, eventually } from '../support/eventually';
 import {
   answering,
   closeEditors,
@@ -10,7 +11,6 @@ import {
   startTestCluster,
   type TestCluster,
   type,
-  until,
   untilLens,
   uriOf,
 } from './testCluster';
@@ -30,7 +30,7 @@ describe('editing objects like code', function () {
     decodeValue(bytesFromText(key), (await cluster.get(key))?.value ?? new Uint8Array()).object as JsonObject;
   const edit = async (document: vscode.TextDocument, text: string) => {
     await type(document, text);
-    await until(() => document.isDirty);
+    await eventually('an unsaved change', () => document.isDirty);
   };
   const problemsOf = ({ uri }: vscode.TextDocument) => vscode.languages.getDiagnostics(uri);
 
@@ -46,7 +46,9 @@ describe('editing objects like code', function () {
   describe('an entry', () => {
     const openEntry = async (key: string, name: string) => {
       await vscode.commands.executeCommand(commands.editEntry, uriOf(key), name);
-      await until(() => vscode.window.activeTextEditor?.document.uri.query.endsWith(`=${name}`) === true);
+      await eventually('the editor of the entry', () =>
+        assert.equal(vscode.window.activeTextEditor?.document.uri.query.endsWith(`=${name}`), true),
+      );
       return vscode.window.activeTextEditor?.document as vscode.TextDocument;
     };
 
@@ -59,7 +61,7 @@ describe('editing objects like code', function () {
       assert.ok(vscode.workspace.textDocuments.every(({ uri }) => uri.path !== key));
       const { result: document } = await answering(this, ['Open in Editor'], () => openEntry(key, 'password'));
       assert.equal(document.getText(), 'old');
-      await until(() => document.languageId === 'etcd-value');
+      await eventually('the language of values', () => assert.equal(document.languageId, 'etcd-value'));
       await edit(document, 'new');
       await put('secrets', 'db', { kind: 'Secret', data: { password: 'b2xk', key: 'AP4=' } });
       await answering(this, ['Apply My Changes'], async () => assert.equal(await document.save(), true));
@@ -77,10 +79,10 @@ describe('editing objects like code', function () {
       const key = await put('configmaps', 'settings', { kind: 'ConfigMap', data: { 'a.yaml': 'a: 1\nb: 2\n' } });
       await untilLens((await openEditor(uriOf(key))).uri, /^Edit Entry/);
       const document = await openEntry(key, 'a.yaml');
-      await until(() => document.languageId === 'yaml');
+      await eventually('the language YAML', () => assert.equal(document.languageId, 'yaml'));
       await edit(document, 'a: 1\na: 2\n');
-      await until(() =>
-        problemsOf(document).some(({ code, range }) => code === 'brokenText' && range.start.line === 1),
+      await eventually('the problem in the entry', () =>
+        assertSome(problemsOf(document), ({ code, range }) => code === 'brokenText' && range.start.line === 1),
       );
     });
   });
@@ -99,15 +101,12 @@ describe('editing objects like code', function () {
       const own = list.items.filter(({ kind }) => kind !== vscode.CompletionItemKind.Text);
       return own.map(({ label }) => (typeof label === 'string' ? label : label.label));
     };
-    const untilProblem = async (document: vscode.TextDocument, wanted: string) => {
-      const find = () => problemsOf(document).find(({ code }) => code === wanted);
-      await until(() => find() !== undefined);
-      return find() as vscode.Diagnostic;
-    };
+    const untilProblem = (document: vscode.TextDocument, wanted: string) =>
+      eventually(`the problem ${wanted}`, () => assertSome(problemsOf(document), ({ code }) => code === wanted));
     const fix = async (document: vscode.TextDocument, code: string, title: string) => {
       const { range } = await untilProblem(document, code);
       let action: vscode.CodeAction | undefined;
-      await until(async () => {
+      await eventually(`the quick fix ${title}`, async () => {
         const command = 'vscode.executeCodeActionProvider';
         const actions = await vscode.commands.executeCommand<vscode.CodeAction[]>(command, document.uri, range);
         action = actions.find(each => each.title === title);
@@ -151,7 +150,7 @@ describe('editing objects like code', function () {
       await edit(document, document.getText().replace('app: a', 'app: a b').replace('image: a', 'imag: b'));
       await fix(document, 'unknownField', "Change to 'image'");
       await fix(document, 'generation', 'Raise generation to 5');
-      await until(() => document.getText().includes('generation: 5'));
+      await eventually('the new generation', () => assertIncludes(document.getText(), 'generation: 5'));
       const refusal = await untilProblem(document, 'format');
       assert.match(document.lineAt(refusal.range.start).text, /app: a b|labels:/);
       const kept = await answering(this, ['Keep Editing'], async () => assert.equal(await document.save(), false));

@@ -9,8 +9,9 @@ import { DocumentSaver } from '../../src/features/documents/saving/documentSaver
 import { presumeForm } from '../../src/features/documents/saving/presumeForm';
 import { commands, settings } from '../../src/host/ids';
 import { setMessageType } from '../../src/host/values/messageTypes';
+import { eventually } from '../support/eventually';
 import { repositoryRoot } from '../support/repositoryRoot';
-import { closeEditors, openEditor, startTestCluster, type TestCluster, type, until, uriOf } from './testCluster';
+import { closeEditors, openEditor, startTestCluster, type TestCluster, type, uriOf } from './testCluster';
 
 describe('documents of packed and encoded values', function () {
   this.timeout(60_000);
@@ -44,7 +45,7 @@ describe('documents of packed and encoded values', function () {
     await cluster.put('/packed/json', bytesFromText(gzipSync(json).toString('base64')));
     const document = await openEditor(uriOf('/packed/json'));
     assert.equal(document.getText(), json);
-    await until(() => document.languageId === 'json');
+    await eventually('the language JSON', () => assert.equal(document.languageId, 'json'));
     const before = await cluster.get('/packed/json');
     await type(document, `${json} `);
     await type(document, json);
@@ -93,22 +94,22 @@ describe('documents of packed and encoded values', function () {
     const base64 = bytesFromText(Buffer.from('{"mode": "blue"}').toString('base64'));
     await cluster.put('/packed/base64', base64);
     const document = await openAs('/packed/base64', 'As Stored');
-    await until(() => document.getText() === Buffer.from(base64).toString());
+    await eventually('the stored text', () => assert.equal(document.getText(), Buffer.from(base64).toString()));
     await type(document, 'eyJhIjoxfQ==');
     assert.equal(await document.save(), true);
     assert.equal(String(await stored('/packed/base64')), 'eyJhIjoxfQ==');
     await openAs('/packed/base64', 'Content');
-    await until(() => document.getText() === '{"a":1}');
+    await eventually('the content', () => assert.equal(document.getText(), '{"a":1}'));
   });
 
   it('show text in the encoding that the user chooses, and save it in the same', async () => {
     await cluster.put('/encoded/greeting', Buffer.from('c4fabac30a', 'hex'));
     const document = await openAs('/encoded/greeting', 'Text in Another Encoding…', 'GBK');
-    await until(() => document.getText() === '您好\n');
+    await eventually('the decoded text', () => assert.equal(document.getText(), '您好\n'));
     await type(document, '您好吗\n');
     assert.equal(await document.save(), true);
     assert.equal((await stored('/encoded/greeting')).toString('hex'), 'c4fabac3c2f00a');
-    await until(() => document.getText() === '您好吗\n');
+    await eventually('the saved text', () => assert.equal(document.getText(), '您好吗\n'));
     await type(document, 'é🙂\n');
     assert.equal(await document.save(), false);
     assert.equal((await stored('/encoded/greeting')).toString('hex'), 'c4fabac3c2f00a');
@@ -117,7 +118,9 @@ describe('documents of packed and encoded values', function () {
   it('show MessagePack as JSON on request', async () => {
     await cluster.put('/encoded/session', encode({ user: 'ada', visits: 3 }));
     const document = await openAs('/encoded/session', 'MessagePack');
-    await until(() => document.getText() === '{\n  "user": "ada",\n  "visits": 3\n}\n');
+    await eventually('the value as JSON', () =>
+      assert.equal(document.getText(), '{\n  "user": "ada",\n  "visits": 3\n}\n'),
+    );
     await type(document, '{"user": "ada", "visits": 4}');
     assert.equal(await document.save(), true);
     assert.deepEqual(await stored('/encoded/session'), Buffer.from(encode({ user: 'ada', visits: 4 })));

@@ -13,8 +13,9 @@ import { askRevision } from '../../src/host/keys/askRevision';
 import { Log } from '../../src/host/log';
 import type { Services } from '../../src/host/services';
 import { errorSentence } from '../../src/report/errors/errorSentences';
+import { assertSome, eventually } from '../support/eventually';
 import { skip } from '../support/skip';
-import { startTestCluster, type TestCluster, until, valueText } from './testCluster';
+import { startTestCluster, type TestCluster, valueText } from './testCluster';
 import { servicesOver } from './testServices';
 
 const bytes = bytesFromText;
@@ -100,7 +101,9 @@ describe('the texts about a cluster without Kubernetes', function () {
     await cluster.put('/returns', 'on');
     [typed, presses] = ['10m', []];
     await vscode.commands.executeCommand(commands.setTimeToLive, { connectionId, key: bytes('/returns') });
-    await until(() => shown.some(text => text.startsWith("'/returns' expires in")));
+    await eventually('the message about the TTL', () =>
+      assertSome(shown, text => text.startsWith("'/returns' expires in")),
+    );
     await cluster.store.leases.revoke((await cluster.get('/returns'))?.lease ?? 0n);
     presses = ['Undo'];
     await vscode.commands.executeCommand(commands.undoLastChange);
@@ -124,7 +127,9 @@ describe('the texts about a cluster without Kubernetes', function () {
     const onto = { kind: 'prefix', connectionId, prefix: bytes('/shop/qa/') } as TreeNode;
     presses = ['Copy to writable…', 'Copy'];
     await drop(services, { dropped: new vscode.DataTransfer(), own: [row], onto });
-    await until(async () => valueText(await cluster.get('/shop/qa/theme')) === 'blue');
+    await eventually('the copied value', async () =>
+      assert.equal(valueText(await cluster.get('/shop/qa/theme')), 'blue'),
+    );
     assert.equal(shown[0], 'Keys can only be moved within one connection.');
   });
 

@@ -1,20 +1,43 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as vscode from 'vscode';
+import { eventually } from '../support/eventually';
 import { skip } from '../support/skip';
-import { until } from './testCluster';
+
+/** Repeats a step, as the user of a command would, until the command has ended. */
+export async function repeatUntilEnd(
+  command: Thenable<unknown>,
+  step: (end: Promise<unknown>) => Promise<unknown>,
+): Promise<void> {
+  let hasEnded = false;
+  const end = Promise.resolve(command)
+    .catch(() => undefined)
+    .then(() => {
+      hasEnded = true;
+    });
+  await eventually('the command to end', async () => {
+    if (!hasEnded) {
+      await step(end);
+    }
+    return hasEnded;
+  });
+  await command;
+}
 
 /** Presses Enter in whatever quick input shows, until the command has ended. */
-export async function acceptUntilEnd(command: Thenable<unknown>): Promise<void> {
-  let ended = false;
-  const end = Promise.resolve(command).finally(() => {
-    ended = true;
-  });
-  while (!ended) {
+export function acceptUntilEnd(command: Thenable<unknown>): Promise<void> {
+  return repeatUntilEnd(command, async end => {
     await vscode.commands.executeCommand('workbench.action.acceptSelectedQuickOpenItem');
     await Promise.race([end, sleep(100)]);
-  }
-  await end;
+  });
+}
+
+/** Presses Escape until the command has ended. */
+export function closeUntilEnd(command: Thenable<unknown>): Promise<void> {
+  return repeatUntilEnd(command, async end => {
+    await Promise.race([end, sleep(100)]);
+    await vscode.commands.executeCommand('workbench.action.closeQuickOpen');
+  });
 }
 
 /**
@@ -35,7 +58,7 @@ export async function quickPickOf(context: Mocha.Context, command: string, targe
   Object.assign(vscode.window, { createQuickPick: create });
   try {
     const ended = vscode.commands.executeCommand(command, target);
-    await (waitsForChoice ? Promise.race([ended, until(() => created.length > 0)]) : ended);
+    await (waitsForChoice ? eventually('the quick pick', () => created.length > 0) : ended);
   } finally {
     Object.assign(vscode.window, { createQuickPick: original });
   }

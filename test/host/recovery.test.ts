@@ -10,8 +10,9 @@ import { snapshotEntry } from '../../src/features/snapshot/snapshotEntry';
 import { commands } from '../../src/host/ids';
 import type { ReportView } from '../../src/report/reportView';
 import { temporaryParent } from '../../src/sources/files/temporaryFolder';
+import { eventually } from '../support/eventually';
 import { repositoryRoot } from '../support/repositoryRoot';
-import { answering, closeEditors, startTestCluster, type TestCluster, until, valueText } from './testCluster';
+import { answering, closeEditors, startTestCluster, type TestCluster, valueText } from './testCluster';
 
 const bytes = bytesFromText;
 const packed = join(repositoryRoot, 'test/fixtures/kubernetes-a/snapshot.db.gz');
@@ -252,14 +253,14 @@ describe('bringing back what was deleted', function () {
       );
       const [url = ''] = /http:\/\/127\.0\.0\.1:\d+/.exec(said) ?? [];
       const store = await openEtcd({ endpoints: [url] });
-      await until(
-        async () => (await store.get(bytes('/registry/namespaces/shop')).catch(() => undefined)) !== undefined,
+      await eventually('the local member to answer', async () =>
+        assert.notEqual(await store.get(bytes('/registry/namespaces/shop')).catch(() => undefined), undefined),
       );
       store.close();
       const [folder = ''] = (await folders()).filter(name => !before.includes(name));
       await access(join(parent, folder, 'data', 'member'));
       vscode.window.terminals.find(({ name }) => name.includes('kubernetes.db'))?.dispose();
-      await until(async () => !(await folders()).includes(folder));
+      await eventually('its folder to be removed', async () => !(await folders()).includes(folder));
     } finally {
       process.env.PATH = path;
       Object.assign(vscode.window, { showInformationMessage });

@@ -3,8 +3,9 @@ import * as vscode from 'vscode';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { commands } from '../../src/host/ids';
 import { targetFromUri, uriFromKey } from '../../src/host/keys/keyUri';
+import { eventually } from '../support/eventually';
 import { storedKeys } from '../support/kubernetesA';
-import { closeEditors, openEditor, startTestCluster, type TestCluster, until, uriOf } from './testCluster';
+import { closeEditors, openEditor, startTestCluster, type TestCluster, uriOf } from './testCluster';
 
 const text = (bytes: Uint8Array) => Buffer.from(bytes).toString();
 
@@ -21,7 +22,7 @@ const widget = (spec: object) =>
 
 async function open(uri: vscode.Uri): Promise<vscode.TextDocument> {
   const document = await openEditor(uri);
-  await until(() => /yaml|json/.test(document.languageId));
+  await eventually('the language of the object', () => assert.match(document.languageId, /yaml|json/));
   return document;
 }
 

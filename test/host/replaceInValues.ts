@@ -1,6 +1,6 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import * as vscode from 'vscode';
 import { commands } from '../../src/host/ids';
+import { repeatUntilEnd } from './quickInput';
 
 /** Searches for a text in values as a person does. */
 export async function searchValues(target: unknown, text: string): Promise<void> {
@@ -39,17 +39,11 @@ export function replaceFound(): Promise<void> {
 
 /** Runs a command, and applies all changes that it lists, or discards them if a question is declined. */
 export async function applyReplacements(command: string, ...rest: readonly unknown[]): Promise<void> {
-  let isDone = false;
-  const replaced = Promise.resolve(vscode.commands.executeCommand(command, ...rest)).finally(() => {
-    isDone = true;
-  });
-  while (!isDone) {
+  await repeatUntilEnd(vscode.commands.executeCommand(command, ...rest), async () => {
     if (await vscode.commands.executeCommand(commands.applyReplacements)) {
       await vscode.commands.executeCommand(commands.discardReplacements);
     }
-    await sleep(20);
-  }
-  await replaced;
+  });
 }
 
 /** Searches for a text, and replaces it wherever it was found. Types whatever confirms the change. */

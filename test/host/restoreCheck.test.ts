@@ -10,7 +10,8 @@ import type { Connection } from '../../src/host/connections/connection';
 import type { RecentWrite } from '../../src/host/keys/recentWrites';
 import type { Services } from '../../src/host/services';
 import { type RunningEtcd, startEtcd } from '../support/etcd';
-import { closeEditors, until } from './testCluster';
+import { eventually } from '../support/eventually';
+import { closeEditors } from './testCluster';
 import { servicesOver } from './testServices';
 
 const bytes = bytesFromText;
@@ -89,7 +90,9 @@ describe('what happens to restored keys afterwards', function () {
     const closing = new AbortController();
     const options = { delays: [0, hour], signal: closing.signal };
     const following = followRestoration(servicesOver(store, log, configuration), write, options);
-    await until(() => vscode.window.activeTextEditor?.document.uri.scheme === 'etcd-changes');
+    await eventually('the list of changes', () =>
+      assert.equal(vscode.window.activeTextEditor?.document.uri.scheme, 'etcd-changes'),
+    );
     closing.abort();
     await following;
     assert.equal(messages.length, 1);
@@ -140,7 +143,7 @@ describe('what happens to restored keys afterwards', function () {
     await etcd.stop();
     answer = 'Check Again';
     await followRestoration(servicesOver(store, log, configuration), write, { delays: [0] });
-    await until(() => messages.length === 2);
+    await eventually('two messages', () => assert.equal(messages.length, 2));
     for (const message of messages) {
       assert.match(message, /^warning: It is unknown whether Kubernetes has kept 3 keys\. /);
     }

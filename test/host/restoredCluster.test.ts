@@ -4,16 +4,8 @@ import { bytesFromText } from '../../src/core/base/bytes';
 import { prefixRange } from '../../src/core/base/keyValue';
 import { commands, extensionId } from '../../src/host/ids';
 import { type RestorableEtcd, startRestorableEtcd } from '../support/etcd';
-import {
-  answering,
-  closeEditors,
-  openEditor,
-  type as typeText,
-  until,
-  untilLens,
-  uriOf,
-  valueText,
-} from './testCluster';
+import { eventually } from '../support/eventually';
+import { answering, closeEditors, openEditor, type as typeText, untilLens, uriOf, valueText } from './testCluster';
 import { setConnections, untilConnected } from './testConnections';
 
 const bytes = bytesFromText;
@@ -70,7 +62,10 @@ describe('a cluster that is restored under an open window', function () {
     assert.equal(valueText(found), 'theirs');
     // If the window reconnects before the colleague writes, it updates this document only when its editor is visible.
     await openEditor(clean.uri);
-    await until(() => clean.getText() === 'theirs' && messages.length > 0);
+    await eventually('the restored value and a message', () => {
+      assert.equal(clean.getText(), 'theirs');
+      assert.ok(messages.length > 0);
+    });
     Object.assign(vscode.window, { showErrorMessage: original });
     assert.equal(messages.length, 1, messages.join('\n'));
     assert.match(messages[0] ?? '', /^'Restored' .* was restored from a backup or replaced by a different cluster\. /);

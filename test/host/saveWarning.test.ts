@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { type Memory, SaveWarning } from '../../src/features/documents/saving/saveWarning';
+import { eventually } from '../support/eventually';
 import {
   answering,
   closeEditors,
@@ -8,7 +9,6 @@ import {
   startTestCluster,
   type TestCluster,
   type as typeText,
-  until,
   uriOf,
   valueText,
 } from './testCluster';
@@ -34,7 +34,7 @@ describe('the warning before the first save on a connection', function () {
       const setSize = async (size: number) => {
         assert.match(document.getText(), /^size: \d+$/m);
         await typeText(document, document.getText().replace(/^size: \d+$/m, `size: ${size}`));
-        await until(() => document.isDirty);
+        await eventually('an unsaved change', () => document.isDirty);
       };
       const before = await cluster.get(key);
       await setSize(5);

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { commands } from '../../src/host/ids';
+import { eventually } from '../support/eventually';
 import { acceptUntilEnd, quickPickOf } from './quickInput';
-import { closeEditors, openEditor, startTestCluster, type TestCluster, until, uriOf } from './testCluster';
+import { closeEditors, openEditor, startTestCluster, type TestCluster, uriOf } from './testCluster';
 
 describe('a command of the palette', function () {
   this.timeout(60_000);
@@ -20,7 +21,9 @@ describe('a command of the palette', function () {
   it('watches on the connection that is selected', async () => {
     await select('frozen');
     await acceptUntilEnd(vscode.commands.executeCommand(commands.watch));
-    await until(() => vscode.window.tabGroups.activeTabGroup.activeTab?.label === 'Watch: Frozen');
+    await eventually('the tab of the watch', () =>
+      assert.equal(vscode.window.tabGroups.activeTabGroup.activeTab?.label, 'Watch: Frozen'),
+    );
   });
 
   it('searches on the connection that is selected', async function () {
@@ -37,7 +40,9 @@ describe('a command of the palette', function () {
 
   it('searches on the connection of the active tab, not on the one that is selected', async function () {
     await vscode.commands.executeCommand(commands.showDashboard, { connectionId: 'production' });
-    await until(() => vscode.window.tabGroups.activeTabGroup.activeTab?.label === 'Members: Production');
+    await eventually('the tab of the members', () =>
+      assert.equal(vscode.window.tabGroups.activeTabGroup.activeTab?.label, 'Members: Production'),
+    );
     await select('frozen');
     const pick = await quickPickOf(this, commands.searchKeys);
     assert.equal(pick.title, 'Search Keys · Production');
@@ -48,11 +53,13 @@ describe('a command of the palette', function () {
     const labels = () => vscode.window.tabGroups.activeTabGroup.tabs.map(({ label }) => label).join(', ');
     await vscode.commands.executeCommand(commands.analyzeSpace, { connectionId: 'writable' });
     await vscode.commands.executeCommand(commands.analyzeSpace, { connectionId: 'frozen' });
-    await until(() => labels() === 'Space: Writable, Space: Frozen');
+    await eventually('a tab for each cluster', () => assert.equal(labels(), 'Space: Writable, Space: Frozen'));
     await vscode.commands.executeCommand(commands.freeSpace, { connectionId: 'writable' });
-    await until(() => labels() === 'Free Space: Writable, Space: Frozen');
+    await eventually('the other page in the same tab', () =>
+      assert.equal(labels(), 'Free Space: Writable, Space: Frozen'),
+    );
     await vscode.commands.executeCommand(commands.analyzeSpace, { connectionId: 'writable' });
-    await until(() => labels() === 'Space: Writable, Space: Frozen');
+    await eventually('the first page again', () => assert.equal(labels(), 'Space: Writable, Space: Frozen'));
   });
 
   it('searches on the connection of the active document while the view is hidden', async function () {

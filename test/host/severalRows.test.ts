@@ -7,7 +7,8 @@ import { bytesFromText } from '../../src/core/base/bytes';
 import { type EtcdStore, openEtcd } from '../../src/core/etcd';
 import { commands, extensionId } from '../../src/host/ids';
 import { type RunningEtcd, startEtcd } from '../support/etcd';
-import { answering, closeEditors, startTestCluster, type TestCluster, until, valueText } from './testCluster';
+import { assertIncludes, assertSome, eventually } from '../support/eventually';
+import { answering, closeEditors, startTestCluster, type TestCluster, valueText } from './testCluster';
 import { connectSoon, setConnections, untilConnected } from './testConnections';
 
 /** What `viewItem` can be in the views that permit several rows. Those of connections: see the test about them. */
@@ -122,7 +123,9 @@ describe('several selected rows', function () {
     assert.equal(dialogs[0]?.message, 'Delete 3 keys?');
     assert.match(dialogs[0]?.detail ?? '', /Keys to delete:\n'\/a'\n'\/b\/1'\n'\/b\/2'$/);
     assert.deepEqual(await names(), ['/a2', '/c']);
-    await until(() => messages.includes("Deleted 3 of 3 keys, such as '/a'."));
+    await eventually('the message about the deletion', () =>
+      assertIncludes(messages, "Deleted 3 of 3 keys, such as '/a'."),
+    );
     await answering(this, ['Undo'], async () => vscode.commands.executeCommand(commands.undoLastChange));
     assert.deepEqual(await names(), ['/a', '/a2', '/b/1', '/b/2', '/c']);
   });
@@ -139,7 +142,9 @@ describe('several selected rows', function () {
       Object.assign(vscode.window, { showWarningMessage }),
     );
     assert.equal(valueText(await cluster.get('/a')), 'newer');
-    await until(() => messages.some(message => /^Deleted 1 of 2 keys, .* Left as they were, .*'\/a'\.$/.test(message)));
+    await eventually('the message about the changed key', () =>
+      assertSome(messages, message => /^Deleted 1 of 2 keys, .* Left as they were, .*'\/a'\.$/.test(message)),
+    );
   });
 
   it('are refused on a read-only connection, and from two connections', async () => {
@@ -148,7 +153,7 @@ describe('several selected rows', function () {
     Object.assign(vscode.window, { showErrorMessage: async (message: string) => void errors.push(message) });
     try {
       await run(commands.deleteKeys, key('/a', 'frozen'), key('/c', 'frozen'));
-      await until(() => errors.length > 0);
+      await eventually('an error', () => errors.length > 0);
       assert.match(errors[0] ?? '', /read-only/);
       await run(commands.deleteKeys, key('/a'), key('/a', 'other'));
       assert.deepEqual(messages, ['Select keys of one connection only.']);
@@ -230,7 +235,7 @@ describe('several selected rows', function () {
     choosing(/^From Now/);
     await run(commands.watch, key('/a'), directory('/b/'));
     const titles = () => vscode.window.tabGroups.all.flatMap(({ tabs }) => tabs.map(({ label }) => label));
-    await until(() => titles().length === 2);
+    await eventually('two tabs', () => assert.equal(titles().length, 2));
     assert.deepEqual(titles(), ['Watch: a', 'Watch: b']);
   });
 

@@ -27,12 +27,13 @@ import { uriFromKey } from '../../src/host/keys/keyUri';
 import { Log } from '../../src/host/log';
 import type { ReportView } from '../../src/report/reportView';
 import { markdownOfReport } from '../../src/report/writers/reportMarkdown';
+import { assertIncludes, assertSome, eventually } from '../support/eventually';
 import { repositoryRoot } from '../support/repositoryRoot';
 import { skip } from '../support/skip';
 import { zipOf } from '../support/zipOf';
 import { acceptUntilEnd } from './quickInput';
 import { runAudit } from './runAudit';
-import { closeEditors, openEditor, until } from './testCluster';
+import { closeEditors, openEditor } from './testCluster';
 import { servicesOver } from './testServices';
 
 const packed = join(repositoryRoot, 'test/fixtures/kubernetes-a/snapshot.db.gz');
@@ -92,7 +93,7 @@ describe('snapshot files', function () {
       /is a snapshot file, which cannot be changed/,
     );
     const target = { connectionId: idOf(path), key: secretKey };
-    await until(async () => {
+    await eventually('the row to be selected', async () => {
       await vscode.commands.executeCommand(commands.revealInTree, target);
       return (await selected()) === '/registry/secrets/shop/plain-opaque';
     });
@@ -150,7 +151,7 @@ describe('snapshot files', function () {
     const path = await fileOf('audited.db');
     await open(path);
     await acceptUntilEnd(vscode.commands.executeCommand(commands.auditEncryption, { connectionId: idOf(path) }));
-    await until(() => tabs().some(({ label }) => label.includes('audited.db')));
+    await eventually('the tab of the audit', () => assertSome(tabs(), ({ label }) => label.includes('audited.db')));
   });
 
   it('open encrypted values with the EncryptionConfiguration that is set, and are audited against it', async function () {
@@ -173,7 +174,7 @@ describe('snapshot files', function () {
     } finally {
       Object.assign(vscode.window, { showOpenDialog: original });
     }
-    await until(() => /^kind: Secret$/m.test(document.getText()));
+    await eventually('the decrypted Secret', () => assert.match(document.getText(), /^kind: Secret$/m));
     const { permissions } = await vscode.workspace.fs.stat(uri);
     assert.equal(permissions, vscode.FilePermission.Readonly);
     assert.doesNotMatch(JSON.stringify(vscode.workspace.getConfiguration('etcdscope').get('connections')), /sealed/);
@@ -194,7 +195,7 @@ describe('snapshot files', function () {
     await open(path);
     const connectionId = idOf(path);
     await acceptUntilEnd(vscode.commands.executeCommand(commands.goToKey, { connectionId, key: secretKey }));
-    await until(() => activeText().includes('kind: Secret'));
+    await eventually('the Secret in an editor', () => assertIncludes(activeText(), 'kind: Secret'));
   });
 
   it('open by their content, unpacked into a directory of their own that goes with them', async function () {
@@ -213,8 +214,8 @@ describe('snapshot files', function () {
     await closeEditors();
     await close(path);
     // A read may still take the answer of a stat shortly before it.
-    await until(async () => /was closed/.test(await refusalOf(uriOf(path))));
-    await until(async () => (await unpackedFiles()).length === 0);
+    await eventually('the file to be closed', async () => assert.match(await refusalOf(uriOf(path)), /was closed/));
+    await eventually('the unpacked files to be removed', async () => assert.deepEqual(await unpackedFiles(), []));
     assert.deepEqual(await readdir(dirname(dirname(file))), []);
   });
 
@@ -281,7 +282,7 @@ describe('snapshot files', function () {
     const status = await statusOf(path);
     assert.match(status, /The snapshot is intact[\s\S]*707 keys at revision 1,460/);
     assert.match(status, /\| Hash \| `a5e077f4` \(2782951412\) \|/);
-    await until(() => tabs().some(({ label }) => label === 'Overview: described.db'));
+    await eventually('the Overview', () => assertSome(tabs(), ({ label }) => label === 'Overview: described.db'));
   });
 
   it('tell that the file has changed underneath', async () => {
@@ -289,7 +290,9 @@ describe('snapshot files', function () {
     await open(path);
     await rename(path, `${path}.old`);
     await fileOf('changing.db');
-    await until(async () => /has changed since it was opened/.test(await statusOf(path)));
+    await eventually('the status to notice the change', async () =>
+      assert.match(await statusOf(path), /has changed since it was opened/),
+    );
     await vscode.commands.executeCommand(commands.reopenSnapshot, { connectionId: idOf(path) });
     assert.doesNotMatch(await statusOf(path), /has changed since it was opened/);
     await appendFile(path, Buffer.alloc(1));
@@ -330,7 +333,7 @@ describe('snapshot files', function () {
       previous: { ...written, modRevision: 1313n, readRevision: 1313n },
     };
     await vscode.commands.executeCommand(commands.compareWithPrevious, row);
-    await until(() => tabs().some(({ label }) => label === 'web (1,313 ↔ 1,314)'));
+    await eventually('the diff', () => assertSome(tabs(), ({ label }) => label === 'web (1,313 ↔ 1,314)'));
   });
 
   it('show the tree at a revision, and open keys from it as they were', async () => {
@@ -340,13 +343,17 @@ describe('snapshot files', function () {
     const row = { kind: 'revision', connectionId, key: deploymentKey, revision: 1313n };
     await vscode.commands.executeCommand(commands.browseAtRevision, row);
     await acceptUntilEnd(vscode.commands.executeCommand(commands.goToKey, { connectionId, key: deploymentKey }));
-    await until(() => vscode.window.activeTextEditor?.document.uri.query === 'revision=1313');
-    await until(() => tabs().some(({ label }) => label === 'web @ 1,313'));
-    await until(() => activeText().includes('availableReplicas: 2'));
+    await eventually('the editor of the revision', () =>
+      assert.equal(vscode.window.activeTextEditor?.document.uri.query, 'revision=1313'),
+    );
+    await eventually('the tab of the revision', () => assertSome(tabs(), ({ label }) => label === 'web @ 1,313'));
+    await eventually('the former value', () => assertIncludes(activeText(), 'availableReplicas: 2'));
     await vscode.commands.executeCommand(commands.browseNow, { connectionId });
     await acceptUntilEnd(vscode.commands.executeCommand(commands.goToKey, { connectionId, key: deploymentKey }));
-    await until(() => vscode.window.activeTextEditor?.document.uri.query === '');
-    await until(() => activeText().includes('availableReplicas: 3'));
+    await eventually('the editor of the current revision', () =>
+      assert.equal(vscode.window.activeTextEditor?.document.uri.query, ''),
+    );
+    await eventually('the current value', () => assertIncludes(activeText(), 'availableReplicas: 3'));
   });
 
   it('are refused from another disk than that of this machine', async () => {

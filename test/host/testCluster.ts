@@ -1,6 +1,5 @@
 /** A real cluster that the window is connected to, and hands on the window's documents and dialogs. */
 import assert from 'node:assert/strict';
-import { setTimeout as sleep } from 'node:timers/promises';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../src/core/base/bytes';
 import type { KeyValue } from '../../src/core/base/keyValue';
@@ -8,6 +7,7 @@ import { type EtcdStore, openEtcd } from '../../src/core/etcd';
 import { extensionId } from '../../src/host/ids';
 import { uriFromKey } from '../../src/host/keys/keyUri';
 import { type RunningEtcd, startEtcd } from '../support/etcd';
+import { assertSome, eventually } from '../support/eventually';
 import { skip } from '../support/skip';
 import { setConnections, untilConnected } from './testConnections';
 
@@ -68,7 +68,7 @@ export function uriOf(key: string | Uint8Array, connectionId = 'writable'): vsco
 export async function openEditor(uri: vscode.Uri): Promise<vscode.TextDocument> {
   await vscode.commands.executeCommand('vscode.open', uri, { preview: false });
   const isOpened = () => vscode.window.activeTextEditor?.document.uri.toString() === uri.toString();
-  await until(isOpened);
+  await eventually(`the editor of ${uri}`, isOpened);
   const document = vscode.window.activeTextEditor?.document;
   assert.ok(document);
   return document;
@@ -82,13 +82,6 @@ export async function type(document: vscode.TextDocument, text: string): Promise
   assert.equal(await vscode.workspace.applyEdit(edit), true);
 }
 
-/** Waits for what VS Code does in its own time; a condition that never holds fails the test by its time limit. */
-export async function until(condition: () => boolean | Promise<boolean>): Promise<void> {
-  while (!(await condition())) {
-    await sleep(20);
-  }
-}
-
 /** The lines above a document, and the names of their commands. */
 export async function lensesOf(uri: vscode.Uri): Promise<readonly (vscode.Command | undefined)[]> {
   const lenses = await vscode.commands.executeCommand<vscode.CodeLens[]>('vscode.executeCodeLensProvider', uri, 100);
@@ -96,12 +89,12 @@ export async function lensesOf(uri: vscode.Uri): Promise<readonly (vscode.Comman
 }
 
 export async function untilLens(uri: vscode.Uri, title: RegExp): Promise<vscode.Command> {
-  for (;;) {
-    const found = (await lensesOf(uri)).find(command => command && title.test(command.title));
-    if (found) {
-      return found;
-    }
-  }
+  return await eventually(`the lens ${title}`, async () =>
+    assertSome(
+      (await lensesOf(uri)).filter(command => command !== undefined),
+      command => title.test(command.title),
+    ),
+  );
 }
 
 export function valueText(keyValue: KeyValue | undefined): string | undefined {

@@ -1,7 +1,7 @@
-/** The window's connections, set as a user would set them, and connected as soon as the extension has read them. */
-import { setTimeout as sleep } from 'node:timers/promises';
+import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { commands, settings } from '../../src/host/ids';
+import { eventually } from '../support/eventually';
 
 /** Writes the setting; undefined removes it. */
 export async function setConnections(entries: unknown): Promise<void> {
@@ -10,26 +10,16 @@ export async function setConnections(entries: unknown): Promise<void> {
     .update(settings.connections, entries, vscode.ConfigurationTarget.Global);
 }
 
-/**
- * Connects to what the setting says now. An earlier entry of the same id may still be in force for a moment and fail; one
- * that never connects fails the test by its time limit.
- */
+/** Connects to what the setting says now. An earlier entry of the same id may still be in force for a moment, and fail. */
 export async function untilConnected(connectionId: string): Promise<void> {
-  while (!(await connectSoon(connectionId))) {
-    await sleep(50);
-  }
+  await eventually(`the connection ${connectionId}`, () => connectSoon(connectionId));
 }
 
-/**
- * Connects, and answers whether that went well. The setting reaches the extension by itself, soon; a connection that
- * never comes fails the test by its time limit.
- */
+/** Connects as soon as the setting has reached the extension. Returns true if that succeeded. */
 export async function connectSoon(connectionId: string): Promise<boolean> {
-  for (;;) {
+  const { isConnected } = await eventually(`the setting of ${connectionId}`, async () => {
     const result = await vscode.commands.executeCommand<boolean | undefined>(commands.connect, { connectionId });
-    if (result !== undefined) {
-      return result;
-    }
-    await sleep(50);
-  }
+    return { isConnected: result ?? assert.fail('The extension does not know the connection.') };
+  });
+  return isConnected;
 }

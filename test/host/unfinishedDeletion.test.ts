@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../src/core/base/bytes';
+import { eventually } from '../support/eventually';
 import {
   answering,
   closeEditors,
@@ -8,7 +9,6 @@ import {
   startTestCluster,
   type TestCluster,
   type as typeText,
-  until,
   uriOf,
   valueText,
 } from './testCluster';
@@ -67,7 +67,10 @@ describe('saving an object without the finalizer that its deletion waits for', f
       shown.push([message, ...buttons].join(' | '));
       assert.ok(chosen === undefined || buttons.includes(chosen), `${chosen} is not among ${buttons.join(', ')}`);
       // Nobody answers while the save is still under way.
-      await until(() => !vscode.workspace.textDocuments.some(({ isDirty }) => isDirty));
+      await eventually(
+        'all documents to be saved',
+        () => !vscode.workspace.textDocuments.some(({ isDirty }) => isDirty),
+      );
       await beforeAnswer?.();
       return chosen;
     };
@@ -80,7 +83,10 @@ describe('saving an object without the finalizer that its deletion waits for', f
         assert.notEqual(text, document.getText());
         await typeText(document, text);
         assert.equal(await document.save(), true, shown.join('\n'));
-        await until(async () => shown.length >= answers.length && (await isDone?.()) !== false);
+        await eventually('the questions and their effect', async () => {
+          assert.ok(shown.length >= answers.length);
+          assert.notEqual(await isDone?.(), false);
+        });
       } finally {
         Object.assign(vscode.window, { showInformationMessage, showWarningMessage });
       }

@@ -7,8 +7,9 @@ import { commands } from '../../src/host/ids';
 import { HeldValues } from '../../src/host/keys/heldValues';
 import { uriFromKey } from '../../src/host/keys/keyUri';
 import { watchersOf } from '../support/etcd/watchers';
+import { eventually } from '../support/eventually';
 import { acceptUntilEnd } from './quickInput';
-import { closeEditors, startTestCluster, type TestCluster, until } from './testCluster';
+import { closeEditors, startTestCluster, type TestCluster } from './testCluster';
 
 const connectionId = 'writable';
 const hostileKey = '/registry/pods/<img src=x onerror=alert(1)>/](command:etcdscope.showLog)\u202e';
@@ -30,17 +31,17 @@ describe('a watch', function () {
 
   it('goes from a row of the tree to a panel, with Enter alone @packaged', async () => {
     await watch({ connectionId, prefix: bytesFromText('/registry/pods/') });
-    await until(() => panels().length === 1);
+    await eventually('the panel', () => assert.equal(panels().length, 1));
     assert.equal(panels()[0]?.label, 'Watch: pods');
-    await until(async () => (await watchers()) === 1);
+    await eventually('one watch', async () => assert.equal(await watchers(), 1));
   });
 
   it('may be one of several, of keys, prefixes and whole connections', async () => {
     await watch({ connectionId, key: bytesFromText('/a') });
     await watch({ connectionId, prefix: bytesFromText('/b/') });
     await watch({ connectionId: 'frozen' });
-    await until(() => panels().length === 3);
-    await until(async () => (await watchers()) === 3);
+    await eventually('three panels', () => assert.equal(panels().length, 3));
+    await eventually('three watches', async () => assert.equal(await watchers(), 3));
     assert.deepEqual(
       panels().map(({ label }) => label),
       ['Watch: a', 'Watch: b', 'Watch: Frozen'],
@@ -49,21 +50,21 @@ describe('a watch', function () {
 
   it('leaves nothing running when its tab is closed', async () => {
     await watch({ connectionId, prefix: bytesFromText('/') });
-    await until(async () => (await watchers()) === 1);
+    await eventually('two watches to end', async () => assert.equal(await watchers(), 1));
     await closeEditors();
-    await until(() => panels().length === 0);
-    await until(async () => (await watchers()) === 0);
+    await eventually('the panels to close', () => assert.deepEqual(panels(), []));
+    await eventually('the watches to end', async () => assert.equal(await watchers(), 0));
   });
 
   it('goes on while its tab is hidden, and ends with its connection', async () => {
     await watch({ connectionId, prefix: bytesFromText('/') });
-    await until(async () => (await watchers()) === 1);
+    await eventually('one watch', async () => assert.equal(await watchers(), 1));
     await cluster.store.put(bytesFromText('/open'), bytesFromText('text'));
     await vscode.commands.executeCommand(commands.openKey, { connectionId, key: bytesFromText('/open') });
     // One of them is the document's.
-    await until(async () => (await watchers()) === 2);
+    await eventually('two watches', async () => assert.equal(await watchers(), 2));
     await vscode.commands.executeCommand(commands.disconnect, { connectionId });
-    await until(async () => (await watchers()) === 0);
+    await eventually('the watches to end', async () => assert.equal(await watchers(), 0));
     assert.equal(panels().length, 1, 'the panel stays, with what it has seen');
     await vscode.commands.executeCommand(commands.connect, { connectionId });
   });
@@ -100,7 +101,9 @@ describe('a watch', function () {
     assert.match(after?.getText() ?? '', /phase: Running/);
     assert.ok(after);
     // The language is set once the document stands.
-    await until(async () => (await vscode.workspace.openTextDocument(after.uri)).languageId === 'yaml');
+    await eventually('the language YAML', async () =>
+      assert.equal((await vscode.workspace.openTextDocument(after.uri)).languageId, 'yaml'),
+    );
     assert.equal(after.uri.toString(), uriFromKey({ connectionId, key }, { revision: revision + 1n }).toString());
   });
 });

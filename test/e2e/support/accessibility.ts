@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import axe from 'axe-core';
 import type { Frame, Page } from 'playwright-core';
+import { retryWhile } from '../../support/eventually';
 import { activeFrame } from './panel';
 
 /**
@@ -14,16 +15,15 @@ export async function assertAccessible(page: Page, part = 'html'): Promise<void>
 
 /** Returns the rules that the webview on screen breaks. A Markdown preview replaces its frame soon after a setting changed, the theme included: then the new one is checked. */
 export async function findProblems(page: Page, part = 'html'): Promise<readonly string[]> {
-  for (;;) {
-    const frame = await activeFrame(page);
-    try {
+  let frame: Frame | undefined;
+  return await retryWhile(
+    'a frame that stays',
+    () => frame?.isDetached() === true,
+    async () => {
+      frame = await activeFrame(page);
       return await problemsIn(frame, part);
-    } catch (error) {
-      if (!frame.isDetached()) {
-        throw error;
-      }
-    }
-  }
+    },
+  );
 }
 
 async function problemsIn(frame: Frame, part: string): Promise<readonly string[]> {

@@ -1,4 +1,5 @@
 import type { Locator, Page } from 'playwright-core';
+import { assertSome, eventually } from '../../support/eventually';
 
 /** The modal dialog that is open. */
 export function dialog(page: Page): Locator {
@@ -29,6 +30,13 @@ export async function notificationTexts(page: Page): Promise<string[]> {
     await center.waitFor();
   }
   return await center.locator('.notification-list-item-message').allTextContents();
+}
+
+/** Waits for a message. VS Code closes the list of notifications if it is opened while it is empty. */
+export async function waitForNotification(page: Page, pattern: RegExp): Promise<void> {
+  await eventually(`the notification ${pattern}`, async () =>
+    assertSome(await notificationTexts(page), text => pattern.test(text)),
+  );
 }
 
 export async function pressNotificationButton(toast: Locator, title: string): Promise<void> {

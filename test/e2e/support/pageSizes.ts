@@ -1,4 +1,6 @@
+import assert from 'node:assert/strict';
 import type { Frame, Page } from 'playwright-core';
+import { eventually } from '../../support/eventually';
 import { activeFrame, visibleWebview } from './panel';
 
 /** In pixels. The last one is a page of 1400 × 800 at 200 %. */
@@ -20,9 +22,7 @@ export async function inSizes(page: Page, show: (width: number) => Promise<void>
   const before = await frame.evaluate<{ width: number; top: number }>('({ width: innerWidth, top: scrollY })');
   const resize = async (style: typeof own, width: number) => {
     await webview.evaluate((element, size) => void Object.assign(element.style, size), style);
-    while ((await frame.evaluate('innerWidth')) !== width) {
-      await page.waitForTimeout(50);
-    }
+    await eventually('the new width', async () => assert.equal(await frame.evaluate('innerWidth'), width));
     // Lists and pictures follow in the next frame.
     await frame.evaluate('new Promise(resolve => requestAnimationFrame(() => requestAnimationFrame(resolve)))');
   };

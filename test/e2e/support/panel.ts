@@ -1,4 +1,6 @@
+import assert from 'node:assert/strict';
 import type { Frame, FrameLocator, Page } from 'playwright-core';
+import { eventually } from '../../support/eventually';
 
 export const visibleWebview = 'iframe.webview.ready:visible';
 
@@ -9,26 +11,17 @@ export function panelPage(page: Page): FrameLocator {
 
 /** The same page as a frame, which is detached once VS Code replaces it. */
 export async function activeFrame(page: Page): Promise<Frame> {
-  for (;;) {
+  return await eventually('the frame of the page', async () => {
     const element = await page.frameLocator(visibleWebview).locator('#active-frame').elementHandle();
-    const frame = await element?.contentFrame();
-    // None if it was replaced since the call before.
-    if (frame) {
-      return frame;
-    }
-  }
+    return (await element?.contentFrame()) ?? assert.fail('It was replaced.');
+  });
 }
 
 /** Waits until a page is at most that wide, in pixels, and nothing of it sticks out. */
 export async function waitForFit(page: Page, width: number): Promise<void> {
   const html = panelPage(page).locator('html');
-  // A webview follows its window in its own time; where it never fits, the test fails by its time limit.
-  while (
-    !(await html.evaluate(
-      (element, most) => element.clientWidth <= most && element.scrollWidth <= element.clientWidth,
-      width,
-    ))
-  ) {
-    await page.waitForTimeout(50);
-  }
+  await eventually(`the page to fit ${width} px`, async () => {
+    const [shown, needed] = await html.evaluate(({ clientWidth, scrollWidth }) => [clientWidth, scrollWidth] as const);
+    assert.ok(shown <= width && needed <= shown, `It has ${shown} px, and needs ${needed} px.`);
+  });
 }

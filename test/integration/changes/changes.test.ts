@@ -17,6 +17,7 @@ import {
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import type { KeyspaceReader } from '../../../src/core/keyspace/keyspaceReader';
 import { type RunningEtcd, rejectsWith, startEtcd } from '../../support/etcd';
+import { eventually } from '../../support/eventually';
 import { seededRandom } from '../../support/seededRandom';
 
 const cases = 1000;
@@ -190,9 +191,7 @@ describe('changes of many keys', function () {
       const controller = new AbortController();
       const count = async () => (await store.range({ ...prefixRange(prefix), countOnly: true })).count;
       const undoing = undoDeletion(store, prefix, revision, { signal: controller.signal });
-      while ((await count()) === 0) {
-        // The first keys are not back yet.
-      }
+      await eventually('the first keys to be restored', async () => (await count()) > 0);
       if (end === 'cancelled') {
         controller.abort();
       } else {

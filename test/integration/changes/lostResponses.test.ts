@@ -5,6 +5,7 @@ import { prefixRange } from '../../../src/core/base/keyValue';
 import { applyChanges, moveKeys, planChanges, undoChanges, undoDeletion, undoMove } from '../../../src/core/changes';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { type RunningEtcd, rejectsWith, startEtcd } from '../../support/etcd';
+import { eventually } from '../../support/eventually';
 import { startTcpProxy, type TcpProxy } from '../../support/tcpProxy';
 
 const bytes = bytesFromText;
@@ -50,7 +51,7 @@ describe('writes whose response is lost @anyEtcd', function () {
     proxy.loseResponseTo(hasTwice(text));
     const writing = write();
     writing.catch(() => undefined);
-    while ((await state()) === before) {}
+    await eventually('the cluster to apply the write', async () => (await state()) !== before);
     await then?.();
     proxy.cut();
     return writing;
@@ -82,7 +83,7 @@ describe('writes whose response is lost @anyEtcd', function () {
     const loseNext = async <Result>(write: () => Promise<Result>, hasChanged: () => Promise<boolean>) => {
       proxy.loseResponseTo(() => true);
       const writing = write();
-      while (!(await hasChanged())) {}
+      await eventually('the cluster to apply the write', hasChanged);
       proxy.cut();
       return writing;
     };

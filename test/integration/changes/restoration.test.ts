@@ -30,6 +30,7 @@ import { compareKeyspaces, type KeyDifference } from '../../../src/core/keyspace
 import { keyText } from '../../../src/core/keyspace/keyText';
 import { isInNamespace, isShortLived } from '../../../src/core/kubernetes';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
+import { eventually } from '../../support/eventually';
 import { storedKeys } from '../../support/kubernetesA';
 import { ownedObjects } from '../../support/ownedObjects';
 
@@ -389,9 +390,10 @@ describe('restoring Kubernetes objects @anyEtcd', function () {
       const states = new FormerStates();
       const controller = new AbortController();
       const undoing = undoDeletion(store, prefix, revision, { states, signal: controller.signal });
-      while ((await store.range({ ...prefixRange(prefix), countOnly: true })).count < 300) {
-        // Most have not returned yet.
-      }
+      await eventually(
+        '300 keys to be restored',
+        async () => (await store.range({ ...prefixRange(prefix), countOnly: true })).count >= 300,
+      );
       if (end === 'cancelled') {
         controller.abort();
         await undoing;

@@ -5,6 +5,7 @@ import { moveKeys, type RewriteRequest, rewriteValues, undoMove, undoRewrite } f
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { walkValues } from '../../../src/core/keyspace/walkValues';
 import { type RunningEtcd, rejectsWith, startEtcd } from '../../support/etcd';
+import { assertIncludes, eventually } from '../../support/eventually';
 import { startTcpProxy } from '../../support/tcpProxy';
 
 const prefix = bytesFromText('/');
@@ -78,9 +79,9 @@ describe('rewriting values @anyEtcd', function () {
     const report = await rewriteValues({ reader: store, store }, request, rewrite);
     const controller = new AbortController();
     const undoing = undoRewrite({ reader: store, store }, request, report, { signal: controller.signal });
-    while (!(await store.get(bytesFromText('/app/000')))?.value.includes(111)) {
-      // 'o' of "old": the first key is not back yet.
-    }
+    await eventually('the first key to be restored', async () =>
+      assertIncludes((await store.get(bytesFromText('/app/000')))?.value, 'o'.charCodeAt(0)),
+    );
     controller.abort();
     const { restored, conflicts, failed, isCancelled } = await undoing;
     assert.deepEqual([conflicts, isCancelled], [0, true]);

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
+import { inspect } from 'node:util';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import {
   createEncryptionConfiguration,
@@ -15,6 +16,7 @@ import {
 } from '../../../src/core/encryption';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
+import { eventually } from '../../support/eventually';
 
 const secrets = 300;
 const keyOf = (index: number) => bytesFromText(`/registry/secrets/shop/secret-${index}`);
@@ -28,7 +30,6 @@ class Follower {
   private readonly controller = new AbortController();
   private latest: (() => KeyUseReport) | undefined;
   private readonly running: Promise<void>;
-  private wake = () => {};
 
   constructor(store: EtcdStore, configuration: EncryptionConfiguration, keyName: string) {
     this.running = followKeyUse(store, {
@@ -39,23 +40,18 @@ class Follower {
       signal: this.controller.signal,
       onChange: report => {
         this.latest = report;
-        this.wake();
       },
     });
   }
 
-  /** Resolves with the first report that has the property. Fails with the run, or with the test's timeout. */
+  /** Resolves with the first report that has the property. Fails if the run ends. */
   async until(isReached: (report: KeyUseReport) => boolean): Promise<KeyUseReport> {
-    for (;;) {
+    const reached = eventually('the state of the rollout', () => {
       const report = this.latest?.();
-      if (report && report.state === 'live' && isReached(report)) {
-        return report;
-      }
-      const change = new Promise<void>(resolve => {
-        this.wake = resolve;
-      });
-      await Promise.race([change, this.running.then(() => assert.fail('it has ended'))]);
-    }
+      assert.ok(report?.state === 'live' && isReached(report), `${isReached} is false for ${inspect(report)}`);
+      return report;
+    });
+    return await Promise.race([reached, this.running.then(() => assert.fail('it has ended'))]);
   }
 
   async stop(): Promise<void> {

@@ -6,6 +6,7 @@ import { promisify } from 'node:util';
 import { bytesFromText, textFromBytes } from '../../../src/core/base/bytes';
 import { type EtcdOptions, type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { freePorts, type RunningEtcd, rejectsWith, startEtcd } from '../../support/etcd';
+import { eventually } from '../../support/eventually';
 import { startTcpProxy } from '../../support/tcpProxy';
 
 const bytes = bytesFromText;
@@ -221,9 +222,9 @@ describe('a cluster of three', function () {
   it('reports that there is no leader when the majority is gone, and opens all the same', async () => {
     const [endpoint, ...others] = etcd.endpoints;
     await Promise.all(etcd.members.slice(1).map(member => member.kill()));
-    while ((await store.status({ endpoint })).leader !== 0n) {
-      await sleep(100);
-    }
+    await eventually('the leader to step down', async () =>
+      assert.equal((await store.status({ endpoint })).leader, 0n),
+    );
     const facts = { endpoint, unreachable: others.join(', ') };
     await rejectsWith(store.get(key), 'cluster.noLeader', facts);
     // Refused at once, not given up after a timeout: nothing can have been written.
@@ -239,9 +240,9 @@ describe('a cluster of three', function () {
     await etcd.members[killed]?.kill();
     const endpoint = etcd.endpoints[killed === 0 ? 1 : 0];
     // Until then, etcd hands writes to the old leader, where they are lost.
-    while ((await store.status({ endpoint })).leader === members[0]?.leader) {
-      await sleep(10);
-    }
+    await eventually('a different leader', async () =>
+      assert.notEqual((await store.status({ endpoint })).leader, members[0]?.leader),
+    );
     await store.put(key, bytes('1'));
     assert.ok(await store.get(key));
   });

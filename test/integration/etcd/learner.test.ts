@@ -4,6 +4,7 @@ import { bytesFromText, textFromBytes } from '../../../src/core/base/bytes';
 import type { EtcdStore } from '../../../src/core/etcd';
 import { collectFacts } from '../../../src/core/health';
 import { rejectsWith, type StartedEtcd, withEtcd } from '../../support/etcd';
+import { eventually } from '../../support/eventually';
 
 const key = bytesFromText('/learner');
 const timeouts = { call: 20_000 };
@@ -22,13 +23,11 @@ async function useEverything(store: EtcdStore): Promise<void> {
 /** Writes a key, and waits until the watch delivers it. */
 async function delivers(watch: AsyncIterator<readonly { readonly type: string }[]>, store: EtcdStore): Promise<void> {
   await store.put(key, bytesFromText('watched'));
-  for (;;) {
+  await eventually('the event', async () => {
     const { done, value } = await watch.next();
     assert.ok(!done, 'The watch has ended');
-    if (value.some(({ type }) => type === 'put')) {
-      return;
-    }
-  }
+    return value.some(({ type }) => type === 'put');
+  });
 }
 
 describe('a learner among the endpoints @newEtcd', function () {

@@ -9,6 +9,7 @@ import { findLocks, isElection } from '../../../src/core/keyspace/locks';
 import type { LiveCluster } from '../../../src/features/leases/liveCluster';
 import { readClients } from '../../../src/features/leases/lockClients';
 import { type RunningEtcd, rejectsWith, startEtcd } from '../../support/etcd';
+import { eventually } from '../../support/eventually';
 
 describe('leases and locks @anyEtcd @newEtcd', function () {
   this.timeout(60_000);
@@ -77,10 +78,9 @@ describe('leases and locks @anyEtcd @newEtcd', function () {
       for (const count of [1, 2]) {
         const client = spawn(etcd.binaries.etcdctl, ['--endpoints', String(etcd.endpoints), 'lock', 'jobs/nightly']);
         clients.push(client);
-        // Until its key exists.
-        while ((await findLocks(store)).locks[0]?.keys.length !== count) {
-          assert.equal(client.exitCode, null);
-        }
+        await eventually('the key of the client', async () =>
+          assert.equal((await findLocks(store)).locks[0]?.keys.length, count),
+        );
       }
       const [lock, ...others] = (await findLocks(store)).locks;
       assert.equal(others.length, 0);
@@ -123,9 +123,7 @@ describe('leases and locks @anyEtcd @newEtcd', function () {
       await put('/services/orders/10.0.3.12:8080', '{}');
       // As go-zero registers the address of a service.
       await put(`orders.rpc/${lease}`, '10.0.3.12:8080');
-      while ((await findLocks(store)).locks.length !== 5) {
-        assert.equal(client.exitCode, null);
-      }
+      await eventually('five locks', async () => assert.equal((await findLocks(store)).locks.length, 5));
       const { locks } = await findLocks(store);
       const found = locks.map(async lock => {
         const value = (await store.get(lock.keys[0]?.key ?? lock.name))?.value ?? new Uint8Array(0);

@@ -3,6 +3,7 @@ import { bytesFromText } from '../../../src/core/base/bytes';
 import { isEtcdscopeError } from '../../../src/core/base/errors';
 import { type EtcdStore, type LostWrite, openEtcd } from '../../../src/core/etcd';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
+import { eventually } from '../../support/eventually';
 import { startTcpProxy, type TcpProxy } from '../../support/tcpProxy';
 
 const bytes = bytesFromText;
@@ -42,7 +43,7 @@ describe('a write whose outcome stays unknown @anyEtcd', function () {
     proxy.loseResponseTo(request => request.toString('latin1').split(text).length > 3);
     const writing = write();
     writing.catch(() => undefined);
-    while (!(await isDone())) {}
+    await eventually('the cluster to apply the write', isDone);
     proxy.stall();
     const error = await writing.catch((reason: unknown) => reason);
     assert.equal(isEtcdscopeError(error) && error.facts.outcome, 'unknown');

@@ -14,6 +14,7 @@ import {
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { deleteSampled, sampleKeys } from '../../../src/core/keyspace/countKeys';
 import { type RestorableEtcd, rejectsWith, startRestorableEtcd, withEtcd } from '../../support/etcd';
+import { retryWhile } from '../../support/eventually';
 import { WatchRecorder } from '../watch/watchRecorder';
 
 const bytes = bytesFromText;
@@ -370,12 +371,6 @@ describe('a member that lags behind its cluster', function () {
 });
 
 /** Repeats a call until the members have elected a leader. */
-async function onceElected<Result>(call: () => Promise<Result>): Promise<Result> {
-  for (;;) {
-    try {
-      return await call();
-    } catch (error) {
-      assert.ok(hasCode(error, 'call.timeout', 'cluster.noLeader'), String(error));
-    }
-  }
+function onceElected<Result>(call: () => Promise<Result>): Promise<Result> {
+  return retryWhile('a leader', error => hasCode(error, 'call.timeout', 'cluster.noLeader'), call);
 }

@@ -1,6 +1,4 @@
 import assert from 'node:assert/strict';
-import { EventEmitter, once } from 'node:events';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import type { KeyspaceReader } from '../../../src/core/keyspace/keyspaceReader';
@@ -11,6 +9,7 @@ import { KeyspaceModel } from '../../../src/features/keyspace/keyspaceModel';
 import type { ParentNode, TreeNode } from '../../../src/features/keyspace/treeNode';
 import { type RunningEtcd, startEtcd, withEtcd } from '../../support/etcd';
 import { watchersOf } from '../../support/etcd/watchers';
+import { eventually } from '../../support/eventually';
 import { FakeConnections } from '../../unit/features/keyspace/fakeConnections';
 import { directoryAt, rowText } from '../../unit/features/keyspace/treeText';
 
@@ -23,7 +22,7 @@ class ShownTree {
   /** Calls to the cluster that listed or counted. */
   calls = 0;
   readonly problems: unknown[] = [];
-  private readonly changes = new EventEmitter();
+  private changes = 0;
   private readonly follower: TreeFollower;
 
   constructor(store: EtcdStore) {
@@ -47,8 +46,8 @@ class ShownTree {
       logProblem,
     });
     this.model = model;
-    model.onDidChange(() => this.changes.emit('change'));
-    model.onDidChangeRows(() => this.changes.emit('change'));
+    model.onDidChange(() => this.changes++);
+    model.onDidChangeRows(() => this.changes++);
     this.follower = new TreeFollower(store, {
       loaded: () => model.loadedTree('a'),
       isCollapsed: node => this.collapsed.has(node),
@@ -60,15 +59,17 @@ class ShownTree {
     });
   }
 
-  /** What the rows read once they read as expected; never, and the test with it, if they do not. */
+  /** Waits for the texts of the rows. Like VS Code, it requests them again only after a change. */
   async until(parent: ParentNode, expected: readonly string[]): Promise<void> {
-    for (;;) {
-      const texts = (await this.model.children(parent)).map(row => markedText(row));
-      if (texts.join() === expected.join()) {
-        return;
+    let texts: readonly string[] = [];
+    let changes: number | undefined;
+    await eventually('the rows', async () => {
+      if (changes !== this.changes) {
+        changes = this.changes;
+        texts = (await this.model.children(parent)).map(row => markedText(row));
       }
-      await once(this.changes, 'change');
-    }
+      assert.deepEqual(texts, expected);
+    });
   }
 
   dispose(): void {
@@ -212,13 +213,9 @@ describe('auto-refresh @anyEtcd', function () {
       const metrics = await (await fetch(`${etcd.members[0]?.metricsUrl}/metrics`)).text();
       return Number(/^etcd_debugging_mvcc_watcher_total (\d+)$/m.exec(metrics)?.[1]);
     };
-    while ((await watchers()) !== 1) {
-      await sleep(20);
-    }
+    await eventually('the watch', async () => assert.equal(await watchers(), 1));
     shown.dispose();
-    while ((await watchers()) !== 0) {
-      await sleep(20);
-    }
+    await eventually('the watch to end', async () => assert.equal(await watchers(), 0));
   });
 });
 
@@ -237,9 +234,7 @@ describe('auto-refresh for a user with limited permissions', function () {
         const connection = shown.model.connectionNode('a');
         await shown.until(connection, ['/team ▸ 1']);
         // What is written before the watch begins is listed, but not marked as changed.
-        while ((await watchersOf(etcd)) !== 1) {
-          await sleep(20);
-        }
+        await eventually('the watch', async () => assert.equal(await watchersOf(etcd), 1));
         await admin.put(bytes('/other/b'), bytes(''));
         await admin.put(bytes('/team/b'), bytes(''));
         await shown.until(connection, ['/team ▸ 2 (changed)']);
@@ -257,17 +252,13 @@ describe('auto-refresh for a user with limited permissions', function () {
       await admin.put(bytes('/team/a'), bytes(''));
       const shown = new ShownTree(await open({ auth: { username: dev.name, password: dev.password } }));
       try {
-        while (shown.problems.length === 0) {
-          await sleep(20);
-        }
+        await eventually('the refusal', () => shown.problems.length > 0);
         const root = ['--user', 'root:password'];
         await etcd.etcdctl([...root, 'role', 'add', 'late']);
         await etcd.etcdctl([...root, 'role', 'grant-permission', 'late', '--prefix=true', 'read', '/team/']);
         await etcd.etcdctl([...root, 'user', 'grant-role', dev.name, 'late']);
         const connection = shown.model.connectionNode('a');
-        while ((await watchersOf(etcd)) !== 1) {
-          await sleep(20);
-        }
+        await eventually('the watch', async () => assert.equal(await watchersOf(etcd), 1));
         await shown.until(connection, ['/team ▸ 1']);
         await admin.put(bytes('/team/b'), bytes(''));
         await shown.until(connection, ['/team ▸ 2 (changed)']);

@@ -1,16 +1,15 @@
-/** What replaces a row that says why there are no keys, without auto-refresh and without an action of the user. */
-import { EventEmitter, once } from 'node:events';
+import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import type { EtcdStore } from '../../../src/core/etcd';
 import { KeyspaceModel } from '../../../src/features/keyspace/keyspaceModel';
 import { withEtcd } from '../../support/etcd';
+import { eventually } from '../../support/eventually';
 import { startTcpProxy } from '../../support/tcpProxy';
 import { FakeConnections } from '../../unit/features/keyspace/fakeConnections';
 import { rowTexts } from '../../unit/features/keyspace/treeText';
 
 /** The tree of a real cluster as VS Code shows it. The checks of its connection never find anything. */
 class ShownTree {
-  private readonly changes = new EventEmitter();
   private readonly model: KeyspaceModel;
   private rows = '';
   private isOutdated = true;
@@ -25,20 +24,19 @@ class ShownTree {
     });
     this.model.onDidChange(() => {
       this.isOutdated = true;
-      this.changes.emit('change');
     });
   }
 
   /** Resolves when the rows below the connection are as expected. VS Code requests them only after a change. */
   async until(expected: string): Promise<void> {
-    while (this.isOutdated || this.rows !== expected) {
+    await eventually('the rows', async () => {
       if (this.isOutdated) {
         this.isOutdated = false;
         this.rows = (await rowTexts(this.model, this.model.connectionNode('a'))).join();
-      } else {
-        await once(this.changes, 'change');
       }
-    }
+      assert.equal(this.rows, expected);
+      return !this.isOutdated;
+    });
   }
 
   refresh(): Promise<void> {

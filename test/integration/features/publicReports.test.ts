@@ -49,6 +49,8 @@ import { fillQuota } from '../../support/etcd/fillQuota';
 import { findEtcd } from '../../support/etcd/findEtcd';
 import { freePorts } from '../../support/etcd/freePorts';
 import { startGuarded } from '../../support/etcd/guardedProcess';
+import { onceConnected } from '../../support/etcd/startEtcd';
+import { eventually, retryWhile } from '../../support/eventually';
 
 const wording = { connections: { all: [] } };
 
@@ -78,27 +80,16 @@ const put = (store: EtcdStore, key: string, value: unknown) =>
   store.put(bytesFromText(key), bytesFromText(typeof value === 'string' ? value : JSON.stringify(value)));
 
 /** Connects to a server that has just been started. */
-async function openSoon(endpoint: string): Promise<EtcdStore> {
-  for (;;) {
-    try {
-      return await openEtcd({ endpoints: [endpoint] });
-    } catch (error) {
-      assert.ok(hasCode(error, 'connection.refused', 'cluster.noLeader', 'call.timeout'), String(error));
-      await sleep(50);
-    }
-  }
+function openSoon(endpoint: string): Promise<EtcdStore> {
+  return retryWhile(
+    'the member to answer',
+    error => hasCode(error, 'connection.refused', 'cluster.noLeader', 'call.timeout'),
+    () => openEtcd({ endpoints: [endpoint] }),
+  );
 }
 
-/** etcd refuses changes of its members for some seconds after its start. */
 async function addMember(etcdctl: (args: readonly string[]) => Promise<string>): Promise<void> {
-  while (
-    await etcdctl(['member', 'add', 'new', '--peer-urls=http://127.0.0.1:1']).then(
-      () => false,
-      error => /unhealthy cluster/.test(String(error)) || assert.fail(String(error)),
-    )
-  ) {
-    await sleep(500);
-  }
+  await onceConnected(() => etcdctl(['member', 'add', 'new', '--peer-urls=http://127.0.0.1:1']));
 }
 
 type Cluster = Parameters<Parameters<typeof withEtcd>[1]>[0];
@@ -363,14 +354,15 @@ describe('a situation from a public report @anyEtcd', function () {
       const { members } = await collectMembers(store);
       const victim = members.find(({ name }) => name === 'member3')?.id ?? 0n;
       await etcd.etcdctl(['move-leader', victim.toString(16)]);
-      let facts = await compared(store);
-      while (
-        !facts.members.every(
-          ({ status, linearizableRead }) => status.value?.leader === victim && linearizableRead.value,
-        )
-      ) {
-        facts = await compared(store);
-      }
+      const facts = await eventually('all members to follow the new leader', async () => {
+        const each = await compared(store);
+        assert.ok(
+          each.members.every(
+            ({ status, linearizableRead }) => status.value?.leader === victim && linearizableRead.value,
+          ),
+        );
+        return each;
+      });
       assert.deepEqual(
         [headlineOf(facts)?.level, headlineOf(facts)?.sentence],
         ['bad', 'The members hold different data.'],
@@ -495,10 +487,7 @@ describe('a situation from a public report @anyEtcd', function () {
         `--initial-cluster=${/ETCD_INITIAL_CLUSTER="(.+)"/.exec(added)?.[1]}`,
       ]);
       try {
-        while (!/cluster ID mismatch/.test(server.output())) {
-          assert.ok(!server.hasExited(), server.output());
-          await sleep(50);
-        }
+        await eventually('the mismatch in the log', () => assert.match(server.output(), /cluster ID mismatch/));
         const endpoints = [...etcd.endpoints, client];
         const { text } = await healthOf(await open({ endpoints }), endpoints);
         assert.match(text, /If its log says "cluster ID mismatch", stop it and move its data directory away first/);
@@ -542,20 +531,15 @@ describe('a situation from a public report @anyEtcd', function () {
     withEtcd({ members: 3, hasPeerProxies: true }, async ({ etcd, open }) => {
       const store = await open();
       const title = '1 member works, but the others cannot connect to its peer URL';
-      const findingOnce = async (isExpected: boolean) => {
-        for (;;) {
-          const { sections } = await healthOf(store, etcd.endpoints);
-          const finding = sections[0]?.findings?.find(each => each.title === title);
-          if ((finding !== undefined) === isExpected) {
-            return finding;
-          }
-          await sleep(100);
-        }
-      };
+      const findingNow = async () =>
+        (await healthOf(store, etcd.endpoints)).sections[0]?.findings?.find(each => each.title === title);
       const old = etcd.peerProxies[2];
       assert.ok(old);
       await old.close();
-      const finding = await findingOnce(true);
+      const finding = await eventually(
+        'the finding',
+        async () => (await findingNow()) ?? assert.fail('The report lacks it.'),
+      );
       assert.match(JSON.stringify(finding?.items), new RegExp(`member3.+peer URL http://127.0.0.1:${old.port}`));
       assert.equal(finding?.action?.label, 'Edit Peer URLs…');
       const headline = headlineOf(await compared(store));
@@ -569,7 +553,7 @@ describe('a situation from a public report @anyEtcd', function () {
       const peerUrls = [`http://127.0.0.1:${old.targetPort}`];
       const { outcome } = await runPlan(store, planMemberChange(facts, { kind: 'updatePeerUrls', member, peerUrls }));
       assert.equal(outcome, 'done');
-      await findingOnce(false);
+      await eventually('the finding to disappear', async () => assert.equal(await findingNow(), undefined));
       assert.doesNotMatch(headlineOf(await compared(store))?.sentence ?? '', /peer URL/);
     }));
 });

@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { healthReport } from '../../../src/capabilities/health/healthReportView';
 import { freeSpaceView } from '../../../src/capabilities/operations/freeSpaceView';
 import { bytesFromText } from '../../../src/core/base/bytes';
@@ -15,6 +14,7 @@ import { problemText } from '../../../src/report/errors/problemText';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
 import { fillQuota, findEtcd, freePorts, withEtcd } from '../../support/etcd';
 import { startGuarded } from '../../support/etcd/guardedProcess';
+import { eventually, retryWhile } from '../../support/eventually';
 
 const wording = { connections: { all: [] } };
 const mebibyte = 1024 ** 2;
@@ -33,12 +33,11 @@ const freeSpaceVerdict = (facts: HealthFacts) =>
 
 /** Collects the facts until the cluster is in the state that the test is about. */
 async function factsOnce(store: EtcdStore, isReady: (facts: HealthFacts) => boolean): Promise<HealthFacts> {
-  for (; ; await sleep(200)) {
+  return await eventually('the state of the cluster', async () => {
     const facts = await collectFacts(store, {});
-    if (isReady(facts)) {
-      return facts;
-    }
-  }
+    assert.ok(isReady(facts), `This is false: ${isReady}`);
+    return facts;
+  });
 }
 
 const isMeasured = ({ members, quorum }: HealthFacts) =>
@@ -66,13 +65,11 @@ describe('a public report about a quota, a user or a certificate @anyEtcd', func
     const servers = [await start(0, 128), await start(1, 8)];
     let store: EtcdStore | undefined;
     try {
-      while (!store) {
-        store = await openEtcd({ endpoints: urls.slice(1, 2) }).catch(async error => {
-          assert.ok(hasCode(error, 'connection.refused', 'connection.timeout', 'call.timeout'), String(error));
-          await sleep(100);
-          return undefined;
-        });
-      }
+      store = await retryWhile(
+        'the member to answer',
+        error => hasCode(error, 'connection.refused', 'connection.timeout', 'call.timeout'),
+        () => openEtcd({ endpoints: urls.slice(1, 2) }),
+      );
       await fillQuota(store);
       const isAlarmed = (facts: HealthFacts) => isMeasured(facts) && Boolean(facts.alarmList.value?.length);
       const full = await factsOnce(store, isAlarmed);

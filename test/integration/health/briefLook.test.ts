@@ -3,6 +3,7 @@ import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { collectMembers } from '../../../src/core/health';
 import { ClusterWatch } from '../../../src/features/dashboard/clusterWatch';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
+import { eventually } from '../../support/eventually';
 
 describe('looking at members every few seconds @newEtcd', () => {
   let etcd: RunningEtcd;
@@ -33,26 +34,20 @@ describe('looking at members every few seconds @newEtcd', () => {
       collect: look => collectMembers(store, { ...look, deadlineMilliseconds: 500 }),
       intervalMilliseconds: () => 100,
     });
-    const until = (isSo: () => boolean) =>
-      new Promise<void>(resolve => {
-        const subscription = watch.onDidChange(() => {
-          if (isSo()) {
-            subscription.dispose();
-            resolve();
-          }
-        });
-      });
-    const reached = () =>
-      watch.state.phase === 'live' ? watch.state.facts.members.map(({ endpoint }) => endpoint !== undefined) : [];
+    let reached: readonly boolean[] = [];
+    watch.onDidChange(() => {
+      reached =
+        watch.state.phase === 'live' ? watch.state.facts.members.map(({ endpoint }) => endpoint !== undefined) : [];
+    });
     try {
       watch.start();
-      await until(() => reached().filter(Boolean).length === 3);
+      await eventually('all members to answer', () => assert.deepEqual(reached, [true, true, true]));
       etcd.members[1]?.pause();
-      await until(() => reached().join() === 'true,false,true');
+      await eventually('the member to be silent', () => assert.deepEqual(reached, [true, false, true]));
       const [first] = watch.state.phase === 'live' ? watch.state.facts.members : [];
       assert.ok(first?.metrics.value, 'told in the whole look before');
       etcd.members[1]?.resume();
-      await until(() => reached().filter(Boolean).length === 3);
+      await eventually('all members to answer', () => assert.deepEqual(reached, [true, true, true]));
     } finally {
       watch.dispose();
       etcd.members[1]?.resume();

@@ -7,6 +7,7 @@ import { type ClusterFacts, collectMembers, type MemberFacts } from '../../../sr
 import { problemText } from '../../../src/report/errors/problemText';
 import { type EtcdMember, type RunningEtcd, startHostileServer, withEtcd } from '../../support/etcd';
 import { freePorts } from '../../support/etcd/freePorts';
+import { eventually } from '../../support/eventually';
 
 const bytes = bytesFromText;
 
@@ -74,15 +75,13 @@ function ourStatuses({ members }: ClusterFacts): readonly Record<string, string>
 
 /** In one moment of a cluster at rest: where etcdctl says the same before and after. */
 async function atRest(etcd: RunningEtcd, store: EtcdStore): Promise<readonly [unknown, unknown]> {
-  for (let attempt = 1; ; attempt++) {
+  return await eventually('the cluster to be at rest', async () => {
     const before = await controlStatuses(etcd);
     const facts = await collectMembers(store);
     const after = await controlStatuses(etcd);
-    if (JSON.stringify(before) === JSON.stringify(after)) {
-      return [ourStatuses(facts), after];
-    }
-    assert.ok(attempt < 20, 'The cluster comes to rest');
-  }
+    assert.deepEqual(before, after);
+    return [ourStatuses(facts), after] as const;
+  });
 }
 
 function factsAt(facts: ClusterFacts, member: EtcdMember | undefined): MemberFacts {
@@ -177,11 +176,11 @@ describe('facts of members @newEtcd', function () {
       const store = await open();
       await Promise.all(etcd.members.slice(1).map(member => member.kill()));
       // A leader without followers gives up after its election timeout, a second.
-      let facts = await collectMembers(store, { deadlineMilliseconds: 1500 });
-      for (let attempt = 0; attempt < 20 && facts.leader !== undefined; attempt++) {
-        await sleep(200);
-        facts = await collectMembers(store, { deadlineMilliseconds: 1500 });
-      }
+      const facts = await eventually('the leader to step down', async () => {
+        const each = await collectMembers(store, { deadlineMilliseconds: 1500 });
+        assert.equal(each.leader, undefined);
+        return each;
+      });
       const left = factsAt(facts, etcd.members[0]);
       assert.equal(left.linearizableRead.problem?.code, 'cluster.noLeader');
       assert.ok(left.serializableRead.value !== undefined && left.metrics.value);

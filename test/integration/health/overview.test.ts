@@ -6,6 +6,7 @@ import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { collectMembers } from '../../../src/core/health';
 import type { ReportView } from '../../../src/report/reportView';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
+import { eventually } from '../../support/eventually';
 import { knowledge, putKubernetesKeys } from '../../support/overviewKnowledge';
 
 describe('the Overview of a real cluster @anyEtcd', function () {
@@ -20,15 +21,18 @@ describe('the Overview of a real cluster @anyEtcd', function () {
     await putKubernetesKeys(store);
     const source = { configuration: { id: 'a', name: 'production', endpoints: etcd.endpoints }, store };
     // On a busy machine, a check can end before everything has answered.
-    do {
-      health = await healthCapability.run(source, { isLight: true }, { signal: new AbortController().signal });
-    } while (
-      health.kind !== 'examined' ||
-      !health.facts.kubernetes?.value?.secrets.sampled ||
-      health.facts.kubernetes.value.resources.length < 2 ||
-      !health.facts.valueSizes?.value ||
-      health.report.checks.some(({ id, status }) => ['quorum', 'endpointHealth'].includes(id) && status !== 'ok')
-    );
+    health = await eventually('a complete health check', async () => {
+      const result = await healthCapability.run(source, { isLight: true }, { signal: new AbortController().signal });
+      assert.ok(result.kind === 'examined');
+      const { kubernetes, valueSizes } = result.facts;
+      assert.ok(kubernetes?.value?.secrets.sampled && kubernetes.value.resources.length >= 2 && valueSizes?.value);
+      const checks = result.report.checks.filter(({ id }) => ['quorum', 'endpointHealth'].includes(id));
+      assert.deepEqual(
+        checks.filter(({ status }) => status !== 'ok'),
+        [],
+      );
+      return result;
+    });
   });
   after(async () => {
     store?.close();
@@ -55,10 +59,11 @@ describe('the Overview of a real cluster @anyEtcd', function () {
 
   it('begins with a lost quorum before the next health check knows of it, and all but two tiles step back', async () => {
     await Promise.all(etcd.members.slice(1).map(member => member.kill()));
-    let live = await collectMembers(store);
-    while (live.quorum?.reachable !== 1) {
-      live = await collectMembers(store);
-    }
+    const live = await eventually('one reachable member', async () => {
+      const facts = await collectMembers(store);
+      assert.equal(facts.quorum?.reachable, 1);
+      return facts;
+    });
     const view = overviewView(knowledge({ health, live }));
     assert.match(view.verdict.sentence, /^Quorum is lost: 1 of 3/);
     assert.deepEqual(

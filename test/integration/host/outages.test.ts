@@ -7,6 +7,7 @@ import { ConnectionManager } from '../../../src/host/connections/connectionManag
 import type { ConnectionConfiguration } from '../../../src/report/connectionConfiguration';
 import { createOpenConnection } from '../../../src/sources/openConnection';
 import { type RunningEtcd, withEtcd } from '../../support/etcd';
+import { assertSome, eventually } from '../../support/eventually';
 
 const id = 'a';
 
@@ -31,21 +32,27 @@ function connectTo(endpoints: readonly string[], more: Partial<ConnectionConfigu
   return { manager, questions, states };
 }
 
-/** Resolves with the connection once it is as expected; one that never is fails the test by its time limit. */
-function until(manager: ConnectionManager, isExpected: (connection: Connection) => boolean): Promise<Connection> {
-  return new Promise(resolve => {
-    const look = () => {
-      const connection = manager.find(id);
-      if (connection && isExpected(connection)) {
-        for (const subscription of subscriptions) {
-          subscription.dispose();
-        }
-        resolve(connection);
-      }
-    };
-    const subscriptions = [manager.onDidChangeCondition(look), manager.onDidChangeState(look)];
-    look();
-  });
+/** Returns the connection once it is as expected. Like the views, it checks only when the manager reports a change. */
+async function connectionOnce(
+  manager: ConnectionManager,
+  what: string,
+  isExpected: (connection: Connection) => boolean,
+): Promise<Connection> {
+  const reported = [manager.find(id)];
+  const note = () => void reported.push(manager.find(id));
+  const subscriptions = [manager.onDidChangeCondition(note), manager.onDidChangeState(note)];
+  try {
+    return await eventually(what, () =>
+      assertSome(
+        reported.filter(each => each !== undefined),
+        isExpected,
+      ),
+    );
+  } finally {
+    for (const subscription of subscriptions) {
+      subscription.dispose();
+    }
+  }
 }
 
 const kill = (etcd: RunningEtcd, ...members: readonly number[]) =>
@@ -69,10 +76,14 @@ describe('a connection that is followed', function () {
         await manager.connect(id);
         const following = manager.follow(id);
         await kill(etcd, 2);
-        const degraded = await until(manager, ({ condition }) => condition?.unreachable.length === 1);
+        const degraded = await connectionOnce(
+          manager,
+          'an unreachable member',
+          ({ condition }) => condition?.unreachable.length === 1,
+        );
         assert.deepEqual([degraded.condition?.unreachable, outageOf(degraded)], [['member3'], undefined]);
         await kill(etcd, 1);
-        const lost = await until(manager, ({ condition }) => condition?.outage !== undefined);
+        const lost = await connectionOnce(manager, 'the outage', ({ condition }) => condition?.outage !== undefined);
         assert.deepEqual(outageOf(lost), {
           code: 'cluster.noLeader',
           facts: {
@@ -84,7 +95,11 @@ describe('a connection that is followed', function () {
           },
         });
         await restart(etcd, 1, 2);
-        const back = await until(manager, ({ condition }) => condition?.outage === undefined);
+        const back = await connectionOnce(
+          manager,
+          'the end of the outage',
+          ({ condition }) => condition?.outage === undefined,
+        );
         assert.equal(back.state.kind, 'connected');
         assert.deepEqual(states, ['connecting', 'connected'], 'it was connected all the time');
         following.dispose();
@@ -132,7 +147,7 @@ describe('a connection that is followed', function () {
         await manager.check(id);
         assert.equal(manager.find(id)?.state.kind, 'failed');
         await restart(etcd, 0);
-        await until(manager, ({ state }) => state.kind === 'connected');
+        await connectionOnce(manager, 'the connection', ({ state }) => state.kind === 'connected');
         assert.deepEqual(states, ['connecting', 'failed', 'connected']);
         following.dispose();
         await manager.disconnect(id);

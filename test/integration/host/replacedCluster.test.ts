@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { EventEmitter, once } from 'node:events';
+import { EventEmitter } from 'node:events';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { hasCode } from '../../../src/core/base/errors';
 import { prefixRange } from '../../../src/core/base/keyValue';
@@ -10,6 +10,7 @@ import { WatchRun } from '../../../src/features/watch/watchRun';
 import { ConnectionManager } from '../../../src/host/connections/connectionManager';
 import { createOpenConnection } from '../../../src/sources/openConnection';
 import { type RestorableEtcd, rejectsWith, startRestorableEtcd } from '../../support/etcd';
+import { assertSome, eventually } from '../../support/eventually';
 import { rowText } from '../../unit/features/keyspace/treeText';
 
 const bytes = bytesFromText;
@@ -52,11 +53,6 @@ describe('the connection to a cluster that is restored or replaced @anyEtcd', fu
         await store.put(bytes(name), bytes('value'), { expectedModRevision: 0n });
       }
     });
-  const until = async (condition: () => boolean | Promise<boolean>) => {
-    while (!(await condition())) {
-      await once(changes, 'change');
-    }
-  };
 
   it('begins again by itself: the tree and watches are reloaded, and earlier writes refused', async () => {
     await put('a', 'b');
@@ -86,15 +82,17 @@ describe('the connection to a cluster that is restored or replaced @anyEtcd', fu
     });
     watch.onDidChange(() => changes.emit('change'));
     void watch.start({ from: 'now' });
-    await until(() => watch.state.kind === 'live');
+    await eventually('the watch to be live', () => assert.equal(watch.state.kind, 'live'));
     const writer = await manager.writer(id);
 
     await etcd.restore(backup);
     await put('new');
-    await until(async () => (await rows()) === 'a,b,new');
-    await until(() => watch.state.kind === 'live');
+    await eventually('the rows of the new cluster', async () => assert.equal(await rows(), 'a,b,new'));
+    await eventually('the watch to be live again', () => assert.equal(watch.state.kind, 'live'));
     await put('later');
-    await until(() => [...events.events()].some(({ key }) => Buffer.from(key).toString() === 'later'));
+    await eventually('the event of the new cluster', () =>
+      assertSome([...events.events()], ({ key }) => Buffer.from(key).toString() === 'later'),
+    );
     await rejectsWith(writer.put(bytes('a'), bytes('prepared before')), 'cluster.replaced');
     assert.equal(manager.find(id)?.generation, 1);
     assert.equal(reports.length, 1);
@@ -111,7 +109,7 @@ describe('the connection to a cluster that is restored or replaced @anyEtcd', fu
     await etcd.replace();
     const following = manager.follow(id);
     try {
-      await until(() => {
+      await eventually('the second generation', () => {
         const { generation, state } = manager.find(id) ?? {};
         return generation === 1 && state?.kind === 'connected';
       });
@@ -141,7 +139,7 @@ describe('the connection to a cluster that is restored or replaced @anyEtcd', fu
       manager.onDidChangeState(() => changes.emit('change'));
       const reader = await manager.reader(id);
       await reader.range({ key: bytes('a') }).catch(error => assert.ok(hasCode(error, 'cluster.replaced')));
-      await until(() => manager.find(id)?.state.kind === 'connected');
+      await eventually('the connection', () => assert.equal(manager.find(id)?.state.kind, 'connected'));
       assert.equal(manager.find(id)?.generation, 1);
       assert.equal(reports.length, 1);
     });

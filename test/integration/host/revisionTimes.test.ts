@@ -6,6 +6,7 @@ import { ReadableKeyspace } from '../../../src/core/keyspace/readableKeyspace';
 import { keepClock } from '../../../src/host/connections/keptClock';
 import type { OpenedConnection } from '../../../src/sources/openedConnection';
 import { type RestorableEtcd, startRestorableEtcd } from '../../support/etcd';
+import { eventually } from '../../support/eventually';
 import { memoryStorage } from '../../support/memoryStorage';
 
 const minute = 60_000;
@@ -41,9 +42,7 @@ describe('the times of revisions in a cluster without Kubernetes @anyEtcd', func
     });
     open.push(opened);
     const before = JSON.stringify(memory.get('revisionClocks'));
-    while (JSON.stringify(memory.get('revisionClocks')) === before) {
-      await new Promise(resolve => setImmediate(resolve));
-    }
+    await eventually('the clock to be saved', () => JSON.stringify(memory.get('revisionClocks')) !== before);
     return store;
   };
   const disconnect = () => open.pop()?.close();
@@ -136,15 +135,9 @@ describe('the times of revisions in a cluster without Kubernetes @anyEtcd', func
     const backup = await etcd.backUp();
     await store.put(bytes('/a'), bytes('2'));
     await etcd.restore(backup);
-    await assert.rejects(async () => {
-      for (;;) {
-        await store.get(bytes('/a')).catch(error => {
-          if (error.code === 'cluster.replaced') {
-            throw error;
-          }
-        });
-      }
-    });
+    await eventually('the connection to notice the restore', () =>
+      assert.rejects(store.get(bytes('/a')), { code: 'cluster.replaced' }),
+    );
     assert.equal(store.clock.since, undefined);
   });
 });

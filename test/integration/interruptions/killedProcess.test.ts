@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { mkdir, mkdtemp, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { bytesFromText, textFromBytes } from '../../../src/core/base/bytes';
 import { removeLeftFolders } from '../../../src/core/base/ownNames';
 import { removeLeftFiles } from '../../../src/core/base/partialFiles';
@@ -16,6 +15,7 @@ import {
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { countKeys } from '../../../src/core/keyspace/countKeys';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
+import { eventually } from '../../support/eventually';
 import type { WorkName } from '../../support/interruptedWork';
 import { endWithThisProcess } from '../../support/processes';
 import { type StartedWork, startWork } from '../../support/startWork';
@@ -106,9 +106,10 @@ describe('what a killed process has left @anyEtcd', function () {
     endWithThisProcess(pid);
     assert.ok(isRunning(pid));
     await kill();
-    while (isRunning(pid) || (await exists(folder))) {
-      await sleep(20);
-    }
+    await eventually(
+      'the member to end, and its folder to be removed',
+      async () => !isRunning(pid) && !(await exists(folder)),
+    );
   });
 
   it('is a local member only until the next start, if nothing guarded it', async () => {
@@ -122,9 +123,7 @@ describe('what a killed process has left @anyEtcd', function () {
     assert.ok(isRunning(pid));
     await removeLeftFolders(parent);
     assert.equal(await exists(folder), false);
-    while (isRunning(pid)) {
-      await sleep(20);
-    }
+    await eventually('the member to end', () => !isRunning(pid));
   });
 
   async function interrupted(

@@ -7,6 +7,7 @@ import { collectFacts } from '../../../src/core/health';
 import { checkPlan, planFreeSpace, planOf, runPlan } from '../../../src/core/operations';
 import { fillQuota, rejectsWith, type StartEtcdOptions, startEtcd } from '../../support/etcd';
 import { keepWriting } from '../../support/etcd/keepWriting';
+import { eventually } from '../../support/eventually';
 
 const quota = 32 * 1024 * 1024;
 const value = new Uint8Array(500_000);
@@ -102,7 +103,7 @@ describe('freeing space', function () {
       assert.ok(killed);
       const dead = healthy.members.find(({ endpoint }) => endpoint === killed.endpoint);
       await killed.kill();
-      while (!(await collectFacts(store)).quorum?.isProven);
+      await eventually('a quorum', async () => (await collectFacts(store)).quorum?.isProven === true);
       const plan = planFreeSpace(await collectFacts(store));
       assert.deepEqual(plan.obstacles, []);
       assert.deepEqual(

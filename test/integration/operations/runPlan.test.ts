@@ -15,6 +15,7 @@ import {
   runPlan,
 } from '../../../src/core/operations';
 import { type RunningEtcd, rejectsWith, startEtcd, startRestorableEtcd } from '../../support/etcd';
+import { eventually } from '../../support/eventually';
 import { seededRandom } from '../../support/seededRandom';
 
 /** Leaves free pages behind, so that a defragmentation is worthwhile. */
@@ -228,8 +229,9 @@ describe('a plan that is carried out on three members', function () {
 
   it('leaves a learner alone, which refuses to be compacted or defragmented', async () => {
     await etcd.addLearner();
-    // It answers some time after it was started.
-    while ((await collectFacts(store)).members.some(({ status }) => !status.value));
+    await eventually('the learner to answer', async () =>
+      (await collectFacts(store)).members.every(({ status }) => status.value),
+    );
     const { outcome, steps } = await run();
     assert.deepEqual([outcome, steps.length], ['done', 6]);
   });

@@ -24,7 +24,8 @@ import { sshForwarder } from '../../../src/sources/reach/ssh';
 import { Tunnels } from '../../../src/sources/reach/tunnels';
 import { type Environment, runCommandLine } from '../../support/commandLine';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { orSkip, runningProcesses, untilPassing } from '../../support/reach/debianPrograms';
+import { eventually } from '../../support/eventually';
+import { orSkip, runningProcesses } from '../../support/reach/debianPrograms';
 import {
   behindSsh,
   hiddenHost,
@@ -62,7 +63,7 @@ describe('a cluster behind ssh @anyEtcd', function () {
     for (const each of closers.splice(0)) {
       each.close();
     }
-    await untilPassing(() => assert.deepEqual(sshd?.clients() ?? [], []));
+    await eventually('ssh to end', () => assert.deepEqual(sshd?.clients() ?? [], []));
   });
   after(async () => {
     await etcd?.stop();
@@ -138,7 +139,9 @@ describe('a cluster behind ssh @anyEtcd', function () {
   });
 
   it('is reached through an account that can only forward', async () => {
-    const store = await untilPassing(() => openWith(new Tunnels(sshForwarder('bastion', programs))));
+    const store = await eventually('the connection through the bastion', () =>
+      openWith(new Tunnels(sshForwarder('bastion', programs))),
+    );
     await store.put(key, key);
   });
 
@@ -153,7 +156,7 @@ describe('a cluster behind ssh @anyEtcd', function () {
   it('loses and doubles none of 10,000 events while ssh is killed and frozen, sshd restarts and a member fails', async () => {
     const direct = closing(await openEtcd({ endpoints: etcd.endpoints, tls: { ...tls(), serverName: hiddenHost } }));
     const way = new Tunnels(sshForwarder('node', programs));
-    const store = await untilPassing(() =>
+    const store = await eventually('the connection through the tunnel', () =>
       openEtcd({ endpoints, tls: tls(), way, timeouts: { connect: 2000, watch: 500 } }),
     );
     closers.push(store, way);
@@ -179,7 +182,7 @@ describe('a cluster behind ssh @anyEtcd', function () {
       written.push(...names);
       // If an attempt succeeded without a response, the next one has a conflict and writes nothing.
       const writes = names.map(name => ({ key: bytesFromText(name), value: key, expectedModRevision: 0n }));
-      await untilPassing(() => direct.writeTogether(writes));
+      await eventually('the write', () => direct.writeTogether(writes));
     };
     const faults = [
       () => undefined,
@@ -192,8 +195,10 @@ describe('a cluster behind ssh @anyEtcd', function () {
       for (let batch = 0; batch < 20; batch++) {
         await Promise.all([write(), batch === 5 && fault()]);
       }
-      await untilPassing(() => assert.ok(seen.length >= written.length, `${seen.length} of ${written.length}`));
-      await untilPassing(() => store.get(key));
+      await eventually('all events', () =>
+        assert.ok(seen.length >= written.length, `${seen.length} of ${written.length}`),
+      );
+      await eventually('a read through the new tunnel', () => store.get(key));
     }
     stopping.abort();
     await watching;
@@ -213,7 +218,9 @@ describe('a cluster behind ssh @anyEtcd', function () {
     await member?.kill();
     try {
       const status = () => failureOf(store.memberAccess.status(endpoint, patient));
-      await untilPassing(async () => assert.equal(await status(), 'connection.refused'));
+      await eventually('the member to refuse connections', async () =>
+        assert.equal(await status(), 'connection.refused'),
+      );
     } finally {
       await member?.restart();
     }
@@ -261,7 +268,7 @@ describe('a cluster behind ssh @anyEtcd', function () {
     const folder = await mkdtemp(join(tmpdir(), 'left-'));
     const { TMPDIR } = process.env;
     const nothingIsLeft = () =>
-      untilPassing(async () => {
+      eventually('all processes of the tunnels to end', async () => {
         const guards = runningProcesses().filter(
           each => each.parent === process.pid && each.command.includes('readline'),
         );

@@ -6,6 +6,7 @@ import { prefixRange } from '../../../src/core/base/keyValue';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { startGuarded } from '../../support/etcd/guardedProcess';
+import { assertIncludes, eventually } from '../../support/eventually';
 import { seededRandom } from '../../support/seededRandom';
 import { startTcpProxy, type TcpProxy } from '../../support/tcpProxy';
 import { assertSameHistory, replay, WatchRecorder } from './watchRecorder';
@@ -162,10 +163,7 @@ describe('a watch over streams that break @anyEtcd', function () {
       })();`;
     const sleeper = await startGuarded(process.execPath, ['-e', script]);
     const says = async (word: string) => {
-      while (!sleeper.output().includes(`${word}\n`)) {
-        assert.ok(!sleeper.hasExited(), sleeper.output());
-        await sleep(20);
-      }
+      await eventually(`the process to print ${word}`, () => assertIncludes(sleeper.output(), `${word}\n`));
     };
     const put = async () => (await direct.put(bytesFromText('/broken/sleeper'), bytesFromText(''))).revision;
     try {

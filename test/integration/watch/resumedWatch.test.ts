@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { EventEmitter, once } from 'node:events';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { prefixRange } from '../../../src/core/base/keyValue';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
@@ -8,25 +7,24 @@ import { keptWatch, watchOf } from '../../../src/features/watch/keptWatch';
 import { WatchModel } from '../../../src/features/watch/watchModel';
 import { WatchRun, type WatchStart } from '../../../src/features/watch/watchRun';
 import { type RestorableEtcd, startEtcd, startRestorableEtcd } from '../../support/etcd';
+import { assertIncludes, eventually } from '../../support/eventually';
 
 const prefix = bytesFromText('/resumed/');
 
 /** A watch as one window has it. */
 function watching(store: EtcdStore | Promise<EtcdStore>, start: WatchStart) {
-  const changes = new EventEmitter();
+  let reported: readonly string[] = [];
   const model = new WatchModel({ entries: 100, bytes: 1_000_000 });
   const run = new WatchRun({ range: prefixRange(prefix), model, clock: Date.now, open: async () => store });
-  run.onDidChange(() => changes.emit('change'));
   void run.start(start);
   const rows = () =>
     model
       .rows(model.first, model.end)
       .map(entry => (entry.kind === 'mark' ? markText(entry.mark) : Buffer.from(entry.key).toString()));
-  const untilRow = async (text: string) => {
-    while (!rows().includes(text)) {
-      await once(changes, 'change');
-    }
-  };
+  run.onDidChange(() => {
+    reported = rows();
+  });
+  const untilRow = (text: string) => eventually(`the row ${text}`, () => assertIncludes(reported, text));
   return { run, rows, untilRow };
 }
 
@@ -116,9 +114,10 @@ describe('a watch that an earlier window began', function () {
         await put(earlier, 'lost too');
         await untilRow('/resumed/lost too');
         // A connection learns that in the background.
-        while (earlier.history.known?.otherEntries === undefined) {
+        await eventually('the history to be known', async () => {
           await earlier.range({ key: prefix, countOnly: true });
-        }
+          return earlier.history.known?.otherEntries !== undefined;
+        });
         return reloaded(run);
       });
       await etcd.restore(backup);
@@ -128,9 +127,7 @@ describe('a watch that an earlier window began', function () {
       }
 
       const { run, rows, untilRow } = watching(store, start);
-      while (run.state.kind !== 'live') {
-        await new Promise<void>(resolve => run.onDidChange(resolve));
-      }
+      await eventually('the watch to be live', () => assert.equal(run.state.kind, 'live'));
       await put(store, 'new');
       await untilRow('/resumed/new');
       assert.match(rows()[0] ?? '', /restored from a backup .* changes made in the meantime are missing$/);

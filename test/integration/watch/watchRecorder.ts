@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { EventEmitter, once } from 'node:events';
 import { hexFromBytes } from '../../../src/core/base/bytes';
 import type { KeyRange } from '../../../src/core/base/keyValue';
 import type { EtcdStore, WatchEvent, WatchOptions, WatchStateChange, WatchUpdate } from '../../../src/core/etcd';
+import { eventually } from '../../support/eventually';
 
 /** A watch that runs beside a test and keeps what it was told. */
 export class WatchRecorder {
@@ -11,7 +11,6 @@ export class WatchRecorder {
   /** Settles with the watch: with what it threw, if it did. */
   readonly ended: Promise<unknown>;
   private readonly abort = new AbortController();
-  private readonly changes = new EventEmitter();
   private isOver = false;
 
   constructor(
@@ -19,7 +18,6 @@ export class WatchRecorder {
     options: Omit<WatchOptions, 'signal'>,
     private readonly onState?: (state: WatchStateChange) => void,
   ) {
-    this.changes.setMaxListeners(0);
     this.ended = this.run(store, options);
   }
 
@@ -37,11 +35,12 @@ export class WatchRecorder {
   }
 
   async until(isMet: () => boolean, wanted: string): Promise<void> {
-    while (!isMet()) {
-      if (this.isOver) {
-        assert.fail(`The watch ended before ${wanted}: ${await this.ended}`);
-      }
-      await once(this.changes, 'change');
+    await eventually(wanted, () => {
+      const states = this.states.map(({ type }) => type).slice(-10);
+      assert.ok(this.isOver || isMet(), `${this.events.length} events; last states: ${states.join(', ')}`);
+    });
+    if (!isMet()) {
+      assert.fail(`The watch ended before ${wanted}: ${await this.ended}`);
     }
   }
 
@@ -61,14 +60,12 @@ export class WatchRecorder {
             this.onState?.(update);
           }
         }
-        this.changes.emit('change');
       }
       return undefined;
     } catch (error) {
       return error;
     } finally {
       this.isOver = true;
-      this.changes.emit('change');
     }
   }
 }

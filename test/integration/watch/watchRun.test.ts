@@ -3,7 +3,6 @@ import { execFile } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { recentRevision } from '../../../src/capabilities/history/recentRevision';
 import { bytesFromText } from '../../../src/core/base/bytes';
@@ -16,15 +15,9 @@ import { WatchRun, type WatchStart } from '../../../src/features/watch/watchRun'
 import { startDemoEtcd } from '../../support/demo/demoEtcd';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { watchersOf } from '../../support/etcd/watchers';
+import { eventually } from '../../support/eventually';
 
 const bytes = bytesFromText;
-
-/** Waits for what comes over the wire; what never comes fails the test by its time limit. */
-async function until(condition: () => boolean | Promise<boolean>): Promise<void> {
-  while (!(await condition())) {
-    await sleep(10);
-  }
-}
 
 describe('the run of a watch on a real etcd', function () {
   this.timeout(60_000);
@@ -56,20 +49,20 @@ describe('the run of a watch on a real etcd', function () {
 
   it('keeps what happens while it is paused, and ends without a trace', async () => {
     const { model, run, ended, rows, figures } = watching('/paused/', { from: 'now' });
-    await until(() => run.state.kind === 'live');
+    await eventually('the watch to be live', () => assert.equal(run.state.kind, 'live'));
     await store.put(bytes('/paused/a'), bytes('one'));
-    await until(() => figures().kept === 1);
+    await eventually('the first event', () => assert.equal(figures().kept, 1));
     model.pause();
     await store.put(bytes('/paused/a'), bytes('two'));
     await store.delete(bytes('/paused/a'));
-    await until(() => figures().waiting === 2);
+    await eventually('two waiting events', () => assert.equal(figures().waiting, 2));
     assert.equal(rows().length, 2);
     model.resume();
     assert.deepEqual(rows().slice(1), ['created /paused/a', 'updated /paused/a one → two', 'deleted /paused/a']);
-    await until(async () => (await watchersOf(etcd)) === 1);
+    await eventually('one watch', async () => assert.equal(await watchersOf(etcd), 1));
     run.stop();
     await ended;
-    await until(async () => (await watchersOf(etcd)) === 0);
+    await eventually('the watch to be cancelled', async () => assert.equal(await watchersOf(etcd), 0));
   });
 
   it('says what was compacted, and goes on from the oldest left', async () => {
@@ -82,14 +75,14 @@ describe('the run of a watch on a real etcd', function () {
     const args = ['--endpoints', etcd.endpoints[0] as string, 'compact', String(compact)];
     await promisify(execFile)(etcd.binaries.etcdctl, args, environment);
     const { run, rows, figures } = watching('/compacted/', { from: 'revision', revision: 2n });
-    await until(() => run.state.kind === 'ended');
+    await eventually('the watch to end', () => assert.equal(run.state.kind, 'ended'));
     const ended = run.continue();
-    await until(() => figures().kept === 2);
+    await eventually('two events', () => assert.equal(figures().kept, 2));
     assert.match(rows().join('\n'), new RegExp(`Gap: events of revisions 2 to ${compact} were compacted`));
     run.stop();
     await ended;
     const oldest = watching('/compacted/', { from: 'oldest' });
-    await until(() => oldest.figures().kept === 2);
+    await eventually('two events', () => assert.equal(oldest.figures().kept, 2));
     assert.match(oldest.rows()[0] ?? '', new RegExp(`Gap: events of revisions 1 to ${compact} were compacted`));
     oldest.run.stop();
     await oldest.ended;

@@ -1,5 +1,6 @@
+import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { eventually } from '../eventually';
 import { type GuardedProcess, startGuarded } from './guardedProcess';
 
 export interface EtcdMember {
@@ -63,14 +64,13 @@ export class Member implements EtcdMember {
     }
     const server = await startGuarded(this.command, this.args, environment);
     this.process = server;
-    const deadline = Date.now() + timeToAnswer;
-    while (!(await (asVoter ? isHealthy : answers)(this.metricsUrl))) {
-      if (server.hasExited() || Date.now() > deadline) {
-        const reason = server.hasExited() ? 'ended' : 'does not answer';
-        await server.kill();
-        throw new Error(`etcd on ${this.endpoint} ${reason}:\n${server.output().slice(-4000)}`);
-      }
-      await sleep(20);
+    const isReady = async () => server.hasExited() || (await (asVoter ? isHealthy : answers)(this.metricsUrl));
+    try {
+      await eventually('an answer', isReady, timeToAnswer);
+      assert.ok(!server.hasExited(), 'It has ended.');
+    } catch (cause) {
+      await server.kill();
+      throw new Error(`etcd on ${this.endpoint} did not start:\n${server.output().slice(-4000)}`, { cause });
     }
   }
 

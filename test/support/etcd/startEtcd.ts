@@ -4,8 +4,8 @@ import { execFile } from 'node:child_process';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
+import { eventually, retryWhile } from '../eventually';
 import { startTcpProxy, type TcpProxy } from '../tcpProxy';
 import { type CertificateAndKey, makeCertificates, type TestCertificates } from './certificates';
 import { type EtcdBinaries, type EtcdVersion, etcdVersionUnderTest, findEtcd } from './findEtcd';
@@ -239,27 +239,20 @@ function untilListed(member: Layout, { name }: Layout): Promise<void> {
 }
 
 async function untilPeerSays({ peerPort }: Layout, path: string, isReady: (text: string) => boolean): Promise<void> {
-  for (const deadline = Date.now() + timeToChange; ; await sleep(20)) {
+  const check = async () => {
     const text = await (await fetch(`http://127.0.0.1:${peerPort}/${path}`)).text();
-    if (isReady(text)) {
-      return;
-    }
-    assert.ok(Date.now() < deadline, `etcd still answers /${path} with ${text}`);
-  }
+    assert.ok(isReady(text), text);
+  };
+  await eventually(`etcd's answer to /${path}`, check, timeToChange);
 }
 
 /** etcd changes no membership before its members have been connected for five seconds. */
-async function onceConnected<Result>(change: () => Promise<Result>): Promise<Result> {
-  for (const deadline = Date.now() + timeToChange; ; await sleep(500)) {
-    try {
-      return await change();
-    } catch (error) {
-      const isEarly = error instanceof Error && error.message.includes('unhealthy cluster');
-      if (!isEarly || Date.now() > deadline) {
-        throw error;
-      }
-    }
-  }
+export function onceConnected<Result>(change: () => Promise<Result>): Promise<Result> {
+  return retryWhile(
+    'etcd to accept a change of its members',
+    error => String(error).includes('unhealthy cluster'),
+    change,
+  );
 }
 
 async function writeCertificates(

@@ -5,7 +5,6 @@ import { existsSync } from 'node:fs';
 import { cp, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import type { Context } from 'mocha';
 import { bytesFromText } from '../../../src/core/base/bytes';
@@ -14,6 +13,7 @@ import { parseEndpoints } from '../../../src/core/etcd/endpoint';
 import { rangeMethod, type TransactionRequest, transactionMethod } from '../../../src/core/etcd/keyValueMessages';
 import { MemberChannel } from '../../../src/core/etcd/memberChannel';
 import { cacheDirectory, cachedDirectory } from '../cache';
+import { assertIncludes, eventually } from '../eventually';
 import { type StoredKey, storedKeys } from '../kubernetesA';
 import { repositoryRoot } from '../repositoryRoot';
 import { skip } from '../skip';
@@ -81,12 +81,7 @@ export async function startKine(program: string) {
     return header.revision;
   };
   try {
-    while (!server.output().includes('listening')) {
-      if (server.hasExited()) {
-        throw new Error(`kine has ended: ${server.output()}`);
-      }
-      await sleep(20);
-    }
+    await eventually('kine to listen', () => assertIncludes(server.output(), 'listening'));
     for (const { key, value } of k3sKeys()) {
       await write(key, value, true);
     }

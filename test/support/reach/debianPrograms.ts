@@ -1,5 +1,4 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { Context } from 'mocha';
 import { importScript } from '../repositoryRoot';
 import { skip } from '../skip';
@@ -50,17 +49,4 @@ export function runningProcesses(): readonly RunningProcess[] {
         return [];
       }
     });
-}
-
-/** Repeats a check until it passes. After a minute, its failure counts. */
-export async function untilPassing<T>(check: () => T | Promise<T>): Promise<T> {
-  for (const deadline = Date.now() + 60_000; ; await sleep(50)) {
-    try {
-      return await check();
-    } catch (error) {
-      if (Date.now() > deadline) {
-        throw error;
-      }
-    }
-  }
 }

@@ -6,9 +6,10 @@ import { chmod, chown, copyFile, mkdir, mkdtemp, readdir, readFile, rm, writeFil
 import { tmpdir } from 'node:os';
 import { basename, delimiter, join } from 'node:path';
 import { freePorts, type RunningEtcd } from '../etcd';
+import { eventually } from '../eventually';
 import { endWithThisProcess, run } from '../processes';
 import { UnavailableError } from '../unavailableError';
-import { debianFolders, type RunningProcess, runningProcesses, untilPassing } from './debianPrograms';
+import { debianFolders, type RunningProcess, runningProcesses } from './debianPrograms';
 
 /** Only sshd can resolve this name. `TestCertificates.wrongHostServer` is for it. */
 export const hiddenHost = 'elsewhere.example';
@@ -64,7 +65,9 @@ export async function startSshServer(): Promise<SshServer> {
     started.once('exit', endWithThisProcess(started.pid));
     let output = '';
     started.on('error', error => (output += error)).stderr.on('data', text => (output = (output + text).slice(-4000)));
-    await untilPassing(() => assert.ok(output.includes('Server listening') || started.exitCode !== null));
+    await eventually('sshd to listen', () =>
+      assert.ok(output.includes('Server listening') || started.exitCode !== null, output),
+    );
     assert.equal(started.exitCode, null, output);
   };
   const kill = async () => {

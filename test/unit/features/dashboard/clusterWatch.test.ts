@@ -5,6 +5,7 @@ import type { ClusterFacts, MemberFacts } from '../../../../src/core/health';
 import { ClusterMemory } from '../../../../src/features/dashboard/clusterMemory';
 import { ClusterWatch, type Sample } from '../../../../src/features/dashboard/clusterWatch';
 import type { SampleView } from '../../../../src/report/membersView';
+import { eventually } from '../../../support/eventually';
 import {
   answering,
   clusterOf,
@@ -40,12 +41,6 @@ function settled(): Promise<void> {
   return sleep(1);
 }
 
-async function until(condition: () => boolean): Promise<void> {
-  while (!condition()) {
-    await sleep(1);
-  }
-}
-
 describe('watching a cluster', () => {
   let rounds: Rounds;
   let watch: ClusterWatch;
@@ -69,7 +64,7 @@ describe('watching a cluster', () => {
     await sleep(20);
     assert.equal(rounds.begun.length, 1, 'a round that lasts is waited for');
     await rounds.answer(0, at(0, answering(1)));
-    await until(() => rounds.begun.length === 2);
+    await eventually('the second round', () => assert.equal(rounds.begun.length, 2));
     await rounds.answer(1, at(2, answering(1)));
     assert.deepEqual(
       samples.map(({ time }) => time - takenAt),
@@ -80,7 +75,7 @@ describe('watching a cluster', () => {
   it('looks at nothing while it is stopped, and remembers what it saw', async () => {
     watch.start();
     await rounds.answer(0, at(0, answering(1)));
-    await until(() => rounds.begun.length === 2);
+    await eventually('the second round', () => assert.equal(rounds.begun.length, 2));
     watch.stop();
     assert.equal(rounds.begun[1]?.signal.aborted, true);
     await rounds.answer(1, at(2, answering(1)));
@@ -95,7 +90,7 @@ describe('watching a cluster', () => {
   it('breaks the lines where it was stopped for long', async () => {
     watch.start();
     await rounds.answer(0, at(0, answering(1)));
-    await until(() => rounds.begun.length === 2);
+    await eventually('the second round', () => assert.equal(rounds.begun.length, 2));
     await rounds.answer(1, at(60, answering(1)));
     assert.deepEqual(watch.history.view.members[0]?.series.readLatency, [2.5, null, 2.5]);
   });
@@ -121,7 +116,7 @@ describe('watching a cluster', () => {
     assert.deepEqual(addresses(), ['http://10.0.0.1:2379', 'http://10.0.0.2:2379']);
     const withKeys = (id: number) => ({ ...nameless(id), metrics: { value: metricsAt(0, { keys: id }) } });
     await rounds.answer(0, at(0, withKeys(1), withKeys(2)));
-    await until(() => rounds.begun.length === 2);
+    await eventually('the second round', () => assert.equal(rounds.begun.length, 2));
     await rounds.answer(1, at(2, nameless(1), nameless(2)));
     assert.deepEqual(
       watch.history.view.members.map(({ name, series }) => [name, series.keys]),
@@ -135,7 +130,7 @@ describe('watching a cluster', () => {
   it('does not name a leader that the members do not know any more', async () => {
     watch.start();
     await rounds.answer(0, at(0, answering(1), unreachable(2), unreachable(3)));
-    await until(() => rounds.begun.length === 2);
+    await eventually('the second round', () => assert.equal(rounds.begun.length, 2));
     const leader = () => (watch.state.phase === 'live' ? watch.state.facts.leader : undefined);
     assert.equal(leader(), 1n);
     rounds.begun[1]?.onMember(answering(1, { status: { value: statusOf(1n, { leader: 0n }) }, role: 'follower' }));
@@ -158,9 +153,9 @@ describe('watching a cluster', () => {
     const metrics = { value: metricsAt(0, { keys: 5 }) };
     watch.start();
     await rounds.answer(0, at(0, answering(1, { metrics })));
-    await until(() => rounds.begun.length === 2);
+    await eventually('the second round', () => assert.equal(rounds.begun.length, 2));
     await rounds.answer(1, at(2, answering(1)));
-    await until(() => rounds.begun.length === 3);
+    await eventually('the third round', () => assert.equal(rounds.begun.length, 3));
     await rounds.answer(2, at(4, unreachable(1)));
     watch.readNow();
     assert.deepEqual(
@@ -174,7 +169,7 @@ describe('watching a cluster', () => {
     watch.start();
     await rounds.fail(0, new EtcdscopeError('connection.refused'));
     assert.equal(watch.state.phase, 'failed');
-    await until(() => rounds.begun.length === 2);
+    await eventually('the second round', () => assert.equal(rounds.begun.length, 2));
     await rounds.answer(1, at(0, answering(1)));
     assert.equal(watch.state.phase, 'live');
   });

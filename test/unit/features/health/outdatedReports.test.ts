@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { HealthChecks } from '../../../../src/features/health/healthChecks';
 import { OutdatedReports } from '../../../../src/features/health/outdatedReports';
 import type { Connection } from '../../../../src/host/connections/connection';
+import { eventually } from '../../../support/eventually';
 import { sampleResult } from './samples';
 
 describe('the report of a cluster whose condition changes', () => {
@@ -42,9 +43,7 @@ describe('the report of a cluster whose condition changes', () => {
     const replaced = [reports.replace('a'), reports.replace('a')];
     examinations[0]?.();
     await first;
-    while (examinations.length < 2) {
-      await new Promise(setImmediate);
-    }
+    await eventually('the second check', () => examinations.length >= 2);
     assert.equal(reports.reasonFor('a'), 'checking');
     examinations[1]?.();
     await Promise.all(replaced);

@@ -5,6 +5,7 @@ import { nextKey, prefixRange } from '../../../../src/core/base/keyValue';
 import { KeyspaceModel } from '../../../../src/features/keyspace/keyspaceModel';
 import { nodeId, type TreeNode } from '../../../../src/features/keyspace/treeNode';
 import { appearanceOfDirectory } from '../../../../src/host/keys/keyAppearance';
+import { assertIncludes, eventually } from '../../../support/eventually';
 import { MemoryReader } from '../../../support/memoryReader';
 import { FakeConnections } from './fakeConnections';
 import { childNamed, directoryAt, rowText, rowTexts } from './treeText';
@@ -327,10 +328,9 @@ describe('keyspace model', () => {
       for (const key of keys) {
         void model.followChange({ connectionId: 'a', key: bytesFromText(key) });
       }
-      let shown: TreeNode | undefined;
-      while (shown?.kind !== 'connection') {
-        shown = await nextChange(model);
-      }
+      const shown: (string | undefined)[] = [];
+      model.onDidChange(node => shown.push(node?.kind));
+      await eventually('a refresh of the connection', () => assertIncludes(shown, 'connection'));
       assert.ok(reader.work.calls - before < 10);
       const rows = await rowTexts(model, await directoryAt(model, '/registry', 'pods'));
       assert.deepEqual(rows, ['default ▸ 202', 'kube-system ▸ 1']);

@@ -3,6 +3,7 @@ import { bytesFromText } from '../../../../src/core/base/bytes';
 import { EtcdscopeError } from '../../../../src/core/base/errors';
 import { KeyspaceModel } from '../../../../src/features/keyspace/keyspaceModel';
 import type { KeyNode, ParentNode } from '../../../../src/features/keyspace/treeNode';
+import { eventually } from '../../../support/eventually';
 import { MemoryReader } from '../../../support/memoryReader';
 import { FakeConnections } from './fakeConnections';
 import { directoryAt } from './treeText';
@@ -55,9 +56,7 @@ function beforeValues(reader: MemoryReader, task: () => unknown): void {
 
 /** Waits for rows to be shown again, or for the log. */
 async function settled({ shown, problems }: Setup, times = 1): Promise<void> {
-  while (shown.length + problems.length < times) {
-    await new Promise(resolve => setImmediate(resolve));
-  }
+  await eventually('the details or a problem', () => shown.length + problems.length >= times);
 }
 
 /** Long enough for what is not meant to happen. */

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Batcher } from '../../../../src/features/watch/batcher';
+import { eventually } from '../../../support/eventually';
 
 const pace = { interval: 5, most: 1, patience: 60_000 };
 
@@ -16,9 +17,7 @@ describe('a batcher', () => {
       for (let index = 0; index < 100; index++) {
         batcher.ask();
       }
-      while (runs < round) {
-        await sleep(1);
-      }
+      await eventually('the run', () => runs >= round);
       assert.equal(runs, round);
     }
   });
@@ -31,16 +30,12 @@ describe('a batcher', () => {
     };
     const batcher = new Batcher(send, { ...pace, interval: 0 });
     batcher.ask();
-    while (runs === 0) {
-      await sleep(1);
-    }
+    await eventually('the first run', () => runs > 0);
     batcher.ask();
     await sleep(20);
     assert.equal(runs, 1);
     batcher.taken();
-    while (runs === 1) {
-      await sleep(1);
-    }
+    await eventually('the second run', () => runs > 1);
     batcher.dispose();
   });
 
@@ -53,9 +48,7 @@ describe('a batcher', () => {
     };
     const batcher = new Batcher(send, { interval: 0, most: 1, patience: 1 });
     batcher.ask();
-    while (runs < 3) {
-      await sleep(1);
-    }
+    await eventually('three runs', () => runs >= 3);
     batcher.dispose();
   });
 
