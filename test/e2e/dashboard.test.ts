@@ -5,9 +5,10 @@ import { keepWriting, type SteadyWrites } from '../support/etcd/keepWriting';
 import { assertAccessible } from './support/accessibility';
 import { waitForEditorText } from './support/editor';
 import { panelPage, waitForFit } from './support/panel';
+import { isRenewingPictures } from './support/pictures';
 import { runCommand } from './support/quickInput';
 import { openViewContainer, treeRow } from './support/tree';
-import { isRenewingPictures, useWorkbench } from './support/workbench';
+import { useWorkbench } from './support/workbench';
 
 const narrow = { width: 620, height: 900 };
 const large = { width: 1440, height: 1000 };

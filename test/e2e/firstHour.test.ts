@@ -1,8 +1,8 @@
 import { waitForActiveTab, waitForEditorText } from './support/editor';
 import { dialog, pressDialogButton } from './support/messages';
 import { panelPage } from './support/panel';
+import { renewTour } from './support/pictures';
 import { pick, quickInput, runCommand } from './support/quickInput';
-import { renewTour } from './support/tour';
 import { historyRow, openViewContainer, treeRow } from './support/tree';
 import { useWorkbench } from './support/workbench';
 

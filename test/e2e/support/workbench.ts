@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict';
-import { copyFile, mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { basename, dirname, join } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { Page } from 'playwright-core';
 import { launchChromium, openStillPage } from '../../support/browser/chromium';
-import { repositoryRoot } from '../../support/repositoryRoot';
 import { skip } from '../../support/skip';
 import { testResultsDirectory } from '../../support/testResults';
 import { UnavailableError } from '../../support/unavailableError';
@@ -15,6 +14,7 @@ import { installedPackage } from './installedPackage';
 import { dialog, notificationTexts } from './messages';
 import { inSizes, stickingOut } from './pageSizes';
 import { activeFrame, panelPage, visibleWebview } from './panel';
+import { isRenewingPictures, writePicture } from './pictures';
 import { quickInput } from './quickInput';
 import { treeRows, viewContainerTab } from './tree';
 
@@ -27,9 +27,6 @@ const waitTimeoutMilliseconds = 100_000;
 
 /** How long the notifications of a failed test are waited for. */
 const failedTimeoutMilliseconds = 5000;
-
-/** True if the pictures in docs/ are to be replaced. */
-export const isRenewingPictures = process.env.ETCDSCOPE_PICTURES === '1';
 
 const themeSetting = 'workbench.colorTheme';
 
@@ -47,7 +44,7 @@ const themes = {
 
 export type Theme = keyof typeof themes;
 
-/** The themes of docs/views.md. */
+/** The themes in which views are checked. Only the pictures of the dark one are committed. */
 const picturedThemes: readonly Theme[] = ['dark', 'light', 'highContrast'];
 
 export interface WorkbenchOptions {
@@ -162,7 +159,9 @@ export async function openWorkbench(options: WorkbenchOptions = {}): Promise<Wor
         await inThemes(check || isRenewingPictures ? picturedThemes : [], async theme => {
           if (isRenewingPictures) {
             const file = await screenshot(page, `${name} ${theme}`);
-            await copyFile(file, join(repositoryRoot, 'docs', basename(file)));
+            if (theme === 'dark') {
+              await writePicture(file, `docs/${name.replaceAll(' ', '-')}.png`, 256);
+            }
           }
           await check?.();
         });

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { repositoryRoot } from '../../support/repositoryRoot';
 
@@ -10,6 +10,12 @@ describe('the documentation', () => {
   it('shows every picture in docs/, and no other', () => {
     const shown = new Set([...read('docs/views.md').matchAll(/\(([\w-]+\.png)\)/g)].map(([, name]) => name));
     assert.deepEqual([...shown].sort(), inDocs('.png').sort());
+  });
+
+  it('is small enough to clone and to read', () => {
+    const size = (path: string) => statSync(join(repositoryRoot, path)).size;
+    assert.ok(inDocs('').reduce((sum, name) => sum + size(`docs/${name}`), 0) <= 4_000_000);
+    assert.ok(size('CHANGELOG.md') <= 5000);
   });
 
   it('links only to files that exist', () => {
