@@ -1,0 +1,4 @@
+contact_links:
+  - name: Vulnerability
+    url: https://github.com/etcdscope/etcdscope/security/advisories/new
+    about: Report it privately, not in an issue.

@@ -1,0 +1,44 @@
+name: Nightly
+
+on:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  test-all:
+    # A fork does not need this run each night.
+    if: github.repository == 'etcdscope/etcdscope' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-latest
+    # etcd 3.4, sshd, kubectl and the test data of Kubernetes come from Debian's archive.
+    container:
+      image: node:20-bookworm
+      options: --init --shm-size=1g
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+        with:
+          go-version: '1.26'
+          check-latest: true
+          cache: false
+      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+        with:
+          init-shell: none
+      - name: Cache the servers
+        uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+        with:
+          path: ~/.cache/etcdscope
+          key: all-programs-${{ hashFiles('test/support/servers/*/go.sum', 'test/support/vscode/vscodeInstallation.ts', 'test/support/controlPlane/findKubernetes.ts') }}
+      - run: npm run test:all
+      - name: Keep the logs and the pictures of failures
+        if: failure()
+        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        with:
+          name: test-results
+          path: test-results
