@@ -1,0 +1,36 @@
+/** Finds ready-made programs of Kubernetes, or fetches them into the cache. Compiling them would take a quarter of an hour. */
+import { rename, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { cachedDirectory } from '../cache';
+import { run } from '../processes';
+import { UnavailableError } from '../unavailableError';
+
+const version = '1.34.3';
+const programs = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const;
+
+export type KubernetesProgram = (typeof programs)[number];
+
+/**
+ * Returns the folder with the programs of a control plane: `KUBERNETES_BIN`, or conda-forge's package `kubernetes-server`.
+ * @throws {UnavailableError} if they cannot be fetched.
+ */
+export async function findKubernetes(): Promise<string> {
+  return process.env.KUBERNETES_BIN || (await cachedDirectory(`kubernetes-${version}`, fetchPrograms));
+}
+
+async function fetchPrograms(folder: string): Promise<void> {
+  const prefix = join(folder, 'environment');
+  const packages = join(folder, 'packages');
+  const args = ['create', '--yes', '--prefix', prefix, '--channel', 'conda-forge', `kubernetes-server=${version}`];
+  try {
+    await run('micromamba', args, { environment: { ...process.env, CONDA_PKGS_DIRS: packages }, isEchoed: true });
+  } catch (cause) {
+    const advice = 'install micromamba, or set KUBERNETES_BIN to the folder of kube-apiserver';
+    throw new UnavailableError(`Kubernetes ${version} could not be fetched from conda-forge: ${advice}`, { cause });
+  }
+  for (const program of programs) {
+    await rename(join(prefix, 'bin', program), join(folder, program));
+  }
+  await rm(prefix, { recursive: true });
+  await rm(packages, { recursive: true, force: true });
+}

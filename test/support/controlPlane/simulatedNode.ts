@@ -1,0 +1,49 @@
+/** Does what a kubelet does for the control plane, without running containers: it renews its Lease, starts Pods and ends them. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { ApiClient, ApiObject } from './apiClient';
+
+const name = 'worker';
+const leases = '/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases';
+const pauseMilliseconds = 500;
+/** A kubelet renews its Lease every ten seconds. */
+const roundsPerRenewal = 20;
+
+/** Registers the node, and returns the function that stops it. */
+export async function startSimulatedNode(api: ApiClient): Promise<() => Promise<void>> {
+  const capacity = { cpu: '64', memory: '256Gi', pods: '250' };
+  const conditions = [{ type: 'Ready', status: 'True', lastHeartbeatTime: new Date() }];
+  await api.create('/api/v1/nodes', { metadata: { name }, status: { capacity, allocatable: capacity, conditions } });
+  await api.create(leases, { metadata: { name }, spec: { holderIdentity: name, leaseDurationSeconds: 40 } });
+  let isStopped = false;
+  const running = (async () => {
+    for (let round = 0; !isStopped; round++) {
+      // A kubelet also tries again after an error. A test that waits for its Pods fails if the error persists.
+      await runRound(api, round).catch(error => console.log(`The simulated node: ${error}`));
+      await sleep(pauseMilliseconds);
+    }
+  })();
+  return () => {
+    isStopped = true;
+    return running;
+  };
+}
+
+async function runRound(api: ApiClient, round: number): Promise<void> {
+  if (round % roundsPerRenewal === 0) {
+    // This field requires microseconds.
+    await api.patch(`${leases}/${name}`, { spec: { renewTime: new Date().toISOString().replace('Z', '000Z') } });
+  }
+  for (const pod of await api.list(`/api/v1/pods?fieldSelector=spec.nodeName=${name}`)) {
+    await runPod(api, pod);
+  }
+}
+
+async function runPod(api: ApiClient, { metadata, status }: ApiObject): Promise<void> {
+  const path = `/api/v1/namespaces/${metadata.namespace}/pods/${metadata.name}`;
+  if (metadata.deletionTimestamp) {
+    await api.delete(path, { gracePeriodSeconds: 0, preconditions: { uid: metadata.uid } });
+  } else if (status?.phase === 'Pending') {
+    const conditions = [{ type: 'Ready', status: 'True', lastTransitionTime: new Date() }];
+    await api.patch(`${path}/status`, { status: { phase: 'Running', conditions } });
+  }
+}

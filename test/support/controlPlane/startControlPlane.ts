@@ -1,0 +1,117 @@
+/** Starts a real etcd, API server, controller manager and scheduler on loopback, with one simulated node. */
+import { generateKeyPairSync, randomUUID } from 'node:crypto';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { freePorts, makeCertificates, type RunningEtcd, startEtcd } from '../etcd';
+import { type GuardedProcess, startGuarded } from '../etcd/guardedProcess';
+import { eventually } from '../eventually';
+import { testResultsDirectory } from '../testResults';
+import { ApiClient } from './apiClient';
+import { findKubernetes, type KubernetesProgram } from './findKubernetes';
+import { startSimulatedNode } from './simulatedNode';
+
+export interface ControlPlane {
+  readonly etcd: RunningEtcd;
+  /** With all permissions. */
+  readonly api: ApiClient;
+  /** The new controllers have no caches, and check every object again. */
+  restartControllers(): Promise<void>;
+  /** Ends everything. The end of each program's log stays in test-results. */
+  stop(): Promise<void>;
+}
+
+/** Resolves when the API server is ready and the controllers work. @throws {UnavailableError} */
+export async function startControlPlane(): Promise<ControlPlane> {
+  const programs = await findKubernetes();
+  const folder = await mkdtemp(join(tmpdir(), 'etcdscope-control-plane-'));
+  const undo: (() => unknown)[] = [() => rm(folder, { recursive: true, force: true })];
+  const stop = async () => {
+    for (const step of undo.splice(0).reverse()) {
+      await step();
+    }
+  };
+  const start = async (program: KubernetesProgram, flags: Readonly<Record<string, unknown>>) => {
+    const args = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
+    const started = await startGuarded(join(programs, program), args);
+    undo.push(() => endAndKeepLog(program, started));
+    return started;
+  };
+  try {
+    const etcd = await startEtcd({ version: '3.5' });
+    undo.push(() => etcd.stop());
+    const [port] = await freePorts(1);
+    const url = `https://127.0.0.1:${port}`;
+    const { token, ca, files } = await writeCredentials(folder, url);
+    await start('kube-apiserver', {
+      'etcd-servers': etcd.endpoints.join(),
+      'bind-address': '127.0.0.1',
+      'secure-port': port,
+      // The Service `kubernetes` cannot have an address on loopback.
+      'advertise-address': '127.0.0.1',
+      'endpoint-reconciler-type': 'none',
+      'service-cluster-ip-range': '10.96.0.0/16',
+      'tls-cert-file': files.certificate,
+      'tls-private-key-file': files.key,
+      'token-auth-file': files.tokens,
+      'service-account-issuer': 'https://kubernetes.default.svc',
+      'service-account-key-file': files.signingKey,
+      'service-account-signing-key-file': files.signingKey,
+      // The tests decide when history is compacted.
+      'etcd-compaction-interval': 0,
+    });
+    const api = new ApiClient(url, token, ca);
+    undo.push(() => api.close());
+    await eventually('the API server to be ready', () => api.assertReady());
+    const client = { kubeconfig: files.kubeconfig, 'secure-port': 0, 'leader-elect': false };
+    const startControllers = () => start('kube-controller-manager', { ...client, 'root-ca-file': files.ca });
+    let controllers = await startControllers();
+    await start('kube-scheduler', client);
+    undo.push(await startSimulatedNode(api));
+    await eventually(
+      'the controllers to create the default ServiceAccount',
+      async () => !!(await api.get('/api/v1/namespaces/default/serviceaccounts/default')),
+    );
+    const restartControllers = async () => {
+      await controllers.kill();
+      controllers = await startControllers();
+    };
+    return { etcd, api, restartControllers, stop };
+  } catch (error) {
+    await stop();
+    throw error;
+  }
+}
+
+async function endAndKeepLog(program: KubernetesProgram, started: GuardedProcess): Promise<void> {
+  await started.kill();
+  await mkdir(join(testResultsDirectory, 'logs'), { recursive: true });
+  await writeFile(join(testResultsDirectory, 'logs', `${program}.${started.pid}.log`), started.output());
+}
+
+/** Writes what the programs need to trust each other: one token for all clients, and a certificate for the server. */
+async function writeCredentials(folder: string, server: string) {
+  const { ca, server: pair } = makeCertificates();
+  const token = randomUUID();
+  const write = async (name: string, content: string | Buffer) => {
+    await writeFile(join(folder, name), content, { mode: 0o600 });
+    return join(folder, name);
+  };
+  const caFile = await write('ca.crt', ca);
+  const kubeconfig = {
+    clusters: [{ name: 'test', cluster: { server, 'certificate-authority': caFile } }],
+    users: [{ name: 'admin', user: { token } }],
+    contexts: [{ name: 'test', context: { cluster: 'test', user: 'admin' } }],
+    'current-context': 'test',
+  };
+  const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+  const files = {
+    ca: caFile,
+    certificate: await write('server.crt', pair.certificate),
+    key: await write('server.key', pair.key),
+    tokens: await write('tokens.csv', `${token},admin,admin,system:masters\n`),
+    signingKey: await write('signing.key', privateKey.export({ type: 'sec1', format: 'pem' })),
+    kubeconfig: await write('kubeconfig', JSON.stringify(kubeconfig)),
+  };
+  return { token, ca, files };
+}
