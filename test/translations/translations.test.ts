@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runInNewContext } from 'node:vm';
-import { repositoryRoot } from '../../support/repositoryRoot';
+import { repositoryRoot } from '../support/repositoryRoot';
 
 type Texts = Readonly<Record<string, string>>;
 
@@ -58,7 +58,7 @@ describe('the translations', () => {
             broken: keys.filter(key => translated[key] && !keeps(key)),
           },
           { missing: [], outdated: [], broken: [] },
-          '`npm test -- unit --update` removes outdated texts, and adds missing ones with an empty translation',
+          '`npm test -- translations --update` removes outdated texts, and adds missing ones with an empty translation',
         );
       });
     }
