@@ -1,9 +1,10 @@
-/** Runs the commands of the other scripts: bounded in time, and ended together with the script itself. */
+/** Runs the commands of the other scripts: ended if they make no progress, and together with the script itself. */
 import { spawn } from 'node:child_process';
 
 /** @typedef {readonly [command: string, ...args: string[]]} Command */
 
-const defaultTimeoutMilliseconds = 10 * 60_000;
+/** A command is ended after it has printed nothing for this long. Its age does not matter: a busy machine is slow, not stuck. */
+const defaultSilentMilliseconds = 10 * 60_000;
 const graceMilliseconds = 5_000;
 /** How long a process that a command left behind may keep its output open. */
 const outputMilliseconds = 5_000;
@@ -24,36 +25,34 @@ export function node(...args) {
 }
 
 /**
- * Runs a command and passes on its output as it comes.
- *
- * @param {Command} command
- * @param {{ cwd?: string, environment?: NodeJS.ProcessEnv, timeoutMilliseconds?: number }} options
- * @param {(text: string) => void} onOutput
- * @returns {Promise<{ code: number | null, timedOut: boolean }>}
- */
-export function runWithOutput(command, options, onOutput) {
-  return runCommand(command, options, onOutput);
-}
-
-/**
  * Runs a command quietly and gives what it wrote.
  *
  * @param {Command} command
- * @param {{ cwd?: string, environment?: NodeJS.ProcessEnv, timeoutMilliseconds?: number }} [options]
+ * @param {{ cwd?: string, environment?: NodeJS.ProcessEnv, maxSilentMilliseconds?: number }} [options]
  * @throws {Error} with the output, when the command fails.
  */
 export async function runToEnd(command, options = {}) {
   let output = '';
-  const result = await runCommand(command, options, text => {
+  const result = await runWithOutput(command, options, text => {
     output += text;
   });
   if (result.code !== 0) {
-    throw new Error(`${command.join(' ')} failed${result.timedOut ? ' (it took too long)' : ''}:\n${output.trim()}`);
+    throw new Error(
+      `${command.join(' ')} failed${result.isStalled ? ' (it made no progress)' : ''}:\n${output.trim()}`,
+    );
   }
   return output;
 }
 
-function runCommand([command, ...args], options, onOutput) {
+/**
+ * Runs a command and passes on its output as it comes.
+ *
+ * @param {Command} command
+ * @param {{ cwd?: string, environment?: NodeJS.ProcessEnv, maxSilentMilliseconds?: number }} options
+ * @param {(text: string) => void} onOutput
+ * @returns {Promise<{ code: number | null, isStalled: boolean }>}
+ */
+export function runWithOutput([command, ...args], options, onOutput) {
   return new Promise((resolve, reject) => {
     const child = spawn(command, args, {
       cwd: options.cwd,
@@ -65,9 +64,17 @@ function runCommand([command, ...args], options, onOutput) {
       shell: isWindows && command === 'npm',
     });
     running.add(child);
+    let isStalled = false;
+    const timer = setTimeout(() => {
+      isStalled = true;
+      endGroup(child);
+    }, options.maxSilentMilliseconds ?? defaultSilentMilliseconds);
     const streams = [child.stdout, child.stderr];
     for (const stream of streams) {
-      stream.setEncoding('utf8').on('data', onOutput);
+      stream.setEncoding('utf8').on('data', text => {
+        timer.refresh();
+        onOutput(text);
+      });
     }
     child.once('exit', () => {
       setTimeout(() => {
@@ -76,16 +83,14 @@ function runCommand([command, ...args], options, onOutput) {
         }
       }, outputMilliseconds).unref();
     });
-    let timedOut = false;
-    const timer = setTimeout(() => {
-      timedOut = true;
-      endGroup(child);
-    }, options.timeoutMilliseconds ?? defaultTimeoutMilliseconds);
-    child.once('error', reject);
+    child.once('error', error => {
+      clearTimeout(timer);
+      reject(error);
+    });
     child.once('close', code => {
       clearTimeout(timer);
       running.delete(child);
-      resolve({ code, timedOut });
+      resolve({ code, isStalled });
     });
   });
 }

@@ -1,9 +1,10 @@
 import Mocha from 'mocha';
+import { abandonWaits } from './eventually';
 import { skipReason } from './skip';
 import { type SuiteReport, writeSuiteReport } from './suiteReport';
 
-/** What is told again of a failure, in characters: the message and the first places of its stack. */
-const failureCharacters = 1500;
+/** Of the message and the stack of a failure. An assertion can quote megabytes. */
+const maxFailureCharacters = 10_000;
 
 /** How long open handles may outlive the last test. */
 const leakMilliseconds = 10_000;
@@ -14,7 +15,7 @@ const slowMilliseconds = 1000;
 
 /** Mocha's own report for people, and the numbers for `npm test`. */
 export default class CountingReporter extends Mocha.reporters.Spec {
-  private readonly report: SuiteReport = { passed: 0, failed: 0, failures: [], skipped: [] };
+  private readonly report: SuiteReport = { passed: 0, failures: [], skipped: [] };
   private readonly durations: { title: string; milliseconds: number }[] = [];
 
   constructor(runner: Mocha.Runner, options: Mocha.MochaOptions) {
@@ -40,11 +41,13 @@ export default class CountingReporter extends Mocha.reporters.Spec {
     runner.on(EVENT_TEST_PASS, () => {
       this.report.passed++;
     });
-    const errors: { title: string; error: unknown }[] = [];
+    const errors: { title: string; error: unknown; waits: readonly string[] }[] = [];
+    const noteFailures = () => {
+      this.report.failures = errors.map(({ title, error, waits }) => ({ title, message: failureText(error, waits) }));
+    };
     runner.on(EVENT_TEST_FAIL, (test, error: unknown) => {
-      errors.push({ title: test.fullTitle(), error });
-      this.report.failed++;
-      this.report.failures.push({ title: test.fullTitle(), message: failureText(error) });
+      errors.push({ title: test.fullTitle(), error, waits: abandonWaits() });
+      noteFailures();
     });
     runner.on(EVENT_TEST_PENDING, test => {
       this.report.skipped.push({ title: test.fullTitle(), reason: skipReason(test) });
@@ -52,7 +55,7 @@ export default class CountingReporter extends Mocha.reporters.Spec {
     runner.on(EVENT_RUN_END, () => {
       delete this.report.running;
       // A hook can have added what it saw after the failure.
-      this.report.failures = errors.map(({ title, error }) => ({ title, message: failureText(error) }));
+      noteFailures();
       writeSuiteReport(this.report);
       this.printSlowest();
       if (options.reporterOptions?.watchLeaks) {
@@ -76,16 +79,24 @@ export default class CountingReporter extends Mocha.reporters.Spec {
   /** Fails a run whose tests left something open, instead of letting it hang; a run without leaks ends before the timer. */
   private watchLeaks(): void {
     setTimeout(() => {
-      console.error('The tests ended but left open:', process.getActiveResourcesInfo().join(', '));
-      this.report.failed++;
+      this.report.failures.push({
+        title: 'The tests left something open',
+        message: process.getActiveResourcesInfo().join(', '),
+      });
       writeSuiteReport(this.report);
       process.exit(1);
     }, leakMilliseconds).unref();
   }
 }
 
-function failureText(error: unknown): string {
-  const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
+function failureText(error: unknown, waits: readonly string[]): string {
+  const text = error instanceof Error ? errorText(error) : String(error);
   const seen = error instanceof Error && 'seen' in error ? [String(error.seen)] : [];
-  return [text, ...seen].map(part => part.slice(0, failureCharacters)).join('\n');
+  return [text, ...waits, ...seen].map(part => part.slice(0, maxFailureCharacters)).join('\n');
+}
+
+/** The stack lacks what was added to the message later, such as Playwright's log of its calls. */
+function errorText({ stack = '', message, cause }: Error): string {
+  const text = stack.includes(message) ? stack : `${message}\n${stack}`;
+  return cause instanceof Error ? `${text}\nCaused by: ${cause.message}` : text;
 }

@@ -5,10 +5,12 @@ import { join } from 'node:path';
 export interface RunOptions {
   readonly cwd?: string;
   readonly environment?: NodeJS.ProcessEnv;
-  readonly timeoutMilliseconds?: number;
+  /** Prints the output as it comes, so that whoever runs this process sees that a long download or build makes progress. */
+  readonly isEchoed?: boolean;
 }
 
-const runTimeoutMilliseconds = 10 * 60_000;
+/** A command is ended after it has printed nothing for this long. */
+const maxSilentMilliseconds = 10 * 60_000;
 /** As much of a command's output as an error message shows. */
 const shownCharacters = 4_000;
 
@@ -19,13 +21,17 @@ export async function run(command: string, args: readonly string[], options: Run
     env: options.environment ?? process.env,
     stdio: ['ignore', 'pipe', 'pipe'],
     // npm is a batch file on Windows.
-    shell: process.platform === 'win32',
-    timeout: options.timeoutMilliseconds ?? runTimeoutMilliseconds,
+    shell: process.platform === 'win32' && command === 'npm',
   });
   const forget = endWithThisProcess(child.pid);
+  const timer = setTimeout(() => child.kill('SIGKILL'), maxSilentMilliseconds);
   let output = '';
   const collect = (chunk: Buffer) => {
+    timer.refresh();
     output += chunk.toString();
+    if (options.isEchoed) {
+      process.stderr.write(chunk);
+    }
   };
   child.stdout.on('data', collect);
   child.stderr.on('data', collect);
@@ -36,6 +42,7 @@ export async function run(command: string, args: readonly string[], options: Run
     }
     return output;
   } finally {
+    clearTimeout(timer);
     forget();
   }
 }

@@ -3,14 +3,10 @@ import { writeFileSync } from 'node:fs';
 /** What a suite leaves behind for `npm test` to count. */
 export interface SuiteReport {
   passed: number;
-  failed: number;
-  /** What failed and how, to be told again where all suites end: a long log may be kept only by its last lines. */
   failures: { title: string; message: string }[];
   skipped: { title: string; reason: string | undefined }[];
   /** How long the tests and hooks of each file took, in milliseconds. `npm test` divides the files by that. */
   files?: Record<string, number>;
-  /** Of the etcd that was fetched. */
-  version?: string;
   /** The test that runs, in the report of a suite that has not ended. */
   running?: string;
   /** Why the suite could not run at all on this machine. */

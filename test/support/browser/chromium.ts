@@ -19,6 +19,8 @@ const applications = [
   '/Applications/Google Chrome.app/Contents/MacOS/Google Chrome',
   '/Applications/Chromium.app/Contents/MacOS/Chromium',
   '/Applications/Microsoft Edge.app/Contents/MacOS/Microsoft Edge',
+  'C:\\Program Files\\Google\\Chrome\\Application\\chrome.exe',
+  'C:\\Program Files (x86)\\Microsoft\\Edge\\Application\\msedge.exe',
 ];
 
 const flags = [
@@ -53,7 +55,7 @@ export async function openStillPage(browser: Browser, viewport?: ViewportSize): 
 }
 
 /** `CHROMIUM_BIN`, else one that is installed, else Debian's, which root can install. */
-async function findChromium(): Promise<string> {
+export async function findChromium(): Promise<string> {
   const chosen = process.env.CHROMIUM_BIN;
   if (chosen) {
     return chosen;

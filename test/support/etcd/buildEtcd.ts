@@ -1,19 +1,14 @@
-/** Builds the releases of etcd that no distribution has yet, from their Go modules. */
-import { execFile } from 'node:child_process';
 import { cp, readFile, rename } from 'node:fs/promises';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { cachedDirectory } from '../cache';
+import { run } from '../processes';
 import { repositoryRoot } from '../repositoryRoot';
 import type { EtcdVersion } from './findEtcd';
 
-const run = promisify(execFile);
-/** Two processors take 2 minutes, and several times as long if they are busy. */
-const maxMilliseconds = 14 * 60_000;
 const modules = ['server', 'etcdctl', 'etcdutl'].map(name => `go.etcd.io/etcd/${name}/v3`);
 
 /** Where the binaries of a release are in the cache, below `cacheDirectory()`. */
-export async function builtEtcd(series: EtcdVersion): Promise<string> {
+async function builtEtcd(series: EtcdVersion): Promise<string> {
   const version = /\/server\/v3 v(\S+)/.exec(await readFile(join(sourceOf(series), 'go.mod'), 'utf8'))?.[1];
   return join('go', `etcd-${version}`);
 }
@@ -32,10 +27,10 @@ export async function buildEtcd(series: EtcdVersion): Promise<string> {
     await run('go', ['version']);
     await cp(sourceOf(series), folder, { recursive: true });
     // Without symbols, linking takes half as long.
-    await run('go', ['build', '-mod=readonly', '-trimpath', '-ldflags=-s -w', '-o', folder, ...modules], {
+    await run('go', ['build', '-v', '-mod=readonly', '-trimpath', '-ldflags=-s -w', '-o', folder, ...modules], {
       cwd: folder,
-      env: { ...process.env, CGO_ENABLED: '0', GOFLAGS: '' },
-      timeout: maxMilliseconds,
+      environment: { ...process.env, CGO_ENABLED: '0', GOFLAGS: '' },
+      isEchoed: true,
     });
     const suffix = process.platform === 'win32' ? '.exe' : '';
     await rename(join(folder, `server${suffix}`), join(folder, `etcd${suffix}`));

@@ -1,22 +1,21 @@
 /** Builds kine from its Go module, and starts it with the state of a small cluster. */
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
-import { existsSync } from 'node:fs';
 import { cp, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import type { Context } from 'mocha';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { Cluster } from '../../../src/core/etcd/cluster';
 import { parseEndpoints } from '../../../src/core/etcd/endpoint';
 import { rangeMethod, type TransactionRequest, transactionMethod } from '../../../src/core/etcd/keyValueMessages';
 import { MemberChannel } from '../../../src/core/etcd/memberChannel';
-import { cacheDirectory, cachedDirectory } from '../cache';
+import { cachedDirectory } from '../cache';
 import { assertIncludes, eventually } from '../eventually';
 import { type StoredKey, storedKeys } from '../kubernetesA';
+import { run } from '../processes';
 import { repositoryRoot } from '../repositoryRoot';
 import { skip } from '../skip';
+import { UnavailableError } from '../unavailableError';
 import { startGuarded } from './guardedProcess';
 
 export type KineSeries = '0.17' | '0.13';
@@ -25,26 +24,31 @@ export type RunningKine = Awaited<ReturnType<typeof startKine>>;
 export const kineBuildMilliseconds = 14 * 60_000;
 
 /** Returns the program. Skips the tests if it cannot be had. */
-export async function findKine(context: Context, series: KineSeries): Promise<string> {
+export function findKine(context: Context, series: KineSeries): Promise<string> {
+  return buildKine(series).catch((error: Error) => skip(context, error.message));
+}
+
+/** Returns the program, from the cache or built. @throws {UnavailableError} */
+export async function buildKine(series: KineSeries): Promise<string> {
+  if (process.platform === 'win32') {
+    throw new UnavailableError('this kine listens on a Unix socket');
+  }
   const source = join(repositoryRoot, 'test/support/servers', `kine-${series}`);
   const name = join('go', `kine-${/k3s-io\/kine v(\S+)/.exec(await readFile(join(source, 'go.mod'), 'utf8'))?.[1]}`);
-  if (process.platform === 'win32') {
-    skip(context, 'this kine listens on a Unix socket');
-  }
-  // The old release answers the least, and is built in a minute.
-  const mayBuild = series === '0.13' || process.env.ETCDSCOPE_BUILD_KINE === '1';
-  if (!mayBuild && !existsSync(join(cacheDirectory(), name))) {
-    skip(context, `kine ${series} is not in the cache: "npm test -- kine" builds it`);
-  }
   const folder = await cachedDirectory(name, async cwd => {
     await cp(source, cwd, { recursive: true });
     // Optimizing SQLite takes minutes. kine reads the size of its database from the table dbstat.
-    const env = { ...process.env, CGO_ENABLED: '1', CGO_CFLAGS: '-O0 -DSQLITE_ENABLE_DBSTAT_VTAB', GOFLAGS: '' };
-    const args = ['build', '-buildvcs=false', '-mod=readonly', '-trimpath', '-ldflags=-s -w', '-o', 'kine', '.'];
-    await promisify(execFile)('go', args, { cwd, env, timeout: kineBuildMilliseconds - 60_000 });
-  }).catch((error: Error) =>
-    skip(context, `kine ${series} requires Go and a C compiler: ${error.message.slice(0, 300)}`),
-  );
+    const environment = {
+      ...process.env,
+      CGO_ENABLED: '1',
+      CGO_CFLAGS: '-O0 -DSQLITE_ENABLE_DBSTAT_VTAB',
+      GOFLAGS: '',
+    };
+    const args = ['build', '-v', '-buildvcs=false', '-mod=readonly', '-trimpath', '-ldflags=-s -w', '-o', 'kine', '.'];
+    await run('go', args, { cwd, environment, isEchoed: true });
+  }).catch((error: Error) => {
+    throw new UnavailableError(`kine ${series} requires Go and a C compiler: ${error.message.slice(-300)}`);
+  });
   return join(folder, 'kine');
 }
 

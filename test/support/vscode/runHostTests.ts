@@ -1,7 +1,7 @@
 /**
  * Runs the host suites inside a real extension host:
  *
- *   node dist/tests/test/support/vscode/runHostTests.js [--packaged] [compiled test file…]
+ *   node dist/tests/test/support/vscode/runHostTests.js [--packaged] [--grep=PATTERN] [compiled test file…]
  *
  * With `--packaged` the extension is the .vsix as users install it. `ETCDSCOPE_HOST=desktop` takes the desktop VS Code
  * instead of the server and Chromium.
@@ -9,6 +9,7 @@
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
+import { parseArgs } from 'node:util';
 import { repositoryRoot } from '../repositoryRoot';
 import { writeSuiteReport } from '../suiteReport';
 import { UnavailableError, unavailableExitCode } from '../unavailableError';
@@ -20,7 +21,11 @@ import { runInServer } from './serverHost';
 async function main(): Promise<void> {
   const directory = await mkdtemp(join(tmpdir(), 'etcdscope-host-'));
   try {
-    const packaged = process.argv.includes('--packaged');
+    const options = { packaged: { type: 'boolean' }, grep: { type: 'string' } } as const;
+    const {
+      values: { packaged, grep = '' },
+      positionals: files,
+    } = parseArgs({ options, allowPositionals: true });
     const extensionsDirectory = join(directory, 'extensions');
     const workspace = join(directory, 'workspace');
     await mkdir(workspace);
@@ -38,10 +43,8 @@ async function main(): Promise<void> {
       environment: {
         ...process.env,
         ETCDSCOPE_HOST_EXTENSION: packaged ? 'packaged' : 'development',
-        ETCDSCOPE_HOST_FILES: process.argv
-          .filter(name => name.endsWith('.test.js'))
-          .map(name => basename(name))
-          .join(),
+        ETCDSCOPE_GREP: grep,
+        ETCDSCOPE_HOST_FILES: files.map(name => basename(name)).join(),
       },
     };
     const runner = process.env.ETCDSCOPE_HOST === 'desktop' ? runInDesktop : runInServer;
@@ -55,7 +58,7 @@ main().catch(error => {
   console.error(error);
   process.exitCode = 1;
   if (error instanceof UnavailableError) {
-    writeSuiteReport({ passed: 0, failed: 0, failures: [], skipped: [], unavailable: error.message });
+    writeSuiteReport({ passed: 0, failures: [], skipped: [], unavailable: error.message });
     process.exitCode = unavailableExitCode;
   }
 });

@@ -7,8 +7,6 @@ import { testResultsDirectory } from '../testResults';
 import type { HostRun } from './hostRun';
 import { startVscodeServer } from './vscodeServer';
 
-/** Bounds a window that never reports its end. */
-const runTimeoutMilliseconds = 25 * 60_000;
 /** Until the page has loaded, on a machine that is busy. */
 const loadTimeoutMilliseconds = 2 * 60_000;
 
@@ -31,18 +29,9 @@ export async function runInServer(run: HostRun): Promise<number> {
     try {
       const page = await openStillPage(browser);
       const ended = new Promise<number>((resolve, reject) => {
-        const timer = setTimeout(
-          () => reject(new Error('The host tests did not end in time.')),
-          runTimeoutMilliseconds,
-        );
-        // A window that cannot be loaded ends the run at once.
-        timer.unref();
         page.once('crash', () => reject(new Error('The window of the host tests crashed.')));
         void page.exposeFunction('codeAutomationLog', (type: string, args: unknown[]) => relay(log, type, args));
-        void page.exposeFunction('codeAutomationExit', (code: number) => {
-          clearTimeout(timer);
-          resolve(code);
-        });
+        void page.exposeFunction('codeAutomationExit', resolve);
       });
       const { workspace: folder, extensionDevelopmentPath, extensionTestsPath } = run;
       const url = server.windowUrl({ folder, extensionDevelopmentPath, extensionTestsPath });

@@ -32,12 +32,12 @@ export interface VscodeInstallation {
 }
 
 /** The release that a run of the tests is for: `ETCDSCOPE_VSCODE`, `current` by default. */
-function releaseUnderTest(): Release {
+function releaseUnderTest(): keyof typeof releases {
   const name = process.env.ETCDSCOPE_VSCODE || 'current';
   if (name !== 'current' && name !== 'minimum') {
     throw new Error(`ETCDSCOPE_VSCODE must be current or minimum, not ${name}`);
   }
-  return releases[name];
+  return name;
 }
 
 /**
@@ -45,8 +45,8 @@ function releaseUnderTest(): Release {
  * Node comes from the package that holds nothing but its binary.
  * Throws UnavailableError where npm has no Node for this platform or cannot be reached.
  */
-export async function installVscodeServer(): Promise<VscodeInstallation> {
-  const release = releaseUnderTest();
+export async function installVscodeServer(which = releaseUnderTest()): Promise<VscodeInstallation> {
+  const release = releases[which];
   const name = `vscode-server-${release.codeServer}-node-${release.node}`;
   let root: string;
   try {

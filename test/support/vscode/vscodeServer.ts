@@ -2,6 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdir, readdir, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { pathToFileURL } from 'node:url';
 import { endWithThisProcess, stopProcess } from '../processes';
 import { calmSettings } from './calmSettings';
 import { installVscodeServer } from './vscodeInstallation';
@@ -155,7 +156,9 @@ async function writeSettings({ serverDataDirectory, settings, automation }: Vsco
 }
 
 function windowUrl(authority: string, options: WindowOptions): string {
-  const remote = (path: string) => `vscode-remote://${authority}${path}`;
+  // On Windows, the path of a URI is /C:/folder.
+  const uriPath = (path: string) => decodeURIComponent(pathToFileURL(path).pathname);
+  const remote = (path: string) => `vscode-remote://${authority}${uriPath(path)}`;
   const payload: [string, string][] = [['skipWelcome', 'true']];
   if (options.extensionDevelopmentPath) {
     payload.push(['extensionDevelopmentPath', remote(options.extensionDevelopmentPath)]);
@@ -165,9 +168,9 @@ function windowUrl(authority: string, options: WindowOptions): string {
   }
   const query = new URLSearchParams({ payload: JSON.stringify(payload) });
   if (options.workspace) {
-    query.set('workspace', options.workspace);
+    query.set('workspace', uriPath(options.workspace));
   } else if (options.folder) {
-    query.set('folder', options.folder);
+    query.set('folder', uriPath(options.folder));
   }
   // The workbench decodes `%20` and leaves `+` as it is.
   return `http://${authority}/?${query.toString().replaceAll('+', '%20')}`;
