@@ -22,7 +22,7 @@ describe('hostile input', function () {
   this.timeout(300_000);
 
   for (const work of workOnTexts) {
-    it(`takes time in proportion to its length: ${work.name}`, () => {
+    it(`takes time in proportion to its length: ${work.name} @slow`, () => {
       assert.deepEqual(
         hostileTexts.flatMap(({ name, ofLength }) =>
           slowdownOf(work, ofLength).map(slowdown => `${name}: ${slowdown}`),

@@ -45,7 +45,7 @@ describe('changes of many keys', function () {
     return new Map(keyValues.map(({ key, value }) => [textFromBytes(key) ?? '', textFromBytes(value) ?? '']));
   }
 
-  it(`are undone without losing the write of anybody else, in ${cases} random cases`, async () => {
+  it(`are undone without losing the write of anybody else, in ${cases} random cases @slow`, async () => {
     const random = seededRandom(7);
     const pick = () => keys.filter(() => random.below(3) === 0);
     for (let count = 0; count < cases; count++) {

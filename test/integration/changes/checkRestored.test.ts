@@ -237,7 +237,7 @@ describe('restored objects that are checked afterwards', function () {
     assert.match(reason?.code ?? '', /^(connection|call)\./);
   });
 
-  it('are not judged by a cluster that was replaced', async () => {
+  it('are not judged by a cluster that was replaced @slow', async () => {
     const replaceable = await startRestorableEtcd();
     const other = await openEtcd({ endpoints: replaceable.endpoints });
     try {

@@ -144,7 +144,7 @@ describe('writes whose response is lost @anyEtcd', function () {
     assert.deepEqual(await contents(), before);
   });
 
-  it('deleted keys can be brought back, also if the outcome of the deletion or of its Undo was unknown', async () => {
+  it('deleted keys can be brought back, also if the outcome of the deletion or of its Undo was unknown @slow', async () => {
     const names = ['/gone/1', '/gone/2', '/gone/3'];
     for (const name of names) {
       await put(name, name);
@@ -221,7 +221,7 @@ describe('writes whose response is lost @anyEtcd', function () {
     assert.deepEqual(await contents(), ['/prefix/1=/prefix/1', '/prefix/2=theirs', '/prefix/3=/prefix/3']);
   });
 
-  it('say that the outcome is unknown if the cluster stays away, and are settled by Undo', async () => {
+  it('say that the outcome is unknown if the cluster stays away, and are settled by Undo @slow', async () => {
     const names = ['a/1', 'a/2', 'a/3'];
     for (const name of names) {
       await put(name, name);

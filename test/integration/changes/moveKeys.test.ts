@@ -63,7 +63,7 @@ describe('moving keys', function () {
     isCopy,
   });
 
-  it('loses no write of another client, moves nothing twice, and reports the truth', async () => {
+  it('loses no write of another client, moves nothing twice, and reports the truth @slow', async () => {
     const names = Array.from({ length: 10_000 }, (_, index) => String(index).padStart(5, '0'));
     await fill(names.map(name => `a/${name}`));
     await fill(['b/00007']);

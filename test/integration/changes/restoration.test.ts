@@ -132,7 +132,7 @@ describe('restoring Kubernetes objects @anyEtcd', function () {
     );
   });
 
-  it('deletes each object of a resource in a revision of its own as well, and undoes all of that at once', async () => {
+  it('deletes each object of a resource in a revision of its own as well, and undoes all of that at once @slow', async () => {
     const events = Array.from({ length: 200 }, (_, index) => ({
       key: bytesFromText(`/registry/events/shop/${index}`),
       value: bytesFromText('{"kind":"Event","apiVersion":"v1"}'),
@@ -157,7 +157,7 @@ describe('restoring Kubernetes objects @anyEtcd', function () {
     assert.equal(restored + leftToKubernetes, before.length);
   });
 
-  it('plans the return of owners whose dependents together exceed a response', async () => {
+  it('plans the return of owners whose dependents together exceed a response @slow', async () => {
     const names = Array.from({ length: 8 }, (_, index) => `set${index}`);
     const pods = names.flatMap(name => names.map((_, pod) => bytesFromText(`/registry/pods/large/${name}-${pod}`)));
     for (const key of pods) {
@@ -382,7 +382,7 @@ describe('restoring Kubernetes objects @anyEtcd', function () {
   });
 
   for (const end of ['cancelled', 'interrupted']) {
-    it(`gives all objects their owner if undoing is ${end} while they return, and undone again`, async () => {
+    it(`gives all objects their owner if undoing is ${end} while they return, and undone again @slow`, async () => {
       const prefix = bytesFromText('/registry/configmaps/many/');
       const objects = ownedObjects('many', 600);
       await applyChanges(store, await planChanges(store, objects));
@@ -419,7 +419,7 @@ describe('restoring Kubernetes objects @anyEtcd', function () {
       ['the owner', '000', 0],
       ['the owner of the others', '250', 1],
     ] as const) {
-      it(`names what lacks its owner if Undo of ${how} loses the cluster at ${step}, and repairs it`, async () => {
+      it(`names what lacks its owner if Undo of ${how} loses the cluster at ${step}, and repairs it @slow`, async () => {
         const prefix = bytesFromText('/registry/configmaps/many/');
         const objects = ownedObjects('many', 300);
         await applyChanges(store, await planChanges(store, objects));

@@ -75,7 +75,7 @@ describe('authentication', function () {
     await rejectsWith(store.delete(bytes('/a/1')), 'auth.permissionDenied', facts);
   });
 
-  it('gets another token when one has run out, one for all calls', async () => {
+  it('gets another token when one has run out, one for all calls @slow', async () => {
     const store = await open({ auth: { username: 'root', password: rootPassword } });
     const { revision } = await store.put(bytes('/a/1'), bytes('1'));
     const before = await signedIn();

@@ -219,7 +219,7 @@ describe('a cluster of three', function () {
     assert.equal(await read, undefined);
   });
 
-  it('reports that there is no leader when the majority is gone, and opens all the same', async () => {
+  it('reports that there is no leader when the majority is gone, and opens all the same @slow', async () => {
     const [endpoint, ...others] = etcd.endpoints;
     await Promise.all(etcd.members.slice(1).map(member => member.kill()));
     await eventually('the leader to step down', async () =>

@@ -33,7 +33,7 @@ async function delivers(watch: AsyncIterator<readonly { readonly type: string }[
 describe('a learner among the endpoints @newEtcd', function () {
   this.timeout(120_000);
 
-  it('leaves everything to the voting members, also while one of them is down', () =>
+  it('leaves everything to the voting members, also while one of them is down @slow', () =>
     withEtcd({ members: 3 }, async ({ etcd, open }: StartedEtcd) => {
       const [first, second, third] = etcd.endpoints;
       assert.ok(first && second && third);

@@ -53,7 +53,7 @@ describe('a write whose outcome stays unknown @anyEtcd', function () {
     return lost[0] as LostWrite;
   }
 
-  it('is found later: a deleted range', async () => {
+  it('is found later: a deleted range @slow', async () => {
     await other.put(bytes('/gone/a'), bytes('1'));
     const { revision } = await other.put(bytes('/gone/b'), bytes('1'));
     await store.get(bytes('/gone/a'));
@@ -65,7 +65,7 @@ describe('a write whose outcome stays unknown @anyEtcd', function () {
     assert.deepEqual(await write.find(), { deleted: 2, revision: revision + 1n });
   });
 
-  it('is found later: a key', async () => {
+  it('is found later: a key @slow', async () => {
     const { revision } = await other.put(bytes('/key'), bytes('1'));
     await store.get(bytes('/key'));
     const write = await lose(
@@ -77,7 +77,7 @@ describe('a write whose outcome stays unknown @anyEtcd', function () {
     assert.equal((await write.find())?.revision, revision + 1n);
   });
 
-  it('is not found if the cluster never received it', async () => {
+  it('is not found if the cluster never received it @slow', async () => {
     const { revision } = await other.put(bytes('/key'), bytes('1'));
     await store.get(bytes('/key'));
     proxy.stall();

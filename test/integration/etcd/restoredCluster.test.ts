@@ -282,7 +282,7 @@ describe('a cluster that was restored or replaced', function () {
     }
   });
 
-  it('is reported once, and fails every later call and watch', async () => {
+  it('is reported once, and fails every later call and watch @slow', async () => {
     await putAll(['/a', '/b']);
     const backup = await etcd.backUp();
     await putAll(['/c']);
@@ -299,7 +299,7 @@ describe('a cluster that was restored or replaced', function () {
     assert.equal(reports.length, 1);
   });
 
-  it('ends a watch that has nothing else to notice it by', async () => {
+  it('ends a watch that has nothing else to notice it by @slow', async () => {
     await putAll(['/a', '/b']);
     const backup = await etcd.backUp();
     await putAll(['/c']);
@@ -336,7 +336,7 @@ describe('a cluster that was restored or replaced', function () {
 describe('a member that lags behind its cluster', function () {
   this.timeout(90_000);
 
-  it('is not taken for a restored cluster', () =>
+  it('is not taken for a restored cluster @slow', () =>
     withEtcd({ members: 3, hasPeerProxies: true }, async ({ etcd, open }) => {
       const store = await open();
       const [, , lagging] = etcd.members;

@@ -88,7 +88,7 @@ describe('the audit as a command for pipelines', function () {
       assert.doesNotMatch(unproven.stdout, /corrupted|truncated|delete (it|the|them)/i);
     }));
 
-  it('finds the Secrets of a second API server, whatever else is in etcd', () =>
+  it('finds the Secrets of a second API server, whatever else is in etcd @slow', () =>
     withEtcd({}, async ({ etcd, open }) => {
       const store = await open();
       const { text } = createEncryptionConfiguration();

@@ -106,7 +106,7 @@ describe('auto-refresh @anyEtcd', function () {
     await etcd.stop();
   });
 
-  it('adds, marks and removes rows, carries counts on, and takes marks back', async () => {
+  it('adds, marks and removes rows, carries counts on, and takes marks back @slow', async () => {
     const registry = await directoryAt(shown.model, '/registry');
     const pods = await directoryAt(shown.model, '/registry', 'pods');
     const level = await directoryAt(shown.model, '/registry', 'pods', 'default');

@@ -222,7 +222,7 @@ describe('scheduled backups of a real etcd', function () {
     }
   });
 
-  it('are saved from the first healthy endpoint, and never from a member without a quorum', async () => {
+  it('are saved from the first healthy endpoint, and never from a member without a quorum @slow', async () => {
     const cluster = await startEtcd({ members: 3, tls: 'mutual' });
     try {
       const [first, second] = cluster.members;
@@ -248,7 +248,7 @@ describe('scheduled backups of a real etcd', function () {
     }
   });
 
-  it('fail and delete nothing while etcd is stopped', async () => {
+  it('fail and delete nothing while etcd is stopped @slow', async () => {
     await etcd.kill();
     try {
       await assert.rejects(runScript(), /etcd backup failed: no endpoint answers with a quorum/);

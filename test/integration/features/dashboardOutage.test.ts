@@ -74,7 +74,7 @@ it('the dashboard is not green when certificates expire while its connections ar
     await assert.rejects(open(), { code: 'tls.expired' });
   }));
 
-it('a leader that stops for moments is the cause of slow reads, not the followers that wait for it @anyEtcd', () =>
+it('a leader that stops for moments is the cause of slow reads, not the followers that wait for it @anyEtcd @slow', () =>
   // The leader keeps its role, however long a busy machine lets it wait.
   withEtcd({ members: 3, arguments: ['--election-timeout=20000'] }, async ({ etcd, open }) => {
     const store = await open();

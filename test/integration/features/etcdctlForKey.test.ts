@@ -94,7 +94,7 @@ describe('etcdctl commands for a key', function () {
   };
 
   for (const [shell, runCommand] of Object.entries(shells)) {
-    it(`write, read and delete exactly this key in ${shell}`, async () => {
+    it(`write, read and delete exactly this key in ${shell} @slow`, async () => {
       const execute = async (command: KeyCommand) => {
         const line = etcdctlForKey(command, { endpoints: etcd.endpoints }, shell as Shell);
         assert.ok(line !== undefined);

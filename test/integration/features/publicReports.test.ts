@@ -17,7 +17,7 @@ import { savedText } from '../../../src/capabilities/saveSnapshot/savedSnapshotT
 import { statusReport } from '../../../src/capabilities/snapshotStatus/statusReport';
 import { spaceView } from '../../../src/capabilities/space/spaceView';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { type EtcdscopeError, hasCode } from '../../../src/core/base/errors';
+import type { EtcdscopeError } from '../../../src/core/base/errors';
 import { endOfKeyspace } from '../../../src/core/base/keyValue';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import {
@@ -50,7 +50,8 @@ import { findEtcd } from '../../support/etcd/findEtcd';
 import { freePorts } from '../../support/etcd/freePorts';
 import { startGuarded } from '../../support/etcd/guardedProcess';
 import { onceConnected } from '../../support/etcd/startEtcd';
-import { eventually, retryWhile } from '../../support/eventually';
+import { openSoon } from '../../support/etcd/withEtcd';
+import { eventually } from '../../support/eventually';
 
 const wording = { connections: { all: [] } };
 
@@ -79,17 +80,8 @@ const indexPositions = (database: Buffer) =>
 const put = (store: EtcdStore, key: string, value: unknown) =>
   store.put(bytesFromText(key), bytesFromText(typeof value === 'string' ? value : JSON.stringify(value)));
 
-/** Connects to a server that has just been started. */
-function openSoon(endpoint: string): Promise<EtcdStore> {
-  return retryWhile(
-    'the member to answer',
-    error => hasCode(error, 'connection.refused', 'cluster.noLeader', 'call.timeout'),
-    () => openEtcd({ endpoints: [endpoint] }),
-  );
-}
-
-async function addMember(etcdctl: (args: readonly string[]) => Promise<string>): Promise<void> {
-  await onceConnected(() => etcdctl(['member', 'add', 'new', '--peer-urls=http://127.0.0.1:1']));
+function addMember(etcdctl: (args: readonly string[]) => Promise<string>): Promise<string> {
+  return onceConnected(() => etcdctl(['member', 'add', 'new', '--peer-urls=http://127.0.0.1:1']));
 }
 
 type Cluster = Parameters<Parameters<typeof withEtcd>[1]>[0];
@@ -140,7 +132,7 @@ describe('a situation from a public report @anyEtcd', function () {
   });
   afterEach(() => rm(folder, { recursive: true, force: true }));
 
-  it('kubernetes-sigs/cluster-api#5509: a member that never started blocks the upgrade', () =>
+  it('kubernetes-sigs/cluster-api#5509: a member that never started blocks the upgrade @slow', () =>
     withEtcd({ members: 3 }, async ({ etcd, open }) => {
       await addMember(etcd.etcdctl);
       const { text } = await healthOf(await open(), etcd.endpoints);
@@ -149,7 +141,7 @@ describe('a situation from a public report @anyEtcd', function () {
       assert.doesNotMatch(text, /Bring the missing members back/);
     }));
 
-  it('rancher/rke2#1140: the second of two servers is gone, and with it the quorum', () =>
+  it('rancher/rke2#1140: the second of two servers is gone, and with it the quorum @slow', () =>
     withEtcd({}, async ({ etcd, open }) => {
       const store = await open();
       await put(store, '/kept', '');
@@ -182,7 +174,7 @@ describe('a situation from a public report @anyEtcd', function () {
       }
     }));
 
-  it('etcd-io/etcd#20753: the quota was raised, and etcd still refuses writes', async () => {
+  it('etcd-io/etcd#20753: the quota was raised, and etcd still refuses writes @slow', async () => {
     const full = await startEtcd({ quota: 16 * 1024 ** 2, dataDirectory: folder });
     const store = await openEtcd({ endpoints: full.endpoints });
     await fillQuota(store);
@@ -394,7 +386,7 @@ describe('a situation from a public report @anyEtcd', function () {
       assert.ok(!gapAfter({ ...(await compared(store)), takenAt: facts.takenAt + 2000 }));
     }));
 
-  it('members that are only busy with writes do not hold different data', () =>
+  it('members that are only busy with writes do not hold different data @slow', () =>
     withEtcd({ members: 3 }, async ({ open }) => {
       const store = await open();
       let isWriting = true;
@@ -527,7 +519,7 @@ describe('a situation from a public report @anyEtcd', function () {
     }
   });
 
-  it('k3s-io/k3s#5991: the address of a member has changed, and the member list has the old one', () =>
+  it('k3s-io/k3s#5991: the address of a member has changed, and the member list has the old one @slow', () =>
     withEtcd({ members: 3, hasPeerProxies: true }, async ({ etcd, open }) => {
       const store = await open();
       const title = '1 member works, but the others cannot connect to its peer URL';

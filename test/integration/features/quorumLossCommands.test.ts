@@ -12,7 +12,7 @@ import type { ReportFinding } from '../../../src/report/reportView';
 import { withEtcd } from '../../support/etcd';
 import { freePorts } from '../../support/etcd/freePorts';
 
-it('the commands against a lost quorum are those for the cluster that was there before @anyEtcd', () =>
+it('the commands against a lost quorum are those for the cluster that was there before @anyEtcd @slow', () =>
   withEtcd({ members: 3 }, async ({ etcd, open }) => {
     const store = await open();
     await store.put(bytesFromText('/registry/namespaces/default'), bytesFromText('{}'));

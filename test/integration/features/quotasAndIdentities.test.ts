@@ -7,14 +7,15 @@ import { healthReport } from '../../../src/capabilities/health/healthReportView'
 import { freeSpaceView } from '../../../src/capabilities/operations/freeSpaceView';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { type EtcdscopeError, hasCode } from '../../../src/core/base/errors';
-import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
+import type { EtcdStore } from '../../../src/core/etcd';
 import { collectFacts, evaluateHealth, type HealthFacts } from '../../../src/core/health';
 import { planFreeSpace } from '../../../src/core/operations';
 import { problemText } from '../../../src/report/errors/problemText';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
 import { fillQuota, findEtcd, freePorts, withEtcd } from '../../support/etcd';
 import { startGuarded } from '../../support/etcd/guardedProcess';
-import { eventually, retryWhile } from '../../support/eventually';
+import { openSoon } from '../../support/etcd/withEtcd';
+import { eventually } from '../../support/eventually';
 
 const wording = { connections: { all: [] } };
 const mebibyte = 1024 ** 2;
@@ -46,7 +47,7 @@ const isMeasured = ({ members, quorum }: HealthFacts) =>
 describe('a public report about a quota, a user or a certificate @anyEtcd', function () {
   this.timeout(120_000);
 
-  it('kubernetes-retired/etcdadm#383, bitnami/charts#18073: one member has a smaller quota, which is then raised', async () => {
+  it('kubernetes-retired/etcdadm#383, bitnami/charts#18073: one member has a smaller quota, which is then raised @slow', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'etcdscope-quotas-'));
     const { etcd } = await findEtcd('3.5');
     const urls = (await freePorts(4)).map(port => `http://127.0.0.1:${port}`);
@@ -65,11 +66,7 @@ describe('a public report about a quota, a user or a certificate @anyEtcd', func
     const servers = [await start(0, 128), await start(1, 8)];
     let store: EtcdStore | undefined;
     try {
-      store = await retryWhile(
-        'the member to answer',
-        error => hasCode(error, 'connection.refused', 'connection.timeout', 'call.timeout'),
-        () => openEtcd({ endpoints: urls.slice(1, 2) }),
-      );
+      store = await openSoon(urls[1] ?? '');
       await fillQuota(store);
       const isAlarmed = (facts: HealthFacts) => isMeasured(facts) && Boolean(facts.alarmList.value?.length);
       const full = await factsOnce(store, isAlarmed);

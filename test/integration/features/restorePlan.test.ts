@@ -63,7 +63,7 @@ describe('a restore plan that is carried out as printed @anyEtcd', function () {
     { members: 3, areDisksLost: true, user: other },
   ] as const) {
     const state = `${areDisksLost ? 'new' : 'old'} disks, user '${user}'`;
-    it(`brings ${members} members back, with revisions that no client has seen: ${state}`, async () => {
+    it(`brings ${members} members back, with revisions that no client has seen: ${state} @slow`, async () => {
       const etcd = await startEtcd({ members });
       const machines = await Machines.prepare(etcd, user);
       const store = await openEtcd({ endpoints: etcd.endpoints });

@@ -190,7 +190,7 @@ describe('the tools for agents @anyEtcd', function () {
     await rm(folder, { recursive: true, force: true });
   });
 
-  it('answer the questions of an incident, for a client of the current protocol and for one of 2024, and write nothing', async () => {
+  it('answer the questions of an incident, for a client of the current protocol and for one of 2024, and write nothing @slow', async () => {
     await Promise.all(storedKeys().map(({ key, value }) => store.put(key, value)));
     const { path } = await saveSnapshot(store, join(folder, 'backup.db'));
     const { revision } = await store.delete(bytesFromText('/registry/configmaps/data-platform/kube-root-ca.crt'));
@@ -280,7 +280,7 @@ describe('the tools for agents @anyEtcd', function () {
     assert.equal(lines.size, 9000);
   });
 
-  it('return none of 500 planted secrets in random calls', async () => {
+  it('return none of 500 planted secrets in random calls @slow', async () => {
     const random = seededRandom(40);
     const { text: configuration } = createEncryptionConfiguration();
     const file = join(folder, 'encryption.yaml');

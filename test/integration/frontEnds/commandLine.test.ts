@@ -61,7 +61,7 @@ describe('the command line @anyEtcd', function () {
     assert.deepEqual([code, parse(stdout)], [0, { ...expected, metadata }]);
   });
 
-  it('ends with 1 for a missing key and a failed check, and with 2 for an error', async () => {
+  it('ends with 1 for a missing key and a failed check, and with 2 for an error @slow', async () => {
     const cases: readonly (readonly [number, RegExp, ...string[]])[] = [
       [1, /^'\/missing' does not exist\.$/m, 'get', '/missing'],
       [1, /Nothing was found/, 'search', 'no-such-name'],
@@ -107,7 +107,7 @@ describe('the command line @anyEtcd', function () {
     ]);
   });
 
-  it("prints the capability's own result as JSON", async () => {
+  it("prints the capability's own result as JSON @slow", async () => {
     const path = join(folder, 'member');
     execFileSync('tar', ['-xzf', incident('bad-rollout'), '-C', folder]);
     const opened = await openFileSource(path);
@@ -133,7 +133,7 @@ describe('the command line @anyEtcd', function () {
     await opened.close();
   });
 
-  it('keeps keys and values that are not text, through put, get, export and import', async () => {
+  it('keeps keys and values that are not text, through put, get, export and import @slow', async () => {
     const [key, value] = [
       Buffer.from('/bytes/\xff\x00\\', 'latin1'),
       Buffer.from(Array.from({ length: 256 }, (_, byte) => byte)),
@@ -150,7 +150,7 @@ describe('the command line @anyEtcd', function () {
     assert.deepEqual(Buffer.from((await readKey(store, key))?.value ?? []), value);
   });
 
-  it('changes nothing without --yes, and nothing of production without its name', async () => {
+  it('changes nothing without --yes, and nothing of production without its name @slow', async () => {
     await store.put(bytesFromText('/app/a'), bytesFromText('1'));
     const settings = join(folder, 'settings.json');
     const entry = (name: string, mark: string) =>
@@ -275,7 +275,7 @@ describe('the command line @anyEtcd', function () {
     ]);
   });
 
-  it('finds a namespace that disappeared, and prints its objects as they were', async () => {
+  it('finds a namespace that disappeared, and prints its objects as they were @slow', async () => {
     const log = ['--log', incident('namespace-deleted')];
     const { stdout } = await run(['log', ...log]);
     assert.match(stdout, /Namespace 'payments' was deleted between 08:53:\d\d and 08:53:\d\d/);
@@ -300,7 +300,7 @@ describe('the command line @anyEtcd', function () {
     );
   });
 
-  it('restores from a snapshot and a log together', async () => {
+  it('restores from a snapshot and a log together @slow', async () => {
     const [endpoint = ''] = etcd.endpoints;
     const [backup, copy] = [join(folder, 'night.db'), join(folder, 'night')];
     assert.equal((await run(['snapshot', 'save', backup])).code, 0);
@@ -316,7 +316,7 @@ describe('the command line @anyEtcd', function () {
     assert.deepEqual([code, await countKeys(store, bytesFromText('/night/'))], [0, 2], stdout);
   });
 
-  it("takes etcdctl's certificates and user", async () => {
+  it("takes etcdctl's certificates and user @slow", async () => {
     const secured = await startEtcd({ tls: 'mutual', auth: { rootPassword: 'pass:word' } });
     try {
       const { ca, client } = secured.certificates ?? assert.fail();

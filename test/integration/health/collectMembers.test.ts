@@ -158,7 +158,7 @@ describe('facts of members @newEtcd', function () {
       assert.ok(factsAt(later, stopped).status.value);
     }));
 
-  it('come from the other members when the only endpoint of the connection fails', () =>
+  it('come from the other members when the only endpoint of the connection fails @slow', () =>
     withEtcd({ members: 3 }, async ({ etcd, open }) => {
       const store = await open({ endpoints: etcd.endpoints.slice(0, 1) });
       // The background check of a connection learns the members, but does not use their addresses.
@@ -188,7 +188,7 @@ describe('facts of members @newEtcd', function () {
       assert.equal(facts.memberList.value?.length, 3);
     }));
 
-  it('tell of a learner, of an unstarted member, and of the leader that moved', () =>
+  it('tell of a learner, of an unstarted member, and of the leader that moved @slow', () =>
     withEtcd({ members: 3 }, async ({ etcd, open }) => {
       const store = await open();
       const before = await collectMembers(store);

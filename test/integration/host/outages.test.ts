@@ -69,7 +69,7 @@ function outageOf({ condition }: Connection): Pick<EtcdscopeError, 'code' | 'fac
 describe('a connection that is followed', function () {
   this.timeout(90_000);
 
-  it('reports a lost quorum with the members that are missing, and its return @anyEtcd', () =>
+  it('reports a lost quorum with the members that are missing, and its return @anyEtcd @slow', () =>
     withEtcd({ members: 3 }, async ({ etcd }) => {
       const { manager, states } = connectTo(etcd.endpoints);
       try {
@@ -108,7 +108,7 @@ describe('a connection that is followed', function () {
       }
     }));
 
-  it('connects without a quorum, and says at once that there is none', () =>
+  it('connects without a quorum, and says at once that there is none @slow', () =>
     withEtcd({ members: 3 }, async ({ etcd }) => {
       await kill(etcd, 0, 2);
       const { manager } = connectTo(etcd.endpoints);
@@ -121,7 +121,7 @@ describe('a connection that is followed', function () {
       }
     }));
 
-  it('asks members beyond its own endpoints only to name those that are missing @anyEtcd', () =>
+  it('asks members beyond its own endpoints only to name those that are missing @anyEtcd @slow', () =>
     withEtcd({ members: 3 }, async ({ etcd }) => {
       const { manager } = connectTo(etcd.endpoints.slice(0, 1));
       try {

@@ -54,7 +54,7 @@ describe('the connection to a cluster that is restored or replaced @anyEtcd', fu
       }
     });
 
-  it('begins again by itself: the tree and watches are reloaded, and earlier writes refused', async () => {
+  it('begins again by itself: the tree and watches are reloaded, and earlier writes refused @slow', async () => {
     await put('a', 'b');
     const backup = await etcd.backUp();
     await put('lost');

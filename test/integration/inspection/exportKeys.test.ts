@@ -62,7 +62,7 @@ describe('exporting keys', function () {
     'k/',
   ];
 
-  it('gives every byte and lease of a cluster back', async () => {
+  it('gives every byte and lease of a cluster back @slow', async () => {
     const lease = BigInt(`0x${(await etcd.etcdctl(['lease', 'grant', '600'])).split(' ')[1]}`);
     const desired = storedKeys().map(({ key, value }, index) => ({ key, value, lease: index % 10 === 0 ? lease : 0n }));
     await applyChanges(store, await planChanges(store, desired));

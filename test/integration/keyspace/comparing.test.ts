@@ -84,7 +84,7 @@ describe('comparing real stores @anyEtcd', function () {
     assert.equal(summary.basis, 'values');
   });
 
-  it('finds the same between two snapshots, and between two revisions', async () => {
+  it('finds the same between two snapshots, and between two revisions @slow', async () => {
     const later = await openSnapshot(await save('after.db'));
     try {
       assert.deepEqual((await compare(snapshot, later)).found, changes);
@@ -95,7 +95,7 @@ describe('comparing real stores @anyEtcd', function () {
     }
   });
 
-  it('does not take a restored cluster for the one that it comes from', async () => {
+  it('does not take a restored cluster for the one that it comes from @slow', async () => {
     const dataDirectory = await restoreSnapshot(join(directory, 'before.db'), { into: join(directory, 'restored') });
     const restored = await startEtcd({ dataDirectory });
     const other = await openEtcd({ endpoints: restored.endpoints });

@@ -64,7 +64,7 @@ describe('listing a real keyspace @anyEtcd', function () {
   });
   afterEach(() => store.deletePrefix(nothing));
 
-  it('shows awkward keys on every level as a plain sorted array of them does', async () => {
+  it('shows awkward keys on every level as a plain sorted array of them does @slow', async () => {
     await putAll(awkwardKeys);
     const plain = new MemoryReader(awkwardKeys);
     const prefixes = [

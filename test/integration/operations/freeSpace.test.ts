@@ -36,7 +36,7 @@ describe('freeing space', function () {
   this.timeout(120_000);
 
   for (const members of [1, 3, 5] as const) {
-    it(`leads from the alarm to a working write on ${members} members, while others write and watch`, async () => {
+    it(`leads from the alarm to a working write on ${members} members, while others write and watch @slow`, async () => {
       await withCluster({ members, quota }, async store => {
         const writes = await keepWriting(store.endpoints);
         const accepted = nextWrite(store, bytesFromText('/accepted'));
@@ -63,7 +63,7 @@ describe('freeing space', function () {
     });
   }
 
-  it('does not take one large object among small ones for thousands', async () => {
+  it('does not take one large object among small ones for thousands @slow', async () => {
     await withCluster({ members: 1, quota }, async store => {
       const small = Array.from({ length: 2000 }, (_, index) => ({
         key: bytesFromText(`/registry/configmaps/team-${index % 20}/small-${index}`),
@@ -93,7 +93,7 @@ describe('freeing space', function () {
     });
   });
 
-  it('works with a dead member, which can be replaced before or after that', async () => {
+  it('works with a dead member, which can be replaced before or after that @slow', async () => {
     const etcd = await startEtcd({ members: 3, quota });
     const store = await openEtcd({ endpoints: etcd.endpoints });
     try {

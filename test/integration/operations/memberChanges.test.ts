@@ -89,7 +89,7 @@ async function newPeerUrls(): Promise<readonly string[]> {
 describe('changing the members of a cluster', function () {
   this.timeout(180_000);
 
-  it('removes a dead member before it adds its replacement, with the same name', () =>
+  it('removes a dead member before it adds its replacement, with the same name @slow', () =>
     ChangingCluster.use({ members: 3 }, async cluster => {
       const member = await cluster.idOf(2);
       await cluster.etcd.members[2]?.kill();
@@ -109,7 +109,7 @@ describe('changing the members of a cluster', function () {
       assert.deepEqual(await cluster.members(), ['member1 voter up', 'member2 voter up', 'member3 voter up']);
     }));
 
-  it('replaces a dead member while etcd is out of space', () =>
+  it('replaces a dead member while etcd is out of space @slow', () =>
     ChangingCluster.use({ members: 3, quota: 32 * 1024 * 1024 }, async cluster => {
       const member = await cluster.idOf(2);
       await fillQuota(cluster.store);
@@ -119,7 +119,7 @@ describe('changing the members of a cluster', function () {
       assert.deepEqual(await cluster.members(), ['member1 voter up', 'member2 voter up', 'new voter up']);
     }));
 
-  it('keeps a healthy member, the leader too, until its replacement has the data, while a client writes', () =>
+  it('keeps a healthy member, the leader too, until its replacement has the data, while a client writes @slow', () =>
     ChangingCluster.use({ members: 3 }, async cluster => {
       const { leader = 0n } = await collectMembers(cluster.store, { isBrief: true });
       const writes = await keepWriting(cluster.etcd.endpoints);
@@ -184,7 +184,7 @@ describe('changing the members of a cluster', function () {
       assert.equal((await cluster.members()).length, 3);
     }));
 
-  it('replaces two dead members of five, one after the other', () =>
+  it('replaces two dead members of five, one after the other @slow', () =>
     ChangingCluster.use({ members: 5 }, async cluster => {
       const dead = [await cluster.idOf(3), await cluster.idOf(4)];
       await Promise.all(cluster.etcd.members.slice(3).map(member => member.kill()));

@@ -246,7 +246,7 @@ describe('a plan that is carried out on three members', function () {
 describe('a plan for a cluster that was restored since', function () {
   this.timeout(60_000);
 
-  it('changes nothing, although all ids are the same', async () => {
+  it('changes nothing, although all ids are the same @slow', async () => {
     const etcd = await startRestorableEtcd();
     const store = await openEtcd({ endpoints: etcd.endpoints });
     try {

@@ -45,7 +45,7 @@ describe('saving a snapshot @newEtcd', () => {
     await etcd?.stop();
   });
 
-  it('has every key of its revision after a restore, saved under constant writes', async () => {
+  it('has every key of its revision after a restore, saved under constant writes @slow', async () => {
     const stopping = new AbortController();
     const writing = (async () => {
       for (let count = 0; !stopping.signal.aborted; count++) {
@@ -110,7 +110,7 @@ describe('saving a snapshot @newEtcd', () => {
     assert.equal((await stat(path)).mode & 0o777, 0o600);
   });
 
-  it('does not contradict its member after a restore with --bump-revision', async () => {
+  it('does not contradict its member after a restore with --bump-revision @slow', async () => {
     const first = join(folder, 'first.db');
     const { status } = await saveSnapshot(store, first);
     // The flags came with etcdutl 3.6 and 3.5.

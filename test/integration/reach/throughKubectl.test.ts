@@ -83,7 +83,7 @@ describe('a cluster behind kubectl @anyEtcd', function () {
     assert.doesNotMatch(lines.join('\n'), /BEGIN|LS0t/);
   });
 
-  it('signs in with the password of a Secret', async () => {
+  it('signs in with the password of a Secret @slow', async () => {
     etcd = await startEtcd({ auth: { rootPassword: 'from the chart' } });
     const env = [
       { name: 'BITNAMI_DEBUG', value: 'false' },

@@ -153,7 +153,7 @@ describe('a cluster behind ssh @anyEtcd', function () {
     assert.match(sshd.clients()[0]?.command ?? '', / -L 127\.0\.0\.1:\d+:/);
   });
 
-  it('loses and doubles none of 10,000 events while ssh is killed and frozen, sshd restarts and a member fails', async () => {
+  it('loses and doubles none of 10,000 events while ssh is killed and frozen, sshd restarts and a member fails @slow', async () => {
     const direct = closing(await openEtcd({ endpoints: etcd.endpoints, tls: { ...tls(), serverName: hiddenHost } }));
     const way = new Tunnels(sshForwarder('node', programs));
     const store = await eventually('the connection through the tunnel', () =>
@@ -228,7 +228,7 @@ describe('a cluster behind ssh @anyEtcd', function () {
     assert.ok(before !== undefined && tunnel() === before);
   });
 
-  it('asks once for a new host key and a passphrase, again after a wrong one, and not after a refusal', async () => {
+  it('asks once for a new host key and a passphrase, again after a wrong one, and not after a refusal @slow', async () => {
     const questions: SshQuestion[] = [];
     const replies = [undefined, 'yes', 'wrong', sshPassphrase];
     const asking = { answers: new Map(), ask: async (question: SshQuestion) => replies[questions.push(question) - 1] };
@@ -264,7 +264,7 @@ describe('a cluster behind ssh @anyEtcd', function () {
     assert.equal(lines.length, 1);
   });
 
-  it('leaves no process and no socket after 100 connections, nor after kill -9', async () => {
+  it('leaves no process and no socket after 100 connections, nor after kill -9 @slow', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'left-'));
     const { TMPDIR } = process.env;
     const nothingIsLeft = () =>

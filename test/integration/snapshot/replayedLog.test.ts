@@ -31,7 +31,7 @@ describe('a replayed write-ahead log', function () {
     return copy;
   };
 
-  it('has every event of a cluster from its beginning', () =>
+  it('has every event of a cluster from its beginning @slow', () =>
     withEtcd({}, async ({ etcd, open }) => {
       const events = new RecordedEvents(await open());
       await write(etcd, events, 1500);
@@ -79,7 +79,7 @@ describe('a replayed write-ahead log', function () {
       }
     }));
 
-  it('continues from a snapshot if its beginning was deleted', () =>
+  it('continues from a snapshot if its beginning was deleted @slow', () =>
     withEtcd({}, async ({ etcd, open }) => {
       const events = new RecordedEvents(await open());
       await write(etcd, events, 500);
@@ -107,7 +107,7 @@ describe('a replayed write-ahead log', function () {
       await log.close();
     }));
 
-  it('continues in the log of another member if its beginning was deleted', () =>
+  it('continues in the log of another member if its beginning was deleted @slow', () =>
     withEtcd({ members: 3 }, async ({ etcd, open }) => {
       const requests = new RegistryRequests(seededRandom(7));
       await writeRegistry(etcd, requests, 300);
@@ -127,7 +127,7 @@ describe('a replayed write-ahead log', function () {
       await log.close();
     }));
 
-  it('has the history of a Kubernetes cluster from before the oldest database', () =>
+  it('has the history of a Kubernetes cluster from before the oldest database @slow', () =>
     withEtcd({}, async ({ etcd, open }) => {
       const [endpoint = ''] = etcd.endpoints;
       const events = new RecordedEvents(await open());
@@ -244,7 +244,7 @@ describe('a replayed write-ahead log', function () {
       await restored.stop();
     }));
 
-  it('is the same on all members, also after a new leader was elected', () =>
+  it('is the same on all members, also after a new leader was elected @slow', () =>
     withEtcd({ members: 3 }, async ({ etcd, open }) => {
       const requests = new RegistryRequests(seededRandom(6));
       for (const member of etcd.members) {

@@ -151,7 +151,7 @@ describe('snapshot files of a real etcd', function () {
     await withSnapshot(path, store => assertSame(store, live, 0n));
   });
 
-  it('after a compaction, before and after defragmentation', async () => {
+  it('after a compaction, before and after defragmentation @slow', async () => {
     const { revision } = await live.range({ ...everything, countOnly: true });
     const compactRevision = revision - 20n;
     await etcd.etcdctl(['compact', String(compactRevision), '--physical=true']);
@@ -252,7 +252,7 @@ describe('snapshot files of a real etcd', function () {
     assert.equal((await describeSnapshot(path)).digest, 'wrong');
   });
 
-  it('indexes a large file in a thread, with progress, and stops when told @anyEtcd', async () => {
+  it('indexes a large file in a thread, with progress, and stops when told @anyEtcd @slow', async () => {
     for (let index = 0; index < 12; index++) {
       await putLarge(etcd, bytesFromText(`/large/${index}`), seededRandom(index).bytes(1_000_000));
     }

@@ -25,7 +25,7 @@ describe('a write-ahead log with a database that does not fit', function () {
   });
   afterEach(() => rm(folder, { recursive: true, force: true }));
 
-  it(`is right with each of ${tornFiles} databases that were copied while etcd was writing`, () =>
+  it(`is right with each of ${tornFiles} databases that were copied while etcd was writing @slow`, () =>
     withEtcd({}, async ({ etcd, open }) => {
       const [endpoint = ''] = etcd.endpoints;
       const member = join(etcd.members[0]?.dataDirectory ?? '', 'member');
@@ -81,7 +81,7 @@ describe('a write-ahead log with a database that does not fit', function () {
       await log.close();
     }));
 
-  it('does not use a backup from before the cluster was restored, although all IDs are the same', async () => {
+  it('does not use a backup from before the cluster was restored, although all IDs are the same @slow', async () => {
     const etcd = await startRestorableEtcd();
     try {
       const [endpoint = ''] = etcd.endpoints;

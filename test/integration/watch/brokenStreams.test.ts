@@ -224,7 +224,7 @@ describe('a watch of a cluster of three', function () {
     ['killed', 'kill', 'restart'],
     ['stopped', 'pause', 'resume'],
   ] as const) {
-    it(`goes on with another member when members are ${name} in turn`, async () => {
+    it(`goes on with another member when members are ${name} in turn @slow`, async () => {
       const first = await writerStore.put(bytesFromText('/broken/first'), bytesFromText(''));
       const recorder = new WatchRecorder(store, { ...range, startRevision: first.revision });
       await recorder.untilEvents(1);

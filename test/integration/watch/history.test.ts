@@ -253,7 +253,7 @@ describe('a watch and what is left of history', function () {
     }
   });
 
-  describe('with many events @anyEtcd', () => {
+  describe('with many events @anyEtcd @slow', () => {
     const count = 100_000;
     /** A thousand transactions make one answer of about 1.6 MB (etcd-io/etcd, server/storage/mvcc/watcher_group.go). */
     const inOneTransaction = 25;

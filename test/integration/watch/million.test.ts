@@ -35,7 +35,7 @@ describe('a watch over a million events @anyEtcd', function () {
     await etcd?.stop();
   });
 
-  it('brings them all once and in order while they are written and the connection breaks', async () => {
+  it('brings them all once and in order while they are written and the connection breaks @slow', async () => {
     const { revision } = await store.put(bytesFromText('/before'), bytesFromText(''));
     proxy.cutAfter(cutAfterBytes);
     const written = writeAll(etcd.endpoints[0] as string);

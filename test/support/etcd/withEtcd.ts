@@ -1,4 +1,6 @@
+import { hasCode } from '../../../src/core/base/errors';
 import { type EtcdOptions, type EtcdStore, openEtcd } from '../../../src/core/etcd';
+import { retryWhile } from '../eventually';
 import { type RunningEtcd, type StartEtcdOptions, startEtcd } from './startEtcd';
 
 export interface StartedEtcd {
@@ -33,4 +35,11 @@ export async function withEtcd(
     }
     await etcd.stop();
   }
+}
+
+/** Connects to a server that has just been started. It accepts connections some time before it answers them. */
+export function openSoon(endpoint: string): Promise<EtcdStore> {
+  const isEarly = (error: unknown) =>
+    hasCode(error, 'connection.refused', 'connection.timeout', 'cluster.noLeader', 'call.timeout');
+  return retryWhile(`${endpoint} to answer`, isEarly, () => openEtcd({ endpoints: [endpoint] }));
 }

@@ -114,7 +114,7 @@ describe('measureSpace', () => {
     assert.deepEqual(partNames(root.parts[0] as Area), ['app::one::', 'app::two']);
   });
 
-  it('keeps few areas of a million keys, and the largest ones among them', () => {
+  it('keeps few areas of a million keys, and the largest ones among them @slow', () => {
     const tree = new SpaceTree([bytesFromText('/')]);
     for (let index = 0; index < 1_000_000; index++) {
       const digits = String(index).padStart(6, '0');

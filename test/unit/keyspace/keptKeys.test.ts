@@ -47,7 +47,7 @@ async function keysSent(reader: MemoryReader, work: () => Promise<unknown>): Pro
 }
 
 describe('kept keys', () => {
-  it('are those of the store after any changes, compactions, and reads that stop early or run at once', async () => {
+  it('are those of the store after any changes, compactions, and reads that stop early or run at once @slow', async () => {
     const random = seededRandom(45);
     const anyKey = () =>
       `/${'abc'[random.below(3)]}/${random.below(3)}/${random.below(10) === 0 ? 'é\n' : ''}${random.below(2000)}`;
@@ -145,7 +145,7 @@ describe('kept keys', () => {
 });
 
 describe('a search of kept keys', () => {
-  it('rules out no key that matches', () => {
+  it('rules out no key that matches @slow', () => {
     const random = seededRandom(7);
     const odd = [
       '/App/Größe/İstanbul',

@@ -53,7 +53,7 @@ describe('listLevel', function () {
     assert.equal(page.next, undefined);
   });
 
-  it('equals a plain grouping of all keys, for keyspaces of many shapes, delimiters and page sizes', async () => {
+  it('equals a plain grouping of all keys, for keyspaces of many shapes, delimiters and page sizes @slow', async () => {
     for (let seed = 1; seed <= 400; seed++) {
       const random = seededRandom(seed);
       const keys = randomKeyspace(random);

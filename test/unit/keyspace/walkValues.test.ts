@@ -96,7 +96,7 @@ describe('walking over values', () => {
     }
   });
 
-  it('reads at most nine pages ahead, however often a range is cut, and only one of large values', async () => {
+  it('reads at most nine pages ahead, however often a range is cut, and only one of large values @slow', async () => {
     const aheadOf = async (keysEach: number, valueBytes: number) => {
       const value = new Uint8Array(valueBytes);
       const names = ['a', 'n'].flatMap(letter => [...'0123'].map(digit => letter + digit));

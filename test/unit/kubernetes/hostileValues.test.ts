@@ -16,7 +16,7 @@ const rounds = 20_000;
 describe('kubernetes: hostile values', function () {
   this.timeout(300_000);
 
-  it(`decodes and renders ${rounds} damaged values without an exception`, () => {
+  it(`decodes and renders ${rounds} damaged values without an exception @slow`, () => {
     const random = seededRandom(2);
     const values = storedKeys().map(({ value }) => value);
     let decodable = 0;

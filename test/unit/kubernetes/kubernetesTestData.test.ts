@@ -59,7 +59,7 @@ describe("kubernetes: Kubernetes' own test data", function () {
     }
   });
 
-  it('renders YAML and JSON that read back as the object', () => {
+  it('renders YAML and JSON that read back as the object @slow', () => {
     for (const [release, name, { protobuf }] of everyObject(releases)) {
       const decoded = decodeValue(emptyBytes, protobuf);
       if (decoded.object !== undefined) {

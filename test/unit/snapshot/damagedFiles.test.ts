@@ -122,7 +122,7 @@ describe('damaged snapshot files', () => {
     assert.deepEqual([status.totalKey, status.revision], [0, 0n]);
   });
 
-  it('shows what is left of a file that was cut at any page, as it once was', async () => {
+  it('shows what is left of a file that was cut at any page, as it once was @slow', async () => {
     const store = await openSnapshot(files.write(whole));
     const leaves = pagesOf(whole, 2).filter(page => isKeyLeaf(whole, page));
     for (let pages = 0; pages < whole.length / pageSize; pages++) {

@@ -83,7 +83,7 @@ describe('joinParts', () => {
     it(`makes of two halves what one pass makes, seed ${seed}`, () => assertSame(parts(seed)));
   }
 
-  it('makes of halves that part among the branches what one pass makes', () => {
+  it('makes of halves that part among the branches what one pass makes @slow', () => {
     for (const cut of [0, 0.3, 0.5, 1]) {
       assertSame(partsOf(largeDatabase(), cut));
     }

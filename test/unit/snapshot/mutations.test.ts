@@ -15,7 +15,7 @@ describe('mutated snapshot files', function () {
   const files = new TemporaryFiles();
   after(() => files.remove());
 
-  it(`survives ${mutations} of them`, async () => {
+  it(`survives ${mutations} of them @slow`, async () => {
     const keys = Array.from({ length: 30 }, (_, index) => `/registry/r${index % 7}/n${index}`);
     const events = randomHistory(seededRandom(7), 30, keys);
     const original = writeDatabase(etcdContent(events, 12n), {

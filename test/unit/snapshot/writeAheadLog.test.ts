@@ -301,7 +301,7 @@ describe('the write-ahead log', function () {
     await rejectsWith(openWriteAheadLog(empty), 'file.unreadable', { path: empty, reason: 'noLog' });
   });
 
-  it(`survives ${mutations} mutated files`, async () => {
+  it(`survives ${mutations} mutated files @slow`, async () => {
     const random = seededRandom(3);
     const requests = Array.from({ length: 40 }, (_, index) => {
       const key = `/k/${index % 7}`;

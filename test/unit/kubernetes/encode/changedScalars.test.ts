@@ -33,7 +33,7 @@ interface TypedObject {
 describe('kubernetes encode: one scalar changed', function () {
   this.timeout(15 * 60_000);
 
-  it("changes only its own bytes, for each scalar of each kind of Kubernetes' test data", async function () {
+  it("changes only its own bytes, for each scalar of each kind of Kubernetes' test data @slow", async function () {
     const releases = await kubernetesTestData(this);
     const timesChanged = new Map<FieldType, number>();
     let scalars = 0;
@@ -53,7 +53,7 @@ describe('kubernetes encode: one scalar changed', function () {
     assert.ok(edits > 3000, `${edits} edits`);
   });
 
-  it("leaves unknown fields at any place where they are, for each kind of Kubernetes' test data", async function () {
+  it("leaves unknown fields at any place where they are, for each kind of Kubernetes' test data @slow", async function () {
     const releases = await kubernetesTestData(this);
     const random = seededRandom(11);
     let unknown = 0;

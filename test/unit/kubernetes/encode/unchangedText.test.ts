@@ -27,7 +27,7 @@ const changedKind = 'CSINode';
 describe('kubernetes encode: a text that says the same', function () {
   this.timeout(10 * 60_000);
 
-  it('gives the same bytes for every value of a real cluster', () => {
+  it('gives the same bytes for every value of a real cluster @slow', () => {
     for (const { key, value } of storedKeys()) {
       const decoded = decodeValue(key, value);
       assert.equal(encodeEdit(decoded, renderYaml(decoded), 'yaml'), value);
@@ -37,7 +37,7 @@ describe('kubernetes encode: a text that says the same', function () {
     }
   });
 
-  it("gives the same bytes for every object of Kubernetes' test data", async function () {
+  it("gives the same bytes for every object of Kubernetes' test data @slow", async function () {
     for (const [release, objects] of await kubernetesTestData(this)) {
       for (const { name, protobuf } of objects) {
         const decoded = decodeValue(emptyBytes, protobuf);

@@ -35,7 +35,7 @@ function randomJson(random: SeededRandom): string {
 }
 
 describe('values in layers', () => {
-  it(`keep their bytes if the text is the same, and contain an edited one: ${values} random values`, async function () {
+  it(`keep their bytes if the text is the same, and contain an edited one: ${values} random values @slow`, async function () {
     this.timeout(600_000);
     const kinds = Object.keys(packers) as LayerKind[];
     for (let seed = 0; seed < values; seed++) {

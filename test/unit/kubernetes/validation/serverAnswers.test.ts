@@ -63,7 +63,7 @@ describe('validation, compared with a real API server', function () {
     }
   }
 
-  it('refuses none of the edits that the server accepts', async () => {
+  it('refuses none of the edits that the server accepts @slow', async () => {
     let count = 0;
     for await (const { edit, kind, refusals } of answersWith(200)) {
       assert.deepEqual(refusals, [], `${kind} ${edit.path.join('.')}`);
@@ -72,7 +72,7 @@ describe('validation, compared with a real API server', function () {
     assert.equal(count, 2997);
   });
 
-  it('finds at least 95 % of its refusals at their field, and has a sentence for each that quotes no value', async () => {
+  it('finds at least 95 % of its refusals at their field, and has a sentence for each that quotes no value @slow', async () => {
     const counts = { all: 0, found: 0, atCause: 0 };
     for await (const { edit, kind, refusals } of answersWith(422)) {
       counts.all++;
