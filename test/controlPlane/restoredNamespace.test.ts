@@ -10,6 +10,7 @@ import { isInNamespace } from '../../src/core/kubernetes';
 import { runCommandLine } from '../support/commandLine';
 import { type ControlPlane, startControlPlane } from '../support/controlPlane/startControlPlane';
 import { eventually } from '../support/eventually';
+import { startTcpProxy, type TcpProxy } from '../support/tcpProxy';
 import { createShop, runningShop, type ShopState, shopState, waitForGarbageCollector } from './shop';
 
 /** Each is restored from the source that it is named after. */
@@ -18,10 +19,13 @@ const restored = ['history', 'snapshot', 'log'] as const;
 const control = 'unchanged';
 /** Milliseconds. The controller of volumes checks all of them every 15 seconds (--pvclaimbinder-sync-period). */
 const volumeSyncTime = 16_000;
+/** Milliseconds in each direction, as for an operator far from the cluster. It lets the controllers act between two writes. */
+const networkDelay = 100;
 
 describe('a namespace that was deleted through a real API server', function () {
   this.timeout(300_000);
   let plane: ControlPlane;
+  let proxy: TcpProxy;
   let store: EtcdStore;
   let folder: string;
   let formerKeys: Awaited<ReturnType<EtcdStore['range']>>;
@@ -29,16 +33,13 @@ describe('a namespace that was deleted through a real API server', function () {
 
   const restore = async (namespace: string, ...options: readonly string[]) => {
     const key = `/registry/namespaces/${namespace}`;
-    const [endpoint = ''] = plane.etcd.endpoints;
-    const { code, stdout, stderr } = await runCommandLine([
+        const { code, stdout, stderr } = await runCommandLine([
       'restore',
       key,
       ...options,
-      '--endpoints',
-      endpoint,
+      `--endpoints=http://127.0.0.1:${proxy.port}`,
       '--yes',
-      '--confirm',
-      new URL(endpoint).host,
+      `--confirm=127.0.0.1:${proxy.port}`,
     ]);
     assert.equal(code, 0, stdout + stderr);
     assert.deepEqual(await runningShop(plane.api, namespace), states.get(namespace));
@@ -47,7 +48,9 @@ describe('a namespace that was deleted through a real API server', function () {
   before(async () => {
     folder = await mkdtemp(join(tmpdir(), 'etcdscope-namespace-'));
     plane = await startControlPlane();
-    store = await openEtcd({ endpoints: plane.etcd.endpoints });
+    proxy = await startTcpProxy(plane.etcd.members[0]?.port ?? 0);
+    proxy.delay(networkDelay);
+    store = await openEtcd({ endpoints: [`http://127.0.0.1:${proxy.port}`] });
     const { api, etcd } = plane;
     const namespaces = [...restored, control];
     await Promise.all(namespaces.map(namespace => createShop(api, namespace)));
@@ -66,6 +69,7 @@ describe('a namespace that was deleted through a real API server', function () {
   });
   after(async () => {
     store?.close();
+    await proxy?.close();
     await plane?.stop();
     await rm(folder, { recursive: true, force: true });
   });
@@ -85,17 +89,16 @@ describe('a namespace that was deleted through a real API server', function () {
     await restore('log', '--from', copy);
   });
 
-  // This shows that the controllers are at work here, so that the next test can fail.
+  // This shows that the other tests can fail. In the order of their keys, claims and Secrets come before the StatefulSet that owns them.
   it('loses what has an owner if its keys are only written back', async () => {
     for (const { key, value, lease } of formerKeys.keyValues) {
       if (lease === 0n && isInNamespace(key, { namespace: control })) {
         await store.put(key, value);
       }
     }
-    const secret = `/api/v1/namespaces/${control}/secrets/password`;
-    await eventually('the Secret to be collected as garbage', async () =>
-      assert.equal(await plane.api.get(secret), undefined),
-    );
+    await waitForGarbageCollector(plane.api);
+    const { claims, password } = await shopState(plane.api, control);
+    assert.ok(password === undefined || claims.some(({ phase }) => phase !== 'Bound') || claims.length < 2, 'Nothing was lost.');
   });
 
   it('stays, also after new controllers have checked every object', async () => {

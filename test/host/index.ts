@@ -4,12 +4,14 @@ import { format } from 'node:util';
 import Mocha from 'mocha';
 import CountingReporter from '../support/countingReporter';
 import { outputMark } from '../support/outputMark';
+import { noteShownParts } from './shownParts';
 
 /** Called by VS Code in its extension host: runs the chosen host suites, or all of them, and rejects where a test failed. */
 export async function run(): Promise<void> {
   if (process.env.ETCDSCOPE_MARK_OUTPUT === '1') {
     Mocha.reporters.Base.consoleLog = printMarked;
   }
+  noteShownParts();
   try {
     const failures = await runSuites();
     if (failures > 0) {

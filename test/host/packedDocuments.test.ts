@@ -7,15 +7,18 @@ import { loadCodec } from '../../src/capabilities/values/encodeDocument';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { DocumentSaver } from '../../src/features/documents/saving/documentSaver';
 import { presumeForm } from '../../src/features/documents/saving/presumeForm';
-import { commands, settings } from '../../src/host/ids';
+import { commands, settings, views } from '../../src/host/ids';
 import { setMessageType } from '../../src/host/values/messageTypes';
 import { eventually } from '../support/eventually';
 import { repositoryRoot } from '../support/repositoryRoot';
+import { searchValues } from './replaceInValues';
+import { waitForStatus, waitForViewText } from './shownParts';
 import { closeEditors, openEditor, startTestCluster, type TestCluster, type, uriOf } from './testCluster';
 
 describe('documents of packed and encoded values', function () {
   this.timeout(60_000);
   let cluster: TestCluster;
+  let offered: readonly vscode.QuickPickItem[] = [];
   const { showQuickPick } = vscode.window;
 
   before(async () => {
@@ -32,6 +35,7 @@ describe('documents of packed and encoded values', function () {
     Object.assign(vscode.window, {
       showQuickPick: async (items: readonly vscode.QuickPickItem[]) => {
         const label = left.shift();
+        offered = items;
         return items.find(item => item.label === label) ?? assert.fail(`No item ${label}`);
       },
     });
@@ -46,6 +50,7 @@ describe('documents of packed and encoded values', function () {
     const document = await openEditor(uriOf('/packed/json'));
     assert.equal(document.getText(), json);
     await eventually('the language JSON', () => assert.equal(document.languageId, 'json'));
+    await waitForStatus('base64 › gzip › JSON');
     const before = await cluster.get('/packed/json');
     await type(document, `${json} `);
     await type(document, json);
@@ -104,7 +109,9 @@ describe('documents of packed and encoded values', function () {
 
   it('show text in the encoding that the user chooses, and save it in the same', async () => {
     await cluster.put('/encoded/greeting', Buffer.from('c4fabac30a', 'hex'));
+    assert.match((await openEditor(uriOf('/encoded/greeting'))).getText(), /different encoding/);
     const document = await openAs('/encoded/greeting', 'Text in Another Encoding…', 'GBK');
+    assert.equal(offered.find(({ label }) => label === 'GBK')?.description, '您好');
     await eventually('the decoded text', () => assert.equal(document.getText(), '您好\n'));
     await type(document, '您好吗\n');
     assert.equal(await document.save(), true);
@@ -113,6 +120,20 @@ describe('documents of packed and encoded values', function () {
     await type(document, 'é🙂\n');
     assert.equal(await document.save(), false);
     assert.equal((await stored('/encoded/greeting')).toString('hex'), 'c4fabac3c2f00a');
+  });
+
+  it('are named by a search that could not read their text', async () => {
+    await cluster.put('/unread/greeting', Buffer.from('c4fabac30a', 'hex'));
+    await searchValues({ connectionId: 'writable', prefix: bytesFromText('/unread/') }, '您好');
+    await waitForViewText(views.search, /not UTF-8 text: 1 key, such as '\/unread\/greeting'/);
+    await waitForViewText(views.search, /partial/);
+  });
+
+  it('show the fields of a protobuf message that Snappy has compressed', async () => {
+    const ring =
+      'fOwKPAoKaW5nZXN0ZXItMRIuCg0xMC4yLjAuMTo5MDk1EOCjo8oGGAAyDceVpgWOr/tp1cK6tQw6BnpvbmXsLTEKPAoKaW5nZXN0ZXItMhIuCg0xMC4yLjAuMjo5MDk1EOCAnsoGGAEyDceVpgWOr/tp1cK6tQw6BnpvDG5lLTI=';
+    await cluster.put('/collectors/ring', Buffer.from(ring, 'base64'));
+    assert.match((await openEditor(uriOf('/collectors/ring'))).getText(), /length-delimited:.+10\.2\.0\.1:9095/);
   });
 
   it('show MessagePack as JSON on request', async () => {
