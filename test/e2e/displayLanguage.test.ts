@@ -1,18 +1,33 @@
 import { readFileSync } from 'node:fs';
+import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { repositoryRoot } from '../support/repositoryRoot';
 import { waitForActiveTab } from './support/editor';
+import { installedPackage } from './support/installedPackage';
+import { useWorkbench } from './support/journey';
 import { panelPage } from './support/panel';
-import { runCommand } from './support/quickInput';
+import { quickInput, runCommand } from './support/quickInput';
 import { openViewContainer, treeRow } from './support/tree';
-import { useWorkbench } from './support/workbench';
 
 const read = (path: string) => JSON.parse(readFileSync(join(repositoryRoot, path), 'utf8'));
 
 describe('a window in a different language', () => {
   const language = process.env.ETCDSCOPE_LANGUAGE ?? 'de';
-  const workbench = useWorkbench({ language });
-  const [manifest, texts] = [read(`package.nls.${language}.json`), read(`l10n/bundle.l10n.${language}.json`)];
+  const [manifestFile, textsFile] = [`package.nls.${language}.json`, `l10n/bundle.l10n.${language}.json`];
+  const [manifest, texts] = [read(manifestFile), read(textsFile)];
+  let extension: string;
+
+  before(async () => {
+    extension = await mkdtemp(join(tmpdir(), 'etcdscope-language-'));
+    await cp(await installedPackage(), extension, { recursive: true });
+    const without = (all: object, ...keys: readonly string[]) =>
+      JSON.stringify(Object.fromEntries(Object.entries(all).filter(([key]) => !keys.includes(key))));
+    await writeFile(join(extension, manifestFile), without(manifest, 'command.goToKey'));
+    await writeFile(join(extension, textsFile), without(texts, 'Go to Key', 'Pages'));
+  });
+  const workbench = useWorkbench(() => ({ language, extension }));
+  after(() => rm(extension, { recursive: true, force: true }));
 
   it('has the translations of the manifest, of the extension and of its pages', async () => {
     const { page, screenshot } = workbench();
@@ -23,5 +38,12 @@ describe('a window in a different language', () => {
     await runCommand(page, manifest['command.showOverview']);
     await panelPage(page).getByText(texts['The snapshot is intact']).first().waitFor();
     await screenshot(`language ${language}`);
+  });
+
+  it('shows in English what has no translation yet', async () => {
+    const { page } = workbench();
+    await panelPage(page).getByRole('navigation', { name: 'Pages' }).waitFor();
+    await runCommand(page, 'etcd: Go to Key…');
+    await quickInput(page).getByText(`Go to Key: ${texts['Sample cluster']}`).waitFor();
   });
 });

@@ -1,14 +1,14 @@
 import { waitForActiveTab, waitForEditorText } from './support/editor';
+import { useWorkbench } from './support/journey';
 import { dialog, pressDialogButton } from './support/messages';
 import { panelPage } from './support/panel';
 import { renewTour } from './support/pictures';
 import { pick, quickInput, runCommand } from './support/quickInput';
 import { historyRow, openViewContainer, treeRow } from './support/tree';
-import { useWorkbench } from './support/workbench';
 
 describe('the first hour, without a cluster', () => {
   const workbench = useWorkbench({
-    settings: { 'workbench.tree.enableStickyScroll': false, 'editor.minimap.enabled': false, 'etcdscope.blame': true },
+    settings: { 'workbench.tree.enableStickyScroll': false, 'chat.disableAIFeatures': false, 'etcdscope.blame': true },
   });
 
   it('says that a managed cluster is not reachable, and opens the sample instead', async () => {

@@ -6,9 +6,10 @@ import { bytesFromText } from '../../src/core/base/bytes';
 import { type EtcdStore, openEtcd } from '../../src/core/etcd';
 import { type RunningEtcd, startEtcd } from '../support/etcd';
 import { eventually } from '../support/eventually';
+import { useWorkbench } from './support/journey';
 import { dialog, dialogText, pressDialogButton } from './support/messages';
+import { clickRow } from './support/pointer';
 import { chooseFromContextMenu, expandRow, openViewContainer, treeRow } from './support/tree';
-import { useWorkbench } from './support/workbench';
 
 const workspace = JSON.stringify({
   folders: [{ path: 'disk' }, { uri: 'etcd://lab/', name: 'cluster' }],
@@ -67,7 +68,7 @@ describe('keys in the Explorer', function () {
     await treeRow(page, '/binary').or(treeRow(page, 'binary')).waitFor();
     await openViewContainer(page, 'Explorer');
     await expandRow(treeRow(page, 'cluster'));
-    await treeRow(page, 'binary').click();
+    await clickRow(treeRow(page, 'binary'));
     await page
       .locator('.view-line')
       .filter({ hasText: /00.ff.01.fe/ })
@@ -95,7 +96,7 @@ describe('keys in the Explorer', function () {
 
   it('restores the stored bytes and the lease when a deletion is undone', async () => {
     const { page } = workbench();
-    await treeRow(page, 'gadget').click();
+    await clickRow(treeRow(page, 'gadget'));
     await deleteSelected(page);
     await eventually('the key to be deleted', async () => !(await store.get(gadgetKey)));
     await undo(page, async () => (await store.get(gadgetKey)) !== undefined);
@@ -106,7 +107,7 @@ describe('keys in the Explorer', function () {
 
   it('restores no key whose lease has expired', async () => {
     const { page, screenshot } = workbench();
-    await treeRow(page, 'leased').click();
+    await clickRow(treeRow(page, 'leased'));
     await deleteSelected(page);
     await eventually('the key to be deleted', async () => !(await store.get(leasedKey)));
     await etcd.etcdctl(['lease', 'revoke', lease.toString(16)]);

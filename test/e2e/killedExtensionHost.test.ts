@@ -8,9 +8,9 @@ import { findEtcd } from '../support/etcd';
 import { eventually } from '../support/eventually';
 import { repositoryRoot } from '../support/repositoryRoot';
 import { skip } from '../support/skip';
+import { useWorkbench } from './support/journey';
 import { pressDialogButton } from './support/messages';
 import { chooseFromContextMenu, openViewContainer, treeRow } from './support/tree';
-import { useWorkbench } from './support/workbench';
 
 const packed = join(repositoryRoot, 'test/fixtures/kubernetes-a/snapshot.db.gz');
 

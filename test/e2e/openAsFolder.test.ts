@@ -4,6 +4,7 @@ import { basename, join } from 'node:path';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { openEtcd } from '../../src/core/etcd';
 import { type RunningEtcd, startEtcd } from '../support/etcd';
+import { useWorkbench } from './support/journey';
 import { dialogText, pressDialogButton, waitForNotification } from './support/messages';
 import { panelPage } from './support/panel';
 import { enterText, quickInput } from './support/quickInput';
@@ -15,7 +16,6 @@ import {
   treeRow,
   treeRows,
 } from './support/tree';
-import { useWorkbench } from './support/workbench';
 
 describe('a directory that is opened as a folder', function () {
   this.timeout(180_000);

@@ -7,11 +7,12 @@ import { type EtcdStore, openEtcd } from '../../src/core/etcd';
 import { startDemoEtcd } from '../support/demo/demoEtcd';
 import type { RunningEtcd } from '../support/etcd';
 import { waitForEditorText } from './support/editor';
+import { useWorkbench } from './support/journey';
 import { notificationTexts, pressNotificationButton } from './support/messages';
 import { panelPage } from './support/panel';
+import { clickRow } from './support/pointer';
 import { acceptInput, enterText, pick, quickInput, runCommand } from './support/quickInput';
 import { chooseFromContextMenu, openViewContainer, treeRow } from './support/tree';
-import { useWorkbench } from './support/workbench';
 
 const key = '/registry/configmaps/default/kube-root-ca.crt';
 
@@ -57,7 +58,7 @@ describe('a reload of the window', function () {
   it('connects what was open again, and leaves closed what the user has closed', async () => {
     const { page, screenshot } = workbench();
     await openViewContainer(page, 'etcd');
-    await treeRow(page, 'closed').click();
+    await clickRow(treeRow(page, 'closed'));
     await treeRow(page, 'configmaps').waitFor();
     await runCommand(page, 'etcd: Go to Key…');
     await enterText(page, '/registry/namespaces/default');
@@ -65,7 +66,7 @@ describe('a reload of the window', function () {
     await runCommand(page, 'View: Keep Editor');
     await chooseFromContextMenu(treeRow(page, 'closed'), 'Disconnect');
     await treeRow(page, 'configmaps').waitFor({ state: 'detached' });
-    await treeRow(page, 'kubernetes-a').click();
+    await clickRow(treeRow(page, 'kubernetes-a'));
     await treeRow(page, 'configmaps').waitFor();
     await runCommand(page, 'etcd: Go to Key…');
     await enterText(page, key);

@@ -4,11 +4,11 @@ import { type RunningEtcd, startEtcd } from '../support/etcd';
 import { storedKeys } from '../support/kubernetesA';
 import { assertAccessible } from './support/accessibility';
 import { activeEditor, waitForActiveTab, waitForEditorText } from './support/editor';
+import { useWorkbench } from './support/journey';
 import { dialogText, notificationTexts, pressDialogButton, pressNotificationButton } from './support/messages';
 import { panelPage, waitForFit } from './support/panel';
 import { enterText, runCommand } from './support/quickInput';
 import { openViewContainer, revealRow } from './support/tree';
-import { useWorkbench } from './support/workbench';
 
 const password = 'S3cr3t-plain!';
 
@@ -28,7 +28,8 @@ describe('the data of a Secret beside the chat', function () {
   const workbench = useWorkbench(() => ({
     settings: {
       'etcdscope.connections': [{ id: 'lab', name: 'lab', endpoints: etcd.endpoints }],
-      // The default of VS Code. Other windows hide the chat when pictures are taken.
+      // The defaults of VS Code.
+      'chat.disableAIFeatures': false,
       'workbench.secondarySideBar.defaultVisibility': 'visibleInWorkspace',
     },
   }));

@@ -16,10 +16,10 @@ import {
   startApiServerLookalike,
   startSshServer,
 } from '../support/reach/sshServer';
+import { useWorkbench } from './support/journey';
 import { dialog, pressDialogButton } from './support/messages';
 import { enterText, pick, quickInput, runCommand } from './support/quickInput';
 import { openViewContainer, treeRow } from './support/tree';
-import { useWorkbench } from './support/workbench';
 
 describe('a cluster that only ssh and kubectl reach', function () {
   this.timeout(180_000);

@@ -3,9 +3,10 @@ import { bytesFromText } from '../../src/core/base/bytes';
 import { type EtcdStore, openEtcd } from '../../src/core/etcd';
 import { type RunningEtcd, startEtcd } from '../support/etcd';
 import { eventually } from '../support/eventually';
+import { useWorkbench } from './support/journey';
 import { dialog, dialogText, pressDialogButton } from './support/messages';
+import { clickRow } from './support/pointer';
 import { chooseFromContextMenu, expandRow, openViewContainer, treeRow } from './support/tree';
-import { useWorkbench } from './support/workbench';
 
 /** Anyone can prepare a workspace that guesses the name of a connection, and hide VS Code's own question. */
 const workspace = JSON.stringify({
@@ -54,7 +55,7 @@ describe('a workspace that names a cluster as a folder', function () {
     await treeRow(page, '/cache').or(treeRow(page, 'cache')).waitFor();
     await openViewContainer(page, 'Explorer');
     await expandRow(treeRow(page, 'build output'));
-    await treeRow(page, 'cache').click();
+    await clickRow(treeRow(page, 'cache'));
     await page.locator('.explorer-folders-view .monaco-list').press('Delete');
     const question = await dialogText(page);
     await screenshot('delete from a workspace folder');
@@ -69,7 +70,7 @@ describe('a workspace that names a cluster as a folder', function () {
 
   it('deletes no folder that has keys, and names the command that does', async () => {
     const { page, screenshot } = workbench();
-    await treeRow(page, 'carts').click();
+    await clickRow(treeRow(page, 'carts'));
     await page.locator('.explorer-folders-view .monaco-list').press('Delete');
     await page.getByText('run Delete Prefix in the etcd view').first().waitFor();
     await screenshot('delete a folder');
@@ -79,7 +80,7 @@ describe('a workspace that names a cluster as a folder', function () {
 
   it('keeps a new folder for its first key', async () => {
     const { page, screenshot } = workbench();
-    await treeRow(page, 'build output').click();
+    await clickRow(treeRow(page, 'build output'));
     for (const [button, name] of [
       ['New Folder...', 'orders'],
       ['New File...', 'first'],
@@ -89,7 +90,7 @@ describe('a workspace that names a cluster as a folder', function () {
       await input.fill(name);
       await input.press('Enter');
       // The next one is created in the selected folder.
-      await treeRow(page, name).click();
+      await clickRow(treeRow(page, name));
     }
     await screenshot('a new folder');
     await eventually('the new key', async () => (await store.get(bytesFromText('/orders/first'))) !== undefined);

@@ -1,4 +1,4 @@
-import { errors, type Locator, type Page } from 'playwright-core';
+import type { Locator, Page } from 'playwright-core';
 import { taskOf } from '../../support/declaredCommands';
 import { escapePattern } from './patterns';
 
@@ -7,42 +7,27 @@ export function quickInput(page: Page): Locator {
   return page.locator('.quick-input-widget:visible');
 }
 
-/** Milliseconds for each step of an attempt to run a command. The last attempt has the page's limit. */
-const attemptTimeouts = [10_000, 10_000, undefined];
-
-/**
- * Runs a command from the palette, by its title or by `Category: Title`; through All Tasks… if the palette leaves it to that. A panel takes
- * the focus some time after it appears, which closes the palette. Like a person, this then opens it again.
- */
+/** Runs a command from the palette, by its title or by `Category: Title`; through All Tasks… if the palette leaves it to that. */
 export async function runCommand(page: Page, title: string): Promise<void> {
   const task = taskOf(title);
-  for (const timeout of attemptTimeouts) {
-    try {
-      await page.keyboard.press('F1');
-      if (task && task.paletteTitle === undefined) {
-        await chooseCommand(page, '>', `${taskOf('All Tasks…')?.paletteTitle}`, timeout);
-        await quickInput(page).getByPlaceholder('What do you want to do?').waitFor({ timeout });
-        await chooseCommand(page, '', task.title, timeout);
-      } else {
-        await chooseCommand(page, '>', task?.paletteTitle ?? title, timeout);
-      }
-      return;
-    } catch (error) {
-      if (timeout === undefined || !(error instanceof errors.TimeoutError)) {
-        throw error;
-      }
-    }
+  await page.keyboard.press('F1');
+  if (task && task.paletteTitle === undefined) {
+    await chooseCommand(page, '>', `${taskOf('All Tasks…')?.paletteTitle}`);
+    await quickInput(page).getByPlaceholder('What do you want to do?').waitFor();
+    await chooseCommand(page, '', task.title);
+  } else {
+    await chooseCommand(page, '>', task?.paletteTitle ?? title);
   }
 }
 
-async function chooseCommand(page: Page, mode: '>' | '', title: string, timeout: number | undefined): Promise<void> {
-  await quickInput(page).locator('input').first().fill(`${mode}${title}`, { timeout });
+async function chooseCommand(page: Page, mode: '>' | '', title: string): Promise<void> {
+  await quickInput(page).locator('input').first().fill(`${mode}${title}`);
   // The row whose whole label it is, since the list also has what merely resembles it.
   const label = quickInput(page)
     .locator('.monaco-list-row .label-name')
     .filter({ hasText: new RegExp(`(^|: )${escapePattern(title)}$`) });
   // Not waiting for a navigation: a click that has run the command must never fail.
-  await label.first().click({ timeout, noWaitAfter: true });
+  await label.first().click({ noWaitAfter: true });
 }
 
 /** Types into the open input box, or filters the open quick pick, and accepts. */

@@ -1,6 +1,8 @@
 import type { Locator, Page } from 'playwright-core';
 import { submenus } from '../../support/declaredCommands';
 import { escapePattern, exactly } from './patterns';
+import { clickRow } from './pointer';
+import { enterText, runCommand } from './quickInput';
 
 /** The icon of a view container in the activity bar, by its title. */
 export function viewContainerTab(page: Page, title: string): Locator {
@@ -32,48 +34,28 @@ export function historyRow(page: Page, revision: string): Locator {
   return treeRows(page).and(page.locator(`[aria-label^="Revision ${revision}, "]`));
 }
 
-/** How long a row can take to be selected or expanded after a click, and how often a click can miss it. */
-const selectionMilliseconds = 5000;
-const maxClicks = 3;
-
-/**
- * Opens a row's children and waits until they are there. A connection expands by itself once it is connected, and a click at that moment
- * collapses it. Then it is repeated, as a person would.
- */
+/** Expands a row that is collapsed. Do not use it for a connection that is connecting: that expands automatically, and a click would collapse it. */
 export async function expandRow(row: Locator): Promise<void> {
   await row.waitFor();
   const expanded = row.and(row.page().locator('[aria-expanded="true"]'));
-  if ((await expanded.count()) > 0) {
-    return;
+  if ((await expanded.count()) === 0) {
+    await clickRow(row, { isOnTwistie: true });
+    await expanded.locator('.monaco-tl-twistie:not(.codicon-tree-item-loading)').waitFor();
   }
-  for (let clicks = 1; (await expanded.count()) === 0; clicks++) {
-    await row.locator('.monaco-tl-twistie').click();
-    if (clicks === maxClicks) {
-      await expanded.waitFor();
-    } else {
-      await expanded.waitFor({ timeout: selectionMilliseconds }).catch(() => undefined);
-    }
-  }
-  await row.locator('.monaco-tl-twistie:not(.codicon-tree-item-loading)').waitFor();
 }
 
-/**
- * Opens the key of a row with a click. If the tree is drawn again at that moment, as when the details of its rows arrive, the click can reach
- * a different row. Then it is repeated, as a person would.
- */
+/** Selects a row with a click, which opens its key. */
 export async function openRow(row: Locator): Promise<void> {
-  const selected = row.and(row.page().locator('.selected'));
-  for (let clicks = 1; ; clicks++) {
-    await row.click();
-    try {
-      await selected.waitFor({ timeout: selectionMilliseconds });
-      return;
-    } catch (error) {
-      if (clicks === maxClicks) {
-        throw error;
-      }
-    }
-  }
+  await clickRow(row);
+  await row.and(row.page().locator('.selected')).waitFor();
+}
+
+/** Reveals a directory with Go to Key…, and returns when the tree has scrolled to its row and expanded it. */
+export async function goToDirectory(page: Page, prefix: string): Promise<void> {
+  await runCommand(page, 'etcd: Go to Key…');
+  await enterText(page, prefix);
+  const name = page.locator('.label-name').filter({ hasText: exactly(prefix.split('/').at(-2) ?? '') });
+  await treeRows(page).and(page.locator('.selected[aria-expanded="true"]')).filter({ has: name }).waitFor();
 }
 
 /** Walks down from a row of the first level, opening each, and gives the last one, which stays as it is. */
@@ -105,50 +87,30 @@ export async function treeTexts(page: Page): Promise<{ label: string; descriptio
   return rows.sort((a, b) => a.top - b.top).map(({ label, description }) => ({ label, description }));
 }
 
-/** How long an open menu can take to show its entries, and how often it can close by itself. */
-const menuMilliseconds = 15_000;
-const maxMenus = 3;
-
-/**
- * Chooses an entry of a row's context menu or of one of its submenus by its title. VS Code closes the menu if the row changes at that
- * moment, as the count of a directory does after a save. Then it is opened again, as a person would.
- */
+/** Chooses an entry of a row's context menu or of one of its submenus by its title. */
 export async function chooseFromContextMenu(row: Locator, title: string): Promise<void> {
   const page = row.page();
   const submenu = submenus.find(({ titles }) => titles.includes(title));
-  for (let menus = 1; ; menus++) {
-    await row.click({ button: 'right' });
-    try {
-      if (submenu) {
-        // Other kinds of row have the entry in the menu itself. The pointer opens a submenu after a moment.
-        await menuEntry(page, title, submenu.label).hover({ timeout: menuMilliseconds });
-      }
-      await chooseFromMenu(page, title, menuMilliseconds);
-      return;
-    } catch (error) {
-      const isOpen = (await page.locator('.monaco-menu').count()) > 0;
-      // The list reuses its elements: if it is redrawn during the click, the menu is that of a different row.
-      const isOfRow = (await row.and(page.locator('.focused')).count()) > 0;
-      if ((isOpen && isOfRow) || menus === maxMenus) {
-        throw error;
-      }
-      await closeMenus(page);
-    }
+  await clickRow(row, { button: 'right' });
+  if (submenu) {
+    // Other kinds of row have the entry in the menu itself. The pointer opens a submenu after a moment.
+    await menuEntry(page, title, submenu.label).hover();
   }
+  await chooseFromMenu(page, title);
 }
 
 /** Chooses an entry of the open menu by its title. */
-export async function chooseFromMenu(page: Page, title: string, timeout?: number): Promise<void> {
+export async function chooseFromMenu(page: Page, title: string): Promise<void> {
   const entry = menuEntry(page, title);
   // The pointer brings the focus. Not a click: a menu takes none in its first moments, and these last as long as they last.
-  await entry.hover(timeout === undefined ? {} : { timeout });
+  await entry.hover();
   await page.keyboard.press('Enter');
   await page.locator('.monaco-menu').first().waitFor({ state: 'detached' });
 }
 
 /** Each Escape closes one menu: first the submenu. */
 async function closeMenus(page: Page): Promise<void> {
-  for (let presses = 0; presses < maxMenus && (await page.locator('.monaco-menu').count()) > 0; presses++) {
+  for (let presses = 0; presses < 2 && (await page.locator('.monaco-menu').count()) > 0; presses++) {
     await page.keyboard.press('Escape');
   }
 }
@@ -165,7 +127,7 @@ function menuEntry(page: Page, ...titles: readonly string[]): Locator {
 
 /** The titles in a row's context menu and its submenus. It is closed again. */
 export async function contextMenuTitles(row: Locator): Promise<string[]> {
-  await row.click({ button: 'right' });
+  await clickRow(row, { button: 'right' });
   const labels = row.page().locator('.monaco-menu .action-label:not(.separator)');
   await labels.first().waitFor();
   const titles = (await labels.allTextContents()).map(title => title.trim());

@@ -1,32 +1,28 @@
-import assert from 'node:assert/strict';
-import { mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { randomUUID } from 'node:crypto';
+import { mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { Page } from 'playwright-core';
 import { launchChromium, openStillPage } from '../../support/browser/chromium';
-import { skip } from '../../support/skip';
+import { assertIncludes, eventually } from '../../support/eventually';
 import { testResultsDirectory } from '../../support/testResults';
-import { UnavailableError } from '../../support/unavailableError';
 import { linkExtension } from '../../support/vscode/linkedExtension';
 import { machineSettingsFile, startVscodeServer } from '../../support/vscode/vscodeServer';
 import { findProblems } from './accessibility';
+import { closeEditors, closeFiles, connect } from './clearWindow';
 import { installedPackage } from './installedPackage';
-import { dialog, notificationTexts } from './messages';
 import { inSizes, stickingOut } from './pageSizes';
 import { activeFrame, panelPage, visibleWebview } from './panel';
 import { isRenewingPictures, writePicture } from './pictures';
-import { quickInput } from './quickInput';
-import { treeRows, viewContainerTab } from './tree';
+import { runCommand } from './quickInput';
+import { viewContainerTab } from './tree';
 
-/** Opening a window may install a server and a browser first. */
-const openTimeoutMilliseconds = 5 * 60_000;
 const restoreTimeoutMilliseconds = 60_000;
 
 /** Below the time limit of a test, so that its failure names what did not appear. */
 const waitTimeoutMilliseconds = 100_000;
 
-/** How long the notifications of a failed test are waited for. */
-const failedTimeoutMilliseconds = 5000;
+const usualSize = { width: 1280, height: 800 };
 
 const themeSetting = 'workbench.colorTheme';
 
@@ -56,6 +52,8 @@ export interface WorkbenchOptions {
   readonly theme?: Theme;
   /** The display language, such as `de`. VS Code itself stays English, because it has no language pack. */
   readonly language?: string;
+  /** The folder of the extension. By default, the installed package. */
+  readonly extension?: string;
   readonly size?: { readonly width: number; readonly height: number };
 }
 
@@ -75,11 +73,13 @@ export interface Workbench {
    */
   inThemes(themes: readonly Theme[], show: (theme: Theme) => Promise<void>): Promise<void>;
   /** What `pictures` has found in other sizes and the fourth theme. It fails a journey only at its end, so that all pictures are taken. */
-  readonly flaws: readonly string[];
+  readonly flaws: string[];
+  /** Prepares the window for another journey: without editors, connections and messages, and with these settings and files. */
+  reset(options: Pick<WorkbenchOptions, 'settings' | 'workspaceFiles' | 'theme' | 'size'>): Promise<void>;
   close(): Promise<void>;
 }
 
-/** A window with the extension as users install it, a server and a browser of its own, and nothing kept from earlier ones. */
+/** A window with the extension as users install it, its own server and browser, and nothing kept from earlier ones. */
 export async function openWorkbench(options: WorkbenchOptions = {}): Promise<Workbench> {
   const directory = await mkdtemp(join(tmpdir(), 'etcdscope-e2e-'));
   const undo: (() => Promise<unknown>)[] = [
@@ -94,24 +94,19 @@ export async function openWorkbench(options: WorkbenchOptions = {}): Promise<Wor
     const folder = join(directory, 'workspace');
     await writeFiles(folder, options.workspaceFiles ?? {});
     const extensionsDirectory = join(directory, 'extensions');
-    await linkExtension(extensionsDirectory, await installedPackage());
+    await linkExtension(extensionsDirectory, options.extension ?? (await installedPackage()));
     const serverDataDirectory = join(directory, 'server');
-    const ownTheme = options.theme ?? 'dark';
+    let ownTheme = options.theme ?? 'dark';
     const server = await startVscodeServer({
       serverDataDirectory,
       extensionsDirectory,
-      settings: {
-        [themeSetting]: themes[ownTheme].name,
-        // In pictures for the documentation, the view needs the space.
-        ...(isRenewingPictures && { 'workbench.secondarySideBar.defaultVisibility': 'hidden' }),
-        ...options.settings,
-      },
+      settings: settingsOf(options),
       automation: true,
     });
     undo.push(() => server.stop());
     const browser = await launchChromium();
     undo.push(() => browser.close());
-    const page = await openStillPage(browser, options.size ?? { width: 1280, height: 800 });
+    const page = await openStillPage(browser, options.size ?? usualSize);
     page.setDefaultTimeout(waitTimeoutMilliseconds);
     if (options.language) {
       await page.addInitScript(
@@ -148,8 +143,26 @@ export async function openWorkbench(options: WorkbenchOptions = {}): Promise<Wor
         note(`${name}, ${width} px`, [...(await stickingOut(await activeFrame(page))), ...(await findProblems(page))]);
       });
     };
+    const reset: Workbench['reset'] = async next => {
+      ownTheme = next.theme ?? 'dark';
+      page.setDefaultTimeout(waitTimeoutMilliseconds);
+      await page.setViewportSize(next.size ?? usualSize);
+      await closeEditors(page);
+      await replaceSettings(page, settingsFile, settingsOf({ theme: ownTheme }));
+      await closeFiles(page);
+      await Promise.all((await readdir(folder)).map(name => rm(join(folder, name), { recursive: true })));
+      await writeFiles(folder, next.workspaceFiles ?? {});
+      await runCommand(page, 'Notifications: Clear All Notifications');
+      await replaceSettings(page, settingsFile, settingsOf(next));
+      const connections = (next.settings?.['etcdscope.connections'] ?? []) as { name: string; connectOnStart?: true }[];
+      await connect(
+        page,
+        connections.filter(each => each.connectOnStart).map(({ name }) => name),
+      );
+    };
     return {
       page,
+      reset,
       flaws,
       folder,
       close,
@@ -176,68 +189,28 @@ export async function openWorkbench(options: WorkbenchOptions = {}): Promise<Wor
   }
 }
 
-/**
- * Opens a window for the journey that a suite describes, and closes it after its last test. Each test continues where the one
- * before it ended, as a person does, so the first failure ends the journey. A picture of that moment stays in test-results, and the
- * failure says what the window showed. Returns a function that gives the window to a test.
- */
-export function useWorkbench(options: WorkbenchOptions | (() => WorkbenchOptions) = {}): () => Workbench {
-  let workbench: Workbench | undefined;
-  let failed: string | undefined;
-  before(async function () {
-    this.timeout(openTimeoutMilliseconds);
-    try {
-      workbench = await openWorkbench(typeof options === 'function' ? options() : options);
-    } catch (error) {
-      if (error instanceof UnavailableError) {
-        skip(this, error.message);
-      }
-      throw error;
-    }
-  });
-  beforeEach(function () {
-    if (failed !== undefined) {
-      skip(this, `the journey ended with '${failed}'`);
-    }
-  });
-  afterEach(async function () {
-    if (workbench && this.currentTest?.state === 'failed') {
-      failed = this.currentTest.title;
-      // A dialog that is open blocks the button of the notifications.
-      workbench.page.setDefaultTimeout(failedTimeoutMilliseconds);
-      await screenshot(workbench.page, `failed ${this.currentTest.fullTitle()}`);
-      // The summary of the run repeats it, because a log is often all that remains of a run on another machine.
-      Object.assign(this.currentTest.err ?? {}, { seen: await windowText(workbench.page) });
-    }
-  });
-  after(async () => {
-    await workbench?.close();
-    const flaws = workbench?.flaws ?? [];
-    assert.ok(flaws.length === 0, flaws.join('\n'));
-  });
-  return () => {
-    if (!workbench) {
-      throw new Error('The window is open only while a test runs.');
-    }
-    return workbench;
+function settingsOf({ theme = 'dark', settings }: WorkbenchOptions): Readonly<Record<string, unknown>> {
+  return {
+    [themeSetting]: themes[theme].name,
+    // In pictures for the documentation, the view needs the space.
+    ...(isRenewingPictures && { 'workbench.secondarySideBar.defaultVisibility': 'hidden' }),
+    ...settings,
   };
 }
 
-/** What a window shows, in a few lines. */
-async function windowText(page: Page): Promise<string> {
-  const parts = {
-    dialog: dialog(page),
-    input: quickInput(page),
-    menu: page.locator('.monaco-menu'),
-    tabs: page.locator('.tabs-container .tab'),
-    sidebar: treeRows(page),
-  };
-  const lines: string[] = [];
-  for (const [name, part] of Object.entries(parts)) {
-    const texts = await part.allInnerTexts().catch(error => [String(error)]);
-    lines.push(...(texts.length > 0 ? [`${name}: ${texts.join(' | ').replaceAll(/\s+/g, ' ').slice(0, 300)}`] : []));
-  }
-  return [...lines, `notifications: ${await notificationTexts(page).catch(String)}`].join('\n');
+/** Returns when the window has the settings. Its title shows that. */
+async function replaceSettings(page: Page, file: string, settings: Readonly<Record<string, unknown>>): Promise<void> {
+  const title = randomUUID();
+  await writeSettings(file, { ...settings, 'window.title': title });
+  await eventually('the new settings', async () => assertIncludes(await page.title(), title));
+  await writeSettings(file, settings);
+  await eventually('the usual title', async () => !(await page.title()).includes(title));
+}
+
+/** Replaces the file in one step, so that the window never reads half of it. */
+async function writeSettings(file: string, settings: Readonly<Record<string, unknown>>): Promise<void> {
+  await writeFile(`${file}.new`, JSON.stringify(settings, null, 2));
+  await rename(`${file}.new`, file);
 }
 
 async function writeFiles(folder: string, files: Readonly<Record<string, string>>): Promise<void> {
@@ -253,10 +226,7 @@ async function writeFiles(folder: string, files: Readonly<Record<string, string>
 async function switchTheme(page: Page, settingsFile: string, theme: Theme): Promise<void> {
   const { name, workbench, webview } = themes[theme];
   // The window may have saved settings of its own in this file.
-  const settings = { ...JSON.parse(await readFile(settingsFile, 'utf8')), [themeSetting]: name };
-  // Replaced in one step, so that the window never reads half a file.
-  await writeFile(`${settingsFile}.new`, JSON.stringify(settings, null, 2));
-  await rename(`${settingsFile}.new`, settingsFile);
+  await writeSettings(settingsFile, { ...JSON.parse(await readFile(settingsFile, 'utf8')), [themeSetting]: name });
   await page.locator(`.monaco-workbench.${workbench}`).waitFor();
   if (await page.locator(visibleWebview).count()) {
     await panelPage(page).locator(`body.${webview}`).waitFor();
@@ -264,7 +234,7 @@ async function switchTheme(page: Page, settingsFile: string, theme: Theme): Prom
 }
 
 /** Returns the file of the picture. */
-async function screenshot(page: Page, name: string): Promise<string> {
+export async function screenshot(page: Page, name: string): Promise<string> {
   const fileName = `${name.replace(/[^\w.-]+/g, '-')}.png`;
   const file = join(testResultsDirectory, 'screenshots', fileName);
   await leaveHover(page);

@@ -1,0 +1,59 @@
+import { bytesFromText } from '../../../src/core/base/bytes';
+import { openEtcd } from '../../../src/core/etcd';
+import { type RunningEtcd, startEtcd } from '../../support/etcd';
+import { recordedWrites } from '../../support/recordedIncidents';
+import { assertAccessible } from '../support/accessibility';
+import { useWorkbench } from '../support/journey';
+import { panelPage } from '../support/panel';
+import { pick, runCommand } from '../support/quickInput';
+import { openViewContainer, treeRow } from '../support/tree';
+
+describe('the story of a rollout that failed', () => {
+  let etcd: RunningEtcd;
+
+  before(async function () {
+    this.timeout(120_000);
+    etcd = await startEtcd();
+    const store = await openEtcd({ endpoints: etcd.endpoints });
+    for (const [key, value] of (await recordedWrites('bad-rollout')).slice(220, 545)) {
+      await (value ? store.put(bytesFromText(key), value) : store.delete(bytesFromText(key)));
+    }
+    store.close();
+  });
+  after(() => etcd?.stop());
+
+  const workbench = useWorkbench(() => ({
+    settings: {
+      'etcdscope.connections': [{ id: 'shop', name: 'shop', endpoints: etcd.endpoints, connectOnStart: true }],
+    },
+  }));
+  const panel = () => panelPage(workbench().page);
+  const cause = /Deployment shop\/web: .*web:1\.9\.0-rc1 \(by argocd-controller\)/;
+
+  it('names the cause, and adds it to the incident timeline', async () => {
+    const { page } = workbench();
+    await openViewContainer(page, 'etcd');
+    await treeRow(page, 'leases').waitFor();
+    await runCommand(page, 'etcd: What Changed…');
+    await pick(page, 'All History');
+    await panel().getByText(cause).first().waitFor();
+    await assertAccessible(page);
+    await panel().getByText('Incident Timeline', { exact: true }).click();
+    await panel().getByRole('cell', { name: cause }).waitFor();
+  });
+
+  it('opens the line into its writes, and the first one into its diff', async () => {
+    const { page } = workbench();
+    await panel().getByText('What Changed', { exact: true }).first().click();
+    await panel()
+      .getByRole('button', { name: /^Show \d+ Writes$/ })
+      .first()
+      .click();
+    await panel()
+      .getByRole('button', { name: /^Compare before and after/ })
+      .first()
+      .click();
+    await page.getByRole('tab', { name: /^web: \d+ ↔ \d+/ }).waitFor();
+    await page.locator('.monaco-diff-editor .editor.modified').getByText('1.9.0-rc1').first().waitFor();
+  });
+});

@@ -1,0 +1,178 @@
+import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { bytesFromText } from '../../../src/core/base/bytes';
+import { prefixRange } from '../../../src/core/base/keyValue';
+import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
+import { keyText } from '../../../src/core/keyspace/keyText';
+import { decodeValue, encodeEdit, isInNamespace, renderYaml } from '../../../src/core/kubernetes';
+import { startDemoEtcd } from '../../support/demo/demoEtcd';
+import type { RunningEtcd } from '../../support/etcd';
+import { repositoryRoot } from '../../support/repositoryRoot';
+import { waitForActiveTab } from '../support/editor';
+import { useWorkbench } from '../support/journey';
+import { dialogText, pressDialogButton } from '../support/messages';
+import { clickRow } from '../support/pointer';
+import { enterText, pick, quickInput, runCommand } from '../support/quickInput';
+import { isLeftToControllers, linesWithoutUids } from '../support/restoredObjects';
+import { chooseFromContextMenu, contextMenuTitles, openViewContainer, treeRow } from '../support/tree';
+
+const packed = join(repositoryRoot, 'test/fixtures/kubernetes-a/snapshot.db.gz');
+const secretKey = bytesFromText('/registry/secrets/shop/plain-opaque');
+
+/** What happens to a cluster after its snapshot was taken. */
+async function changeCluster(store: EtcdStore): Promise<void> {
+  const edit = async (name: string, from: string, to: string) => {
+    const key = bytesFromText(name);
+    const value = (await store.get(key))?.value ?? new Uint8Array(0);
+    const decoded = decodeValue(key, value);
+    const text = renderYaml(decoded);
+    assert.ok(text.includes(from), `${name} has no '${from}'`);
+    await store.put(key, encodeEdit(decoded, text.replace(from, to), 'yaml'));
+  };
+  await edit('/registry/deployments/shop/web', '  replicas: ', '  replicas: 1');
+  await edit('/registry/deployments/payments/api', '  replicas: ', '  replicas: 1');
+  await store.delete(secretKey);
+  await store.delete(bytesFromText('/registry/secrets/shop/regcred'));
+  const flags = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'flags', namespace: 'shop' }, data: {} };
+  await store.put(bytesFromText('/registry/configmaps/shop/flags'), bytesFromText(JSON.stringify(flags)));
+}
+
+describe('comparing a snapshot with its cluster', () => {
+  let directory: string;
+  let etcd: RunningEtcd;
+  let store: EtcdStore;
+  let original: Uint8Array | undefined;
+
+  before(async function () {
+    this.timeout(120_000);
+    directory = await mkdtemp(join(tmpdir(), 'etcdscope-compare-'));
+    etcd = await startDemoEtcd(directory);
+    store = await openEtcd({ endpoints: etcd.endpoints });
+    original = (await store.get(secretKey))?.value;
+    await changeCluster(store);
+  });
+  after(async () => {
+    store?.close();
+    await etcd?.stop();
+    await rm(directory, { recursive: true, force: true });
+  });
+  const workbench = useWorkbench(() => ({
+    settings: {
+      'etcdscope.connections': [
+        { id: 'cluster', name: 'kubernetes-a', endpoints: etcd.endpoints, production: true, connectOnStart: true },
+      ],
+      'workbench.tree.enableStickyScroll': false,
+    },
+  }));
+  const row = (label: string) => treeRow(workbench().page, label);
+
+  it('goes from a row to the differences', async () => {
+    const { page, folder, screenshot } = workbench();
+    writeFileSync(join(folder, 'snapshot.db'), gunzipSync(readFileSync(packed)));
+    await openViewContainer(page, 'etcd');
+    await row('configmaps').waitFor();
+    await openViewContainer(page, 'Explorer');
+    await chooseFromContextMenu(row('snapshot.db'), 'Open Snapshot File…');
+    // Until its row is selected, the view may take the focus from a menu or an input.
+    await row('snapshot.db')
+      .and(page.locator('[aria-selected="true"]'))
+      .filter({ hasText: 'revision 1,460' })
+      .waitFor();
+    await chooseFromContextMenu(row('snapshot.db'), 'Compare With…');
+    await quickInput(page).getByText('snapshot.db at a Revision…').waitFor();
+    await screenshot('compare sides');
+    await pick(page, /^kubernetes-a(?! at)/);
+    await enterText(page, '');
+    await row('configmaps/shop/flags').waitFor();
+    await screenshot('compare differences');
+    for (const label of ['plain-opaque', 'regcred', 'shop/web', 'payments/api']) {
+      await row(label).waitFor();
+    }
+  });
+
+  it('opens the diff of the decoded values', async () => {
+    const { page, pictures } = workbench();
+    await clickRow(row('shop/web'));
+    await page.locator('.monaco-diff-editor .line-insert').first().waitFor();
+    await waitForActiveTab(page, /^web: snapshot\.db @ 1,460 ↔ kubernetes-a @ [\d,]+$/);
+    await pictures('compare');
+  });
+
+  it('shows an empty side for what is gone', async () => {
+    const { page, screenshot } = workbench();
+    await clickRow(row('plain-opaque'));
+    await waitForActiveTab(page, 'plain-opaque: snapshot.db @ 1,460 ↔ kubernetes-a (does not exist)');
+    await page.locator('.monaco-diff-editor .line-delete').first().waitFor();
+    await screenshot('compare deleted');
+  });
+
+  it('filters', async () => {
+    const { page, screenshot } = workbench();
+    await runCommand(page, 'etcd: Filter Differences…');
+    await enterText(page, 'secrets/*opaque');
+    await row('regcred').waitFor({ state: 'detached' });
+    await screenshot('compare filtered');
+    await runCommand(page, 'etcd: Show All Differences');
+    await row('regcred').waitFor();
+  });
+
+  it('restores one key, after asking as production wants it', async () => {
+    const { page, screenshot } = workbench();
+    assert.ok((await contextMenuTitles(row('configmaps/shop/flags'))).includes('Delete Key…'));
+    await chooseFromContextMenu(row('plain-opaque'), 'Restore This Key…');
+    const text = await dialogText(page);
+    assert.match(text, /^Restore the key '\/registry\/secrets\/shop\/plain-opaque'\?\nPRODUCTION: kubernetes-a/);
+    assert.match(text, /bypassing the API server/);
+    await screenshot('compare restore');
+    await pressDialogButton(page, 'Restore Key');
+    await enterText(page, 'kubernetes-a');
+    await page.locator('.monaco-diff-editor').waitFor({ state: 'detached' });
+    const restored = await store.get(secretKey);
+    assert.ok(restored && original);
+    // It differs by its uid.
+    await row('plain-opaque').waitFor();
+    assert.deepEqual(linesWithoutUids([restored]), linesWithoutUids([{ key: secretKey, value: original }]));
+    await screenshot('compare restored');
+  });
+
+  it('brings back a deleted namespace with everything in it, from a snapshot', async () => {
+    const { page, screenshot } = workbench();
+    const stored = async () => {
+      const { keyValues } = await store.range({ ...prefixRange(bytesFromText('/registry/')) });
+      return keyValues.filter(({ key }) => isInNamespace(key, { namespace: 'data-platform' }));
+    };
+    const former = await stored();
+    await Promise.all(former.map(({ key }) => store.delete(key)));
+    await clickRow(row('storageversions'));
+    await page.keyboard.press('Home');
+    // Its rows are above those of the snapshot.
+    await page.keyboard.press('ArrowLeft');
+    await chooseFromContextMenu(row('snapshot.db'), 'Go to Key…');
+    await enterText(page, '/registry/namespaces/');
+    await chooseFromContextMenu(row('data-platform'), 'Restore…');
+    const text = await dialogText(page);
+    await screenshot('restore namespace');
+    const lasting = former.filter(each => each.lease === 0n && !isLeftToControllers(each));
+    assert.match(text, new RegExp(`^Restore ${lasting.length} keys\\?\\nPRODUCTION: kubernetes-a`));
+    await pressDialogButton(page, `Restore ${lasting.length} Keys`);
+    await enterText(page, 'kubernetes-a');
+    // What had a lease has expired, and no controller runs here that creates Pods.
+    await page
+      .locator('.part.sidebar')
+      .getByText(`${former.length - lasting.length} deleted ·`)
+      .waitFor();
+    const names = (keyValues: typeof former) => keyValues.map(({ key }) => keyText(key));
+    assert.deepEqual(names(await stored()), names(lasting));
+    await screenshot('restored namespace');
+  });
+
+  it('clears', async () => {
+    const { page } = workbench();
+    await runCommand(page, 'etcd: Clear the Comparison');
+    await page.locator('.part.sidebar .pane-header').filter({ hasText: 'Differences' }).waitFor({ state: 'detached' });
+  });
+});

@@ -1,0 +1,131 @@
+import assert from 'node:assert/strict';
+import { bytesFromText } from '../../../src/core/base/bytes';
+import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
+import { type RunningEtcd, startEtcd } from '../../support/etcd';
+import { waitForActiveTab, waitForEditorText } from '../support/editor';
+import { useWorkbench } from '../support/journey';
+import { dialogText, notificationTexts, pressDialogButton } from '../support/messages';
+import { clickRow } from '../support/pointer';
+import { enterText, pick, runCommand } from '../support/quickInput';
+import {
+  chooseFromContextMenu,
+  contextMenuTitles,
+  expandRow,
+  historyRow,
+  openViewContainer,
+  treeRow,
+} from '../support/tree';
+
+const values = (environment: string) => ({
+  'db/url': `postgres://shop:secret@db.${environment}.shop.internal:5432/shop`,
+  'mail/smtp': `smtp://mail.${environment}.shop.internal:587`,
+  'web/theme': environment === 'staging' ? '{"color":"blue"}' : '{"color":"red"}',
+  'web/same': 'same',
+});
+
+/** Staging is a prefix of one cluster, and production has a cluster of its own, in which the same keys have a shorter prefix. */
+describe('environments of an application', () => {
+  const etcds: RunningEtcd[] = [];
+  const stores: EtcdStore[] = [];
+
+  before(async function () {
+    this.timeout(60_000);
+    for (const [environment, prefix] of [
+      ['staging', '/shop/staging/'],
+      ['production', '/shop/'],
+    ] as const) {
+      const etcd = await startEtcd();
+      const store = await openEtcd({ endpoints: etcd.endpoints });
+      for (const [name, value] of Object.entries(values(environment))) {
+        await store.put(bytesFromText(`${prefix}${name}`), bytesFromText(value));
+      }
+      await store.put(bytesFromText(`${prefix}only-${environment}`), bytesFromText('on'));
+      await store.put(bytesFromText('/features/wishlist'), bytesFromText(environment));
+      etcds.push(etcd);
+      stores.push(store);
+    }
+  });
+  after(async () => {
+    for (const store of stores) {
+      store.close();
+    }
+    await Promise.all(etcds.map(etcd => etcd.stop()));
+  });
+
+  const workbench = useWorkbench(() => ({
+    settings: {
+      'etcdscope.connections': [
+        { id: 'staging', name: 'staging', endpoints: etcds[0]?.endpoints, connectOnStart: true },
+        // Connected by the comparison.
+        { id: 'production', name: 'production', endpoints: etcds[1]?.endpoints, production: true },
+      ],
+      'workbench.tree.enableStickyScroll': false,
+    },
+  }));
+  const row = (label: string) => treeRow(workbench().page, label);
+
+  it('are compared although their prefixes differ', async () => {
+    const { page, screenshot } = workbench();
+    await openViewContainer(page, 'etcd');
+    await expandRow(row('shop'));
+    await chooseFromContextMenu(treeRow(page, 'staging', { level: 4 }), 'Compare With…');
+    await screenshot('environments sides');
+    await pick(page, /^production(?! at)/);
+    await screenshot('environments prefix');
+    await enterText(page, '/shop/');
+    await row('only-staging').waitFor();
+    await page
+      .locator('.part.sidebar')
+      .getByText('1 only in staging, 1 only in production, 3 different')
+      .first()
+      .waitFor();
+    await screenshot('environments differences');
+  });
+
+  it('are equalized in the direction that the user chooses, several keys at once', async () => {
+    const { page, screenshot } = workbench();
+    await clickRow(row('only-staging'));
+    await waitForActiveTab(page, /^only-staging/);
+    await clickRow(row('db/url'), { modifier: 'ControlOrMeta' });
+    await clickRow(row('mail/smtp'), { modifier: 'ControlOrMeta' });
+    const titles = await contextMenuTitles(row('mail/smtp'));
+    assert.deepEqual(titles, ['Copy to Right Side…', 'Copy Key']);
+    await chooseFromContextMenu(row('mail/smtp'), 'Copy to Right Side…');
+    const text = await dialogText(page);
+    await screenshot('environments copy');
+    assert.match(text, /^Copy 3 keys to production\?/);
+    assert.match(text, /db\.production\.shop\.internal → db\.staging\.shop\.internal/);
+    assert.doesNotMatch(text, /secret/);
+    await pressDialogButton(page, 'Copy');
+    await enterText(page, 'production');
+    await row('only-staging').waitFor({ state: 'detached' });
+    assert.ok((await notificationTexts(page)).some(each => each.includes('Copied 3 of 3 keys to production.')));
+    await screenshot('environments copied');
+    const copied = await stores[1]?.get(bytesFromText('/shop/mail/smtp'));
+    assert.equal(Buffer.from(copied?.value ?? []).toString(), values('staging')['mail/smtp']);
+  });
+
+  it('leave the restored key open', async () => {
+    const { page, screenshot } = workbench();
+    await runCommand(page, 'etcd: Clear the Comparison');
+    await stores[0]?.put(bytesFromText('/features/wishlist'), bytesFromText('changed'));
+    await expandRow(row('features'));
+    await clickRow(row('wishlist').first());
+    await waitForActiveTab(page, /^wishlist/);
+    await chooseFromContextMenu(row('wishlist').first(), 'Show History…');
+    await chooseFromContextMenu(historyRow(page, '7'), 'Restore This Revision…');
+    await pressDialogButton(page, 'Restore Key');
+    // The diff behind the question has replaced the editor of the key, which was a preview.
+    await waitForActiveTab(page, 'wishlist');
+    await waitForEditorText(page, 'staging');
+    await screenshot('environments restored');
+  });
+
+  it('have a history that follows what other clients write', async () => {
+    const { revision } = await (stores[0] ?? assert.fail()).put(
+      bytesFromText('/features/wishlist'),
+      bytesFromText('again'),
+    );
+    await historyRow(workbench().page, String(revision)).waitFor();
+  });
+});

@@ -1,0 +1,128 @@
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { readdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { bytesFromText } from '../../../src/core/base/bytes';
+import { prefixRange } from '../../../src/core/base/keyValue';
+import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
+import { isInNamespace } from '../../../src/core/kubernetes';
+import { describeRegistryKey } from '../../../src/core/kubernetes/registryPath';
+import { type RunningEtcd, startEtcd } from '../../support/etcd';
+import { storedEvents, storedKeys } from '../../support/kubernetesA';
+import { assertAccessible } from '../support/accessibility';
+import { useWorkbench } from '../support/journey';
+import { dialogText, pressDialogButton } from '../support/messages';
+import { panelPage } from '../support/panel';
+import { enterText, pick, quickInput, runCommand } from '../support/quickInput';
+import { isLeftToControllers, linesWithoutUids } from '../support/restoredObjects';
+import { chooseFromContextMenu, openViewContainer, treeRow } from '../support/tree';
+
+const namespace = 'data-platform';
+
+describe('a namespace that was deleted, after its history was compacted', () => {
+  let etcd: RunningEtcd;
+  let store: EtcdStore;
+  /** Events expire, and are not restored. */
+  const objects = storedKeys().filter(
+    ({ key }) => isInNamespace(key, { namespace }) && describeRegistryKey(key)?.what !== 'event',
+  );
+
+  const compact = async () => {
+    const { revision } = await store.range({ key: bytesFromText('/'), countOnly: true });
+    await etcd.etcdctl(['compact', String(revision)]);
+  };
+
+  before(async function () {
+    this.timeout(120_000);
+    etcd = await startEtcd();
+    store = await openEtcd({ endpoints: etcd.endpoints });
+    const volumes = storedKeys().filter(({ key }) => describeRegistryKey(key)?.resource === 'persistentvolumes');
+    for (const { key, value } of [...volumes, ...objects]) {
+      await store.put(key, value);
+    }
+    const events = storedEvents().filter(({ key }) => !isInNamespace(key, { namespace }));
+    for (const [index, { key, value }] of events.entries()) {
+      await (value ? store.put(key, value) : store.delete(key));
+      if (index === events.length - 100) {
+        for (const object of objects) {
+          await store.delete(object.key);
+        }
+      }
+    }
+    await compact();
+  });
+  after(async () => {
+    store?.close();
+    await etcd?.stop();
+  });
+
+  const workbench = useWorkbench(() => ({
+    settings: {
+      'etcdscope.connections': [
+        { id: 'cluster', name: 'kubernetes-a', endpoints: etcd.endpoints, connectOnStart: true },
+      ],
+      'workbench.tree.enableStickyScroll': false,
+    },
+  }));
+  const panel = () => panelPage(workbench().page);
+  const row = (label: string) => treeRow(workbench().page, label);
+
+  it('is no longer in the cluster, which leads to the log of a member', async () => {
+    const { page, pictures } = workbench();
+    await openViewContainer(page, 'etcd');
+    await row('leases').waitFor();
+    await chooseFromContextMenu(row('kubernetes-a'), 'Recover Deleted Keys…');
+    await quickInput(page).getByText('Parts of what was deleted').waitFor();
+    await enterText(page, namespace);
+    await panel().getByRole('paragraph').getByText('can be in the write-ahead log of a member').waitFor();
+    await panel().locator('summary', { hasText: 'Copy the Write-Ahead Log' }).click();
+    await panel()
+      .getByText(/tar -C .* member\/snap member\/wal/)
+      .waitFor();
+    await pictures('recover deleted keys', () => assertAccessible(page));
+  });
+
+  it('is on the timeline of the log', async () => {
+    const { page, folder, pictures } = workbench();
+    const directory = etcd.members[0]?.dataDirectory ?? '';
+    assert.deepEqual(await readdir(directory), ['member']);
+    // As the guide says, while the server runs.
+    const files = ['member/snap', 'member/wal'];
+    const pack = ['-C', directory, '-czf', join(folder, 'member.tgz'), '--exclude=*.tmp', ...files];
+    await promisify(execFile)('tar', pack).catch(({ code }) => assert.equal(code, 1));
+    await panel().getByRole('button', { name: 'Open Write-Ahead Log…' }).click();
+    await pick(page, 'Choose an Archive…');
+    await pick(page, 'member.tgz');
+    await row('member.tgz').and(page.locator('.selected')).filter({ hasText: 'revisions 1 to' }).waitFor();
+    await panel().getByRole('paragraph').getByText(`'${namespace}'`).waitFor();
+    await pictures('timeline', () => assertAccessible(page));
+    // The guide has searched again, without covering the timeline.
+    await page.getByRole('tab', { name: 'Recover: kubernetes-a' }).click();
+    await panel().getByText('Write-ahead log member.tgz').waitFor();
+    await page.getByRole('tab', { name: /^Timeline/ }).click();
+  });
+
+  it('comes back with everything in it', async () => {
+    const { page, screenshot } = workbench();
+    await panel()
+      .getByRole('button', { name: `Show the deleted keys of ${namespace}` })
+      .click();
+    await page.locator('.part.sidebar').getByText(`${objects.length} deleted`).first().waitFor();
+    await screenshot('deleted keys of a log');
+    await runCommand(page, 'etcd: Restore All…');
+    const returning = objects.filter(each => !isLeftToControllers(each));
+    assert.match(await dialogText(page), new RegExp(`^Restore ${returning.length} keys\\?`));
+    await screenshot('restore from a log');
+    await pressDialogButton(page, `Restore ${returning.length} Keys`);
+    // No controller runs here.
+    await page
+      .locator('.part.sidebar')
+      .getByText(`${objects.length - returning.length} deleted`)
+      .first()
+      .waitFor();
+    const { keyValues } = await store.range(prefixRange(bytesFromText('/registry/')));
+    const restored = keyValues.filter(({ key }) => isInNamespace(key, { namespace }));
+    assert.deepEqual(linesWithoutUids(restored), linesWithoutUids(returning));
+  });
+});

@@ -1,0 +1,51 @@
+/** Takes a window back to where a journey begins, with the commands that a user has. */
+import type { Page } from 'playwright-core';
+import { eventually } from '../../support/eventually';
+import { dialog, pressDialogButton } from './messages';
+import { clickRow } from './pointer';
+import { quickInput, runCommand } from './quickInput';
+import { chooseFromContextMenu, openViewContainer, treeRow, treeRows } from './tree';
+
+/** Closes the open question and all editors, and discards unsaved changes. */
+export async function closeEditors(page: Page): Promise<void> {
+  if (await dialog(page).or(quickInput(page)).first().isVisible()) {
+    await page.keyboard.press('Escape');
+    await dialog(page).or(quickInput(page)).first().waitFor({ state: 'hidden' });
+  }
+  const tabs = page.locator('.tabs-container .tab');
+  if ((await tabs.count()) > 0) {
+    const isDirty = (await tabs.and(page.locator('.dirty')).count()) > 0;
+    await runCommand(page, 'View: Close All Editors');
+    if (isDirty) {
+      await pressDialogButton(page, "Don't Save");
+    }
+    await tabs.first().waitFor({ state: 'detached' });
+  }
+}
+
+/** Closes the files that are left in the view when the setting has no connections. */
+export async function closeFiles(page: Page): Promise<void> {
+  await openViewContainer(page, 'etcd');
+  const welcome = page.getByRole('button', { name: 'Explore a Sample Cluster' });
+  const file = treeRows(page)
+    .and(page.locator('[aria-level="1"]'))
+    .filter({ hasText: /snapshot|revisions/ })
+    .first();
+  await eventually('a view without connections', async () => {
+    if (await file.isVisible()) {
+      const name = await file.locator('.label-name').innerText();
+      await chooseFromContextMenu(treeRow(page, name), 'Close File');
+      await treeRow(page, name).waitFor({ state: 'detached' });
+    } else if (await treeRows(page).first().isVisible()) {
+      await page.locator('.part.sidebar .monaco-list').first().press('Home', { timeout: 1000 });
+    }
+    return await welcome.isVisible();
+  });
+}
+
+/** The extension connects what has `connectOnStart` only when its view is first shown. Expanding a row connects it later. */
+export async function connect(page: Page, names: readonly string[]): Promise<void> {
+  for (const name of names) {
+    await clickRow(treeRow(page, name, { level: 1 }), { isOnTwistie: true });
+  }
+}

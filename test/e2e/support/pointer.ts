@@ -1,0 +1,91 @@
+/**
+ * Clicks the rows of trees as a person does: at a place, not on an element.
+ *
+ * VS Code draws only the visible rows of a list, and reuses their elements for other rows whenever it draws a level again. Playwright's
+ * `click` finds an element first and clicks it later, so it can follow that element to a different row although nothing moved on screen.
+ * It also scrolls a list behind VS Code's back.
+ */
+import assert from 'node:assert/strict';
+import type { Locator } from 'playwright-core';
+import { eventually } from '../../support/eventually';
+
+export interface ClickOptions {
+  readonly button?: 'left' | 'right';
+  readonly clickCount?: number;
+  readonly modifier?: 'ControlOrMeta';
+  /** The triangle that expands the row, instead of its label. */
+  readonly isOnTwistie?: boolean;
+}
+
+interface Place {
+  readonly label: string;
+  readonly x: number;
+  readonly y: number;
+}
+
+/** Pixels by which a list is scrolled to uncover a row. */
+const wheelStep = 60;
+
+/** Clicks once, when the row is at rest. Fails if a different row is under the pointer by then, because a user would miss it too. */
+export async function clickRow(
+  row: Locator,
+  { modifier, isOnTwistie = false, ...options }: ClickOptions = {},
+): Promise<void> {
+  const page = row.page();
+  await row.waitFor();
+  const { label, x, y } = await restingPlace(row, isOnTwistie ? '.monaco-tl-twistie' : '.label-name');
+  if (modifier) {
+    await page.keyboard.down(modifier);
+  }
+  await page.mouse.click(x, y, options);
+  if (modifier) {
+    await page.keyboard.up(modifier);
+  }
+  assert.equal(await page.evaluate('globalThis.pressedRow'), label, 'A different row moved under the pointer.');
+}
+
+function restingPlace(row: Locator, part: string): Promise<Place> {
+  const { mouse } = row.page();
+  let previous: Place | undefined;
+  return eventually(`${row} to be at rest`, async () => {
+    const { cover, middle, ...place } = await locate(row, part);
+    if (cover !== undefined) {
+      // A hover disappears when the pointer leaves. The edge of the list and sticky rows require scrolling.
+      await (cover === 'edge' ? mouse.move(place.x, middle) : mouse.move(0, 0));
+      await mouse.wheel(0, cover === 'edge' ? Math.sign(place.y - middle) * wheelStep : 0);
+      assert.fail(`It is covered by: ${cover}`);
+    }
+    const last = previous;
+    previous = place;
+    if (last && (last.y !== place.y || last.label !== place.label)) console.log('MOVED', JSON.stringify([last, place]));
+    assert.deepEqual([place.label, place.y], [last?.label, last?.y]);
+    return place;
+  });
+}
+
+/** Returns where a part of a row is after the next frame, and has the page note the row of the next press. */
+function locate(row: Locator, part: string): Promise<Place & { readonly middle: number; readonly cover?: string }> {
+  return row.evaluate(async (element, selector) => {
+    const { ownerDocument: document } = element;
+    const window = document.defaultView;
+    await new Promise(resolve => window.requestAnimationFrame(resolve));
+    const rowOf = (target: typeof element | null) => target?.closest('.monaco-list-row');
+    const labelOf = (target: typeof element | null) => rowOf(target)?.querySelector('.label-name')?.textContent ?? '';
+    if (!('pressedRow' in window)) {
+      window.addEventListener(
+        'pointerdown',
+        (event: { target: typeof element }) => Object.assign(window, { pressedRow: labelOf(event.target) }),
+        true,
+      );
+    }
+    window.pressedRow = undefined;
+    const { left, right, top, height } = element.querySelector(selector).getBoundingClientRect();
+    // A twistie includes the indentation before it. A label can end below the buttons of its row.
+    const [x, y] = [selector.includes('twistie') ? right - 10 : left + 4, top + height / 2];
+    const list = element.closest('.monaco-list').getBoundingClientRect();
+    const hit = document.elementFromPoint(x, y);
+    const isAtEdge = y < list.top || y > list.bottom - 4 || hit?.closest('.monaco-tree-sticky-container, .monaco-sash');
+    const cover = isAtEdge ? 'edge' : rowOf(hit) === element ? undefined : String(hit?.className);
+    return { label: labelOf(element), x, y, middle: list.top + list.height / 2, cover };
+  }, part);
+}
