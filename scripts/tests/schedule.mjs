@@ -10,9 +10,9 @@ const capacity = processors * 125;
 
 /**
  * How much of a processor a process of each kind keeps busy, in percent. A window is a browser, a server, an extension host and etcd, which
- * all work at the same moments.
+ * mostly wait for each other: two processors have room for one window, and for other tests beside it.
  */
-export const loads = { computing: 100, window: Math.min(processors, 2) * 125, servers: 60, waiting: 30, all: capacity };
+export const loads = { computing: 100, window: Math.min(130, capacity), servers: 60, waiting: 30, all: capacity };
 
 /** How long each test file took, in seconds, by its path below `test/`. */
 const fileSecondsFile = new URL('../../test/fileSeconds.json', import.meta.url);
@@ -23,7 +23,7 @@ const usualSeconds = { e2e: 20, unit: 1, other: 5 };
 const minProcessSeconds = 15;
 
 /**
- * Returns a function that runs a task of a suite when there is capacity for it. Earlier suites come first.
+ * Returns a function that runs a task of a suite when there is capacity for it. Of the tasks that fit, those of earlier suites come first.
  * @param {readonly import('./suites.mjs').Suite[]} suites
  */
 export function createQueue(suites) {
@@ -31,10 +31,12 @@ export function createQueue(suites) {
   let used = 0;
   const startNext = () => {
     waiting.sort((a, b) => a.place - b.place);
-    while (waiting.length > 0 && used + waiting[0].load <= capacity) {
-      const { load, start } = waiting.shift();
-      used += load;
-      start();
+    for (const entry of [...waiting]) {
+      if (used + entry.load <= capacity) {
+        waiting.splice(waiting.indexOf(entry), 1);
+        used += entry.load;
+        entry.start();
+      }
     }
   };
   return async (suite, task) => {

@@ -31,6 +31,8 @@ export const logFolder = join(root, 'test-results/logs');
 
 const support = 'dist/tests/test/support';
 const withoutSlow = { except: '@slow' };
+/** Go compiles these on all processors, so no test starts before they are built. */
+const compiled = ['etcd-3.7', 'etcd-3.6', 'kine-0.17', 'kine-0.13'];
 const inWindow = ['package', 'build', 'etcd-3.5', 'vscode'];
 
 /** In the order in which they start. Each comes after those that it waits for. @type {readonly Suite[]} */
@@ -42,16 +44,8 @@ const suites = [
   { ...check('build', node('scripts/build.mjs', '--tests')), after: ['package'] },
   check('lint', node('node_modules/@biomejs/biome/bin/biome', 'check')),
   ...['etcd-3.5', 'vscode', 'etcd-3.4', 'vscode-minimum', 'kubernetes'].map(name => preparation(name, loads.servers)),
-  // Go compiles these on all processors.
-  ...['etcd-3.7', 'etcd-3.6', 'kine-0.17', 'kine-0.13'].map(name => preparation(name, loads.all)),
-  mocha('unit', { quick: withoutSlow, needs: ['package', 'build'], load: loads.computing }),
-  mocha('translations', { needs: ['build'], load: loads.waiting }),
-  mocha('control-plane', { folder: 'controlPlane', needs: ['build', 'etcd-3.5', 'kubernetes'], load: loads.servers }),
-  integration('3.5', { quick: withoutSlow }),
-  integration('3.4', { selection: { except: '@anyEtcd' } }),
-  integration('3.7', { selection: { only: '@newEtcd' }, load: loads.waiting, maxProcesses: 1 }),
-  integration('3.6', { selection: { only: '@newEtcd' }, load: loads.waiting, maxProcesses: 1 }),
-  mocha('kine', { needs: ['build'], after: ['kine-0.17', 'kine-0.13'], load: loads.servers }, 120_000),
+  ...compiled.map(name => preparation(name, loads.all)),
+  // Windows come first: few of them run at once, so they decide how long a run takes.
   host('host-development', []),
   host('host-packaged', ['--packaged'], { quick: true, selection: { only: '@packaged' } }),
   // The same on the oldest VS Code that the manifest allows.
@@ -60,7 +54,15 @@ const suites = [
     needs: ['package', 'build', 'etcd-3.5', 'vscode-minimum'],
     environment: { ETCDSCOPE_VSCODE: 'minimum' },
   }),
-  mocha('e2e', { quick: { only: '@quick' }, needs: inWindow, after: ['kine-0.13'], load: loads.window }, 120_000),
+  mocha('e2e', { quick: { only: '@quick' }, needs: inWindow, load: loads.window }, 120_000),
+  mocha('unit', { quick: withoutSlow, needs: ['package', 'build'], load: loads.computing }),
+  mocha('translations', { needs: ['build'], load: loads.waiting }),
+  mocha('control-plane', { folder: 'controlPlane', needs: ['build', 'etcd-3.5', 'kubernetes'], load: loads.servers }),
+  integration('3.5', { quick: withoutSlow }),
+  integration('3.4', { selection: { except: '@anyEtcd' } }),
+  integration('3.7', { selection: { only: '@newEtcd' }, load: loads.waiting, maxProcesses: 1 }),
+  integration('3.6', { selection: { only: '@newEtcd' }, load: loads.waiting, maxProcesses: 1 }),
+  mocha('kine', { needs: ['build'], load: loads.servers }, 120_000),
 ];
 
 /** @returns {Suite} */
@@ -83,7 +85,7 @@ function mocha(name, options, testMilliseconds = 60_000) {
     `--reporter=./${support}/countingReporter.js`,
     '--reporter-option=watchLeaks=true',
   );
-  return { name, kind: 'tests', command, folder: name, ...options };
+  return { name, kind: 'tests', command, folder: name, after: compiled, ...options };
 }
 
 /** @returns {Suite} */
@@ -105,6 +107,7 @@ function host(name, args, options) {
     kind: 'tests',
     command,
     folder: 'host',
+    after: compiled,
     needs: inWindow,
     load: loads.window,
     maxProcesses: 1,
