@@ -7,7 +7,7 @@ import { inspect } from 'node:util';
 const defaultDeadline = 60_000;
 const maxPause = 50;
 /** The pause is this fraction of the time so far: a short wait ends at once, and a long one takes little processor time. */
-const pauseFraction = 1 / 50;
+const pauseFraction = 1 / 20;
 const maxSeenCharacters = 1000;
 
 interface Wait {

@@ -31,8 +31,8 @@ const flags = [
   '--disable-background-networking',
   '--disable-component-update',
   '--disable-sync',
-  // A page lives for seconds: optimizing its code and collecting its garbage early take more processor time than they save.
-  '--js-flags=--no-turbofan --min-semi-space-size=64 --max-semi-space-size=128 --initial-old-space-size=1024',
+  // Collecting the garbage of a page early takes more processor time than it saves.
+  '--js-flags=--min-semi-space-size=64 --max-semi-space-size=128 --initial-old-space-size=1024',
 ];
 
 /** A Chromium without a window. Throws UnavailableError, with the reason, where none can be had. */

@@ -22,8 +22,6 @@ export async function runInServer(run: HostRun): Promise<number> {
       serverDataDirectory: join(run.directory, 'server'),
       extensionsDirectory: run.extensionsDirectory,
       environment: { ...run.environment, ETCDSCOPE_MARK_OUTPUT: '1' },
-      // An editor that opens late takes the focus, which would close a question before the test has answered it.
-      settings: { 'workbench.quickOpen.closeOnFocusLost': false },
       automation: true,
     });
     try {

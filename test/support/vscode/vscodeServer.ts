@@ -12,7 +12,16 @@ const startTimeoutMilliseconds = 60_000;
  * Without a graphics card, every frame of an animation takes processor time. The lens of blame moves a text some time after it opens,
  * when a journey can be about to click it: only the tests of blame turn that on.
  */
-const stillSettings = { 'workbench.reduceMotion': 'on', 'editor.cursorBlinking': 'solid', 'etcdscope.blame': false };
+const stillSettings = {
+  // An editor or a page that opens late takes the focus, which would close the palette or a question before a test has answered it.
+  'workbench.quickOpen.closeOnFocusLost': false,
+  'workbench.reduceMotion': 'on',
+  'editor.cursorBlinking': 'solid',
+  'etcdscope.blame': false,
+  // The chat follows every editor, which takes a fifth of the browser's time. Journeys that are about it, or about a new user, turn it on.
+  'chat.disableAIFeatures': true,
+  'editor.minimap.enabled': false,
+};
 /**
  * Built-in extensions for programmers, which never meet a key or a panel. Each window would read their manifests, half a megabyte, send them
  * between its processes several times, and activate some of them.
