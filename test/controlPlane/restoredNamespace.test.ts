@@ -33,7 +33,7 @@ describe('a namespace that was deleted through a real API server', function () {
 
   const restore = async (namespace: string, ...options: readonly string[]) => {
     const key = `/registry/namespaces/${namespace}`;
-        const { code, stdout, stderr } = await runCommandLine([
+    const { code, stdout, stderr } = await runCommandLine([
       'restore',
       key,
       ...options,
@@ -98,7 +98,10 @@ describe('a namespace that was deleted through a real API server', function () {
     }
     await waitForGarbageCollector(plane.api);
     const { claims, password } = await shopState(plane.api, control);
-    assert.ok(password === undefined || claims.some(({ phase }) => phase !== 'Bound') || claims.length < 2, 'Nothing was lost.');
+    assert.ok(
+      password === undefined || claims.some(({ phase }) => phase !== 'Bound') || claims.length < 2,
+      'Nothing was lost.',
+    );
   });
 
   it('stays, also after new controllers have checked every object', async () => {

@@ -91,23 +91,24 @@ describe('kubernetes: what a registry key means', () => {
       const { resource, group, namespace, name } = describeStoredKey(bytesFromText(key)) ?? {};
       return resource === undefined ? undefined : [resource, group, namespace, name].filter(Boolean).join(' ');
     };
+    // A prefix that a search has found is known in the whole process, so no other test may use these.
     const expected: Readonly<Record<string, string | undefined>> = {
       '/registry/secrets/shop/web': 'secrets shop web',
-      '/tenant-a/secrets/shop/web': 'secrets shop web',
+      '/never-found/secrets/shop/web': 'secrets shop web',
       '/a/b/c/secrets/shop/web': 'secrets shop web',
       'no-slash/secrets/shop/web': 'secrets shop web',
-      '/tenant-a/minions/node-1': 'nodes node-1',
-      '/tenant-a/services/specs/shop/web': 'services shop web',
-      '/tenant-a/pods/secrets/web': 'pods secrets web',
+      '/never-found/minions/node-1': 'nodes node-1',
+      '/never-found/services/specs/shop/web': 'services shop web',
+      '/never-found/pods/secrets/web': 'pods secrets web',
       '/secrets/pods/shop/web': 'pods shop web',
-      '/tenant-a/lab.example.com/widgets/shop/one': 'widgets lab.example.com shop one',
-      '/tenant-a/lab.example.com/clusterthings/one': 'clusterthings lab.example.com one',
+      '/never-found/lab.example.com/widgets/shop/one': 'widgets lab.example.com shop one',
+      '/never-found/lab.example.com/clusterthings/one': 'clusterthings lab.example.com one',
       '/tenant.example.com/lab.example.com/widgets/shop/one': 'widgets lab.example.com shop one',
       '/tenant.example.com/secrets/shop/web': 'secrets shop web',
       // Neither directory nor name of anything.
-      '/tenant-a/secrets/shop': undefined,
-      '/tenant-a/secrets/shop/web/more': undefined,
-      '/tenant-a/things/shop/web': undefined,
+      '/never-found/secrets/shop': undefined,
+      '/never-found/secrets/shop/web/more': undefined,
+      '/never-found/things/shop/web': undefined,
       '/registry/secrets/shop': undefined,
       '': undefined,
       '/': undefined,
