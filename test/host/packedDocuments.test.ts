@@ -50,7 +50,6 @@ describe('documents of packed and encoded values', function () {
     const document = await openEditor(uriOf('/packed/json'));
     assert.equal(document.getText(), json);
     await eventually('the language JSON', () => assert.equal(document.languageId, 'json'));
-    await waitForStatus('base64 › gzip › JSON');
     const before = await cluster.get('/packed/json');
     await type(document, `${json} `);
     await type(document, json);
@@ -63,6 +62,12 @@ describe('documents of packed and encoded values', function () {
       '{"mode": "green"}',
     );
     assert.equal(document.getText(), '{"mode": "green"}');
+  });
+
+  it('name their layers in the status bar', async () => {
+    await cluster.put('/packed/layers', gzipSync('{"mode": "blue"}').toString('base64'));
+    await openEditor(uriOf('/packed/layers'));
+    await waitForStatus('base64 › gzip › JSON');
   });
 
   it('are saved in their form also if their text is from an earlier window', async () => {
