@@ -47,13 +47,6 @@ const suites = [
   ...compiled.map(name => preparation(name, loads.all)),
   // Windows come first: few of them run at once, so they decide how long a run takes.
   host('host-development', []),
-  host('host-packaged', ['--packaged'], { quick: true, selection: { only: '@packaged' } }),
-  // The same on the oldest VS Code that the manifest allows.
-  host('host-minimum', ['--packaged'], {
-    selection: { only: '@packaged' },
-    needs: ['package', 'build', 'etcd-3.5', 'vscode-minimum'],
-    environment: { ETCDSCOPE_VSCODE: 'minimum' },
-  }),
   mocha('e2e', { quick: { only: '@quick' }, needs: inWindow, load: loads.window }, 120_000),
   mocha('unit', { quick: withoutSlow, needs: ['package', 'build'], load: loads.computing }),
   mocha('translations', { needs: ['build'], load: loads.waiting }),
@@ -63,6 +56,15 @@ const suites = [
   integration('3.7', { selection: { only: '@newEtcd' }, load: loads.waiting, maxProcesses: 1 }),
   integration('3.6', { selection: { only: '@newEtcd' }, load: loads.waiting, maxProcesses: 1 }),
   mocha('kine', { needs: ['build'], load: loads.servers }, 120_000),
+  // These short ones fill the room beside the last journeys.
+  host('host-packaged', ['--packaged'], { load: loads.secondWindow, quick: true, selection: { only: '@packaged' } }),
+  // The same on the oldest VS Code that the manifest allows.
+  host('host-minimum', ['--packaged'], {
+    load: loads.secondWindow,
+    selection: { only: '@packaged' },
+    needs: ['package', 'build', 'etcd-3.5', 'vscode-minimum'],
+    environment: { ETCDSCOPE_VSCODE: 'minimum' },
+  }),
 ];
 
 /** @returns {Suite} */

@@ -57,7 +57,6 @@ function restingPlace(row: Locator, part: string): Promise<Place> {
     }
     const last = previous;
     previous = place;
-    if (last && (last.y !== place.y || last.label !== place.label)) console.log('MOVED', JSON.stringify([last, place]));
     assert.deepEqual([place.label, place.y], [last?.label, last?.y]);
     return place;
   });

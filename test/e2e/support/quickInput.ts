@@ -1,5 +1,6 @@
 import type { Locator, Page } from 'playwright-core';
 import { taskOf } from '../../support/declaredCommands';
+import { eventually } from '../../support/eventually';
 import { escapePattern } from './patterns';
 
 /** The open quick pick or input box. */
@@ -48,20 +49,35 @@ function textInput(page: Page): Locator {
   return quickInput(page).locator('input.input, .monaco-inputbox input').first();
 }
 
-/** Chooses the entry of the open quick pick whose label contains a text. */
+/** Chooses the entry of the open quick pick that contains a text, and returns when the extension has received the choice. */
 export async function pick(page: Page, label: string | RegExp): Promise<void> {
-  const row = quickInput(page).locator('.monaco-list-row').filter({ hasText: label }).first();
-  const element = await row.elementHandle();
+  // A row that VS Code has reused keeps the hidden second line of its former entry.
+  const line = page.locator('.quick-input-list-row:visible').filter({ hasText: label });
+  const row = quickInput(page).locator('.monaco-list-row').filter({ has: line }).first();
+  // Until then the list stays, and would take what is typed next. It can be shown again at once, so polling could miss that it was closed.
+  const list = await row.evaluateHandle(element => {
+    const { ownerDocument: document, textContent } = element;
+    const state = { isLeft: false };
+    const observer = new document.defaultView.MutationObserver(() => {
+      const isReplaced = element.getClientRects().length === 0 || element.textContent !== textContent;
+      if (isReplaced || document.querySelector('.monaco-dialog-box')) {
+        state.isLeft = true;
+        observer.disconnect();
+      }
+    });
+    observer.observe(document.body, { subtree: true, childList: true, attributeFilter: ['style'] });
+    return state;
+  });
   await row.click();
-  // The list stays until the extension has received the choice, and would take what is typed next. Some lists are shown again.
-  await page
-    .waitForFunction(shown => !shown?.isConnected || shown.getClientRects().length === 0, element, { timeout: 1500 })
-    .catch(() => undefined);
+  await eventually(`the list to accept ${label}`, () => list.evaluate(({ isLeft }) => isLeft));
 }
 
 /** The labels that the open quick pick shows, from the top. */
 export async function pickLabels(page: Page): Promise<string[]> {
-  const rows = quickInput(page).locator('.monaco-list-row .label-name');
-  await rows.first().waitFor();
-  return await rows.allTextContents();
+  const labels = quickInput(page).locator('.quick-input-list-row:first-child .label-name');
+  await labels.first().waitFor();
+  const found = await labels.evaluateAll(all =>
+    all.map(each => ({ top: each.getBoundingClientRect().top, text: each.textContent ?? '' })),
+  );
+  return found.sort((a, b) => a.top - b.top).map(({ text }) => text);
 }
