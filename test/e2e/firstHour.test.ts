@@ -1,3 +1,4 @@
+import { eventually } from '../support/eventually';
 import { waitForActiveTab, waitForEditorText } from './support/editor';
 import { useWorkbench } from './support/journey';
 import { dialog, pressDialogButton } from './support/messages';
@@ -8,7 +9,8 @@ import { historyRow, openViewContainer, treeRow } from './support/tree';
 
 describe('the first hour, without a cluster', () => {
   const workbench = useWorkbench({
-    settings: { 'workbench.tree.enableStickyScroll': false, 'chat.disableAIFeatures': false, 'etcdscope.blame': true },
+    hasChat: true,
+    settings: { 'workbench.tree.enableStickyScroll': false, 'etcdscope.blame': true },
   });
 
   it('says that a managed cluster is not reachable, and opens the sample instead', async () => {
@@ -31,10 +33,14 @@ describe('the first hour, without a cluster', () => {
     const lens = page.locator('.codelens-decoration').getByText(/[Cc]hange.*History/);
     await lens.waitFor();
     await screenshot('tour sample');
+    const left = async () => (await lens.boundingBox())?.x ?? 0;
+    const before = await left();
     await runCommand(page, 'etcd: Show Blame');
     await page.waitForFunction(
       `[...document.querySelectorAll('.view-line span')].some(span => /kubectl/.test(getComputedStyle(span, '::before').content))`,
     );
+    // VS Code aligns a lens with the text of its line. A click before that can land where the lens was.
+    await eventually('the lens to move behind the marks', async () => (await left()) > before);
     await screenshot('tour history');
     await lens.click();
     await historyRow(page, '1,314').and(page.locator('.monaco-list:focus .selected')).waitFor();

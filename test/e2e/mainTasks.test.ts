@@ -28,8 +28,9 @@ const deployment = bytesFromText('/registry/deployments/shop/web');
 
 describe('the main tasks on the etcd of Kubernetes, from an empty window @quick', () => {
   const workbench = useWorkbench({
+    hasChat: true,
     // Rows that stick to the top would cover those that the pointer is meant for.
-    settings: { 'workbench.tree.enableStickyScroll': false, 'chat.disableAIFeatures': false },
+    settings: { 'workbench.tree.enableStickyScroll': false },
   });
   let directory: string;
   let etcd: RunningEtcd;

@@ -26,10 +26,10 @@ describe('the data of a Secret beside the chat', function () {
   });
   after(() => etcd?.stop());
   const workbench = useWorkbench(() => ({
+    hasChat: true,
     settings: {
       'etcdscope.connections': [{ id: 'lab', name: 'lab', endpoints: etcd.endpoints }],
-      // The defaults of VS Code.
-      'chat.disableAIFeatures': false,
+      // The default of VS Code. Other windows hide the chat when pictures are taken.
       'workbench.secondarySideBar.defaultVisibility': 'visibleInWorkspace',
     },
   }));

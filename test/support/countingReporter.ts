@@ -1,3 +1,4 @@
+import { stripVTControlCharacters } from 'node:util';
 import Mocha from 'mocha';
 import { abandonWaits } from './eventually';
 import { skipReason } from './skip';
@@ -92,7 +93,9 @@ export default class CountingReporter extends Mocha.reporters.Spec {
 function failureText(error: unknown, waits: readonly string[]): string {
   const text = error instanceof Error ? errorText(error) : String(error);
   const seen = error instanceof Error && 'seen' in error ? [String(error.seen)] : [];
-  return [text, ...waits, ...seen].map(part => part.slice(0, maxFailureCharacters)).join('\n');
+  return [text, ...waits, ...seen]
+    .map(part => stripVTControlCharacters(part).slice(0, maxFailureCharacters))
+    .join('\n');
 }
 
 /** The stack lacks what was added to the message later, such as Playwright's log of its calls. */

@@ -4,6 +4,7 @@ import { bytesFromText } from '../../../src/core/base/bytes';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';
+import { waitForActiveTab } from '../support/editor';
 import { useWorkbench } from '../support/journey';
 import { enterText, pick, quickInput, runCommand } from '../support/quickInput';
 import { expandRow, openViewContainer, treeRow, treeTexts } from '../support/tree';
@@ -59,6 +60,20 @@ describe('a tree that follows what others write', () => {
     const texts = ['/registry 8', 'deployments 3', 'pods 4', 'shop 4', 'api-0', 'web-0', 'web-1', 'web-2', 'secrets 1'];
     await eventually('the counts', async () => assert.deepEqual(await rowTexts(page), texts));
     await pictures('auto refresh');
+  });
+
+  it('does not move a row, or lose a click on it, while its level is drawn again', async () => {
+    const { page } = workbench();
+    const label = treeRow(page, 'web-0').locator('.label-name');
+    const before = await label.boundingBox();
+    await label.hover();
+    await page.mouse.down();
+    await put('/registry/pods/shop/web-0');
+    await put('/registry/pods/shop/web-3');
+    await treeRow(page, 'web-3').waitFor();
+    assert.equal((await label.boundingBox())?.y, before?.y);
+    await page.mouse.up();
+    await waitForActiveTab(page, /^web-0/);
   });
 });
 

@@ -1,9 +1,10 @@
 /**
- * Clicks the rows of trees as a person does: at a place, not on an element.
+ * Clicks the rows of trees as a person does: once, and at a place instead of on an element. VS Code reuses the element of a row that has
+ * scrolled out of view for a different row, and Playwright's `click` would follow it there.
  *
- * VS Code draws only the visible rows of a list, and reuses their elements for other rows whenever it draws a level again. Playwright's
- * `click` finds an element first and clicks it later, so it can follow that element to a different row although nothing moved on screen.
- * It also scrolls a list behind VS Code's back.
+ * New details and refreshed levels do not move a row (browse/autoRefresh.test.ts). These do, in VS Code 1.139, so a test waits for their end:
+ * - A reveal with focus scrolls up to three times: to the former selection, until the row is visible, and until it is in the middle.
+ * - The first view that opens below Keyspace gives that a header, which moves all rows down by 28 px.
  */
 import assert from 'node:assert/strict';
 import type { Locator } from 'playwright-core';

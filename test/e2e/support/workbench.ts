@@ -52,6 +52,8 @@ export interface WorkbenchOptions {
   readonly theme?: Theme;
   /** The display language, such as `de`. VS Code itself stays English, because it has no language pack. */
   readonly language?: string;
+  /** Shows VS Code's chat, as a new user has it. */
+  readonly hasChat?: boolean;
   /** The folder of the extension. By default, the installed package. */
   readonly extension?: string;
   readonly size?: { readonly width: number; readonly height: number };
@@ -102,6 +104,7 @@ export async function openWorkbench(options: WorkbenchOptions = {}): Promise<Wor
       extensionsDirectory,
       settings: settingsOf(options),
       automation: true,
+      hasChat: options.hasChat,
     });
     undo.push(() => server.stop());
     const browser = await launchChromium();

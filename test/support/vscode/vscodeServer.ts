@@ -18,8 +18,6 @@ const stillSettings = {
   'workbench.reduceMotion': 'on',
   'editor.cursorBlinking': 'solid',
   'etcdscope.blame': false,
-  // The chat follows every editor, which takes a fifth of the browser's time. Journeys that are about it, or about a new user, turn it on.
-  'chat.disableAIFeatures': true,
   'editor.minimap.enabled': false,
 };
 /**
@@ -43,6 +41,8 @@ export interface VscodeServerOptions {
   readonly folder?: string;
   /** Lets a window be driven by `payload`; off for people. */
   readonly automation?: boolean;
+  /** Keeps the chat under automation. It follows every editor, which takes about a fifth of the browser's time. */
+  readonly hasChat?: boolean;
   /** Environment of the server, and thereby of the extension host. */
   readonly environment?: NodeJS.ProcessEnv;
 }
@@ -153,9 +153,14 @@ function settingsFile(serverDataDirectory: string, scope: 'User' | 'Machine'): s
 }
 
 /** Settings of the application count only as the user's, those of the extension's machine only as the machine's. */
-async function writeSettings({ serverDataDirectory, settings, automation }: VscodeServerOptions): Promise<void> {
+async function writeSettings({
+  serverDataDirectory,
+  settings,
+  automation,
+  hasChat,
+}: VscodeServerOptions): Promise<void> {
   for (const [scope, values] of [
-    ['User', { ...calmSettings, ...(automation && stillSettings) }],
+    ['User', { ...calmSettings, ...(automation && { ...stillSettings, 'chat.disableAIFeatures': !hasChat }) }],
     ['Machine', settings ?? {}],
   ] as const) {
     const file = settingsFile(serverDataDirectory, scope);
