@@ -11,7 +11,7 @@ import { runCommandLine } from '../support/commandLine';
 import { type ControlPlane, startControlPlane } from '../support/controlPlane/startControlPlane';
 import { eventually } from '../support/eventually';
 import { startTcpProxy, type TcpProxy } from '../support/tcpProxy';
-import { createShop, runningShop, type ShopState, shopState, waitForGarbageCollector } from './shop';
+import { createShop, ownedUids, runningShop, type ShopState, shopState, waitForGarbageCollector } from './shop';
 
 /** Each is restored from the source that it is named after. */
 const restored = ['history', 'snapshot', 'log'] as const;
@@ -29,6 +29,7 @@ describe('a namespace that was deleted through a real API server', function () {
   let store: EtcdStore;
   let folder: string;
   let formerKeys: Awaited<ReturnType<EtcdStore['range']>>;
+  let formerUids: readonly string[];
   const states = new Map<string, ShopState>();
 
   const restore = async (namespace: string, ...options: readonly string[]) => {
@@ -58,6 +59,7 @@ describe('a namespace that was deleted through a real API server', function () {
       states.set(namespace, await runningShop(api, namespace));
     }
     await etcd.etcdctl(['snapshot', 'save', join(folder, 'backup.db')]);
+    formerUids = await ownedUids(api, control);
     formerKeys = await store.range(prefixRange(bytesFromText('/registry/')));
     await Promise.all(namespaces.map(namespace => api.delete(`/api/v1/namespaces/${namespace}`)));
     const left = async () => (await api.list('/api/v1/namespaces')).filter(({ metadata }) => states.has(metadata.name));
@@ -97,9 +99,11 @@ describe('a namespace that was deleted through a real API server', function () {
       }
     }
     await waitForGarbageCollector(plane.api);
-    const { claims, password } = await shopState(plane.api, control);
+    const { phase, address } = await shopState(plane.api, control);
+    assert.deepEqual([phase, address], ['Active', states.get(control)?.address], 'What has no owner is back.');
+    const now = await ownedUids(plane.api, control);
     assert.ok(
-      password === undefined || claims.some(({ phase }) => phase !== 'Bound') || claims.length < 2,
+      formerUids.some(uid => !now.includes(uid)),
       'Nothing was lost.',
     );
   });

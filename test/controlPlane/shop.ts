@@ -74,6 +74,13 @@ export async function shopState(api: ApiClient, namespace: string) {
   };
 }
 
+/** Returns the uids of the claims and Secrets that are not being deleted. */
+export async function ownedUids(api: ApiClient, namespace: string): Promise<readonly string[]> {
+  const core = `/api/v1/namespaces/${namespace}`;
+  const objects = [...(await api.list(`${core}/persistentvolumeclaims`)), ...(await api.list(`${core}/secrets`))];
+  return objects.filter(({ metadata }) => !metadata.deletionTimestamp).map(({ metadata }) => metadata.uid);
+}
+
 /** Returns the state as soon as all Pods run and all volumes are bound. */
 export function runningShop(api: ApiClient, namespace: string): Promise<ShopState> {
   return eventually(`the application in ${namespace} to run`, async () => {

@@ -18,18 +18,19 @@ interface Wait {
 const waits = new Set<Wait>();
 
 /**
- * Repeats a check until it passes, and returns its result. A check does not pass if it throws or returns false. Prefer an assertion,
- * because its message shows the actual value. The types refuse a check that returns undefined only sometimes, which would always pass.
+ * Repeats a check until it passes, and returns its result. A check does not pass if an assertion fails or it returns false; any other error
+ * ends the wait. Prefer an assertion, because its message shows the actual value.
+ * The types refuse a check that returns undefined only sometimes, which would always pass.
  *
  * @param what Completes the sentence "Waited for …".
  * @param deadline In milliseconds from now. It also ends a check that does not return.
- * @throws {Error} that says what it waited for, and what the last check saw.
+ * @throws {AssertionError} that says what it waited for, and what the last check saw.
  */
 export function eventually(what: string, check: () => boolean | Promise<boolean>, deadline?: number): Promise<void>;
 export function eventually(what: string, check: () => void | Promise<void>, deadline?: number): Promise<void>;
 export function eventually<Result extends object | string | number | bigint>(
   what: string,
-  check: () => Result | Promise<Result>,
+  check: () => (Result & { readonly then?: never }) | Promise<Result>,
   deadline?: number,
 ): Promise<Result>;
 export async function eventually(what: string, check: () => unknown, deadline = defaultDeadline): Promise<unknown> {
@@ -52,7 +53,7 @@ export async function eventually(what: string, check: () => unknown, deadline = 
     clearTimeout(timer);
     waits.delete(wait);
   }
-  throw new Error(`Waited ${Math.round((performance.now() - start) / 1000)} s for ${waitText(wait)}`);
+  return assert.fail(`Waited ${Math.round((performance.now() - start) / 1000)} s for ${waitText(wait)}`);
 }
 
 /** Repeats a call with {@link eventually} while it fails in the expected way. Any other error ends the wait. */
@@ -61,12 +62,10 @@ export async function retryWhile<Result>(
   isExpected: (error: unknown) => boolean,
   call: () => Promise<Result>,
 ): Promise<Result> {
-  const { outcome } = await eventually(what, async () => {
-    const outcome = call();
-    await outcome.catch(error => (isExpected(error) ? Promise.reject(error) : undefined));
-    return { outcome };
-  });
-  return await outcome;
+  const { result } = await eventually(what, async () => ({
+    result: await call().catch(error => (isExpected(error) ? assert.fail(String(error)) : Promise.reject(error))),
+  }));
+  return result;
 }
 
 async function attempt(check: () => unknown, wait: Wait): Promise<{ readonly result: unknown } | undefined> {
@@ -77,7 +76,10 @@ async function attempt(check: () => unknown, wait: Wait): Promise<{ readonly res
     }
     wait.seen = `This is false: ${check}`;
   } catch (error) {
-    wait.seen = error instanceof Error ? error.message : String(error);
+    if (!(error instanceof assert.AssertionError)) {
+      throw error;
+    }
+    wait.seen = error.message;
   }
   return undefined;
 }

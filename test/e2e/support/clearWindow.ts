@@ -32,12 +32,14 @@ export async function closeFiles(page: Page): Promise<void> {
     .filter({ hasText: /snapshot|revisions/ })
     .first();
   await eventually('a view without connections', async () => {
-    if (await file.isVisible()) {
-      const name = await file.locator('.label-name').innerText();
+    const [name] = await file.locator('.label-name').allInnerTexts();
+    if (name !== undefined) {
       await chooseFromContextMenu(treeRow(page, name), 'Close File');
       await treeRow(page, name).waitFor({ state: 'detached' });
     } else if (await treeRows(page).first().isVisible()) {
-      await page.locator('.part.sidebar .monaco-list').first().press('Home', { timeout: 1000 });
+      // The row of a file can be above those on screen.
+      await page.locator('.part.sidebar').hover();
+      await page.mouse.wheel(0, -2000);
     }
     return await welcome.isVisible();
   });

@@ -49,7 +49,7 @@ function restingPlace(row: Locator, part: string): Promise<Place> {
   const { mouse } = row.page();
   let previous: Place | undefined;
   return eventually(`${row} to be at rest`, async () => {
-    const { cover, middle, ...place } = await locate(row, part);
+    const { cover, middle, ...place } = (await locate(row, part)) ?? assert.fail('It was drawn again.');
     if (cover !== undefined) {
       // A hover disappears when the pointer leaves. The edge of the list and sticky rows require scrolling.
       await (cover === 'edge' ? mouse.move(place.x, middle) : mouse.move(0, 0));
@@ -64,11 +64,17 @@ function restingPlace(row: Locator, part: string): Promise<Place> {
 }
 
 /** Returns where a part of a row is after the next frame, and has the page note the row of the next press. */
-function locate(row: Locator, part: string): Promise<Place & { readonly middle: number; readonly cover?: string }> {
+function locate(
+  row: Locator,
+  part: string,
+): Promise<(Place & { readonly middle: number; readonly cover?: string }) | undefined> {
   return row.evaluate(async (element, selector) => {
     const { ownerDocument: document } = element;
     const window = document.defaultView;
     await new Promise(resolve => window.requestAnimationFrame(resolve));
+    if (!element.isConnected) {
+      return undefined;
+    }
     const rowOf = (target: typeof element | null) => target?.closest('.monaco-list-row');
     const labelOf = (target: typeof element | null) => rowOf(target)?.querySelector('.label-name')?.textContent ?? '';
     if (!('pressedRow' in window)) {

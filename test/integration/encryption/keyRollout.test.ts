@@ -29,6 +29,7 @@ const kmsEncrypt: KmsEncrypt = async () => ({ ciphertext: randomBytes(60), keyId
 class Follower {
   private readonly controller = new AbortController();
   private latest: (() => KeyUseReport) | undefined;
+  private changes = 0;
   private readonly running: Promise<void>;
 
   constructor(store: EtcdStore, configuration: EncryptionConfiguration, keyName: string) {
@@ -40,14 +41,18 @@ class Follower {
       signal: this.controller.signal,
       onChange: report => {
         this.latest = report;
+        this.changes++;
       },
     });
   }
 
-  /** Resolves with the first report that has the property. Fails if the run ends. */
+  /** Resolves with the first report that has the property. Like its page, it reads one only after a change. Fails if the run ends. */
   async until(isReached: (report: KeyUseReport) => boolean): Promise<KeyUseReport> {
+    let report: KeyUseReport | undefined;
+    let changes: number | undefined;
     const reached = eventually('the state of the rollout', () => {
-      const report = this.latest?.();
+      report = changes === this.changes ? report : this.latest?.();
+      changes = this.changes;
       assert.ok(report?.state === 'live' && isReached(report), `${isReached} is false for ${inspect(report)}`);
       return report;
     });

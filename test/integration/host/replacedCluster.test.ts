@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { EventEmitter } from 'node:events';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { hasCode } from '../../../src/core/base/errors';
 import { prefixRange } from '../../../src/core/base/keyValue';
@@ -10,7 +9,7 @@ import { WatchRun } from '../../../src/features/watch/watchRun';
 import { ConnectionManager } from '../../../src/host/connections/connectionManager';
 import { createOpenConnection } from '../../../src/sources/openConnection';
 import { type RestorableEtcd, rejectsWith, startRestorableEtcd } from '../../support/etcd';
-import { assertSome, eventually } from '../../support/eventually';
+import { assertIncludes, eventually } from '../../support/eventually';
 import { rowText } from '../../unit/features/keyspace/treeText';
 
 const bytes = bytesFromText;
@@ -21,13 +20,24 @@ describe('the connection to a cluster that is restored or replaced @anyEtcd', fu
   let etcd: RestorableEtcd;
   let manager: ConnectionManager;
   let reports: unknown[];
-  /** Emits whenever anything may have changed. */
-  let changes: EventEmitter;
+  /** Counts the changes that were announced. */
+  let changes = 0;
+  /** Like a view, this checks again only after a change was announced. */
+  const afterChange = (what: string, check: () => void | Promise<void>) => {
+    let checked: number | undefined;
+    let outcome: Promise<void>;
+    return eventually(what, () => {
+      if (checked !== changes) {
+        checked = changes;
+        outcome = (async () => check())();
+      }
+      return outcome;
+    });
+  };
 
   beforeEach(async () => {
     etcd = await startRestorableEtcd();
     reports = [];
-    changes = new EventEmitter();
     manager = new ConnectionManager(
       createOpenConnection({
         openEtcd,
@@ -65,7 +75,7 @@ describe('the connection to a cluster that is restored or replaced @anyEtcd', fu
       showsRowDetails: () => false,
       logProblem: () => undefined,
     });
-    tree.onDidChange(() => changes.emit('change'));
+    tree.onDidChange(() => changes++);
     const rows = async () => (await tree.children(tree.connectionNode(id))).map(rowText).join();
     assert.equal(await rows(), 'a,b,lost');
     const events = new WatchModel({ entries: 100, bytes: 1_000_000 });
@@ -80,18 +90,21 @@ describe('the connection to a cluster that is restored or replaced @anyEtcd', fu
         return state.store;
       },
     });
-    watch.onDidChange(() => changes.emit('change'));
+    watch.onDidChange(() => changes++);
     void watch.start({ from: 'now' });
-    await eventually('the watch to be live', () => assert.equal(watch.state.kind, 'live'));
+    await afterChange('the watch to be live', () => assert.equal(watch.state.kind, 'live'));
     const writer = await manager.writer(id);
 
     await etcd.restore(backup);
     await put('new');
-    await eventually('the rows of the new cluster', async () => assert.equal(await rows(), 'a,b,new'));
-    await eventually('the watch to be live again', () => assert.equal(watch.state.kind, 'live'));
+    await afterChange('the rows of the new cluster', async () => assert.equal(await rows(), 'a,b,new'));
+    await afterChange('the watch to be live again', () => assert.equal(watch.state.kind, 'live'));
     await put('later');
-    await eventually('the event of the new cluster', () =>
-      assertSome([...events.events()], ({ key }) => Buffer.from(key).toString() === 'later'),
+    await afterChange('the event of the new cluster', () =>
+      assertIncludes(
+        [...events.events()].map(({ key }) => Buffer.from(key).toString()),
+        'later',
+      ),
     );
     await rejectsWith(writer.put(bytes('a'), bytes('prepared before')), 'cluster.replaced');
     assert.equal(manager.find(id)?.generation, 1);
@@ -105,13 +118,13 @@ describe('the connection to a cluster that is restored or replaced @anyEtcd', fu
     await put('a');
     const reader = await manager.reader(id);
     await reader.range({ key: bytes('a') });
-    manager.onDidChangeState(() => changes.emit('change'));
+    manager.onDidChangeState(() => changes++);
     await etcd.replace();
     const following = manager.follow(id);
     try {
-      await eventually('the second generation', () => {
+      await afterChange('the second generation', () => {
         const { generation, state } = manager.find(id) ?? {};
-        return generation === 1 && state?.kind === 'connected';
+        assert.deepEqual([generation, state?.kind], [1, 'connected']);
       });
       assert.equal((await (await manager.reader(id)).range({ key: bytes('a') })).count, 0);
       assert.equal(reports.length, 1);
@@ -136,10 +149,10 @@ describe('the connection to a cluster that is restored or replaced @anyEtcd', fu
       await manager.disconnect(id);
 
       await change(backup);
-      manager.onDidChangeState(() => changes.emit('change'));
+      manager.onDidChangeState(() => changes++);
       const reader = await manager.reader(id);
       await reader.range({ key: bytes('a') }).catch(error => assert.ok(hasCode(error, 'cluster.replaced')));
-      await eventually('the connection', () => assert.equal(manager.find(id)?.state.kind, 'connected'));
+      await afterChange('the connection', () => assert.equal(manager.find(id)?.state.kind, 'connected'));
       assert.equal(manager.find(id)?.generation, 1);
       assert.equal(reports.length, 1);
     });

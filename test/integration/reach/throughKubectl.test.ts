@@ -11,7 +11,7 @@ import { type FoundPods, findInNamespace } from '../../../src/sources/reach/podF
 import type { ProgramTools } from '../../../src/sources/reach/programs';
 import { type Environment, runCommandLine } from '../../support/commandLine';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { eventually } from '../../support/eventually';
+import { eventually, retryWhile } from '../../support/eventually';
 import { orSkip } from '../../support/reach/debianPrograms';
 import { type KubeApi, pod, secret, startKubeApi } from '../../support/reach/kubeApi';
 import { behindSsh } from '../../support/reach/sshServer';
@@ -78,7 +78,7 @@ describe('a cluster behind kubectl @anyEtcd', function () {
     );
     api.objects.splice(0, 3, ...pods('b'));
     api.cut();
-    await eventually('a read through the new tunnel', () => store.get(key));
+    await retryWhile('a read through the new tunnel', isEtcdscopeError, () => store.get(key));
     assert.ok(api.clients().some(({ command }) => command.includes(' pod/store-b')));
     assert.doesNotMatch(lines.join('\n'), /BEGIN|LS0t/);
   });

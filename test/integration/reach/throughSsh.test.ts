@@ -5,7 +5,7 @@ import { chmod, mkdir, mkdtemp, readdir, rm, symlink, writeFile } from 'node:fs/
 import { hostname, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { type EtcdscopeError, isOutage } from '../../../src/core/base/errors';
+import { type EtcdscopeError, isEtcdscopeError, isOutage } from '../../../src/core/base/errors';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { parseEndpoints } from '../../../src/core/etcd/endpoint';
 import { watchKeys } from '../../../src/core/etcd/watch/watchKeys';
@@ -24,7 +24,7 @@ import { sshForwarder } from '../../../src/sources/reach/ssh';
 import { Tunnels } from '../../../src/sources/reach/tunnels';
 import { type Environment, runCommandLine } from '../../support/commandLine';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { eventually } from '../../support/eventually';
+import { eventually, retryWhile } from '../../support/eventually';
 import { orSkip, runningProcesses } from '../../support/reach/debianPrograms';
 import {
   behindSsh,
@@ -139,7 +139,7 @@ describe('a cluster behind ssh @anyEtcd', function () {
   });
 
   it('is reached through an account that can only forward', async () => {
-    const store = await eventually('the connection through the bastion', () =>
+    const store = await retryWhile('the connection through the bastion', isEtcdscopeError, () =>
       openWith(new Tunnels(sshForwarder('bastion', programs))),
     );
     await store.put(key, key);
@@ -156,7 +156,7 @@ describe('a cluster behind ssh @anyEtcd', function () {
   it('loses and doubles none of 10,000 events while ssh is killed and frozen, sshd restarts and a member fails @slow', async () => {
     const direct = closing(await openEtcd({ endpoints: etcd.endpoints, tls: { ...tls(), serverName: hiddenHost } }));
     const way = new Tunnels(sshForwarder('node', programs));
-    const store = await eventually('the connection through the tunnel', () =>
+    const store = await retryWhile('the connection through the tunnel', isEtcdscopeError, () =>
       openEtcd({ endpoints, tls: tls(), way, timeouts: { connect: 2000, watch: 500 } }),
     );
     closers.push(store, way);
@@ -182,7 +182,7 @@ describe('a cluster behind ssh @anyEtcd', function () {
       written.push(...names);
       // If an attempt succeeded without a response, the next one has a conflict and writes nothing.
       const writes = names.map(name => ({ key: bytesFromText(name), value: key, expectedModRevision: 0n }));
-      await eventually('the write', () => direct.writeTogether(writes));
+      await retryWhile('the write', isEtcdscopeError, () => direct.writeTogether(writes));
     };
     const faults = [
       () => undefined,
@@ -198,7 +198,7 @@ describe('a cluster behind ssh @anyEtcd', function () {
       await eventually('all events', () =>
         assert.ok(seen.length >= written.length, `${seen.length} of ${written.length}`),
       );
-      await eventually('a read through the new tunnel', () => store.get(key));
+      await retryWhile('a read through the new tunnel', isEtcdscopeError, () => store.get(key));
     }
     stopping.abort();
     await watching;

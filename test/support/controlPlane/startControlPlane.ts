@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePorts, makeCertificates, type RunningEtcd, startEtcd } from '../etcd';
 import { type GuardedProcess, startGuarded } from '../etcd/guardedProcess';
-import { eventually } from '../eventually';
+import { eventually, retryWhile } from '../eventually';
 import { testResultsDirectory } from '../testResults';
 import { ApiClient } from './apiClient';
 import { findKubernetes, type KubernetesProgram } from './findKubernetes';
@@ -62,7 +62,11 @@ export async function startControlPlane(): Promise<ControlPlane> {
     });
     const api = new ApiClient(url, token, ca);
     undo.push(() => api.close());
-    await eventually('the API server to be ready', () => api.assertReady());
+    await retryWhile(
+      'the API server to be ready',
+      () => true,
+      () => api.assertReady(),
+    );
     const client = { kubeconfig: files.kubeconfig, 'secure-port': 0, 'leader-elect': false };
     const startControllers = () => start('kube-controller-manager', { ...client, 'root-ca-file': files.ca });
     let controllers = await startControllers();

@@ -24,6 +24,19 @@ describe('a wait of a test', () => {
     );
   });
 
+  it('does not hide an error of the code under test', async () => {
+    await assert.rejects(
+      eventually('a result', () => Promise.reject(new TypeError('a fault'))),
+      TypeError,
+    );
+  });
+
+  it('does not compile with a check that can return undefined', async () => {
+    const find = async (): Promise<object | undefined> => ({});
+    // @ts-expect-error It would also pass if nothing is found.
+    await eventually('an object', find);
+  });
+
   it('ends a check that does not return', async () => {
     await assert.rejects(
       eventually('an answer', () => new Promise<boolean>(() => undefined), 20),
