@@ -5,19 +5,20 @@
  *
  * It imports nothing but Node's own modules, so that it runs on a fresh clone.
  */
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { npm, runToEnd } from './commands.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
+/** Mocha and some bundled packages require this. Users of the command line need less. */
+const minNode = '20.19';
+
 /** Ends the process with a sentence where this Node is too old for what follows. */
 export function requireNode() {
-  const { engines } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
-  const wanted = Number(/\d+/.exec(engines.node)?.[0]);
-  if (Number.parseInt(process.versions.node, 10) < wanted) {
-    console.error(`etcdscope needs Node.js ${wanted} or newer; this is ${process.versions.node}.`);
+  if (process.versions.node.localeCompare(minNode, 'en', { numeric: true }) < 0) {
+    console.error(`Building etcdscope requires Node.js ${minNode} or newer; this is ${process.versions.node}.`);
     process.exit(1);
   }
 }

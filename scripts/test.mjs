@@ -1,16 +1,4 @@
-/**
- * Runs checks and tests, and ends with one line of numbers.
- *
- *   npm test                     the quick selection
- *   npm run test:all             everything
- *   npm test -- unit host        all tests of these suites; a name also selects the suites that begin with it
- *
- *   --grep PATTERN   only the tests with such a title
- *   --verbose        prints each test, instead of only writing it to test-results/
- *   --update         renews the files that tests compare with (test/support/goldenFile.ts)
- *   --pictures       renews the pictures in docs/ (the suite e2e)
- *   --times          renews test/fileSeconds.json, by which the files are divided among processes
- */
+/** Runs checks and tests, and ends with one line of numbers. */
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -23,12 +11,34 @@ import { failure, runSuite } from './tests/runSuite.mjs';
 import { createQueue, renewFileSeconds } from './tests/schedule.mjs';
 import { chooseSuites, logFolder } from './tests/suites.mjs';
 
+const usage = `  npm test                     the quick selection
+  npm run test:all             everything
+  npm test -- unit host        all tests of these suites; a name also selects the suites that begin with it
+
+  --grep PATTERN   only the tests with such a title
+  --verbose        prints each test, instead of only writing it to test-results/
+  --update         renews the files that tests compare with (test/support/goldenFile.ts)
+  --pictures       renews the pictures in docs/ (the suite e2e)
+  --times          renews test/fileSeconds.json, by which the files are divided among processes`;
+
 async function main() {
   const flag = { type: 'boolean' };
   const { values: options, positionals: names } = parseArgs({
     allowPositionals: true,
-    options: { all: flag, grep: { type: 'string' }, verbose: flag, update: flag, pictures: flag, times: flag },
+    options: {
+      help: flag,
+      all: flag,
+      grep: { type: 'string' },
+      verbose: flag,
+      update: flag,
+      pictures: flag,
+      times: flag,
+    },
   });
+  if (options.help) {
+    console.log(usage);
+    return true;
+  }
   requireNode();
   endCommandsWithProcess();
   const suites = chooseSuites(names, options);
@@ -40,7 +50,7 @@ async function main() {
   mkdirSync(logFolder, { recursive: true });
   /** @type {import('./tests/runSuite.mjs').Run} */
   const run = {
-    folder: mkdtempSync(join(tmpdir(), 'etcdscope-reports-')),
+    folder: mkdtempSync(join(tmpdir(), 'tests-')),
     results: new Map(),
     enqueue: createQueue(suites),
     output: createOutput(options),
@@ -64,11 +74,8 @@ async function main() {
   if (options.times) {
     renewFileSeconds(results);
   }
-  if (
-    options.grep &&
-    !results.some(({ files, failures, skipped }) => Object.keys(files).length + failures.length + skipped.length > 0)
-  ) {
-    results.push(failure('--grep', `No test has a title that matches ${options.grep}`));
+  if (options.grep && !results.some(({ files, failures }) => Object.keys(files).length + failures.length > 0)) {
+    results.push(failure('--grep', `No test ran whose title matches ${options.grep}`));
   }
   run.output.summarize(results);
   return results.every(({ failures }) => failures.length === 0);

@@ -1,5 +1,5 @@
 /** Runs the processes of one suite, and reads what they report (test/support/suiteReport.ts). */
-import { appendFileSync, readdirSync, readFileSync } from 'node:fs';
+import { appendFileSync, chmodSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import { runWithOutput } from '../commands.mjs';
 import { divideFiles } from './schedule.mjs';
@@ -9,7 +9,7 @@ const compiled = join(root, 'dist/tests/test');
 /** The exit code by which a process says that it cannot run on this machine. */
 const unavailableExitCode = 77;
 /** Longer than the time limit of any test. Each test prints a line when it ends, and so do downloads and compilers while they work. */
-const maxSilentMinutes = 11;
+const maxSilentMinutes = 16;
 /** How much of its output is shown of a process that failed outside of a test. */
 const maxShownCharacters = 6000;
 
@@ -67,7 +67,7 @@ export async function runSuite(suite, run) {
     unavailable: results.find(({ unavailable }) => unavailable)?.unavailable,
   };
   const isEmpty = result.passed + result.failures.length + result.skipped.length === 0;
-  return isEmpty && suite.kind === 'tests' && !suite.selection?.isPattern
+  return isEmpty && suite.kind === 'tests' && !suite.selection?.pattern
     ? failure(suite.name, 'It has no tests.')
     : result;
 }
@@ -78,11 +78,11 @@ function notRun({ name, kind }, reason) {
 }
 
 /** Returns the test files as paths below `test/`, without those that lack the tag of the selection. */
-function filesOf({ folder, selection: { only, isPattern } = {} }) {
+function filesOf({ folder, selection: { only } = {} }) {
   return readdirSync(join(compiled, folder), { recursive: true, encoding: 'utf8' })
     .filter(name => name.endsWith('.test.js'))
     .map(name => testPath(join(compiled, folder, name)))
-    .filter(file => !only || isPattern || readFileSync(join(compiled, file), 'utf8').includes(only))
+    .filter(file => !only || readFileSync(join(compiled, file), 'utf8').includes(only))
     .sort();
 }
 
@@ -93,8 +93,9 @@ function testPath(file) {
 /** @returns {Promise<Result>} */
 async function runProcess(suite, name, files, { folder, output, environment }) {
   const reportFile = join(folder, `${name}.json`);
-  const { only, except } = suite.selection ?? {};
-  const selection = only ? [`--grep=${only}`] : except ? [`--grep=${except}`, '--invert'] : [];
+  const { only, except, pattern } = suite.selection ?? {};
+  const conditions = [only && `(?=.*${only})`, except && `(?!.*${except})`, pattern && `(?=.*(?:${pattern}))`];
+  const selection = [`--grep=^${conditions.filter(Boolean).join('')}`];
   const args = suite.folder ? [...selection, ...files.map(file => relative(root, join(compiled, file)))] : [];
   const options = {
     cwd: root,
@@ -104,6 +105,7 @@ async function runProcess(suite, name, files, { folder, output, environment }) {
       ...process.env,
       ...environment,
       ...suite.environment,
+      ...((suite.folder === 'host' || suite.folder === 'e2e') && { TMPDIR: temporaryFolder(folder) }),
       ETCDSCOPE_TEST_REPORT: reportFile,
     },
     maxSilentMilliseconds: maxSilentMinutes * 60_000,
@@ -140,6 +142,17 @@ async function runProcess(suite, name, files, { folder, output, environment }) {
     skipped: report.skipped.filter(({ reason }) => reason),
     files: Object.fromEntries(Object.entries(report.files ?? {}).map(([file, time]) => [testPath(file), time])),
   };
+}
+
+/**
+ * Windows get their own, because their tests check what the extension leaves in it while other suites run. Like /tmp, it is open to all
+ * users: sshd runs as a different one. The name is short, because the path of a socket has at most 103 bytes.
+ */
+function temporaryFolder(parent) {
+  const folder = mkdtempSync(parent + sep);
+  chmodSync(parent, 0o711);
+  chmodSync(folder, 0o1777);
+  return folder;
 }
 
 function readReport(file) {

@@ -25,7 +25,7 @@ export const logFolder = join(root, 'test-results/logs');
 /**
  * @typedef {object} Selection
  * @property {string} [only] A tag that the titles must contain.
- * @property {boolean} [isPattern] True if `only` is the user's pattern, which need not occur in a file.
+ * @property {string} [pattern] The user's regular expression, which they must match.
  * @property {string} [except] A tag that they must not contain.
  */
 
@@ -49,7 +49,7 @@ const suites = [
   host('host-development', []),
   mocha('e2e', { quick: { only: '@quick' }, needs: inWindow, load: loads.window }, 120_000),
   mocha('unit', { quick: withoutSlow, needs: ['package', 'build'], load: loads.computing }),
-  mocha('translations', { needs: ['build'], load: loads.waiting }),
+  mocha('translations', { quick: { except: 'are complete' }, needs: ['build'], load: loads.waiting }),
   mocha('control-plane', { folder: 'controlPlane', needs: ['build', 'etcd-3.5', 'kubernetes'], load: loads.servers }),
   integration('3.5', { quick: withoutSlow }),
   integration('3.4', { selection: { except: '@anyEtcd' } }),
@@ -126,14 +126,17 @@ function host(name, args, options) {
  * @throws {Error} if a name matches no suite.
  */
 export function chooseSuites(names, { all, grep }) {
-  const isQuick = !all && !grep && names.length === 0;
+  if (grep && !all && names.length === 0) {
+    throw new Error('Name the suite to search, as in: npm test -- unit --grep envelope');
+  }
+  const isQuick = !all && names.length === 0;
   const wanted = names.length > 0 ? names.flatMap(suitesNamed) : suites.filter(({ quick }) => all || quick);
   const chosen = new Set(wanted.flatMap(({ name, needs = [] }) => [name, ...needs]));
   return suites
     .filter(({ name }) => chosen.has(name))
     .map(suite => {
       if (grep) {
-        return { ...suite, selection: { only: grep, isPattern: true }, maxProcesses: 1 };
+        return { ...suite, selection: { ...suite.selection, pattern: grep }, maxProcesses: 1 };
       }
       return isQuick && typeof suite.quick === 'object' ? { ...suite, selection: suite.quick } : suite;
     });

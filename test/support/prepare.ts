@@ -1,6 +1,6 @@
 /**
  * Fetches or builds a program into the cache, so that no test waits for it: `node prepare.js etcd-3.7`. If this machine cannot have it, the
- * report says why, and the suites that need it are skipped.
+ * report says why, and the suites that need it are skipped. In CI, where nobody reads a green run, that is a failure.
  */
 import { findChromium } from './browser/chromium';
 import { findKubernetes } from './controlPlane/findKubernetes';
@@ -33,7 +33,7 @@ const name = process.argv[2] ?? '';
 (preparations[name] ?? (() => Promise.reject(new Error(`Unknown program: ${name}`))))().then(console.log, error => {
   console.error(error);
   process.exitCode = 1;
-  if (name !== required && name in preparations) {
+  if (name !== required && name in preparations && !process.env.CI) {
     writeSuiteReport({ passed: 0, failures: [], skipped: [], unavailable: error.message });
     process.exitCode = unavailableExitCode;
   }

@@ -49,17 +49,23 @@ describe('the translations', () => {
           writeFileSync(join(repositoryRoot, file), `${JSON.stringify(after, undefined, 2)}\n`);
         }
         const translated: Texts = JSON.parse(read(file));
-        const keeps = (key: string) =>
-          String(fixedParts(translated[key] ?? '')) === String(fixedParts(english[key] ?? ''));
         assert.deepEqual(
           {
             missing: keys.filter(key => !translated[key]),
             outdated: Object.keys(translated).filter(key => !(key in english)),
-            broken: keys.filter(key => translated[key] && !keeps(key)),
           },
-          { missing: [], outdated: [], broken: [] },
+          { missing: [], outdated: [] },
           '`npm test -- translations --update` removes outdated texts, and adds missing ones with an empty translation',
         );
+      });
+
+      // Only a missing one falls back to English.
+      it(`in ${file} are not empty, and keep their placeholders and links`, () => {
+        const broken = Object.entries(JSON.parse(read(file)) as Texts).filter(
+          ([key, text]) =>
+            key in english && (text === '' || String(fixedParts(text)) !== String(fixedParts(english[key] ?? ''))),
+        );
+        assert.deepEqual(broken, []);
       });
     }
   }
