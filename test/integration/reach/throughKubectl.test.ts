@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import type { EtcdscopeError } from '../../../src/core/base/errors';
+import { type EtcdscopeError, isEtcdscopeError } from '../../../src/core/base/errors';
 import { collectMembers } from '../../../src/core/health';
 import { openClusterSource } from '../../../src/sources/openCluster';
 import { connectionThroughKubectl } from '../../../src/sources/reach/foundConnection';
