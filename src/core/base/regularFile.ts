@@ -36,6 +36,12 @@ export async function statRegularFile(path: string): Promise<Stats> {
   return await naming(path, async () => regular(await stat(fullPath(path))));
 }
 
+/** Returns a string that changes when a file does. Take it before reading the file, or it can describe newer content than was read. */
+export async function fileVersion(path: string): Promise<string> {
+  const stats = await statRegularFile(path).catch(() => undefined);
+  return `${stats?.size} ${stats?.mtimeMs}`;
+}
+
 /**
  * Opens a regular file for reading.
  * @param path absolute, or starting with `~/`.

@@ -4,7 +4,7 @@ import * as vscode from 'vscode';
 import { RecentMap } from '../../core/base/collections';
 import { EtcdscopeError, isEtcdscopeError } from '../../core/base/errors';
 import { isRecord } from '../../core/base/isRecord';
-import { statRegularFile } from '../../core/base/regularFile';
+import { fileVersion } from '../../core/base/regularFile';
 import type * as kubernetes from '../../core/kubernetes';
 import { type MessageType, type MessageTypeOf, matchesPrefix } from '../../core/kubernetes/messages/messageType';
 import type { SchemaFile } from '../../core/kubernetes/messages/readSchemaFile';
@@ -24,8 +24,8 @@ export interface MessageTypeEntry {
 /** Each key of a search is compared with all entries. */
 const maxEntries = 200;
 
-/** By path, with the sizes and times of all files that were read. */
-const schemaFiles = new RecentMap<string, { readonly file: SchemaFile; readonly versions: string }>(16);
+/** By path. */
+const schemaFiles = new RecentMap<string, SchemaFile>(16);
 
 /** Returns the entries that are complete, the longest prefix first. VS Code marks the others in the settings. */
 export function messageTypeEntries(): readonly MessageTypeEntry[] {
@@ -91,17 +91,12 @@ export async function loadDescribeChange(): Promise<typeof kubernetes.describeCh
 /** Like `readSchemaFile`, but reads a file again only if it has changed, or one of its imports. */
 export async function loadSchemaFile(path: string): Promise<SchemaFile> {
   const kept = schemaFiles.get(path);
-  if (kept && kept.versions === (await versionsOf(kept.file.paths))) {
-    return kept.file;
+  if (kept && kept.versions.join() === (await Promise.all(kept.paths.map(fileVersion))).join()) {
+    return kept;
   }
   const file = await (await loadKubernetesThread()).readSchemaFileInThread(path);
-  schemaFiles.set(path, { file, versions: await versionsOf(file.paths) });
+  schemaFiles.set(path, file);
   return file;
-}
-
-async function versionsOf(paths: readonly string[]): Promise<string> {
-  const stats = await Promise.all(paths.map(path => statRegularFile(path).catch(() => undefined)));
-  return stats.map(each => `${each?.size} ${each?.mtimeMs}`).join();
 }
 
 async function typeOfEntry({ file, message }: MessageTypeEntry): Promise<MessageType | EtcdscopeError> {

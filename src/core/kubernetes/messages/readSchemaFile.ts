@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { dirname, join } from 'node:path';
 import type { Root } from 'protobufjs';
 import { EtcdscopeError, hasCode } from '../../base/errors';
-import { fullPath, readRegularFile, statRegularFile } from '../../base/regularFile';
+import { fileVersion, fullPath, readRegularFile, statRegularFile } from '../../base/regularFile';
 import { registryOf } from './messageRegistry';
 import type { MessageSchema } from './messageType';
 
@@ -16,6 +16,8 @@ export interface SchemaFile {
   readonly messageNames: readonly string[];
   /** The file itself, and those that it imports. */
   readonly paths: readonly string[];
+  /** The `fileVersion` of each path, from before it was read. */
+  readonly versions: readonly string[];
   /** Imports that were not found, as they are written. */
   readonly missingImports: readonly string[];
 }
@@ -31,9 +33,7 @@ export interface SchemaFile {
 export async function readSchemaFile(path: string): Promise<SchemaFile> {
   const isProto = path.endsWith('.proto');
   try {
-    const { descriptors, ...files } = isProto
-      ? await readProtoFiles(fullPath(path))
-      : { descriptors: new Uint8Array(await readRegularFile(path, maxBytes)), paths: [path], missingImports: [] };
+    const { descriptors, ...files } = isProto ? await readProtoFiles(fullPath(path)) : await readDescriptorSet(path);
     const schema = { descriptors, digest: createHash('sha256').update(descriptors).digest('hex') };
     const messageNames = [...registryOf(schema)]
       .filter(
@@ -47,6 +47,12 @@ export async function readSchemaFile(path: string): Promise<SchemaFile> {
   }
 }
 
+async function readDescriptorSet(path: string) {
+  const versions = [await fileVersion(path)];
+  const descriptors = new Uint8Array(await readRegularFile(path, maxBytes));
+  return { descriptors, paths: [path], versions, missingImports: [] };
+}
+
 async function readProtoFiles(first: string) {
   const [{ default: protobuf }, { descriptorsOf }] = await Promise.all([
     import('protobufjs'),
@@ -57,8 +63,10 @@ async function readProtoFiles(first: string) {
   const paths = new Set([first]);
   const missingImports = new Set<string>();
   const seen = new Set<string>();
+  const versions: string[] = [];
   let left = maxBytes;
   for (const path of paths) {
+    versions.push(await fileVersion(path));
     const bytes = await readRegularFile(path, left);
     left -= bytes.length;
     let imports: readonly string[];
@@ -81,7 +89,7 @@ async function readProtoFiles(first: string) {
       }
     }
   }
-  return { descriptors: descriptorsOf(root), paths: [...paths], missingImports: [...missingImports] };
+  return { descriptors: descriptorsOf(root), paths: [...paths], versions, missingImports: [...missingImports] };
 }
 
 async function findImport(name: string, folder: string): Promise<string | undefined> {
