@@ -58,7 +58,7 @@ describe('the data of a Secret beside the chat', function () {
 
   it('shows the decoded data in a panel, whose selection the chat does not read', async () => {
     const { page, screenshot } = workbench();
-    await activeEditor(page).locator('.view-line', { hasText: 'password' }).dblclick();
+    await activeEditor(page).getByText('password', { exact: true }).dblclick();
     await attached().waitFor();
     await screenshot('selection in the chat');
     await page.keyboard.press('Home');
@@ -136,7 +136,7 @@ describe('the data of a Secret beside the chat', function () {
     const notice = page.locator('.notification-list-item').filter({ hasText: "VS Code's chat" });
     await pressNotificationButton(notice, 'Turn Off Automatic Context');
     await openSecret('shop-tls');
-    await activeEditor(page).locator('.view-line', { hasText: 'kind' }).dblclick();
+    await activeEditor(page).getByText('kind', { exact: true }).dblclick();
     await page.locator('.chat-attached-context-attachment').first().waitFor({ state: 'detached' });
     await page.getByRole('tab', { name: /^plain-opaque \(decoded\)/ }).click();
     await panelPage(page).getByRole('button', { name: 'Reveal password' }).click();

@@ -58,4 +58,10 @@ describe('a user of kubectl', () => {
     await treeRow(page, 'ledger', { level: 4 }).and(page.locator('.selected')).waitFor();
     await screenshot('tree by namespace');
   });
+
+  it('shows the keys as they are stored again', async () => {
+    const { page } = workbench();
+    await runCommand(page, 'etcd: Show Keys as Stored');
+    await treeRow(page, '/registry').waitFor();
+  });
 });

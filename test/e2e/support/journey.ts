@@ -5,6 +5,7 @@ import type { Page } from 'playwright-core';
 import { skip } from '../../support/skip';
 import { UnavailableError } from '../../support/unavailableError';
 import { dialog, notificationTexts } from './messages';
+import { isRenewingPictures } from './pictures';
 import { quickInput } from './quickInput';
 import { treeRows } from './tree';
 import { openWorkbench, screenshot, type Workbench, type WorkbenchOptions } from './workbench';
@@ -54,7 +55,8 @@ export function useWorkbench(options: WorkbenchOptions | (() => WorkbenchOptions
   });
   after(async () => {
     const flaws = workbench?.flaws.splice(0) ?? [];
-    if (workbench && failed === undefined && basename(folder) !== 'e2e') {
+    // Pictures need a new window: the sidebar stays narrow after a journey has made the window small.
+    if (workbench && failed === undefined && basename(folder) !== 'e2e' && !isRenewingPictures) {
       shared = { folder, workbench };
     } else {
       await workbench?.close();

@@ -1,10 +1,12 @@
 /**
- * Clicks the rows of trees as a person does: once, and at a place instead of on an element. VS Code reuses the element of a row that has
- * scrolled out of view for a different row, and Playwright's `click` would follow it there.
+ * Clicks the rows of trees as a person does: once, and at a place instead of on an element. Measured with VS Code 1.139:
  *
- * New details and refreshed levels do not move a row (browse/autoRefresh.test.ts). These do, in VS Code 1.139, so a test waits for their end:
- * - A reveal with focus scrolls up to three times: to the former selection, until the row is visible, and until it is in the middle.
+ * - When a level gains a row at its end, the rows stay in place, but each element is reused for the next row. Playwright's `click` follows
+ *   the element to that row. If it happens between press and release, a person's click is lost, too, but it opens no other key.
+ * - A reveal with focus scrolls up to three times before it ends.
  * - The first view that opens below Keyspace gives that a header, which moves all rows down by 28 px.
+ *
+ * So a test waits for the result of a command before it clicks.
  */
 import assert from 'node:assert/strict';
 import type { Locator } from 'playwright-core';
