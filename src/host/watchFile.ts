@@ -1,15 +1,23 @@
-import * as vscode from 'vscode';
+import * as fs from 'node:fs';
 import type { Disposable } from '../core/base/disposable';
+import { fullPath } from '../core/base/regularFile';
 
-/** Reports the creation, change and removal of a file, including files outside the workspace. */
+/** Milliseconds between two checks. A window follows only a few files. */
+const interval = 500;
+
+/**
+ * Reports the creation, change and removal of a file. It polls, because VS Code's watcher is not reliable inside a workspace: on Linux,
+ * VS Code 1.139 never reported changes of 10 of 40 files whose folders were created in one step, as by a checkout.
+ * @param path Absolute, or beginning with `~/`.
+ */
 export function watchFile(path: string, changed: () => void): Disposable {
-  const uri = vscode.Uri.file(path);
-  const name = uri.path.slice(uri.path.lastIndexOf('/') + 1);
-  const watcher = vscode.workspace.createFileSystemWatcher(
-    new vscode.RelativePattern(vscode.Uri.joinPath(uri, '..'), name.replace(/[[\]{}*?]/g, '?')),
-  );
-  watcher.onDidCreate(changed);
-  watcher.onDidChange(changed);
-  watcher.onDidDelete(changed);
-  return watcher;
+  const file = fullPath(path);
+  const listener = (current: fs.Stats, previous: fs.Stats) => {
+    // Node.js also calls this once for a file that is missing from the start.
+    if (current.nlink > 0 || previous.nlink > 0) {
+      changed();
+    }
+  };
+  fs.watchFile(file, { interval, persistent: false }, listener);
+  return { dispose: () => fs.unwatchFile(file, listener) };
 }
