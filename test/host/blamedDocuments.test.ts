@@ -1,9 +1,6 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import type { TimelineApi } from '../../src/features/documents/blame/keyTimeline';
-import { registerTimeline } from '../../src/features/documents/blame/keyTimeline';
 import { commands, settings } from '../../src/host/ids';
-import type { Services } from '../../src/host/services';
 import { eventually } from '../support/eventually';
 import { openEditor, startTestCluster, type TestCluster, untilLens, uriOf, valueText } from './testCluster';
 
@@ -71,39 +68,5 @@ describe('blame in documents', function () {
     await eventually('an unsaved change', () => document.isDirty);
     assert.match(document.getText(), /^ {2}level: .\[x\]\(command/m);
     assert.match(valueText(await cluster.get(key)) ?? '', /"debug"/);
-  });
-
-  it('provides revisions that can be compared to the Timeline view, since VS Code 1.145', async () => {
-    const uri = await write('/blame/timeline');
-    const state = { kind: 'connected', reader: cluster.store };
-    const services = { connections: { all: [{ configuration: { id: 'writable' }, state }] } } as unknown as Services;
-    const registered: Parameters<Required<TimelineApi['workspace']>['registerTimelineProvider']>[3][] = [];
-    for (const version of ['1.100.0', '1.144.2', '1.145.0-insider']) {
-      registerTimeline(services, new vscode.EventEmitter<undefined>().event, {
-        version,
-        workspace: {
-          registerTimelineProvider: (_id, _label, _scheme, provider) => {
-            registered.push(provider);
-            return { dispose: () => undefined };
-          },
-        },
-      });
-    }
-    assert.equal(registered.length, 1);
-    const { items = [] } =
-      (await registered[0]?.provideTimeline(uri, {}, new vscode.CancellationTokenSource().token)) ?? {};
-    assert.deepEqual(
-      items.map(({ timestamp, command }) => [new Date(timestamp).toISOString(), command.command]),
-      [
-        ['2020-01-01T00:01:00.000Z', 'vscode.diff'],
-        ['2020-01-01T00:00:00.000Z', 'vscode.open'],
-      ],
-    );
-    assert.match(`${items[0]?.label} ${items[0]?.description}`, /^spec\.level .* → debug kubectl-edit$/);
-    const texts = await Promise.all(items.map(({ resourceUri }) => vscode.workspace.fs.readFile(resourceUri)));
-    assert.deepEqual(
-      texts.map(each => Buffer.from(each).includes('level: debug')),
-      [true, false],
-    );
   });
 });

@@ -55,7 +55,7 @@ export function fieldWrites({ periods }: Story): readonly FieldWrite[] {
   });
 }
 
-export function writersOf({ writer }: WrittenState): readonly string[] {
+function writersOf({ writer }: WrittenState): readonly string[] {
   return writer === undefined
     ? []
     : [writer === 'thisWindow' ? l10n.t('etcdscope (this window)') : nameText(writer.name)];

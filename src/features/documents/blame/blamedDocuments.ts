@@ -184,7 +184,7 @@ export class BlamedDocuments implements Disposable {
 }
 
 /** Returns undefined if the connection of the document is not connected. */
-export async function readStatesOfUri(
+async function readStatesOfUri(
   services: Pick<Services, 'connections' | 'atRest'>,
   uri: vscode.Uri,
   options: Pick<StateOptions, 'signal' | 'isBrief' | 'earlier'>,

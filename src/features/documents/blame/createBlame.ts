@@ -13,7 +13,6 @@ import { findOpenDocument } from '../openDocuments';
 import { BlamedDocuments } from './blamedDocuments';
 import { blameHover, compareField, restoreField } from './blameHover';
 import { BlameMarks } from './blameMarks';
-import { registerTimeline } from './keyTimeline';
 
 /** The commands of blame, by their names. */
 export type Blame = Disposable &
@@ -22,13 +21,12 @@ export type Blame = Disposable &
 /** Milliseconds after which ages are written again. That reads nothing. */
 const ageInterval = 30_000;
 
-/** Shows who changed documents and their fields: in a code lens, at the end of lines, in hovers, and in the Timeline view. */
+/** Shows who changed documents and their fields: in a code lens, at the end of lines, and in hovers. */
 export function createBlame(services: Services, bases: DocumentStates): Blame {
   const disposables = new DisposableStore();
   const documents = disposables.add(new BlamedDocuments(services, bases));
   const marks = disposables.add(new BlameMarks(documents, services.log));
   const lenses = disposables.add(new vscode.EventEmitter<void>());
-  const timelines = disposables.add(new vscode.EventEmitter<undefined>());
   const redraw = () => {
     lenses.fire();
     marks.redraw();
@@ -36,10 +34,7 @@ export function createBlame(services: Services, bases: DocumentStates): Blame {
   const timer = setInterval(redraw, ageInterval);
   const parts = [
     { dispose: () => clearInterval(timer) },
-    documents.onDidChange(() => {
-      redraw();
-      timelines.fire(undefined);
-    }),
+    documents.onDidChange(redraw),
     documents.onDidRead(() => lenses.fire()),
     vscode.workspace.onDidChangeConfiguration(change => {
       if (change.affectsConfiguration(`${settings.section}.${settings.blame}`)) {
@@ -63,9 +58,8 @@ export function createBlame(services: Services, bases: DocumentStates): Blame {
             : undefined,
       },
     ),
-    registerTimeline(services, timelines.event),
   ];
-  for (const part of parts.filter(each => each !== undefined)) {
+  for (const part of parts) {
     disposables.add(part);
   }
   return {
