@@ -81,7 +81,6 @@ const extension = {
   entryPoints: {
     extension: 'src/extension.ts',
     etcdscope: 'src/etcdscope.ts',
-    auditCommand: 'src/auditCommand.ts',
     folderGuard: 'src/folderGuard.ts',
   },
   format: 'esm',

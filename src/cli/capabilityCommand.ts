@@ -1,5 +1,6 @@
 /** Makes a command of a capability: its options from the input fields, its output formats, and its exit code. */
-import { resolve } from 'node:path';
+import { access, constants } from 'node:fs/promises';
+import { dirname, resolve } from 'node:path';
 import { type Command, Option } from 'commander';
 import type { Capability, RunContext } from '../capabilities/capability';
 import type { ClusterChange } from '../capabilities/clusterChange';
@@ -142,6 +143,7 @@ async function run(
     terminal.warn('Nothing was written, because of --dry-run.');
     return exitCodes.good;
   }
+  await checkFiles(invocation);
   const opened = await (files.length > 0 ? sources.files(files) : sources.main(capability.effect !== 'changes'));
   const source = neededSource(capability.needs, opened);
   if (opened.isCorrupted) {
@@ -182,8 +184,30 @@ async function run(
     junit: async () => (await import('../report/writers/reportJunit')).junitOfReport(report, isFailure, isFailed),
   };
   const text = (await writers[output]?.()) ?? data(output);
-  await (output === 'table' && options.out === undefined ? terminal.print(text) : deliver([text], invocation));
+  try {
+    await (output === 'table' && options.out === undefined ? terminal.print(text) : deliver([text], invocation));
+  } catch (error) {
+    // A pipeline can ignore or repeat a command that ends with an error, and would miss the failed check.
+    if (!isFailed || !(error instanceof UsageError)) {
+      throw error;
+    }
+    terminal.warn(error.message);
+  }
   return isFailed ? exitCodes.failed : exitCodes.good;
+}
+
+/** Checks the files that the options name before a cluster is contacted, because a run can take long. */
+async function checkFiles({ options: { out }, session }: Invocation): Promise<void> {
+  const { encryptionConfiguration, dryRun } = session.options;
+  if (out !== undefined && !dryRun) {
+    await access(dirname(out), constants.W_OK).catch((error: unknown) => {
+      throw new UsageError(notWrittenSentence(out, error));
+    });
+  }
+  if (encryptionConfiguration !== undefined) {
+    const { readConfiguration } = await import('../capabilities/atRest/readConfiguration');
+    await readConfiguration(resolve(encryptionConfiguration));
+  }
 }
 
 /** @throws UsageError if there is no terminal to ask at, or if the two answers differ. */

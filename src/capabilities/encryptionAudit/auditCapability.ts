@@ -3,15 +3,14 @@ import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../../core/base/errors';
 import { isRecord } from '../../core/base/isRecord';
 import { throwIfAborted } from '../../core/base/limiter';
-import { readRegularFile } from '../../core/base/regularFile';
 import { list, type Shape, type ShapeType, text } from '../../core/base/shape';
 import type { AuditReport, EncryptionPolicy } from '../../core/encryption';
 import { policyRuleFor } from '../../core/encryption/audit/policy';
 import { policyPrefixes } from '../../core/encryption/audit/policyPrefixes';
 import { findRegistries } from '../../core/health/kubernetes/findRegistries';
 import type { Registries } from '../../core/kubernetes/registryPath';
-import { loadEncryption } from '../../core/lazy';
 import { authorOfReport } from '../../report/writers/reportAuthor';
+import { readConfiguration } from '../atRest/readConfiguration';
 import type { Capability, DataFormat } from '../capability';
 import { field, inputOf } from '../inputFields';
 import { type AuditedCluster, auditDocument } from './auditDocument';
@@ -19,11 +18,8 @@ import { AuditRun } from './auditRun';
 import { csvOfExport, jsonOfExport } from './exportFormats';
 import { viewOfReport } from './viewOfReport';
 
-/** In bytes. A real EncryptionConfiguration has a few thousand. */
-export const maxConfiguration = 4 * 1024 * 1024;
-
 /** The resources that must be encrypted, each with the permitted providers: `{ "secrets": ["kms v2"] }`. */
-export const isPolicy: Shape<EncryptionPolicy> = (value): value is EncryptionPolicy =>
+const isPolicy: Shape<EncryptionPolicy> = (value): value is EncryptionPolicy =>
   isRecord(value) && Object.keys(value).length > 0 && Object.values(value).every(list(text(), 100));
 
 const input = inputOf({
@@ -61,7 +57,7 @@ export const auditCapability: Capability<'keyspace', ShapeType<typeof input>, Ch
     const reader = source.store ?? source.reader;
     const { name, endpoints, file, encryptionConfigurationFile: configurationFile } = connection;
     const { policy = connection.encryptionPolicy ?? { secrets: [] }, etcdPrefixes } = given;
-    const configuration = configurationFile === undefined ? undefined : await configurationIn(configurationFile);
+    const configuration = configurationFile === undefined ? undefined : await readConfiguration(configurationFile);
     const candidates = etcdPrefixes ? registriesFrom(etcdPrefixes) : await findRegistries(reader);
     const { prefixes, registries } = await policyPrefixes(reader, policy, candidates);
     const audit = new AuditRun(async () => ({
@@ -127,19 +123,13 @@ function outcomeOf(
   return result?.isMet && !earlier?.problem && !isCorrupted ? 'met' : 'unproven';
 }
 
-export function outcomeText(outcome: CheckedAudit['outcome']): string {
+function outcomeText(outcome: CheckedAudit['outcome']): string {
   return {
     met: l10n.t('The policy is met.'),
     violated: l10n.t('The policy is not met.'),
     violatedEarlier: l10n.t('The policy is not met: older revisions can still be read in plaintext.'),
     unproven: l10n.t('No violation was found, but not everything could be checked.'),
   }[outcome];
-}
-
-/** @throws EtcdscopeError `file.unreadable`; ConfigurationError. */
-export async function configurationIn(path: string) {
-  const { parseEncryptionConfiguration } = await loadEncryption();
-  return parseEncryptionConfiguration((await readRegularFile(path, maxConfiguration)).toString());
 }
 
 /** Cleans the prefixes as API servers do (k8s.io/apiserver, pkg/storage/etcd3/store.go). */

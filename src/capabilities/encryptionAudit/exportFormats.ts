@@ -1,8 +1,6 @@
 import { keyText } from '../../core/keyspace/keyText';
 import { csvFromRows, jsonText } from '../../report/writers/dataFormats';
-import { htmlOfReport } from '../../report/writers/reportHtml';
-import { markdownOfReport } from '../../report/writers/reportMarkdown';
-import { type AuditedCluster, auditDocument } from './auditDocument';
+import { type AuditedCluster } from './auditDocument';
 
 const csvColumns = ['key', 'resource', 'namespace', 'name', 'state', 'atRest', 'type'] as const;
 
@@ -23,14 +21,4 @@ export function jsonOfExport({ record, view, report, rows, omitted }: AuditedClu
     omittedObjects: omitted,
   };
   return jsonText(audit);
-}
-
-/** Returns the audit as Markdown, for tickets and repositories. */
-export function markdownOfExport(audit: AuditedCluster): string {
-  return markdownOfReport(auditDocument(audit));
-}
-
-/** Returns the audit as an HTML file, for auditors and printers. */
-export function htmlOfExport(audit: AuditedCluster): string {
-  return htmlOfReport(auditDocument(audit));
 }

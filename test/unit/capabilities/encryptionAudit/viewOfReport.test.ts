@@ -4,14 +4,10 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { expectationOf } from '../../../../src/capabilities/encryptionAudit/atRestState';
 import type { AuditedCluster, AuditRecord } from '../../../../src/capabilities/encryptionAudit/auditDocument';
+import { auditDocument } from '../../../../src/capabilities/encryptionAudit/auditDocument';
 import { AuditRun } from '../../../../src/capabilities/encryptionAudit/auditRun';
 import type { FindingView } from '../../../../src/capabilities/encryptionAudit/auditView';
-import {
-  csvOfExport,
-  htmlOfExport,
-  jsonOfExport,
-  markdownOfExport,
-} from '../../../../src/capabilities/encryptionAudit/exportFormats';
+import { csvOfExport, jsonOfExport } from '../../../../src/capabilities/encryptionAudit/exportFormats';
 import { findingView } from '../../../../src/capabilities/encryptionAudit/findingTexts';
 import { viewOfReport } from '../../../../src/capabilities/encryptionAudit/viewOfReport';
 import { bytesFromText, concatBytes } from '../../../../src/core/base/bytes';
@@ -22,6 +18,8 @@ import {
   encryptAtRest,
   parseEncryptionConfiguration,
 } from '../../../../src/core/encryption';
+import { htmlOfReport } from '../../../../src/report/writers/reportHtml';
+import { markdownOfReport } from '../../../../src/report/writers/reportMarkdown';
 import { storedKeys } from '../../../support/kubernetesA';
 import { MemoryReader } from '../../../support/memoryReader';
 import { repositoryRoot } from '../../../support/repositoryRoot';
@@ -313,8 +311,8 @@ resources:
       previous: { level: 'bad', sentence: 'Worse.', summary: '', at: 0, figures: [['secrets', 'plaintext', 12]] },
     };
     const audit: AuditedCluster = { record, view, report, rows, omitted: 0 };
-    const markdown = markdownOfExport(audit);
-    for (const text of [csvOfExport(audit), jsonOfExport(audit), markdown, htmlOfExport(audit)]) {
+    const markdown = markdownOfReport(auditDocument(audit));
+    for (const text of [csvOfExport(audit), jsonOfExport(audit), markdown, htmlOfReport(auditDocument(audit))]) {
       for (const secret of secrets) {
         assert.doesNotMatch(text, secret);
       }
@@ -340,9 +338,9 @@ resources:
       record: { ...record, connection: 'admin@evil.example <script>alert(1)</script>' },
       view: { ...view, facts: ['https://evil.example www.evil.example'] },
     };
-    assert.doesNotMatch(htmlOfExport(named), /<script|<a /);
+    assert.doesNotMatch(htmlOfReport(auditDocument(named)), /<script|<a /);
     assert.doesNotMatch(
-      markdownOfExport(named).replaceAll(/\\|`[^`]*`/g, ''),
+      markdownOfReport(auditDocument(named)).replaceAll(/\\|`[^`]*`/g, ''),
       /@evil|:\/\/evil|www\.evil/,
       'no address is a link',
     );

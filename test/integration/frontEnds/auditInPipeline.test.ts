@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -10,28 +9,18 @@ import {
   encryptAtRest,
   parseEncryptionConfiguration,
 } from '../../../src/core/encryption';
+import type { Ended, Environment } from '../../support/commandLine';
+import { runCommandLine } from '../../support/commandLine';
 import { withEtcd } from '../../support/etcd';
-import { repositoryRoot } from '../../support/repositoryRoot';
 
-const command = join(repositoryRoot, 'dist/auditCommand.mjs');
 const plaintext = bytesFromText('{"kind":"Secret","apiVersion":"v1"}');
 
-interface Result {
-  readonly code: number | string | null | undefined;
-  readonly stdout: string;
-  readonly stderr: string;
-}
+const run = (args: readonly string[], environment?: Environment) => runCommandLine(['audit', ...args], environment);
 
-function run(args: readonly string[], environment: Readonly<Record<string, string>> = {}): Promise<Result> {
-  return new Promise(resolve => {
-    const env = { PATH: process.env.PATH, ...environment };
-    execFile(process.execPath, [command, ...args], { env }, (error, stdout, stderr) =>
-      resolve({ code: error ? error.code : 0, stdout, stderr }),
-    );
-  });
-}
+/** Returns the report as one line, because it is wrapped. */
+const textOf = ({ stdout }: Ended) => stdout.replace(/\s+/g, ' ');
 
-describe('the audit as a command for pipelines', function () {
+describe('the audit in a pipeline', function () {
   this.timeout(60_000);
   let folder: string;
 
@@ -51,15 +40,14 @@ describe('the audit as a command for pipelines', function () {
       const environment = { ETCDCTL_ENDPOINTS: etcd.endpoints.join() };
       const policy = ['--policy', '{"secrets":["secretbox"]}'];
 
-      const met = await run([...policy, '--configuration', configuration], environment);
+      const met = await run([...policy, '--encryption-configuration', configuration], environment);
       assert.deepEqual([met.code, met.stderr], [0, '']);
-      assert.match(met.stdout, /^The policy is met\. Encrypted now: 1 Secret\./);
+      assert.match(textOf(met), /The policy is met\..*Encrypted now: 1 Secret\./);
 
       await store.put(bytesFromText('/registry/secrets/shop/web'), plaintext);
       const report = join(folder, 'report.json');
-      const violated = await run([...policy, '--report', report], environment);
+      const violated = await run([...policy, '-o', 'json', '--out', report], environment);
       assert.equal(violated.code, 1);
-      assert.match(violated.stdout, /^The policy is not met\. Not encrypted: 1 of 2 Secrets\./);
       const { policy: result } = JSON.parse(await readFile(report, 'utf8')).report;
       assert.deepEqual([result.isMet, result.rules[0].violations], [false, 1]);
 
@@ -67,6 +55,7 @@ describe('the audit as a command for pipelines', function () {
       await etcd.etcdctl(['snapshot', 'save', snapshot]);
       const ofFile = await run([...policy, '--snapshot', snapshot]);
       assert.deepEqual([ofFile.code, ofFile.stderr], [1, '']);
+      assert.match(textOf(ofFile), /The policy is not met\..*Not encrypted: 1 of 2 Secrets\./);
     }));
 
   it('does not call the policy violated by rotated keys of k3s, with or without an earlier configuration', () =>
@@ -83,8 +72,9 @@ describe('the audit as a command for pipelines', function () {
       assert.deepEqual([met.code, met.stderr], [0, '']);
       const configuration = join(folder, 'encryption.yaml');
       await writeFile(configuration, createEncryptionConfiguration({ provider: 'aescbc', keyName: 'aescbckey' }).text);
-      const unproven = await run([...policy, '--configuration', configuration], environment);
-      assert.equal(unproven.code, 3);
+      const unproven = await run([...policy, '--encryption-configuration', configuration], environment);
+      assert.equal(unproven.code, 1);
+      assert.match(textOf(unproven), /No violation was found/);
       assert.doesNotMatch(unproven.stdout, /corrupted|truncated|delete (it|the|them)/i);
     }));
 
@@ -102,34 +92,34 @@ describe('the audit as a command for pipelines', function () {
       await store.put(bytesFromText('/clusters/east/namespaces/default'), namespace);
       const audit = (...args: readonly string[]) =>
         run(['--policy', '{"secrets":[]}', ...args], { ETCDCTL_ENDPOINTS: etcd.endpoints.join() });
-      const { code, stdout } = await audit();
-      assert.equal(code, 1);
-      assert.match(stdout, /^The policy is not met\. Not encrypted: 1 of 2 Secrets\./);
-      assert.equal((await audit('--etcd-prefix', 'registry')).code, 0);
-      assert.equal((await audit('--etcd-prefix', '/clusters/east/')).code, 1);
+      const both = await audit();
+      assert.equal(both.code, 1);
+      assert.match(textOf(both), /The policy is not met\..*Not encrypted: 1 of 2 Secrets\./);
+      assert.equal((await audit('--etcd-prefixes', 'registry')).code, 0);
+      assert.equal((await audit('--etcd-prefixes', '/clusters/east/')).code, 1);
       // What is left of an old cluster can be Secrets alone.
       await store.deletePrefix(bytesFromText('/clusters/east/'));
       await store.put(bytesFromText('/old/secrets/shop/web'), plaintext);
-      assert.match((await audit()).stdout, /^The policy is not met\. Not encrypted: 1 of 2 Secrets\./);
+      assert.match(textOf(await audit()), /The policy is not met\..*Not encrypted: 1 of 2 Secrets\./);
     }));
 
-  it('ends with 3 if there is no violation, but not everything could be checked', () =>
+  it('ends with 1 if there is no violation, but not everything could be checked', () =>
     withEtcd({}, async ({ etcd, open }) => {
       await (await open()).put(bytesFromText('/registry/configmaps/shop/db'), plaintext);
       const environment = { ETCDCTL_ENDPOINTS: etcd.endpoints.join() };
       const { code, stdout } = await run(['--policy', '{"deployments":[]}'], environment);
-      assert.equal(code, 3);
-      assert.match(stdout, /^No violation was found, but not everything could be checked\./);
+      assert.equal(code, 1);
+      assert.match(stdout, /No violation was found, but not everything could be checked\./);
       const empty = await run(['--policy', '{"secrets":[]}'], environment);
-      assert.equal(empty.code, 3);
-      assert.match(empty.stdout, /^- No Secrets were found .* check that the API servers use this etcd/m);
+      assert.equal(empty.code, 1);
+      assert.match(textOf(empty), /No Secrets were found .* check that the API servers use this etcd/);
     }));
 
   it('says why the report was not written, and still ends with 1 after a violation', () =>
     withEtcd({}, async ({ etcd, open }) => {
       await (await open()).put(bytesFromText('/registry/secrets/shop/db'), plaintext);
       const audit = (report: string) =>
-        run(['--policy', '{"secrets":[]}', '--report', report], { ETCDCTL_ENDPOINTS: etcd.endpoints.join() });
+        run(['--policy', '{"secrets":[]}', '--out', report], { ETCDCTL_ENDPOINTS: etcd.endpoints.join() });
       const missing = join(folder, 'none', 'report.json');
       const early = await audit(missing);
       assert.deepEqual([early.code, early.stdout], [2, ''], 'it does not audit first');
@@ -150,36 +140,42 @@ describe('the audit as a command for pipelines', function () {
       await store.put(key, encryptAtRest(key, plaintext, parseEncryptionConfiguration(text)).value);
       const { code, stdout } = await run(['--policy', '{"secrets":[]}'], { ETCDCTL_ENDPOINTS: etcd.endpoints.join() });
       assert.equal(code, 1);
-      assert.match(stdout, /^The policy is not met: older revisions can still be read in plaintext\./);
+      assert.match(stdout, /The policy is not met: older revisions can still be read in plaintext\./);
     }));
 
-  it('ends with 3 for a snapshot that was changed after it was saved', () =>
+  it('ends with 1 for a snapshot that was changed after it was saved', () =>
     withEtcd({}, async ({ etcd, open }) => {
       await (await open()).put(bytesFromText('/registry/secrets/shop/db'), plaintext);
       const snapshot = join(folder, 'backup.db');
       await etcd.etcdctl(['snapshot', 'save', snapshot]);
       const bytes = (await readFile(snapshot)).toString('latin1').replaceAll('/secrets/', '/tecrets/');
       await writeFile(snapshot, bytes, 'latin1');
-      const { code, stdout } = await run(['--policy', '{"secrets":[]}', '--snapshot', snapshot]);
-      assert.equal(code, 3);
-      assert.match(stdout, /The snapshot is corrupted, or was changed after it was saved/);
+      const { code, stdout, stderr } = await run(['--policy', '{"secrets":[]}', '--snapshot', snapshot]);
+      assert.equal(code, 1);
+      assert.match(stdout, /No violation was found/);
+      assert.match(stderr, /The snapshot is corrupted, or was changed after it was saved/);
     }));
 
   it('ends with 2 and one sentence after an error', async () => {
     const wrong = await run(['--policy', 'secrets']);
     assert.deepEqual([wrong.code, wrong.stdout], [2, '']);
-    assert.match(wrong.stderr, /^--policy is missing, or is not JSON\./);
+    assert.match(wrong.stderr, /^--policy is not valid\./);
     const missing = await run(['--policy', '{"secrets":[]}', '--snapshot', join(folder, 'none.db')]);
     assert.equal(missing.code, 2);
     assert.equal(missing.stderr, `${join(folder, 'none.db')} does not exist.\n`);
     // Before it reaches for a cluster.
-    const unconfigured = await run(['--policy', '{"secrets":[]}', '--configuration', join(folder, 'none.yaml')]);
+    const unconfigured = await run([
+      '--policy',
+      '{"secrets":[]}',
+      '--encryption-configuration',
+      join(folder, 'none.yaml'),
+    ]);
     assert.deepEqual([unconfigured.code, unconfigured.stderr], [2, `${join(folder, 'none.yaml')} does not exist.\n`]);
-    const folderInstead = await run(['--policy', '{"secrets":[]}', '--configuration', folder]);
+    const folderInstead = await run(['--policy', '{"secrets":[]}', '--encryption-configuration', folder]);
     assert.equal(folderInstead.stderr, `${folder} is not a file.\n`);
     const broken = join(folder, 'broken.yaml');
     await writeFile(broken, 'kind: Pod\n');
-    const wrongKind = await run(['--policy', '{"secrets":[]}', '--configuration', broken]);
+    const wrongKind = await run(['--policy', '{"secrets":[]}', '--encryption-configuration', broken]);
     assert.equal(wrongKind.code, 2);
     assert.match(wrongKind.stderr, /^The EncryptionConfiguration cannot be used\. .*\n$/);
   });
