@@ -4,9 +4,12 @@ import { capabilities } from '../capabilities';
 import type { AtRest } from '../capabilities/atRest/atRestValues';
 import { decrypting } from '../capabilities/atRest/decrypting';
 import type { Capability, RunContext } from '../capabilities/capability';
+import { neededSource } from '../capabilities/capability';
 import type { ClusterChange } from '../capabilities/clusterChange';
 import { inputWords } from '../capabilities/commandText';
+import type { Source } from '../capabilities/source';
 import { corruptionSentence } from '../capabilities/sourceFacts';
+import { isCorruptedSnapshot } from '../capabilities/sourceGaps';
 import { isRecord } from '../core/base/isRecord';
 import { count } from '../core/base/shape';
 import { concealValue } from '../core/kubernetes/changes/concealValue';
@@ -14,7 +17,6 @@ import type { ConnectionConfiguration } from '../report/connectionConfiguration'
 import { plainSentence } from '../report/errors/plainSentence';
 import { shortened } from '../report/messageText';
 import { textOfReport } from '../report/writers/reportText';
-import { neededSource, type RunSource } from '../sources/runSource';
 import { connectionNamed } from '../sources/settings/connectionNamed';
 import { agentFields, connectionsTool, maxBytes, tools, usualBytes } from './toolList';
 
@@ -22,7 +24,7 @@ import { agentFields, connectionsTool, maxBytes, tools, usualBytes } from './too
 export interface AgentHost {
   /** Returns the connections that agents may use now. */
   connections(): Promise<readonly ConnectionConfiguration[]>;
-  open(configuration: ConnectionConfiguration): Promise<RunSource>;
+  open(configuration: ConnectionConfiguration): Promise<Source>;
   atRestOf(configuration: ConnectionConfiguration): Promise<AtRest>;
   /** Returns the program, and the options that select the connection. */
   commandFor(configuration: ConnectionConfiguration): Promise<readonly [program: string, source: string]>;
@@ -114,7 +116,7 @@ async function run(
     conceal,
     openSource: id => host.open(allowed(id)),
   });
-  const report = `${source.isCorrupted ? `${corruptionSentence()}\n` : ''}${textOfReport(capability.report(result))}`;
+  const report = `${isCorruptedSnapshot(source) ? `${corruptionSentence()}\n` : ''}${textOfReport(capability.report(result))}`;
   if (capability.effect !== 'changes' || !(result as ClusterChange).apply) {
     return [report, ''];
   }

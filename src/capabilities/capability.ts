@@ -1,37 +1,15 @@
 /** Something that the product can do, as data. It asks nothing and shows nothing: that is left to VS Code, a terminal or an agent. */
 
-import type { EtcdStore } from '../core/etcd';
+import { EtcdscopeError } from '../core/base/errors';
 import type { ReadOptions } from '../core/inspection';
-import type { KeptReadings } from '../core/keyspace/kept/keptReadings';
-import type { KeyspaceReader } from '../core/keyspace/keyspaceReader';
-import type { SnapshotStore, WriteAheadLog } from '../core/snapshot';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import type { ReportView } from '../report/reportView';
 import type { AtRest } from './atRest/atRestValues';
 import type { InputShape } from './inputFields';
-
-/** The keys of a cluster, of a snapshot or of a write-ahead log. */
-export interface KeyspaceSource {
-  readonly configuration: ConnectionConfiguration;
-  /** Can be limited to an earlier revision, and to the keys that the user can read. */
-  readonly reader: KeyspaceReader;
-  /** The cluster, if the reader returns its current keys. */
-  readonly store?: EtcdStore | undefined;
-  /** What earlier runs have kept of this cluster. Only a front end that stays connected has it. */
-  readonly kept?: KeptReadings | undefined;
-  /** Returns true if the user cannot read all keys. That is known only after a read. */
-  readonly isPartlyReadable?: () => boolean;
-  /** True for a snapshot that differs from what the server saved. */
-  readonly isCorrupted?: boolean;
-}
-
-export interface ClusterSource {
-  readonly configuration: ConnectionConfiguration;
-  readonly store: EtcdStore;
-}
+import type { ClusterSource, FileSource, Source } from './source';
 
 /** A snapshot as a file, which can be too corrupted to have keys. */
-export interface SnapshotSource {
+export interface SnapshotFile {
   readonly configuration: ConnectionConfiguration;
   /** The unpacked copy, if the file is compressed. */
   readonly databasePath: string;
@@ -39,17 +17,11 @@ export interface SnapshotSource {
   readonly isChanged?: boolean;
 }
 
-/** A snapshot or a write-ahead log, with its history. */
-export interface FileSource {
-  readonly configuration: ConnectionConfiguration;
-  readonly file: SnapshotStore | WriteAheadLog;
-}
-
 /** What a capability can need, by its name. */
 export interface Sources {
-  readonly keyspace: KeyspaceSource;
+  readonly keyspace: Source;
   readonly cluster: ClusterSource;
-  readonly snapshot: SnapshotSource;
+  readonly snapshot: SnapshotFile;
   readonly file: FileSource;
 }
 
@@ -65,7 +37,7 @@ export interface RunContext extends Pick<ReadOptions, 'signal' | 'decrypt'> {
   /** Asks for a new password, twice. It is no input field, because those appear in lists of processes and in the history of a shell. */
   readonly askNewPassword?: (user: string) => Promise<string | undefined>;
   /** Opens what an input field of the type `source` names: a snapshot, a write-ahead log or a connection. The front end closes it. */
-  readonly openSource?: (name: string) => Promise<KeyspaceSource>;
+  readonly openSource?: (name: string) => Promise<Source>;
 }
 
 /** A result as data, for other programs. */
@@ -77,8 +49,8 @@ export interface DataFormat<Result> {
 }
 
 /** Declared as a method, so that a list can hold capabilities with different inputs. */
-type Stream<Source, Input> = {
-  write(source: Source, input: Input, context: RunContext): AsyncIterable<string | Uint8Array>;
+type Stream<Needed, Input> = {
+  write(source: Needed, input: Input, context: RunContext): AsyncIterable<string | Uint8Array>;
 }['write'];
 
 /** Its texts are translated when its module loads, which a front end does after `setLanguage`. */
@@ -108,4 +80,20 @@ export interface Capability<Needs extends keyof Sources = keyof Sources, Input =
 /** Returns the options with which `core` reads a whole keyspace for a run. */
 export function readOptions({ progress, openSource: _, atRest: _atRest, ...options }: RunContext): ReadOptions {
   return { ...options, onProgress: ({ inspected, total }) => progress?.(inspected / Math.max(1, total)) };
+}
+
+/** Returns what a capability takes of a source. @throws EtcdscopeError `input.wrongSource`. */
+export function neededSource(needs: keyof Sources, source: Source): Sources[keyof Sources] {
+  const { configuration } = source;
+  const sources: { readonly [Needs in keyof Sources]: Sources[Needs] | false } = {
+    keyspace: source,
+    cluster: source.kind === 'cluster' && source,
+    file: source.kind !== 'cluster' && source,
+    snapshot: source.kind === 'snapshot' && { configuration, databasePath: source.file.path },
+  };
+  const needed = sources[needs];
+  if (!needed) {
+    throw new EtcdscopeError('input.wrongSource', { needs, name: configuration.name });
+  }
+  return needed;
 }

@@ -9,7 +9,7 @@ const searches = new WeakMap<KeyspaceReader, Promise<readonly string[]>>();
 /**
  * Returns the prefixes below which API servers keep their objects. Afterwards, everything that interprets keys knows them. Searches once per
  * connection, and again after a failure. Of the keys outside of large API servers, it reads only one page of names.
- * @param reader As `readableReader` or `shownKeyspace` returns it.
+ * @param reader As `readableReader` or `shownSource` returns it.
  * @throws any error of the reader.
  */
 export function knownRegistries(reader: KeyspaceReader): Promise<readonly string[]> {

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
-import { isIncompleteAt } from '../core/keyspace/keyspaceReader';
 import { gapText } from '../report/foundObjects';
 import { numberText } from '../report/numberText';
 import type { ReportView } from '../report/reportView';
-import type { KeyspaceSource } from './capability';
+import type { Source } from './source';
+import { sourceGaps } from './sourceGaps';
 
 /** What was read, as far as it limits every answer. */
 export interface SourceFacts {
@@ -14,13 +14,9 @@ export interface SourceFacts {
 }
 
 /** Call this after the read, which shows what the user cannot read. */
-export function sourceFacts(
-  { configuration, reader, isPartlyReadable, isCorrupted }: KeyspaceSource,
-  revision: bigint,
-): SourceFacts {
-  const gap =
-    isCorrupted || isIncompleteAt(reader, revision) ? 'file' : isPartlyReadable?.() ? 'permissions' : undefined;
-  return { name: configuration.name, revision, ...(gap && { gap }) };
+export function sourceFacts(source: Source, revision: bigint): SourceFacts {
+  const [gap] = sourceGaps(source, revision);
+  return { name: source.configuration.name, revision, ...(gap && { gap: gap === 'permissions' ? gap : 'file' }) };
 }
 
 /** Returns the parts of a report that name its source. */

@@ -3,16 +3,17 @@ import { access, constants } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { type Command, Option } from 'commander';
 import type { Capability, RunContext } from '../capabilities/capability';
+import { neededSource } from '../capabilities/capability';
 import type { ClusterChange } from '../capabilities/clusterChange';
 import { optionName } from '../capabilities/commandText';
 import type { InputField } from '../capabilities/inputFields';
 import { corruptionSentence } from '../capabilities/sourceFacts';
+import { isCorruptedSnapshot } from '../capabilities/sourceGaps';
 import { bytesFromText } from '../core/base/bytes';
 import { notWrittenSentence } from '../report/notWrittenSentence';
 import type { Level } from '../report/reportView';
 import { jsonText } from '../report/writers/dataFormats';
 import { textOfReport } from '../report/writers/reportText';
-import { neededSource } from '../sources/runSource';
 import { exitCodes, type Session } from './session';
 import { type Terminal, UsageError } from './terminal';
 
@@ -146,7 +147,7 @@ async function run(
   await checkFiles(invocation);
   const opened = await (files.length > 0 ? sources.files(files) : sources.main(capability.effect !== 'changes'));
   const source = neededSource(capability.needs, opened);
-  if (opened.isCorrupted) {
+  if (isCorruptedSnapshot(opened)) {
     terminal.warn(corruptionSentence());
   }
   const context: RunContext = {

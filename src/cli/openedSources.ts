@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
+import type { Source } from '../capabilities/source';
 import { hasCode } from '../core/base/errors';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import type { KnownConnection } from '../report/errors/knownConnections';
 import { openClusterSource } from '../sources/openCluster';
-import { type RunSource, runSourceOf } from '../sources/runSource';
 import {
   flagConnection,
   namesCluster,
@@ -36,7 +36,7 @@ export class OpenedSources {
   ) {}
 
   /** Opens what the options name: files, a connection of VS Code, or the cluster that etcdctl would use. */
-  async main(isReadOnly: boolean): Promise<RunSource> {
+  async main(isReadOnly: boolean): Promise<Source> {
     const { connection = [], snapshot = [], log = [] } = this.options;
     const files = [...log, ...snapshot];
     if (connection.length + Math.min(1, files.length) + Number(namesCluster(this.options)) > 1) {
@@ -54,15 +54,15 @@ export class OpenedSources {
   }
 
   /** Opens what an input field of the type `source` names. Several files are a log with what completes it. */
-  async named([name = '', ...others]: readonly string[]): Promise<RunSource> {
+  async named([name = '', ...others]: readonly string[]): Promise<Source> {
     return others.length > 0 || existsSync(name) || /[\\/]|\.(db|gz|tar|tgz|zip)$/.test(name)
       ? this.files([name, ...others])
       : this.cluster(await settingsConnection(name, this.options), { isReadOnly: true, isMain: false });
   }
 
-  async files(paths: readonly string[]): Promise<RunSource> {
+  async files(paths: readonly string[]): Promise<Source> {
     const [{ openFileSource }, { looksLikeLog }] = await Promise.all([
-      import('../sources/openSource'),
+      import('../sources/openFileSource'),
       import('../sources/files/fileKind'),
     ]);
     const { log = [] } = this.options;
@@ -81,11 +81,10 @@ export class OpenedSources {
       databases: databases.map(path => resolve(path)),
     });
     this.closers.push(() => opened.close());
-    const source = runSourceOf(this.known({ ...opened.configuration, id: `file-${this.all.length}`, name }), opened);
-    return { ...source, isCorrupted: opened.corruption !== undefined };
+    return { ...opened, configuration: this.known({ ...opened.configuration, id: `file-${this.all.length}`, name }) };
   }
 
-  async cluster(given: ConnectionConfiguration, { isReadOnly, isMain }: ClusterUse): Promise<RunSource> {
+  async cluster(given: ConnectionConfiguration, { isReadOnly, isMain }: ClusterUse): Promise<Source> {
     const configuration = this.known(given);
     const { name, kubectl } = configuration;
     const username = kubectl?.passwordFrom === undefined ? configuration.username : undefined;
@@ -112,7 +111,7 @@ export class OpenedSources {
       return open(passphrase);
     });
     this.closers.push(() => opened.close());
-    return runSourceOf(configuration, opened);
+    return { ...opened, configuration };
   }
 
   /** Also deletes what was unpacked. */

@@ -8,9 +8,9 @@ import { agentsMayUse } from '../agents/agentAccess';
 import { type AgentHost, callTool, ToolError } from '../agents/callTool';
 import { toolDefinitions } from '../agents/toolList';
 import { optionName, sourceWords } from '../capabilities/commandText';
+import type { Source } from '../capabilities/source';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import { shellWord } from '../report/etcdctlCommand';
-import type { RunSource } from '../sources/runSource';
 import { connectionNamed } from '../sources/settings/connectionNamed';
 import { makeConnectionId } from '../sources/settings/parseConnections';
 import { OpenedSources } from './openedSources';
@@ -56,7 +56,7 @@ async function hostOf(session: Session, sources: OpenedSources): Promise<AgentHo
   const files = filesOf(options);
   const isFromFlags = namesCluster(options) || (hasEndpoints(options) && files.length + names.length === 0);
   const own = [...(isFromFlags ? [await flagConnection(options, session.signal)] : []), ...files];
-  const opened = new Map<string, Promise<RunSource>>();
+  const opened = new Map<string, Promise<Source>>();
   const encryptions = new Map<string, ReturnType<Session['atRestOf']>>();
   return {
     connections: async () => {

@@ -1,5 +1,6 @@
 /** Opens a cluster with the code that VS Code uses, for front ends that ask no questions. */
-import type { ClusterSource } from '../capabilities/capability';
+
+import type { ClusterSource } from '../capabilities/source';
 import { loadEtcd } from '../core/lazy';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import { createOpenConnection } from './openConnection';
@@ -24,7 +25,7 @@ export async function openClusterSource(
   configuration: ConnectionConfiguration,
   { password = '', passphrase }: ClusterSecrets = {},
   { signal = new AbortController().signal, callTimeoutSeconds = 10, programs = {} }: ClusterOpening = {},
-): Promise<OpenedConnection & ClusterSource> {
+): Promise<ClusterSource & Pick<OpenedConnection, 'close'>> {
   const { openEtcd } = await loadEtcd();
   const open = createOpenConnection({
     openEtcd,
@@ -35,5 +36,6 @@ export async function openClusterSource(
     callTimeoutSeconds: () => callTimeoutSeconds,
     remoteTools: async () => programs,
   });
-  return { ...(await open(configuration, { signal })), configuration };
+  const { source, close } = await open(configuration, { signal });
+  return { ...source, close };
 }

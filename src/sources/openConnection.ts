@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { clusterSource } from '../capabilities/source';
 import { EtcdscopeError, hasCode, isOutage } from '../core/base/errors';
 import { throwIfAborted } from '../core/base/limiter';
 import { readRegularFile } from '../core/base/regularFile';
 import type { EtcdOptions, EtcdStore, Timeouts, TlsOptions } from '../core/etcd';
 import type { ClusterCondition } from '../core/health';
-import { ReadableKeyspace, WritableKeys } from '../core/keyspace/readableKeyspace';
 import { loadHealth } from '../core/lazy';
 import { type ConnectionConfiguration, wayText } from '../report/connectionConfiguration';
 import type { OpenConnection, OpenedCluster, SecretKind } from './openedConnection';
@@ -115,7 +115,7 @@ function opening(tools: OpeningTools, { way, credentials }: RemoteAccess): OpenC
           signal,
           ...(history && { history }),
         });
-        const opened = await describeStore(store, signal);
+        const opened = await describeStore(configuration, store, signal);
         for (const [kind, secret] of typed) {
           tools.secrets.remember(configuration, kind, secret);
           tools.onSecretProved(configuration, kind, secret);
@@ -148,15 +148,14 @@ function timeoutsOf(milliseconds: number): Timeouts {
   return { connect: Math.min(milliseconds, maxMillisecondsToDial), call: milliseconds, range: milliseconds };
 }
 
-async function describeStore(store: EtcdStore, signal: AbortSignal): Promise<OpenedCluster> {
+async function describeStore(
+  configuration: ConnectionConfiguration,
+  store: EtcdStore,
+  signal: AbortSignal,
+): Promise<OpenedCluster> {
   try {
-    const version = await versionOf(store, signal);
     return {
-      reader: store,
-      store,
-      readable: new ReadableKeyspace(store),
-      writable: new WritableKeys(store),
-      version,
+      source: clusterSource(configuration, store, await versionOf(store, signal)),
       findCondition: during => findCondition(store, during),
       close: () => store.close(),
     };

@@ -1,23 +1,14 @@
-import type { EtcdStore, HistoryMark } from '../core/etcd';
+import type { ClusterSource, Source } from '../capabilities/source';
+import type { HistoryMark } from '../core/etcd';
 import type { ClusterCondition } from '../core/health';
-import type { KeyspaceReader } from '../core/keyspace/keyspaceReader';
-import type { ReadableKeyspace, WritableKeys } from '../core/keyspace/readableKeyspace';
-import type { WriteAheadLog } from '../core/snapshot';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
-import type { OpenedSnapshot } from './files/snapshotFile';
 
 /** The password of a user, or the passphrase of a private key. */
 export type SecretKind = 'password' | 'passphrase';
 
 /** An open source, and how to close it. */
-export interface OpenedConnection {
-  readonly reader: KeyspaceReader;
-  readonly store?: EtcdStore;
-  readonly readable?: ReadableKeyspace;
-  readonly writable?: WritableKeys;
-  readonly snapshot?: OpenedSnapshot;
-  readonly log?: WriteAheadLog;
-  readonly version: string;
+export interface OpenedConnection<Kind extends Source = Source> {
+  readonly source: Kind;
   /** Checks the members of a live cluster. Rejects only with `cancelled`. */
   findCondition?(signal: AbortSignal): Promise<ClusterCondition>;
   /** Also ends running calls. */
@@ -38,4 +29,4 @@ export type OpenConnection<Opened = OpenedConnection> = (
   },
 ) => Promise<Opened>;
 
-export type OpenedCluster = OpenedConnection & { readonly store: EtcdStore };
+export type OpenedCluster = OpenedConnection<ClusterSource>;

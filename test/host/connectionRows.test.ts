@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
+import { clusterSource } from '../../src/capabilities/source';
 import { openEtcd } from '../../src/core/etcd';
 import { collectMembers, conditionOf } from '../../src/core/health';
 import { connectionItem } from '../../src/features/keyspace/connectionItem';
 import { conditionItem } from '../../src/features/keyspace/otherItems';
 import type { Connection } from '../../src/host/connections/connection';
 import { startEtcd } from '../support/etcd';
+import { connectedTo } from '../support/sources';
 
 const node = { kind: 'connection', connectionId: 'prod', disconnects: 0 } as const;
 
@@ -20,9 +22,9 @@ it('the row of a production cluster shows a problem first, and is red only with 
   const store = await openEtcd({ endpoints: etcd.endpoints });
   try {
     const rowNow = async () => {
+      const configuration = { id: 'prod', name: 'prod', endpoints: etcd.endpoints, production: true };
       const connection: Connection = {
-        configuration: { id: 'prod', name: 'prod', endpoints: etcd.endpoints, production: true },
-        state: { kind: 'connected', reader: store, store, version: '3.5.30' },
+        ...connectedTo(clusterSource(configuration, store, '3.5.30')),
         condition: conditionOf(await collectMembers(store, { isBrief: true, areEndpointsEnough: true })),
       };
       return shown(conditionItem(node, connection));

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
+import { clusterSource } from '../../src/capabilities/source';
 import { EtcdscopeError } from '../../src/core/base/errors';
 import { type EtcdStore, openEtcd } from '../../src/core/etcd';
 import { ClusterMemory } from '../../src/features/dashboard/clusterMemory';
@@ -46,11 +47,10 @@ describe('the member dashboard', function () {
 
   const memory = new ClusterMemory();
   /** Opens one as the extension does, to look at what it tells its page. */
-  const open = (state: Connection['state'] = { kind: 'connected', reader: store, store, version: '3.5' }) => {
-    const connection: Connection = {
-      configuration: { id: connectionId, name: 'Watched', endpoints: etcd.endpoints },
-      state,
-    };
+  const open = (state: Connection['state'] = { kind: 'connected' }) => {
+    const configuration = { id: connectionId, name: 'Watched', endpoints: etcd.endpoints };
+    const source = state.kind === 'connected' ? clusterSource(configuration, store, '3.5') : undefined;
+    const connection: Connection = { configuration, state, source };
     const services = {
       extensionUri: vscode.extensions.getExtension(extensionId)?.extensionUri,
       log,

@@ -1,8 +1,6 @@
 /** What `activate` gives a feature, over one store or file that a test opened: for the parts of a feature that have no command. */
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import type { EtcdStore } from '../../src/core/etcd';
-import type { KeyspaceReader } from '../../src/core/keyspace/keyspaceReader';
 import { createAtRestValues } from '../../src/host/atRest/createAtRestValues';
 import { PlaintextSecrets } from '../../src/host/atRest/plaintextSecrets';
 import { ClusterStatus } from '../../src/host/connections/clusterStatus';
@@ -14,16 +12,16 @@ import { createKeyChanges } from '../../src/host/keys/keyChanges';
 import { RecentWrites } from '../../src/host/keys/recentWrites';
 import type { Log } from '../../src/host/log';
 import type { Services } from '../../src/host/services';
+import { connectedTo, sourceOver } from '../support/sources';
 
 export function servicesOver(
-  reader: EtcdStore | KeyspaceReader,
+  reader: Parameters<typeof sourceOver>[0],
   log: Log,
   configuration: Connection['configuration'],
 ): Services {
   const extension = vscode.extensions.getExtension(extensionId);
   assert.ok(extension);
-  const store = isStore(reader) ? { store: reader } : {};
-  const connection: Connection = { configuration, state: { kind: 'connected', reader, ...store, version: '' } };
+  const connection = connectedTo(sourceOver(reader, configuration));
   const nothing = { dispose: () => undefined };
   const connections: Connections = {
     all: [connection],
@@ -54,8 +52,4 @@ export function servicesOver(
     pendingKeys: new Map(),
     selection: { targets: () => [] },
   };
-}
-
-function isStore(reader: EtcdStore | KeyspaceReader): reader is EtcdStore {
-  return 'memberAccess' in reader;
 }

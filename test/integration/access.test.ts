@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { type CapabilityName, capabilities } from '../../src/capabilities';
 import type { ClusterChange } from '../../src/capabilities/clusterChange';
+import { clusterSource } from '../../src/capabilities/source';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { hasCode } from '../../src/core/base/errors';
 import type { EtcdStore } from '../../src/core/etcd';
@@ -18,7 +19,7 @@ const auth = {
 async function run(store: EtcdStore, name: CapabilityName, input: object = {}) {
   const capability = await capabilities[name]();
   assert.ok(capability.input(input));
-  const source = { store, configuration: { id: 'lab', name: 'lab', endpoints: store.endpoints } };
+  const source = clusterSource({ id: 'lab', name: 'lab', endpoints: store.endpoints }, store);
   const result = await capability.run(source, input, { askNewPassword: async () => newPassword });
   const text = textOfReport(capability.report(result)).replaceAll(/\s+/g, ' ');
   return { ...(result as ClusterChange), text };

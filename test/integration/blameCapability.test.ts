@@ -5,13 +5,14 @@ import { join } from 'node:path';
 import { blameCapability } from '../../src/capabilities/blame/blameCapability';
 import { lastWriteText } from '../../src/capabilities/blame/blameTexts';
 import { readKeyStates } from '../../src/capabilities/blame/keyStates';
-import type { KeyspaceSource } from '../../src/capabilities/capability';
+import type { Source } from '../../src/capabilities/source';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { type EtcdStore, openEtcd } from '../../src/core/etcd';
 import { saveSnapshot } from '../../src/core/operations';
 import { openSnapshot } from '../../src/core/snapshot';
 import { markdownOfReport } from '../../src/report/writers/reportMarkdown';
 import { startEtcd } from '../support/etcd';
+import { sourceOver } from '../support/sources';
 
 const key = '/registry/example.com/apps/shop/web';
 const time = (minute: number) => `2020-01-01T00:0${minute}:00Z`;
@@ -50,22 +51,22 @@ describe('blame @anyEtcd', () => {
     for (const object of objects) {
       await put(object);
     }
-    const source: KeyspaceSource = { configuration: { id: 'lab', name: 'lab', endpoints: [] }, reader: store };
+    const source = sourceOver(store);
     return { store, put, source };
   }
-  async function backupOf(store: EtcdStore): Promise<KeyspaceSource> {
+  async function backupOf(store: EtcdStore): Promise<Source> {
     const folder = await mkdtemp(join(tmpdir(), 'etcdscope-blame-'));
     undo.push(() => rm(folder, { recursive: true }));
     const reader = await openSnapshot((await saveSnapshot(store, join(folder, 'backup.db'))).path);
     undo.push(() => reader.close());
-    return { configuration: { id: 'backup', name: 'backup', endpoints: [] }, reader };
+    return sourceOver(reader, { id: 'backup', name: 'backup', endpoints: [] });
   }
-  async function blame(source: KeyspaceSource, field: string, file?: KeyspaceSource): Promise<string> {
+  async function blame(source: Source, field: string, file?: Source): Promise<string> {
     const input = { key, field, from: file && 'file' };
     const result = await blameCapability.run(source, input, { openSource: async () => file ?? assert.fail() });
     return markdownOfReport(blameCapability.report(result)).replaceAll('\\', '');
   }
-  const lensOf = async (source: KeyspaceSource) =>
+  const lensOf = async (source: Source) =>
     lastWriteText((await readKeyStates(source, bytesFromText(key), { isBrief: true })).states[0] ?? assert.fail());
 
   it('is exact as far as a source has the writes, and says what is only an upper bound', async () => {

@@ -6,14 +6,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import type { Capability } from '../../src/capabilities/capability';
+import { neededSource } from '../../src/capabilities/capability';
+import type { Source } from '../../src/capabilities/source';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { hasCode } from '../../src/core/base/errors';
 import { saveSnapshot } from '../../src/core/operations';
 import { sourceKind } from '../../src/report/connectionConfiguration';
 import { markdownOfReport } from '../../src/report/writers/reportMarkdown';
 import { openClusterSource } from '../../src/sources/openCluster';
-import { openFileSource } from '../../src/sources/openSource';
-import { neededSource, type RunSource, runSourceOf } from '../../src/sources/runSource';
+import { openFileSource } from '../../src/sources/openFileSource';
 import { startEtcd } from '../support/etcd';
 import { repositoryRoot } from '../support/repositoryRoot';
 
@@ -75,7 +76,7 @@ const cases: Readonly<Record<string, readonly [input: object, expected: RegExp]>
 };
 
 describe('the capabilities, without VS Code @anyEtcd', () => {
-  const sources: Record<string, RunSource> = {};
+  const sources: Record<string, Source> = {};
   const undo: (() => unknown)[] = [];
 
   before(async () => {
@@ -100,7 +101,7 @@ describe('the capabilities, without VS Code @anyEtcd', () => {
     undo.push(() => Promise.all([snapshot.close(), log.close()]));
     assert.deepEqual([cluster, snapshot, log].map(sourceKind), ['cluster', 'snapshot', 'log']);
     for (const opened of [cluster, snapshot, log]) {
-      sources[sourceKind(opened)] = runSourceOf(opened.configuration, opened);
+      sources[sourceKind(opened)] = opened;
     }
   });
   after(async () => {

@@ -6,6 +6,7 @@ import { type CapabilityName, capabilities } from '../../src/capabilities';
 import { openAtRest } from '../../src/capabilities/atRest/openAtRest';
 import type { RunContext } from '../../src/capabilities/capability';
 import { type ClusterChange, changeReport } from '../../src/capabilities/clusterChange';
+import { clusterSource } from '../../src/capabilities/source';
 import { bytesFromText as bytes, emptyBytes } from '../../src/core/base/bytes';
 import { hasCode } from '../../src/core/base/errors';
 import { type EtcdStore, openEtcd } from '../../src/core/etcd';
@@ -17,6 +18,7 @@ import { openSnapshot, openWriteAheadLog } from '../../src/core/snapshot';
 import type { ConnectionConfiguration } from '../../src/report/connectionConfiguration';
 import { markdownOfReport } from '../../src/report/writers/reportMarkdown';
 import { startEtcd } from '../support/etcd';
+import { sourceOver } from '../support/sources';
 
 describe('the capabilities that change keys, without VS Code @anyEtcd', () => {
   let etcd: Awaited<ReturnType<typeof startEtcd>>;
@@ -60,7 +62,7 @@ describe('the capabilities that change keys, without VS Code @anyEtcd', () => {
     const capability = await capabilities[name]();
     assert.ok(capability.input(input));
     const before = await revision();
-    const change = await capability.run({ configuration: { ...configuration, ...settings }, store }, input, context);
+    const change = await capability.run(clusterSource({ ...configuration, ...settings }, store), input, context);
     assert.equal(await revision(), before, 'Planning writes nothing.');
     return change as ClusterChange;
   }
@@ -198,7 +200,7 @@ describe('the capabilities that change keys, without VS Code @anyEtcd', () => {
     await put('/later', '');
     await cp(join(etcd.members[0]?.dataDirectory ?? '', 'member'), join(folder, 'member'), { recursive: true });
     for (const reader of [await openSnapshot(path), await openWriteAheadLog(join(folder, 'member'))]) {
-      const context = { openSource: async () => ({ configuration: { ...configuration, name: 'backup' }, reader }) };
+      const context = { openSource: async () => sourceOver(reader, { ...configuration, name: 'backup' }) };
       const input = { key: keys[0], from: 'backup' };
       try {
         await put('/registry/namespaces/kube-system', object('Namespace', 'kube-system', undefined, 'other'));

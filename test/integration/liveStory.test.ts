@@ -4,6 +4,7 @@ import { bytesFromText } from '../../src/core/base/bytes';
 import { openEtcd } from '../../src/core/etcd';
 import { textOfReport } from '../../src/report/writers/reportText';
 import { type RunningEtcd, startEtcd } from '../support/etcd';
+import { sourceOver } from '../support/sources';
 
 describe('the story of a cluster @anyEtcd', () => {
   let etcd: RunningEtcd;
@@ -15,7 +16,7 @@ describe('the story of a cluster @anyEtcd', () => {
   it('has earlier values and leases, and says what it could not read', async () => {
     const store = await openEtcd({ endpoints: etcd.endpoints });
     try {
-      const source = { configuration: { id: 'lab', name: 'lab', endpoints: etcd.endpoints }, reader: store, store };
+      const source = sourceOver(store);
       const storyOf = async (since: string) =>
         textOfReport(storyCapability.report(await storyCapability.run(source, { since }, {})));
       const [lease = ''] = /[0-9a-f]{16}/.exec(await etcd.etcdctl(['lease', 'grant', '600'])) ?? [];

@@ -11,7 +11,7 @@ import { isInRange, reaches } from '../../core/keyspace/partition';
 import { errorSentence } from '../../report/errors/errorSentences';
 import { keyFromInput, prefixFromInput, quoted } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
-import type { Capability, ClusterSource, RunContext } from '../capability';
+import type { Capability, RunContext } from '../capability';
 import {
   type ChangeOutcome,
   type ClusterChange,
@@ -22,6 +22,7 @@ import {
   refusedChange,
 } from '../clusterChange';
 import { argument, field, type InputShape, inputOf, required } from '../inputFields';
+import type { ClusterSource } from '../source';
 import { namesText, rangeText, rightsText, root, surpriseOf, usersOf } from './permissionTexts';
 
 interface AccessPlan {

@@ -6,7 +6,7 @@ import type { Access, KeyPermission } from '../../core/etcd';
 import { firstNames } from '../../report/firstTexts';
 import { quoted } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
-import type { ClusterSource } from '../capability';
+import type { ClusterSource } from '../source';
 
 /** The name of the role that can do everything, and of the user that must have it. */
 export const root = 'root';

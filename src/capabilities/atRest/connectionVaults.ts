@@ -36,8 +36,8 @@ export class ConnectionVaults implements Omit<AtRestValues, 'onDidChange'>, Disp
   ) {
     const { connections } = services;
     this.disposables.add(
-      connections.onDidChangeState(({ configuration: { id }, state }) => {
-        if (state?.kind !== 'connected') {
+      connections.onDidChangeState(({ configuration: { id }, source }) => {
+        if (!source) {
           this.drop(id);
         }
       }),

@@ -55,11 +55,14 @@ export const blameCapability: Capability<'keyspace', ShapeType<typeof input>, Bl
   run: async (source, input, { signal, decrypt, openSource }) => {
     const key = keyFromInput(input.key);
     const file = input.from === undefined ? undefined : await openSource?.(input.from);
-    const files = file ? [{ ...file, decrypt }] : [];
-    const found = await readKeyStates({ ...source, decrypt }, key, { signal, files });
+    const found = await readKeyStates(source, key, {
+      signal,
+      files: file ? [file] : [],
+      decrypt: async (_source, keyValue) => decrypt?.(keyValue),
+    });
     const [newest] = found.states;
     const content = !newest ? 'missing' : newest.concealed() === undefined ? 'noFields' : 'fields';
-    const isUnused = file && !found.states.some(state => state.source === files[0]);
+    const isUnused = file && !found.states.some(state => state.source === file);
     return {
       source: sourceFacts(source, await currentRevision(source.reader, { signal })),
       key,

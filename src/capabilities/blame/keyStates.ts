@@ -10,16 +10,12 @@ import type { FieldManager } from '../../core/kubernetes';
 import { isEncryptedAtRest } from '../../core/kubernetes/atRest/atRestNames';
 import type { ObjectState } from '../../core/kubernetes/blame';
 import { loadBlame } from '../../core/lazy';
-import type { KeyspaceSource, RunContext } from '../capability';
 import { timeOfRevision } from '../history/revisionTimes';
 import { areSameClusters } from '../sameCluster';
-
-export interface StateSource extends Pick<KeyspaceSource, 'configuration' | 'reader' | 'store'> {
-  readonly decrypt?: RunContext['decrypt'];
-}
+import type { Source } from '../source';
 
 interface FoundValue {
-  readonly source: StateSource;
+  readonly source: Source;
   readonly keyValue: KeyValue;
   /** The revision at which it can be read. That of its write can be compacted. */
   readonly readRevision: bigint;
@@ -49,7 +45,9 @@ export interface StateOptions {
   /** Defaults to the current one. */
   readonly revision?: bigint | undefined;
   /** Snapshots and write-ahead logs. Those that are not known to belong to the same cluster are ignored. */
-  readonly files?: readonly StateSource[];
+  readonly files?: readonly Source[];
+  /** Returns the plaintext of a value that is encrypted at rest, if its source can decrypt it. */
+  readonly decrypt?: (source: Source, keyValue: KeyValue) => Promise<Uint8Array | undefined>;
   /** Reads only the last write and what it replaced. */
   readonly isBrief?: boolean;
   /** What was read before. A key that changes every second then costs one read, and not all again. */
@@ -63,7 +61,7 @@ const maxBytes = 4 * 1024 * 1024;
 const maxTimes = 10;
 
 /** @throws what the reader of `own` throws; `cancelled`. */
-export async function readKeyStates(own: StateSource, key: Uint8Array, options: StateOptions = {}): Promise<KeyStates> {
+export async function readKeyStates(own: Source, key: Uint8Array, options: StateOptions = {}): Promise<KeyStates> {
   const { signal, files = [] } = options;
   throwIfAborted(signal);
   const { values, isCut } = await ownValues(own, key, options);
@@ -101,7 +99,7 @@ export async function readKeyStates(own: StateSource, key: Uint8Array, options: 
 
 /** Reads backwards: the state just before a write is the result of the previous one. */
 async function ownValues(
-  source: StateSource,
+  source: Source,
   key: Uint8Array,
   { signal, revision, isBrief, earlier = [] }: StateOptions,
 ): Promise<{ readonly values: readonly FoundValue[]; readonly isCut: boolean }> {
@@ -139,7 +137,7 @@ async function ownValues(
 }
 
 /** Returns the values that a file has from the creation of a key up to a state of it. */
-async function fileValues(source: StateSource, newest: KeyValue, signal?: AbortSignal): Promise<FoundValue[]> {
+async function fileValues(source: Source, newest: KeyValue, signal?: AbortSignal): Promise<FoundValue[]> {
   const { reader } = source;
   const { revisions = [] } = hasHistory(reader) ? await reader.historyOf(newest.key, { signal }) : {};
   const wanted = revisions.filter(
@@ -160,14 +158,14 @@ async function fileValues(source: StateSource, newest: KeyValue, signal?: AbortS
 
 async function statesOf(
   values: readonly FoundValue[],
-  { signal, isBrief, earlier = [] }: StateOptions,
+  { signal, isBrief, earlier = [], decrypt }: StateOptions,
 ): Promise<readonly WrittenState[]> {
   const { objectState, recordedWrite } = await loadBlame();
   const objects: ObjectState[] = [];
   for (const { source, keyValue } of values) {
     await yieldIfDue();
     throwIfAborted(signal);
-    const plaintext = isEncryptedAtRest(keyValue.value) ? await source.decrypt?.(keyValue) : undefined;
+    const plaintext = isEncryptedAtRest(keyValue.value) ? await decrypt?.(source, keyValue) : undefined;
     objects.push(objectState(keyValue.key, plaintext ?? keyValue.value, plaintext !== undefined));
   }
   const states: WrittenState[] = [];

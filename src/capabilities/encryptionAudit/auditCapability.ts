@@ -13,6 +13,8 @@ import { authorOfReport } from '../../report/writers/reportAuthor';
 import { readConfiguration } from '../atRest/readConfiguration';
 import type { Capability, DataFormat } from '../capability';
 import { field, inputOf } from '../inputFields';
+import { currentStore } from '../source';
+import { isCorruptedSnapshot } from '../sourceGaps';
 import { type AuditedCluster, auditDocument } from './auditDocument';
 import { AuditRun } from './auditRun';
 import { csvOfExport, jsonOfExport } from './exportFormats';
@@ -52,9 +54,10 @@ export const auditCapability: Capability<'keyspace', ShapeType<typeof input>, Ch
   needs: 'keyspace',
   effect: 'reads',
   input,
-  run: async ({ configuration: connection, isCorrupted = false, ...source }, given, { signal, progress }) => {
+  run: async (source, given, { signal, progress }) => {
+    const connection = source.configuration;
     // Only the cluster itself can search its older revisions.
-    const reader = source.store ?? source.reader;
+    const reader = currentStore(source) ?? source.reader;
     const { name, endpoints, file, encryptionConfigurationFile: configurationFile } = connection;
     const { policy = connection.encryptionPolicy ?? { secrets: [] }, etcdPrefixes } = given;
     const configuration = configurationFile === undefined ? undefined : await readConfiguration(configurationFile);
@@ -98,7 +101,7 @@ export const auditCapability: Capability<'keyspace', ShapeType<typeof input>, Ch
       report,
       rows: rows.all(),
       omitted: rows.omitted,
-      outcome: outcomeOf(report, policy, isCorrupted),
+      outcome: outcomeOf(report, policy, isCorruptedSnapshot(source)),
     };
   },
   report: audit => {

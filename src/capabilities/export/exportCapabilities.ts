@@ -9,10 +9,11 @@ import { loadInspection } from '../../core/lazy';
 import { prefixFromInput } from '../../report/keyInput';
 import { keysText, numberText } from '../../report/numberText';
 import { jsonText } from '../../report/writers/dataFormats';
-import { type Capability, type KeyspaceSource, type RunContext, readOptions } from '../capability';
+import { type Capability, type RunContext, readOptions } from '../capability';
 import { argument, field, inputOf } from '../inputFields';
 import { atField, readerAt } from '../keyContent';
 import { knownRegistries, namespaceKeys } from '../knownRegistries';
+import type { Source } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
 import { deletionTime } from '../timeline/deletionRequest';
 import { headerOf, omissionLines } from './manifestHeader';
@@ -23,7 +24,7 @@ const keysInput = inputOf({ prefix: prefixField(), at: atField() });
 type KeysInput = ShapeType<typeof keysInput>;
 
 function streamOf(format: ExportFormat) {
-  return async function* ({ reader }: KeyspaceSource, input: KeysInput, context: RunContext) {
+  return async function* ({ reader }: Source, input: KeysInput, context: RunContext) {
     const options = readOptions(context);
     let [withoutValue, omitted] = [0, 0];
     yield* (await loadInspection()).exportKeys(await readerAt(reader, input.at, context), format, {
@@ -103,7 +104,7 @@ async function namespaceKey(reader: KeyspaceReader, name: string, prefix: string
   return key;
 }
 
-async function readManifests(source: KeyspaceSource, input: ManifestsInput, context: RunContext): Promise<Manifests> {
+async function readManifests(source: Source, input: ManifestsInput, context: RunContext): Promise<Manifests> {
   const reader = await readerAt(source.reader, input.at, context);
   const { namespace, prefix = '' } = input;
   await knownRegistries(reader);

@@ -6,9 +6,10 @@ import { errorSentence } from '../../report/errors/errorSentences';
 import type { KnownConnections } from '../../report/errors/knownConnections';
 import type { AtRest } from '../atRest/atRestValues';
 import { openAtRest } from '../atRest/openAtRest';
-import type { ClusterSource, RunContext } from '../capability';
+import type { RunContext } from '../capability';
 import type { Lines } from '../clusterChange';
 import { knownRegistries } from '../knownRegistries';
+import type { ClusterSource } from '../source';
 
 /** The maximum size of a file with a value. etcd accepts values of 1.5 MiB unless it is configured otherwise. */
 export const maxValueFileBytes = 64 * 1024 * 1024;

@@ -8,6 +8,8 @@ import { dateTimeText } from '../../report/timeText';
 import { csvFromRows, jsonText } from '../../report/writers/dataFormats';
 import { type Capability, readOptions } from '../capability';
 import { argument, field, inputOf, required } from '../inputFields';
+import { currentStore } from '../source';
+import { isPartlyReadable } from '../sourceGaps';
 import { nodeRelease } from './nodeRelease';
 import type { UpgradeCheck } from './upgradeConcerns';
 import { upgradeView } from './upgradeView';
@@ -25,7 +27,10 @@ export const kubernetesUpgradeCapability: Capability<'keyspace', { readonly rele
       required(field.text(l10n.t('The minor release of Kubernetes to upgrade to, such as 1.37.'), minorRelease)),
     ),
   }),
-  run: async ({ configuration: { name }, reader, store, kept, isPartlyReadable }, { release }, context) => {
+  run: async (source, { release }, context) => {
+    const { configuration, reader, kept } = source;
+    const { name } = configuration;
+    const store = currentStore(source);
     const { found: registries, isComplete } = await findRegistries(reader);
     const current = await nodeRelease(reader, registries);
     const { checkedOn, storedVersions } = await loadInspection();
@@ -35,7 +40,7 @@ export const kubernetesUpgradeCapability: Capability<'keyspace', { readonly rele
       stored: await storedVersions(reader, { ...readOptions(context), kept, release, prefixes }),
       checkedOn,
       time: dateTimeText(Date.now(), textLanguage),
-      isPartial: isPartlyReadable?.() === true,
+      isPartial: isPartlyReadable(source),
       hasOtherRegistries: !isComplete,
       isCurrent: store !== undefined,
       ...(current !== undefined && { current }),

@@ -7,6 +7,8 @@ import { dateTimeText } from '../../report/timeText';
 import { csvFromRows, jsonText } from '../../report/writers/dataFormats';
 import { type Capability, readOptions } from '../capability';
 import { inputOf } from '../inputFields';
+import { currentStore } from '../source';
+import { isPartlyReadable } from '../sourceGaps';
 import { type LeftoverCheck, leftoverView } from './leftoverView';
 
 export const leftoversCapability: Capability<'keyspace', object, LeftoverCheck> = {
@@ -15,7 +17,10 @@ export const leftoversCapability: Capability<'keyspace', object, LeftoverCheck> 
   needs: 'keyspace',
   effect: 'reads',
   input: inputOf({}),
-  run: async ({ configuration: { name }, reader, store, kept, isPartlyReadable }, _input, context) => {
+  run: async (source, _input, context) => {
+    const { configuration, reader, kept } = source;
+    const { name } = configuration;
+    const store = currentStore(source);
     const { found: registries, isComplete } = await findRegistries(reader);
     const { findLeftovers } = await loadInspection();
     const options = { ...readOptions(context), registries, kept, ...(store && { time: Date.now() }) };
@@ -23,7 +28,7 @@ export const leftoversCapability: Capability<'keyspace', object, LeftoverCheck> 
       name,
       report: await findLeftovers(reader, options),
       time: dateTimeText(Date.now(), textLanguage),
-      isPartial: isPartlyReadable?.() === true,
+      isPartial: isPartlyReadable(source),
       hasOtherRegistries: !isComplete,
       isCurrent: store !== undefined,
     };

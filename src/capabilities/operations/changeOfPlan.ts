@@ -5,8 +5,9 @@ import type { Plan } from '../../core/operations';
 import { errorSentence } from '../../report/errors/errorSentences';
 import { shortened } from '../../report/messageText';
 import type { ReportView } from '../../report/reportView';
-import type { Capability, ClusterSource } from '../capability';
+import type { Capability } from '../capability';
 import { type ClusterChange, changeReport } from '../clusterChange';
+import type { ClusterSource } from '../source';
 import { textToType } from '../typedConfirmation';
 import type { OperationState, ViewWords } from './operationView';
 

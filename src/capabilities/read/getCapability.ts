@@ -14,9 +14,10 @@ import { nameText } from '../../report/messageText';
 import { numberText, textLanguage } from '../../report/numberText';
 import { quantityText } from '../../report/quantityText';
 import type { ReportView } from '../../report/reportView';
-import type { Capability, KeyspaceSource, RunContext } from '../capability';
+import type { Capability, RunContext } from '../capability';
 import { argument, field, inputOf, required } from '../inputFields';
 import { atField, contentOf, readerAt } from '../keyContent';
+import type { Source } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
 
 const input = inputOf({
@@ -38,7 +39,7 @@ export interface ReadValue {
   readonly text: string;
 }
 
-async function run(source: KeyspaceSource, input: Input, context: RunContext): Promise<ReadValue> {
+async function run(source: Source, input: Input, context: RunContext): Promise<ReadValue> {
   const key = keyFromInput(input.key);
   const reader = await readerAt(source.reader, input.at, context);
   const { keyValues, revision } = await reader.range({ key }, context);

@@ -10,10 +10,11 @@ import { keyFromInput, prefixFromInput } from '../../report/keyInput';
 import { keysText, numberText } from '../../report/numberText';
 import type { ReportView } from '../../report/reportView';
 import { jsonText } from '../../report/writers/dataFormats';
-import type { Capability, KeyspaceSource } from '../capability';
+import type { Capability } from '../capability';
 import { argument, field, inputOf } from '../inputFields';
 import { atField, readerAt } from '../keyContent';
 import { defaultLimit, limitField } from '../listed';
+import type { Source } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
 
 const input = inputOf({
@@ -39,7 +40,7 @@ export interface Listing {
 /** The most that `listLevel` returns at once. */
 const maxChildren = 10_000;
 
-function levelOf({ configuration }: KeyspaceSource, input: Input) {
+function levelOf({ configuration }: Source, input: Input) {
   const prefix = prefixFromInput(input.prefix ?? '');
   const start = input.start === undefined ? undefined : keyFromInput(input.start);
   return {

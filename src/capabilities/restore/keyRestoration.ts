@@ -15,16 +15,11 @@ import { singleOutcome } from '../keys/applyPlan';
 import type { ChangedCluster } from '../keys/changedCluster';
 import { connectionLine } from '../keys/changeLines';
 import { errorAbout } from '../keys/errorAbout';
+import type { Source } from '../source';
+import { hasGap } from '../sourceGaps';
 import { likelyText, remnantText, restoreNotes } from './restoreNotes';
 import { restoreObstacleTexts } from './restoreObstacleTexts';
-import {
-  existingLeases,
-  isDamaged,
-  isFromOtherCluster,
-  type RestoreSource,
-  sidesOf,
-  sourceLine,
-} from './restoreSource';
+import { existingLeases, isFromOtherCluster, sidesOf, sourceLine } from './restoreSource';
 
 /** A key of a source, in the state that is to be restored. */
 export interface FormerState {
@@ -37,7 +32,7 @@ export interface FormerState {
  * @throws EtcdscopeError `key.notFound` if the source does not have the key.
  */
 export async function readFormerState(
-  { configuration, reader }: RestoreSource,
+  { configuration, wholeReader: reader }: Source,
   listed: ListedDifference,
 ): Promise<FormerState> {
   const { key, leftRevision } = listed;
@@ -64,7 +59,7 @@ export interface KeyRestorationOptions {
 /** Returns the restoration of one key. Its `apply` throws `key.conflict` if the key is no longer in the state `current`. */
 export async function keyRestoration(
   cluster: ChangedCluster,
-  source: RestoreSource,
+  source: Source,
   { keyValue: former, difference }: FormerState,
   current: KeyValue | undefined,
   { isRetry = false, valueLine }: KeyRestorationOptions = {},
@@ -98,9 +93,9 @@ export async function keyRestoration(
     uids: plan.uids,
     keepsLease: lease !== undefined,
     fate: plan.ownerless.length > 0 ? 'ownerless' : plan.recreated.length > 0 ? 'recreated' : undefined,
-    isFromDamaged: isDamaged(source),
+    isFromDamaged: hasGap(source, 'unreadablePages'),
     isAfterEnd: difference.isAfterEnd === true,
-    hasWrongDigest: source.hasWrongDigest === true,
+    hasWrongDigest: hasGap(source, 'wrongDigest'),
     isKubernetes: registryOfKey(key) !== undefined,
   });
   return {

@@ -19,10 +19,11 @@ import { withoutOwnerText } from '../keys/omittedObjects';
 import { outcomeSentences } from '../keys/outcomeSentences';
 import { recoveryNoteOf } from '../keys/recoveryNote';
 import { canUndo } from '../keys/undoableWrite';
+import type { Source } from '../source';
 import { likelyText, remnantText } from './restoreNotes';
 import { restoreObstacleTexts } from './restoreObstacleTexts';
 import { leftOutTexts, planOf, planWithout, type RestorePlan } from './restorePlan';
-import { existingLeases, isFromOtherCluster, type RestoreSource, sidesOf, sourceLine } from './restoreSource';
+import { existingLeases, isFromOtherCluster, sidesOf, sourceLine } from './restoreSource';
 
 export interface ComparedKeys extends Pick<ComparisonRequest, 'prefix' | 'findsDeletedKeys'> {
   readonly differences: readonly ListedDifference[];
@@ -48,7 +49,7 @@ export type KeysRestoration = ClusterChange<RestorationOutcome>;
 /** A restoration that is planned. */
 interface Planned {
   readonly cluster: ChangedCluster;
-  readonly source: RestoreSource;
+  readonly source: Source;
   readonly compared: ComparedKeys;
   readonly plan: RestorePlan;
   readonly restoration: RestorationPlan;
@@ -57,7 +58,7 @@ interface Planned {
 /** Returns the restoration of many keys. Keys that only the cluster has stay, and a key that was written since the comparison is left alone. */
 export async function keysRestoration(
   cluster: ChangedCluster,
-  source: RestoreSource,
+  source: Source,
   compared: ComparedKeys,
   { signal }: CallOptions,
 ): Promise<KeysRestoration> {

@@ -13,9 +13,11 @@ import { Comparison, type ComparisonRequest } from '../compare/comparison';
 import { argument, field, inputOf, required } from '../inputFields';
 import { type ChangedCluster, writableCluster } from '../keys/changedCluster';
 import { knownRegistries } from '../knownRegistries';
+import type { Source } from '../source';
+import { hasGap } from '../sourceGaps';
 import { keyRestoration, readFormerState } from './keyRestoration';
 import { keysRestoration, unlistedText } from './keysRestoration';
-import { isDamaged, type RestoreSource, sidesOf } from './restoreSource';
+import { sidesOf } from './restoreSource';
 
 const input = inputOf({
   key: required(
@@ -45,7 +47,7 @@ export const restoreCapability: Capability<'cluster', ShapeType<typeof input>, C
     const key = isPrefix ? prefixFromInput(typed) : keyFromInput(typed);
     const namespace = isPrefix ? undefined : namespaceOfKey(key);
     // The end of a history is the state that lacks the keys.
-    const findsDeletedKeys = revision === undefined && (source.isClusterItself || 'clusterId' in source.reader);
+    const findsDeletedKeys = revision === undefined && (source === cluster || source.kind === 'wal');
     const request = {
       left: { connectionId: 'source', ...(revision !== undefined && { revision: BigInt(revision) }) },
       right: { connectionId: 'cluster' },
@@ -59,7 +61,7 @@ export const restoreCapability: Capability<'cluster', ShapeType<typeof input>, C
       unlistedText(list.unlisted),
       searchedHistory?.isComplete === false &&
         l10n.t('The search for deleted keys is incomplete: some can be missing.'),
-      isDamaged(source) && l10n.t('The snapshot is corrupted: keys can be missing or outdated.'),
+      hasGap(source, 'unreadablePages') && l10n.t('The snapshot is corrupted: keys can be missing or outdated.'),
     ];
     const first = differences.find(({ kind }) => kind !== 'created');
     if (!first) {
@@ -82,24 +84,24 @@ export const restoreCapability: Capability<'cluster', ShapeType<typeof input>, C
 };
 
 async function sourceOf(
-  { configuration, store }: ChangedCluster,
+  cluster: ChangedCluster,
   name: string | undefined,
   { openSource }: RunContext,
-): Promise<RestoreSource> {
+): Promise<Source> {
   if (name === undefined) {
-    return { configuration, reader: store, isClusterItself: true };
+    return cluster;
   }
   if (!openSource) {
     throw new EtcdscopeError('configuration.invalid', { reason: 'unknownConnection', connectionId: name });
   }
   const source = await openSource(name);
   await knownRegistries(source.reader).catch(() => undefined);
-  return { configuration: source.configuration, reader: source.reader, isClusterItself: false };
+  return source;
 }
 
 async function compare(
   cluster: ChangedCluster,
-  source: RestoreSource,
+  source: Source,
   request: ComparisonRequest,
   { signal }: RunContext,
 ): Promise<Comparison> {

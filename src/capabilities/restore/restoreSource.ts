@@ -1,45 +1,26 @@
 import * as l10n from '@vscode/l10n';
-import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
-import type { SnapshotStore, WriteAheadLog } from '../../core/snapshot';
-import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { shortened } from '../../report/messageText';
 import { revisionText } from '../../report/revisionText';
 import { valueCodec } from '../atRest/connectionCodec';
 import type { ChangedCluster } from '../keys/changedCluster';
 import { areDifferentClusters, areSameClusters } from '../sameCluster';
-
-/** Where restored keys are from: the cluster itself, another one, a snapshot or a write-ahead log. */
-export interface RestoreSource {
-  readonly configuration: ConnectionConfiguration;
-  readonly reader: KeyspaceReader | SnapshotStore | WriteAheadLog;
-  readonly isClusterItself: boolean;
-  /** True for a snapshot whose content does not match its SHA-256 digest. */
-  readonly hasWrongDigest?: boolean;
-}
+import type { Source } from '../source';
 
 /** Returns both sides as `core/changes` takes them. */
-export function sidesOf(cluster: ChangedCluster, { configuration, reader }: RestoreSource) {
+export function sidesOf(cluster: ChangedCluster, { configuration, wholeReader }: Source) {
   return {
-    from: { reader, codec: valueCodec(cluster, configuration.id) },
+    from: { reader: wholeReader, codec: valueCodec(cluster, configuration.id) },
     to: { reader: cluster.store, codec: valueCodec(cluster, cluster.configuration.id) },
   };
 }
 
-export async function isFromOtherCluster(
-  { store }: ChangedCluster,
-  { reader, isClusterItself }: RestoreSource,
-): Promise<boolean> {
-  return !isClusterItself && areDifferentClusters(reader, store);
-}
-
-/** Returns true for a corrupted snapshot. */
-export function isDamaged({ reader }: RestoreSource): boolean {
-  return 'damage' in reader && 'unreadablePages' in reader.damage && reader.damage.unreadablePages > 0;
+export async function isFromOtherCluster({ store }: ChangedCluster, source: Source): Promise<boolean> {
+  return source.store !== store && areDifferentClusters(source.reader, store);
 }
 
 /** Returns the line of a question that names the source. */
-export function sourceLine({ configuration, reader }: RestoreSource, revision: bigint): string {
-  const isEstimate = 'hasEstimates' in reader && reader.hasEstimates(revision);
+export function sourceLine({ configuration, file }: Source, revision: bigint): string {
+  const isEstimate = file?.hasEstimates(revision) ?? false;
   return l10n.t('From: {0}', `${shortened(configuration.name)} @ ${revisionText(revision, isEstimate)}`);
 }
 
@@ -53,11 +34,11 @@ const maxLeases = 1000;
  */
 export async function existingLeases(
   { store }: ChangedCluster,
-  { reader, isClusterItself }: RestoreSource,
+  source: Source,
   leases: readonly bigint[],
 ): Promise<ReadonlySet<bigint>> {
   const ids = [...new Set(leases)].filter(id => id !== 0n);
-  if (ids.length === 0 || !(isClusterItself || (await areSameClusters(reader, store)))) {
+  if (ids.length === 0 || !(source.store === store || (await areSameClusters(source.wholeReader, store)))) {
     return new Set();
   }
   const found = await store.leases.readAll(ids.slice(0, maxLeases));

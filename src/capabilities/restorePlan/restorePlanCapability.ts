@@ -7,10 +7,11 @@ import type { Shape, ShapeType } from '../../core/base/shape';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { loadHealth, loadSnapshot } from '../../core/lazy';
 import { readFormat } from '../../core/snapshot/archive/unpacking';
-import type { Capability, ClusterSource, SnapshotSource } from '../capability';
+import type { Capability, SnapshotFile } from '../capability';
 import { field, inputOf, required } from '../inputFields';
 import { storesKubernetes } from '../knownRegistries';
 import { areDifferentClusters } from '../sameCluster';
+import type { ClusterSource } from '../source';
 import { type DamagedCluster, type RestorePlan, restorePlanView } from './restorePlanView';
 import { restoreSystems, usualDataDirectory } from './restoreSteps';
 
@@ -54,7 +55,7 @@ export const restorePlanCapability: Capability<
     const description = await describeSnapshot(source.databasePath, { signal, onProgress: progress });
     const reader = await openSnapshot(source.databasePath, { signal });
     try {
-      const cluster = live?.store && (await examineCluster({ ...live, store: live.store }, reader, signal));
+      const cluster = live?.kind === 'cluster' ? await examineCluster(live, reader, signal) : undefined;
       const plan = await restorePlanOf(source, reader, { system, dataDirectory, description, cluster });
       return { plan, name: source.configuration.name };
     } finally {
@@ -66,7 +67,7 @@ export const restorePlanCapability: Capability<
 
 /** Adds what the file shows to what is known already. */
 export async function restorePlanOf(
-  { configuration, databasePath }: SnapshotSource,
+  { configuration, databasePath }: SnapshotFile,
   reader: KeyspaceReader,
   known: Pick<RestorePlan, 'system' | 'dataDirectory' | 'description' | 'cluster'>,
 ): Promise<RestorePlan> {

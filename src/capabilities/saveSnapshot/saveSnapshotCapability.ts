@@ -14,9 +14,10 @@ import { quantityText } from '../../report/quantityText';
 import { goodIfSeen } from '../../report/verdict';
 import { jsonText } from '../../report/writers/dataFormats';
 import { readConfiguration } from '../atRest/readConfiguration';
-import type { Capability, ClusterSource } from '../capability';
+import type { Capability } from '../capability';
 import { argument, field, inputOf, required } from '../inputFields';
 import { memberNamed } from '../members/memberFacts';
+import type { ClusterSource } from '../source';
 import { type SavedResult, savedText } from './savedSnapshotText';
 
 const input = inputOf({

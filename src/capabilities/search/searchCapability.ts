@@ -13,10 +13,11 @@ import { prefixFromInput } from '../../report/keyInput';
 import { keysText, numberText } from '../../report/numberText';
 import type { ReportView } from '../../report/reportView';
 import { jsonText } from '../../report/writers/dataFormats';
-import { type Capability, type KeyspaceSource, type RunContext, readOptions } from '../capability';
+import { type Capability, type RunContext, readOptions } from '../capability';
 import { argument, field, inputOf, required } from '../inputFields';
 import { atField, contentOf, readerAt } from '../keyContent';
 import { type Listed, pageFields, pageOf, pageText } from '../listed';
+import type { Source } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
 import { type KeyQuery, keyQuery } from './keyQuery';
 
@@ -60,7 +61,7 @@ export interface Search {
 const maxLines = 3;
 
 async function* find(
-  source: KeyspaceSource,
+  source: Source,
   input: Input,
   context: RunContext,
   onProgress?: (progress: ValuesProgress) => void,

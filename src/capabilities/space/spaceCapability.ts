@@ -10,6 +10,8 @@ import { dateTimeText } from '../../report/timeText';
 import { csvFromRows, jsonText } from '../../report/writers/dataFormats';
 import { type Capability, readOptions } from '../capability';
 import { field, inputOf } from '../inputFields';
+import { currentStore } from '../source';
+import { isPartlyReadable } from '../sourceGaps';
 import type { DatabaseSpace, SpaceAnalysis } from './spaceAnalysis';
 import { spaceView } from './spaceView';
 
@@ -19,13 +21,16 @@ export const spaceCapability: Capability<'keyspace', { readonly delimiter?: stri
   needs: 'keyspace',
   effect: 'reads',
   input: inputOf({ delimiter: field.text(l10n.t('What separates the parts of a key. Default: /'), text(16)) }),
-  run: async ({ configuration: { name }, reader, store, kept, isPartlyReadable }, { delimiter = '/' }, context) => {
+  run: async (source, { delimiter = '/' }, context) => {
+    const { configuration, reader, kept } = source;
+    const { name } = configuration;
+    const store = currentStore(source);
     const { measureSpace } = await loadInspection();
     const report = await measureSpace(reader, { ...readOptions(context), kept, delimiter });
     const takenAt = Date.now();
     const database = store && !store.isKine && (await databaseSpace(store, context.signal));
     const time = dateTimeText(takenAt, textLanguage);
-    return { name, report, takenAt, time, isPartial: isPartlyReadable?.() === true, ...(database && { database }) };
+    return { name, report, takenAt, time, isPartial: isPartlyReadable(source), ...(database && { database }) };
   },
   report: spaceView,
   formats: [

@@ -2,7 +2,7 @@ import type { CallOptions } from '../../core/base/keyValue';
 import { readPast } from '../../core/keyspace/readKey';
 import { isJsonObject } from '../../core/kubernetes/json';
 import { loadKubernetes } from '../../core/lazy';
-import type { FileSource } from '../capability';
+import type { FileSource } from '../source';
 
 /** Kubernetes marks a namespace first, and removes its key after everything in it, which can be minutes later. */
 export interface DeletionRequest {

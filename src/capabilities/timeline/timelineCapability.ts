@@ -8,10 +8,11 @@ import { numberText } from '../../report/numberText';
 import type { ReportSection, ReportView } from '../../report/reportView';
 import { revisionText } from '../../report/revisionText';
 import { jsonText } from '../../report/writers/dataFormats';
-import type { Capability, FileSource } from '../capability';
+import type { Capability } from '../capability';
 import { keyWord } from '../commandText';
 import { utcSpanText } from '../history/historyStart';
 import { inputOf } from '../inputFields';
+import type { FileSource } from '../source';
 import { deletionRequest } from './deletionRequest';
 import { fileProblemsOf, unconfirmedText } from './logProblems';
 import { type LostKey, readTimeline } from './timeline';
@@ -31,9 +32,11 @@ export const timelineCapability: Capability<'file', object, TimelineContent> = {
   needs: 'file',
   effect: 'reads',
   input: inputOf({}),
-  run: async ({ configuration: { name, delimiter = '/' }, file }, _input, { signal }) => {
+  run: async (source, _input, { signal }) => {
+    const { name, delimiter = '/' } = source.configuration;
+    const { file } = source;
     const timeline = await readTimeline(file, { delimiters: delimitersFrom(delimiter), signal });
-    const log = 'report' in file ? file : undefined;
+    const log = source.kind === 'wal' ? source.file : undefined;
     const text = log && unconfirmedText(log);
     const hasDeletion = log?.report.unconfirmed?.newest.isDeletion === true;
     const namespaces = deletedNamespaces(timeline.lost).slice(0, maxNamespaces);

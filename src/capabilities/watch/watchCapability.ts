@@ -10,10 +10,11 @@ import { prefixFromInput } from '../../report/keyInput';
 import { numberText, numberTexts } from '../../report/numberText';
 import type { ReportView } from '../../report/reportView';
 import { jsonLine, jsonText } from '../../report/writers/dataFormats';
-import type { Capability, ClusterSource, RunContext } from '../capability';
+import type { Capability, RunContext } from '../capability';
 import { argument, field, inputOf } from '../inputFields';
 import { describeWrite, revisionNamed } from '../keyContent';
 import { type Listed, limitField, pageOf, pageText } from '../listed';
+import type { ClusterSource } from '../source';
 
 const [defaultSeconds, maxSeconds] = [5, 60];
 const seconds: Shape<number> = (value): value is number => count(value) && value >= 1 && value <= maxSeconds;

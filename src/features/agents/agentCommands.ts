@@ -6,8 +6,8 @@ import * as vscode from 'vscode';
 import { agentsMayUse } from '../../agents/agentAccess';
 import { type AgentHost, callTool } from '../../agents/callTool';
 import { keyWord, sourceWords } from '../../capabilities/commandText';
-import { EtcdscopeError } from '../../core/base/errors';
 import { isRecord } from '../../core/base/isRecord';
+import { connectedSource } from '../../host/connections/connectedSource';
 import {
   setStatusBarMessage,
   showInformationMessage,
@@ -22,7 +22,6 @@ import { delimiterOf } from '../../host/settings';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { shellWord } from '../../report/etcdctlCommand';
 import { shortened } from '../../report/messageText';
-import { runSourceOf } from '../../sources/runSource';
 import type { AgentServices } from './register';
 
 /** Milliseconds. */
@@ -46,15 +45,10 @@ function hostOf(services: AgentServices): AgentHost {
   const { connections, atRest } = services;
   return {
     connections: async () => connections.all.map(({ configuration }) => configuration).filter(isForAgents),
-    open: async configuration => {
-      await connections.reader(configuration.id);
-      const state = connections.find(configuration.id)?.state;
-      if (state?.kind !== 'connected') {
-        throw new EtcdscopeError('connection.closed');
-      }
-      const source = runSourceOf({ ...configuration, delimiter: delimiterOf(configuration) }, state);
-      return { ...source, isCorrupted: state.snapshot?.corruption !== undefined };
-    },
+    open: async configuration => ({
+      ...(await connectedSource(connections, configuration.id)),
+      configuration: { ...configuration, delimiter: delimiterOf(configuration) },
+    }),
     atRestOf: async () => atRest,
     commandFor: configuration => commandFor(services, configuration),
   };

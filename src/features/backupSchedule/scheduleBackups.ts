@@ -4,7 +4,7 @@ import { type BackupFile, cronFiles, systemdFiles } from '../../capabilities/bac
 import { imageOfEtcd } from '../../capabilities/backupSchedule/backupScheduleCapability';
 import { type BackupPlan, schedules } from '../../capabilities/backupSchedule/backupScript';
 import { type ClusterEtcd, cronJobFiles } from '../../capabilities/backupSchedule/cronJob';
-import { readableReader } from '../../host/connections/shownKeyspace';
+import { readableReader } from '../../host/connections/connectedSource';
 import { chooseConnection } from '../../host/dialogs/chooseConnection';
 import { showQuickPick } from '../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../host/dialogs/progress';
@@ -62,8 +62,8 @@ async function findEtcd({ connections, log }: Services, connectionId: string): P
     // The user can fill in the image.
     log.error('Finding the image of etcd', error);
   }
-  const state = connections.find(connectionId)?.state;
-  return { image, version: state?.kind === 'connected' ? state.version : undefined };
+  const source = connections.find(connectionId)?.source;
+  return { image, version: source?.kind === 'cluster' ? source.version : undefined };
 }
 
 /** Opens a tab for each file and shows the first one, which begins with the instructions. */

@@ -20,7 +20,7 @@ import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { hasCode } from '../../core/base/errors';
 import { isInNamespace, namespaceOfKey } from '../../core/kubernetes/registryObjects';
 import { showError } from '../../host/commandRegistry';
-import { readableParts } from '../../host/connections/shownKeyspace';
+import { readableParts } from '../../host/connections/connectedSource';
 import { pickWritableConnection } from '../../host/dialogs/chooseConnection';
 import { showInformationMessage } from '../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../host/dialogs/progress';

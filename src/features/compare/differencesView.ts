@@ -4,10 +4,11 @@ import { hasTwoPrefixes } from '../../capabilities/compare/comparedPrefixes';
 import type { Comparison, Side } from '../../capabilities/compare/comparison';
 import { type ListedDifference, maxListed } from '../../capabilities/compare/differenceList';
 import { revisionAndTime } from '../../capabilities/history/historyStart';
+import { hasGap } from '../../capabilities/sourceGaps';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { keyText } from '../../core/keyspace/keyText';
 import { setContext } from '../../host/commandRegistry';
-import { type Connections, isIncomplete, isReadOnly, lacksEarlierKeys } from '../../host/connections/connection';
+import { type Connections, isReadOnly } from '../../host/connections/connection';
 import { revisionIn } from '../../host/connections/revisionIn';
 import { contextKeys, views } from '../../host/ids';
 import { keepsFocus } from '../../host/keys/keepsFocus';
@@ -219,7 +220,7 @@ export class DifferencesView implements Disposable, vscode.TreeDataProvider<Diff
     const missing =
       searched?.isComplete === false
         ? [
-            lacksEarlierKeys(this.connections.find(request.left.connectionId), 0n)
+            hasGap(this.connections.find(request.left.connectionId)?.source, 'startsLate', 0n)
               ? l10n.t('⚠ More keys may have been deleted: the log lacks keys from before it begins.')
               : searched.limit === undefined
                 ? l10n.t('⚠ More keys may have been deleted: the server did not confirm that these are all.')
@@ -236,15 +237,15 @@ export class DifferencesView implements Disposable, vscode.TreeDataProvider<Diff
   /** Returns a warning for each corrupted file, and each log without its beginning: keys that it lacks look the same as deleted keys. */
   private incompleteNotes({ left, right, findsDeletedKeys }: Comparison['request']): string[] {
     return [left, right].flatMap(({ connectionId, revision }) => {
-      const connection = this.connections.find(connectionId);
+      const source = this.connections.find(connectionId)?.source;
       const name = nameOf(this.connections, connectionId);
-      if (isIncomplete(connection)) {
+      if (hasGap(source, 'unreadablePages')) {
         return l10n.t(
           '⚠ {0} is corrupted: keys that seem to be missing can be unreadable, and others can be outdated.',
           name,
         );
       }
-      return lacksEarlierKeys(connection, revision) && !findsDeletedKeys
+      return hasGap(source, 'startsLate', revision) && !findsDeletedKeys
         ? l10n.t('⚠ {0} lacks keys that were last written before it begins.', name)
         : [];
     });

@@ -8,8 +8,8 @@ import { keyText } from '../../core/keyspace/keyText';
 import { unitedSpans } from '../../core/keyspace/limitedReader';
 import { sharedPrefixLength } from '../../core/keyspace/partition';
 import { namespaceOfKey } from '../../core/kubernetes/registryObjects';
+import { shownSource } from '../../host/connections/connectedSource';
 import type { Connection } from '../../host/connections/connection';
-import { shownKeyspace } from '../../host/connections/shownKeyspace';
 import { chooseConnection, pickConnection, pickWritableConnection } from '../../host/dialogs/chooseConnection';
 import { showInformationMessage } from '../../host/dialogs/dialogs';
 import { isConnectionTarget, isDeletionTarget, isKeyTarget, isPrefixTarget } from '../../host/keys/keyTarget';
@@ -56,7 +56,7 @@ export async function askRestoration(
     },
     right: { connectionId: to.configuration.id },
   };
-  await knownRegistries((await shownKeyspace(connections, target.connectionId)).reader);
+  await knownRegistries((await shownSource(connections, target.connectionId)).reader);
   if (rows.length > 1) {
     const parts = rows.map(partOf);
     const prefix = parts.some(part => 'namespace' in part) ? emptyBytes : commonPrefix(rows);

@@ -10,7 +10,7 @@ import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../core/base/error
 import type { AppliedChange, RestorationCheck, RestoredKey } from '../../core/changes';
 import { loadChanges } from '../../core/lazy';
 import { showError } from '../../host/commandRegistry';
-import { liveStore } from '../../host/connections/liveStore';
+import { liveStore } from '../../host/connections/connectedSource';
 import { showInformationMessage, showWarningMessage, withProgress } from '../../host/dialogs/dialogs';
 import { showPreview } from '../../host/dialogs/showPreview';
 import { requireGeneration } from '../../host/keys/clusterChanges';

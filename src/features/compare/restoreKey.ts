@@ -7,6 +7,7 @@ import { keyRestoration, readFormerState } from '../../capabilities/restore/keyR
 import { emptyBytes } from '../../core/base/bytes';
 import { differenceOf } from '../../core/keyspace/compare/compareKeyspaces';
 import type { DescribedChange } from '../../core/kubernetes/changes/describeChange';
+import { connectedSource } from '../../host/connections/connectedSource';
 import { commands } from '../../host/ids';
 import { changeCluster, clusterToChange } from '../../host/keys/clusterChanges';
 import { untilUnchanged } from '../../host/keys/keyChanges';
@@ -15,7 +16,6 @@ import type { Services } from '../../host/services';
 import { loadDescribeChange } from '../../host/values/messageTypes';
 import { changeWords } from '../../report/changeWords';
 import { closeDifference, openDifference } from './openDifference';
-import { sourceOf } from './restoreKeys';
 
 /**
  * Restores a key from the left side to the right side, after showing a diff and asking for confirmation. The transaction expects
@@ -43,7 +43,7 @@ async function showAndRestore(
 ): Promise<boolean> {
   const { key } = target;
   const cluster = await clusterToChange(services, target.connectionId, [{ key }]);
-  const source = await sourceOf(services, request).catch(error => {
+  const source = await connectedSource(services.connections, request.left.connectionId).catch(error => {
     throw errorAbout(error, { connectionId: request.left.connectionId, key });
   });
   const former = await readFormerState(source, listed);

@@ -2,11 +2,10 @@ import * as l10n from '@vscode/l10n';
 import type { ComparisonRequest } from '../../capabilities/compare/comparison';
 import { withoutOwnerText } from '../../capabilities/keys/omittedObjects';
 import { type ComparedKeys, keysRestoration } from '../../capabilities/restore/keysRestoration';
-import type { RestoreSource } from '../../capabilities/restore/restoreSource';
 import { isOutage } from '../../core/base/errors';
 import { prefixRange } from '../../core/base/keyValue';
 import { showError } from '../../host/commandRegistry';
-import type { Connection } from '../../host/connections/connection';
+import { connectedSource } from '../../host/connections/connectedSource';
 import { showWarningMessage } from '../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../host/dialogs/progress';
 import { changeCluster, clusterToChange, requireGeneration } from '../../host/keys/clusterChanges';
@@ -31,7 +30,7 @@ export async function restoreKeys(
     compared.differences.map(({ key }) => ({ key })),
   );
   requireGeneration(services.connections, connectionId, generation);
-  const source = await sourceOf(services, request);
+  const source = await connectedSource(services.connections, request.left.connectionId);
   const preparing = l10n.t(
     'Preparing to restore {0}',
     keysText(compared.differences.filter(({ left }) => left).length),
@@ -53,18 +52,6 @@ export async function restoreKeys(
   } else if (withoutOwner.length > 0) {
     void showWarningMessage(withoutOwnerText(withoutOwner, undefined));
   }
-}
-
-/** Returns the left side of a comparison as the source of restored keys. */
-export async function sourceOf({ connections }: Services, { left, right }: ComparisonRequest): Promise<RestoreSource> {
-  const reader = await connections.reader(left.connectionId);
-  const { configuration, state } = connections.find(left.connectionId) as Connection;
-  return {
-    configuration,
-    reader,
-    isClusterItself: left.connectionId === right.connectionId,
-    hasWrongDigest: state.kind === 'connected' && state.snapshot?.corruption === 'wrongDigest',
-  };
 }
 
 /** These objects exist, so a search for deleted keys no longer finds them: only this button gives them their owners. */

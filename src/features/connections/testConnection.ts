@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import type { Source } from '../../capabilities/source';
 import { hasCode } from '../../core/base/errors';
 import type { ClusterFacts, MemberFacts } from '../../core/health';
 import { loadHealth } from '../../core/lazy';
@@ -14,7 +15,6 @@ import { problemText } from '../../report/errors/problemText';
 import { kineSentence } from '../../report/kineSentence';
 import { shortened } from '../../report/messageText';
 import { numberText } from '../../report/numberText';
-import type { OpenedConnection } from '../../sources/openedConnection';
 import { stepLines } from './connectionSteps';
 
 /** The maximum number of members in a report. etcd recommends at most seven. */
@@ -35,7 +35,7 @@ export async function testConnection(
     const { isHealthy, lines } = await withCancellableProgress(title, undefined, async (_, signal) => {
       const opened = await openConnection(configuration, { signal });
       try {
-        return await examine(opened, configuration, connections, signal);
+        return await examine(opened.source, configuration, connections, signal);
       } finally {
         opened.close();
       }
@@ -59,14 +59,15 @@ export async function testConnection(
 }
 
 async function examine(
-  { store, version }: OpenedConnection,
+  source: Source,
   configuration: ConnectionConfiguration,
   connections: Pick<Connections, 'all'>,
   signal: AbortSignal,
 ): Promise<{ readonly isHealthy: boolean; readonly lines: readonly string[] }> {
-  if (!store) {
+  if (source.kind !== 'cluster') {
     return { isHealthy: true, lines: [] };
   }
+  const { store, version } = source;
   if (store.isKine) {
     return { isHealthy: true, lines: [kineSentence(shortened(configuration.name))] };
   }

@@ -148,9 +148,9 @@ export class DashboardPanel implements Disposable {
     } else {
       await resumeConnection(connections, connectionId);
     }
-    const state = connections.find(connectionId)?.state;
-    if (state?.kind === 'connected' && state.store) {
-      return state.store;
+    const { state, source } = connections.find(connectionId) ?? {};
+    if (source?.store) {
+      return source.store;
     }
     if (state?.kind === 'failed') {
       throw state.error;

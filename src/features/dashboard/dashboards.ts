@@ -31,10 +31,7 @@ export class Dashboards implements Disposable {
     if (connectionId === undefined) {
       return;
     }
-    const state = this.services.connections.find(connectionId)?.state;
-    if (state?.kind === 'connected') {
-      state.store?.requireEtcd();
-    }
+    this.services.connections.find(connectionId)?.source?.store?.requireEtcd();
     const existing = this.panels.get(connectionId);
     if (existing) {
       existing.reveal();

@@ -146,9 +146,9 @@ export class Audits implements Disposable {
       }
       case 'export': {
         const result = auditedCluster(services, audit);
-        const state = services.connections.find(connectionId)?.state;
+        const store = services.connections.find(connectionId)?.source?.store;
         // The report can be exported while no member answers.
-        const status = state?.kind === 'connected' ? await state.store?.status().catch(() => undefined) : undefined;
+        const status = await store?.status().catch(() => undefined);
         const clusterId = status?.header.clusterId.toString(16);
         return result && exportAudit({ ...result, record: { ...result.record, clusterId } });
       }

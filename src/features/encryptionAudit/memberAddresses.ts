@@ -10,12 +10,12 @@ export async function memberAddresses(
   connectionId: string,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
-  const state = connections.find(connectionId)?.state;
-  if (state?.kind !== 'connected' || state.store === undefined || state.store.isKine) {
+  const store = connections.find(connectionId)?.source?.store;
+  if (!store || store.isKine) {
     return [];
   }
   const { collectMembers } = await loadHealth();
-  const { members, leader } = await collectMembers(state.store, { isBrief: true, signal });
+  const { members, leader } = await collectMembers(store, { isBrief: true, signal });
   return members
     .filter(({ isLearner }) => !isLearner)
     .toSorted((a, b) => Number(a.id === leader) - Number(b.id === leader))

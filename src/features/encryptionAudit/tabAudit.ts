@@ -67,8 +67,8 @@ export function auditedCluster(
   }
   const { report, isExpected, members, startedAt, seconds, configurationDigest: digest } = run.state;
   const { connectionId, configurationFile: path, prefixes } = request;
-  const { configuration, state } = connections.find(connectionId) ?? {};
-  const fileSize = state?.kind === 'connected' ? state.snapshot?.store.fileSize : undefined;
+  const { configuration, source } = connections.find(connectionId) ?? {};
+  const fileSize = source?.kind === 'snapshot' ? source.file.fileSize : undefined;
   const endedAt = new Date(startedAt.getTime() + seconds * 1000);
   const etcdctl =
     configuration &&

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import type { AuditInputs } from '../../capabilities/encryptionAudit/auditRun';
 import { loadOperations, loadSnapshot } from '../../core/lazy';
+import { liveStore } from '../../host/connections/connectedSource';
 import type { Connections } from '../../host/connections/connection';
-import { liveStore } from '../../host/connections/liveStore';
 import { temporaryFolder } from '../../sources/files/temporaryFolder';
 
 /**

@@ -1,10 +1,10 @@
 import { healthCapability } from '../../capabilities/health/healthCapability';
 import { type HealthOutcome, storesKubernetes } from '../../capabilities/health/healthOutcome';
-import { EtcdscopeError, isOutage } from '../../core/base/errors';
-import type { EtcdStore } from '../../core/etcd';
+import type { ClusterSource } from '../../capabilities/source';
+import { isOutage } from '../../core/base/errors';
 import type { ThresholdChanges } from '../../core/health';
+import { connectedCluster } from '../../host/connections/connectedSource';
 import type { Connections } from '../../host/connections/connection';
-import { liveStore } from '../../host/connections/liveStore';
 
 export interface ExamineOptions {
   readonly changes: ThresholdChanges;
@@ -27,9 +27,9 @@ export async function examine(
 ): Promise<HealthOutcome> {
   const storedKubernetes = previous && storesKubernetes(previous);
   const known = storedKubernetes === undefined ? {} : { storedKubernetes };
-  let store: EtcdStore;
+  let source: ClusterSource;
   try {
-    store = await liveStore(connections, connectionId);
+    source = await connectedCluster(connections, connectionId);
   } catch (error) {
     const connection = connections.find(connectionId);
     if (connection === undefined || !isOutage(error)) {
@@ -37,12 +37,8 @@ export async function examine(
     }
     return { kind: 'unreached', configuration: connection.configuration, error, takenAt: Date.now(), ...known };
   }
-  const configuration = connections.find(connectionId)?.configuration;
-  if (!configuration) {
-    throw new EtcdscopeError('connection.closed', { connectionId });
-  }
   return {
-    ...(await healthCapability.run({ configuration, store }, { thresholds: changes, isLight }, { signal })),
+    ...(await healthCapability.run(source, { thresholds: changes, isLight }, { signal })),
     ...known,
   };
 }

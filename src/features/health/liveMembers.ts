@@ -46,14 +46,14 @@ export class LiveMembers implements Disposable {
 
   private async readOnce(id: string, signal: AbortSignal): Promise<void> {
     const entry = this.read.get(id);
-    const state = this.services.connections.find(id)?.state;
+    const store = this.services.connections.find(id)?.source?.store;
     if (!entry || !this.readers.isShown(id)) {
       entry?.poller.stop();
       this.read.delete(id);
       return;
     }
     try {
-      if (state?.kind === 'connected' && state.store && !state.store.isKine) {
+      if (store && !store.isKine) {
         const onAnswer = (firstAnswers: Readings['firstAnswers']) => {
           if (!entry.last?.live) {
             entry.last = { firstAnswers };
@@ -61,7 +61,7 @@ export class LiveMembers implements Disposable {
           }
         };
         const { collectMembers } = await loadHealth();
-        entry.last = { live: await collectMembers(state.store, { signal, isLinearizableEnough: true, onAnswer }) };
+        entry.last = { live: await collectMembers(store, { signal, isLinearizableEnough: true, onAnswer }) };
       }
       // The ages change in any case.
       this.readers.changed(id);

@@ -8,7 +8,7 @@ import {
 } from '../../capabilities/history/revisionRow';
 import { readPast } from '../../core/keyspace/readKey';
 import { loadBlame, loadKubernetesThread } from '../../core/lazy';
-import { shownKeyspace } from '../../host/connections/shownKeyspace';
+import { shownSource } from '../../host/connections/connectedSource';
 import { chooseConnection, pickConnection } from '../../host/dialogs/chooseConnection';
 import { showInformationMessage, showInputBox } from '../../host/dialogs/dialogs';
 import { commands } from '../../host/ids';
@@ -79,7 +79,7 @@ async function askForKey(services: Services): Promise<KeyTarget | undefined> {
     return undefined;
   }
   const connectionId = connection.configuration.id;
-  if (await isObjectSearch((await shownKeyspace(services.connections, connectionId)).reader, typed)) {
+  if (await isObjectSearch((await shownSource(services.connections, connectionId)).reader, typed)) {
     const search: SearchTarget = { connectionId, query: typed, showsHistory: true };
     await vscode.commands.executeCommand(commands.searchKeys, search);
     return undefined;

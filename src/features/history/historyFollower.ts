@@ -22,8 +22,7 @@ export class HistoryFollower implements Disposable {
 
   /** Watches this key, and no other. Call it again when the connection has a new state. */
   follow(target: KeyTarget | undefined): void {
-    const state = target && this.services.connections.find(target.connectionId)?.state;
-    const store = state?.kind === 'connected' ? state.store : undefined;
+    const store = target && this.services.connections.find(target.connectionId)?.source?.store;
     const { watched } = this;
     if (watched && target && watched.store === store && equalBytes(watched.key, target.key)) {
       return;

@@ -11,7 +11,7 @@ import { keyText } from '../../core/keyspace/keyText';
 import { isInRange } from '../../core/keyspace/partition';
 import { readKey } from '../../core/keyspace/readKey';
 import { setContext } from '../../host/commandRegistry';
-import { readableReader } from '../../host/connections/shownKeyspace';
+import { readableReader } from '../../host/connections/connectedSource';
 import { withCancellableProgress } from '../../host/dialogs/progress';
 import { contextKeys, views } from '../../host/ids';
 import type { KeyTarget } from '../../host/keys/keyTarget';
@@ -176,8 +176,7 @@ export class HistoryView implements Disposable, vscode.TreeDataProvider<Revision
         signal,
         await loadDescribeChange(),
       );
-      const state = connections.find(connectionId)?.state;
-      const store = state?.kind === 'connected' ? state.store : undefined;
+      const store = connections.find(connectionId)?.source?.store;
       for (const row of this.rows) {
         if (row.details && store?.hasWritten(row.written.modRevision)) {
           // The object itself still names the managers of earlier writes.

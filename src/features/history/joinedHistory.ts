@@ -20,22 +20,21 @@ export async function joinedHistory(
   options: CallOptions = {},
 ): Promise<JoinedHistory> {
   const reader = await connections.reader(connectionId);
-  const current = connections.find(connectionId)?.state;
-  const store = current?.kind === 'connected' ? current.store : undefined;
+  const store = connections.find(connectionId)?.source?.store;
   const own: KeyHistory = hasHistory(reader)
     ? await reader.historyOf(key, options)
     : store
       ? await liveHistory(store, key, options)
       : { revisions: [], end: 'limit', revision: 0n };
   const revisions = new Map(own.revisions.map(revision => [revision.modRevision, { ...revision, connectionId }]));
-  for (const { configuration, state } of connections.all) {
-    if (configuration.id === connectionId || state.kind !== 'connected' || !hasHistory(state.reader)) {
+  for (const { configuration, source } of connections.all) {
+    if (configuration.id === connectionId || !source?.file) {
       continue;
     }
     try {
-      const other = await state.reader.historyOf(key, options);
+      const other = await source.file.historyOf(key, options);
       // The revisions of different clusters have nothing to do with each other.
-      if (other.revisions.length > 0 && (await areSameClusters(reader, state.reader))) {
+      if (other.revisions.length > 0 && (await areSameClusters(reader, source.file))) {
         for (const revision of other.revisions.filter(({ modRevision }) => !revisions.has(modRevision))) {
           revisions.set(revision.modRevision, { ...revision, connectionId: configuration.id });
         }

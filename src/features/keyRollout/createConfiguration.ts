@@ -233,12 +233,12 @@ async function secondDraft(): Promise<Draft | undefined> {
  */
 async function isInUse(
   configuration: EncryptionConfiguration,
-  { configuration: { id }, state }: Connection,
+  { configuration: { id }, source }: Connection,
 ): Promise<boolean> {
-  if (state.kind !== 'connected') {
+  if (!source) {
     throw new EtcdscopeError('connection.closed', { connectionId: id });
   }
-  const { reader } = state;
+  const reader = source.wholeReader;
   const uses = await withCancellableProgress(
     l10n.t('Checking that the API servers use this file'),
     undefined,
@@ -332,11 +332,9 @@ async function askPlugin(taken: readonly string[]): Promise<KmsPlugin | undefine
   return name && endpoint ? { name, endpoint } : undefined;
 }
 
-async function hasSeveralServers({ state }: Connection): Promise<boolean> {
-  return (
-    state.kind === 'connected' &&
-    (await runningServers(state.reader, (await findRegistries(state.reader)).found)).length > 1
-  );
+async function hasSeveralServers({ source }: Connection): Promise<boolean> {
+  const reader = source?.wholeReader;
+  return reader !== undefined && (await runningServers(reader, (await findRegistries(reader)).found)).length > 1;
 }
 
 async function askWhetherSeveral(): Promise<boolean | undefined> {

@@ -23,10 +23,10 @@ export async function findExistingEncryption(
   signal: AbortSignal,
 ): Promise<ExistingEncryption> {
   const [encrypted, unknown]: [string[], string[]] = [[], []];
-  for (const { configuration, state } of connections) {
-    if (state.kind === 'connected' && state.store) {
+  for (const { configuration, source } of connections) {
+    if (source?.kind === 'cluster') {
       try {
-        const found = await containsEncrypted(state.readable ?? state.reader, signal);
+        const found = await containsEncrypted(source.reader, signal);
         if (found !== false) {
           (found ? encrypted : unknown).push(configuration.name);
         }

@@ -7,8 +7,8 @@ import { canCreateNextFile, isComplete, rolloutView } from '../../capabilities/k
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { loadEncryption } from '../../core/lazy';
 import { askConfigurationFile } from '../../host/atRest/askConfigurationFile';
+import { liveStore } from '../../host/connections/connectedSource';
 import type { Connection } from '../../host/connections/connection';
-import { liveStore } from '../../host/connections/liveStore';
 import { chooseConnection } from '../../host/dialogs/chooseConnection';
 import { confirmDanger } from '../../host/dialogs/confirmation';
 import { showInformationMessage, showQuickPick, showWarningMessage } from '../../host/dialogs/dialogs';

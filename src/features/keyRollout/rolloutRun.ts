@@ -7,7 +7,7 @@ import type { EtcdStore } from '../../core/etcd';
 import { findRegistries } from '../../core/health/kubernetes/findRegistries';
 import { oldestRevision } from '../../core/keyspace/history/oldestRevision';
 import { loadEncryption } from '../../core/lazy';
-import { liveStore } from '../../host/connections/liveStore';
+import { liveStore } from '../../host/connections/connectedSource';
 import { Poller } from '../../host/connections/poller';
 import type { Services } from '../../host/services';
 import { readRolloutFile } from './rolloutFile';

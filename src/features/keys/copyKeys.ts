@@ -9,7 +9,7 @@ import { type KeyspaceReader, maxKeyBytesTogether, readerAtRevision } from '../.
 import { walkValues } from '../../core/keyspace/walkValues';
 import { registryOfKey } from '../../core/kubernetes/registryPath';
 import { loadChanges } from '../../core/lazy';
-import { shownKeyspace } from '../../host/connections/shownKeyspace';
+import { shownSource } from '../../host/connections/connectedSource';
 import { writerOf } from '../../host/connections/writePermissions';
 import { showInformationMessage } from '../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../host/dialogs/progress';
@@ -101,7 +101,7 @@ async function readAndCopy(services: Services, target: CopyTarget): Promise<void
 async function readerOf({ connections }: Services, { rows, revision }: CopyTarget): Promise<KeyspaceReader> {
   const [{ connectionId }] = rows as [KeyTarget];
   return revision === undefined
-    ? (await shownKeyspace(connections, connectionId)).reader
+    ? (await shownSource(connections, connectionId)).reader
     : readerAtRevision(await connections.reader(connectionId), revision);
 }
 

@@ -4,7 +4,7 @@ import type { ChangedCopies } from '../../capabilities/keys/keyMoves';
 import { concatBytes } from '../../core/base/bytes';
 import type { MoveRequest } from '../../core/changes';
 import { keyText } from '../../core/keyspace/keyText';
-import { readableReader } from '../../host/connections/shownKeyspace';
+import { readableReader } from '../../host/connections/connectedSource';
 import { showInformationMessage, showInputBox } from '../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../host/dialogs/progress';
 import { requireGeneration } from '../../host/keys/clusterChanges';

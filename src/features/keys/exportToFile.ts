@@ -8,7 +8,7 @@ import { replacePrivateFile } from '../../core/base/partialFiles';
 import type { ExportFormat, ExportOptions } from '../../core/inspection';
 import { keyText } from '../../core/keyspace/keyText';
 import { loadInspection } from '../../core/lazy';
-import { shownKeyspace } from '../../host/connections/shownKeyspace';
+import { shownSource } from '../../host/connections/connectedSource';
 import { chooseConnection } from '../../host/dialogs/chooseConnection';
 import { showErrorMessage, showInformationMessage, showQuickPick } from '../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../host/dialogs/progress';
@@ -68,7 +68,7 @@ export async function exportKeys(services: Services, row: unknown, selected: unk
     return;
   }
   try {
-    const shown = await shownKeyspace(connections, connectionId);
+    const shown = await shownSource(connections, connectionId);
     const { reader, prefixes } = readerOfRows(shown.reader, rows);
     const { exportFolder, exportKeys: read } = await loadInspection();
     let omitted = 0;

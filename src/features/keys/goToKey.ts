@@ -5,7 +5,7 @@ import { hasCode } from '../../core/base/errors';
 import { prefixRange } from '../../core/base/keyValue';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { keyText } from '../../core/keyspace/keyText';
-import { shownKeyspace } from '../../host/connections/shownKeyspace';
+import { shownSource } from '../../host/connections/connectedSource';
 import { chooseConnection } from '../../host/dialogs/chooseConnection';
 import { commands } from '../../host/ids';
 import { isKeyTarget, isPrefixTarget, type KeyTarget, type PrefixTarget } from '../../host/keys/keyTarget';
@@ -31,7 +31,7 @@ export async function goToKey(services: Services, target: unknown): Promise<void
   if (!key) {
     return;
   }
-  const { reader, revision } = await shownKeyspace(services.connections, connectionId);
+  const { reader, revision } = await shownSource(services.connections, connectionId);
   if (await isKey(reader, { connectionId, key })) {
     await vscode.commands.executeCommand(commands.openKey, { connectionId, key, revision });
     return;

@@ -7,7 +7,7 @@ import { countKeys } from '../../core/keyspace/countKeys';
 import { keyText } from '../../core/keyspace/keyText';
 import { loadChanges } from '../../core/lazy';
 import { showError } from '../../host/commandRegistry';
-import { liveStore } from '../../host/connections/liveStore';
+import { liveStore } from '../../host/connections/connectedSource';
 import { showWarningMessage } from '../../host/dialogs/dialogs';
 import { showPreview } from '../../host/dialogs/showPreview';
 import type { Services } from '../../host/services';

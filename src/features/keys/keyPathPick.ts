@@ -10,8 +10,8 @@ import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { keyText } from '../../core/keyspace/keyText';
 import type { LevelChild } from '../../core/keyspace/level';
 import { listLevel } from '../../core/keyspace/listLevel';
+import { shownSource } from '../../host/connections/connectedSource';
 import { keptOf } from '../../host/connections/keptOf';
-import { shownKeyspace } from '../../host/connections/shownKeyspace';
 import { createQuickPick } from '../../host/dialogs/dialogs';
 import { appearanceOfDirectory, appearanceOfKey } from '../../host/keys/keyAppearance';
 import { isObjectSearch } from '../../host/keys/objectSearch';
@@ -131,7 +131,7 @@ export class KeyPathPick {
         show([informationItem(problem)]);
         return undefined;
       }
-      const { reader } = await shownKeyspace(this.services.connections, this.configuration.id);
+      const { reader } = await shownSource(this.services.connections, this.configuration.id);
       const kept = keptOf(reader).keys;
       const span = prefixRange(prefixFromInput(text));
       const pages = kept.covers(span) ? kept.pagesIn(span) : [];

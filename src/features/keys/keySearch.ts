@@ -3,6 +3,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { keyQuery } from '../../capabilities/search/keyQuery';
 import { maxRankedKeys, RankedKeys } from '../../capabilities/search/rankedKeys';
+import type { Source } from '../../capabilities/source';
 import { bytesFromText, emptyBytes, hexFromBytes } from '../../core/base/bytes';
 import { DisposableStore } from '../../core/base/disposable';
 import { hasCode } from '../../core/base/errors';
@@ -12,8 +13,8 @@ import { readKept } from '../../core/keyspace/kept/readKept';
 import { keyText } from '../../core/keyspace/keyText';
 import { isReadable } from '../../core/keyspace/readableKeyspace';
 import { describeRegistryKey, registryOfKey, registryPrefixes } from '../../core/kubernetes/registryPath';
+import { shownSource } from '../../host/connections/connectedSource';
 import { keptOf } from '../../host/connections/keptOf';
-import { type ShownKeyspace, shownKeyspace } from '../../host/connections/shownKeyspace';
 import { chooseConnection } from '../../host/dialogs/chooseConnection';
 import { createQuickPick } from '../../host/dialogs/dialogs';
 import { commands } from '../../host/ids';
@@ -77,7 +78,7 @@ class KeySearch {
   private earlyCommand: string | undefined;
   private readonly openedAt = Date.now();
   /** The same one for each query, so that keys are also kept at an earlier revision. */
-  private keyspace: ShownKeyspace | undefined;
+  private keyspace: Source | undefined;
   /** The rows of the list by their keys, so that the active one stays active. */
   private rows = new Map<string, SearchItem>();
 
@@ -218,12 +219,12 @@ class KeySearch {
     }
   }
 
-  private async currentKeyspace(): Promise<ShownKeyspace> {
-    const shown = await shownKeyspace(this.services.connections, this.connectionId);
+  private async currentKeyspace(): Promise<Source> {
+    const shown = await shownSource(this.services.connections, this.connectionId);
     if (shown.revision === undefined || shown.revision !== this.keyspace?.revision) {
       this.keyspace = shown;
     }
-    return this.keyspace as ShownKeyspace;
+    return this.keyspace as Source;
   }
 
   /**
@@ -231,8 +232,7 @@ class KeySearch {
    */
   private titleOfRange(): string {
     const connection = this.services.connections.find(this.connectionId);
-    const state = connection?.state;
-    const parts = state?.kind === 'connected' ? state.readable?.knownParts : undefined;
+    const parts = connection?.source?.readable?.knownParts;
     if (!parts || isReadable(prefixRange(this.prefix), parts)) {
       return this.title;
     }

@@ -20,8 +20,8 @@ export function followUnfinishedChanges(services: Services): Disposable {
   return disposables;
 }
 
-async function reportChanges(services: Services, { configuration, state }: Connection): Promise<void> {
-  const store = state.kind === 'connected' ? state.store : undefined;
+async function reportChanges(services: Services, { configuration, source }: Connection): Promise<void> {
+  const store = source?.store;
   if (store && (await leftIn(sharedFolder('changes'))).length > 0) {
     const { reportInterruptedChanges } = await import('./interruptedChanges');
     await reportInterruptedChanges(services, configuration.id, store);

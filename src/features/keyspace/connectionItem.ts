@@ -17,7 +17,7 @@ export function connectionItem(node: ConnectionNode, connection: Connection, pro
   item.id = nodeId(node);
   item.iconPath = iconOf(configuration, problem ? 'outage' : browsedRevision === undefined ? state.kind : 'past');
   const marks = [...marksOf(connection), ...pastMark(browsedRevision)];
-  const text = problem ?? stateText(state);
+  const text = problem ?? stateText(connection);
   marks.splice(problem || state.kind === 'failed' ? 0 : marks.length, 0, text);
   const way = wayText(configuration);
   marks.push(...(way ? [l10n.t('through {0}', way)] : []));
@@ -57,15 +57,15 @@ function marksOf(connection: Connection): string[] {
   return [environment, isReadOnly(connection) ? l10n.t('read-only') : ''].filter(mark => mark !== '');
 }
 
-export function stateText(state: Connection['state']): string {
+export function stateText({ state, source }: Connection): string {
   switch (state.kind) {
     case 'connected':
-      if (isKine({ state })) {
+      if (isKine({ source })) {
         // It reports a version of etcd, and not its own.
         return 'kine';
       }
       // Some versions of etcd report their version only to root.
-      return state.version === '' ? 'etcd' : `etcd ${nameText(state.version)}`;
+      return source?.kind === 'cluster' && source.version !== '' ? `etcd ${nameText(source.version)}` : 'etcd';
     case 'connecting':
       return l10n.t('connecting…');
     case 'disconnected':

@@ -20,7 +20,7 @@ export function connectionTooltip(
     state.kind === 'failed' ? failureSentence(state.error, connections) : outage && errorSentence(outage, connections);
   const tooltip = new vscode.MarkdownString('**');
   appendPlainText(tooltip, configuration.name).appendMarkdown('** — ');
-  appendPlainText(tooltip, outage ? errorSummary(outage) : stateText(state));
+  appendPlainText(tooltip, outage ? errorSummary(outage) : stateText(connection));
   if (problem !== undefined) {
     appendPlainText(tooltip.appendMarkdown('\n\n'), problem);
   }

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { readKey } from '../../core/keyspace/readKey';
+import { liveStore } from '../../host/connections/connectedSource';
 import { isKine } from '../../host/connections/connection';
-import { liveStore } from '../../host/connections/liveStore';
 import type { Services } from '../../host/services';
 import { durationText } from '../../report/durationText';
 import type { KeyNode } from './treeNode';

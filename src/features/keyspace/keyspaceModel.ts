@@ -181,22 +181,18 @@ export class KeyspaceModel implements Disposable {
   async tree(connectionId: string): Promise<ConnectionTree> {
     const reader = await this.connections.reader(connectionId);
     const connection = this.connections.find(connectionId);
-    if (connection?.state.kind !== 'connected' || connection.state.reader !== reader) {
+    if (!connection?.source || connection.source.wholeReader !== reader) {
       throw new EtcdscopeError('cancelled');
     }
     const known = this.trees.get(connectionId);
     const delimiter = this.options.delimiterOf(connection.configuration);
     const { browsedRevision: revision } = connection;
-    if (
-      known?.source === (connection.state.readable ?? reader) &&
-      known.delimiter === delimiter &&
-      known.revision === revision
-    ) {
+    if (known?.source === connection.source.reader && known.delimiter === delimiter && known.revision === revision) {
       return known;
     }
     this.closeTree(connectionId);
-    const { readable } = connection.state;
-    const tree: ConnectionTree = new ConnectionTree(this.connectionNode(connectionId), readable ?? reader, {
+    const { readable } = connection.source;
+    const tree: ConnectionTree = new ConnectionTree(this.connectionNode(connectionId), connection.source.reader, {
       delimiter,
       revision,
       readableParts: async options => readable?.parts(options),

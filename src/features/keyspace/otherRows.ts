@@ -1,7 +1,8 @@
 /** The rows that are shown in place of keys, and what replaces them as soon as there are keys. Loaded with the first such row. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { hasGap } from '../../capabilities/sourceGaps';
 import { EtcdscopeError, hasCode, isEtcdscopeError, isOutage } from '../../core/base/errors';
-import { type Connection, isIncomplete } from '../../host/connections/connection';
+import { type Connection } from '../../host/connections/connection';
 import type { Log } from '../../host/log';
 import type { ConnectionTree, LoadedLevel } from './connectionTree';
 import type { ActionNode, ParentNode, Scope, TreeNode } from './treeNode';
@@ -50,7 +51,7 @@ export function otherRows(level: LevelWithoutRows): readonly TreeNode[] {
           kind: 'notice',
           connectionId,
           parent,
-          notice: isIncomplete(connection) ? 'unreadableKeyspace' : 'emptyKeyspace',
+          notice: hasGap(connection?.source, 'unreadablePages') ? 'unreadableKeyspace' : 'emptyKeyspace',
         },
       ]
     : [{ kind: 'problem', connectionId, parent, error: withConnection(error, connectionId) }];

@@ -40,14 +40,14 @@ export class PlainKeyspaces implements Disposable {
     return this.found.has(id) && encryptionConfigurationFile === undefined && kmsPlugins === undefined;
   }
 
-  private async look({ configuration: { id }, state }: Connection): Promise<void> {
-    if (state.kind !== 'connected') {
+  private async look({ configuration: { id }, source }: Connection): Promise<void> {
+    if (!source) {
       return;
     }
     const wasFound = this.found.delete(id);
     try {
       const { storesKubernetes } = await import('../../capabilities/knownRegistries');
-      if ((await storesKubernetes(state.readable ?? state.reader)) === false) {
+      if ((await storesKubernetes(source.reader)) === false) {
         this.found.add(id);
       }
     } catch (error) {

@@ -1,5 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import type { Corruption, FileChange, Source } from '../../capabilities/source';
+import { sourceGaps } from '../../capabilities/sourceGaps';
 import { problemsOf } from '../../capabilities/timeline/logProblems';
 import { isIncompleteAt } from '../../core/keyspace/keyspaceReader';
 import type { SnapshotStore, WriteAheadLog } from '../../core/snapshot';
@@ -8,7 +10,6 @@ import { revisionIn } from '../../host/connections/revisionIn';
 import { appendPlainText } from '../../host/dialogs/inertText';
 import { failureSentence } from '../../report/errors/errorSentences';
 import { numberText } from '../../report/numberText';
-import type { Corruption, FileChange } from '../../sources/files/snapshotFile';
 import { pastMark } from './connectionItem';
 import { pastNote } from './connectionTooltip';
 import { type ConnectionNode, nodeId } from './treeNode';
@@ -19,14 +20,14 @@ export function snapshotItem(
   connection: Connection,
   connections: Pick<Connections, 'all'>,
 ): vscode.TreeItem {
-  const { configuration, state, browsedRevision } = connection;
+  const { configuration, state, source, browsedRevision } = connection;
   const item = new vscode.TreeItem(configuration.name, vscode.TreeItemCollapsibleState.Collapsed);
   const marks = [...pastMark(browsedRevision, revision => revisionIn(connection, revision)), ...marksOf(connection)];
-  const snapshot = state.kind === 'connected' ? state.snapshot : undefined;
+  const change = source?.kind === 'snapshot' ? source.integrity.change : undefined;
   const isImpaired =
-    snapshot === undefined
-      ? state.kind === 'connected' && state.log !== undefined && problemsOf(state.log).length > 0
-      : snapshot.store.damage.unreadablePages > 0 || snapshot.change !== undefined || snapshot.corruption !== undefined;
+    source?.kind === 'wal'
+      ? problemsOf(source.file).length > 0
+      : source !== undefined && (sourceGaps(source).length > 0 || change !== undefined);
   item.id = nodeId(node);
   item.iconPath = iconOf(state.kind, { isImpaired, isPast: browsedRevision !== undefined });
   item.description = marks.join(' · ');
@@ -37,7 +38,7 @@ export function snapshotItem(
     'snapshot',
     state.kind,
     ...(configuration.file?.kind === 'log' ? ['log'] : []),
-    ...(snapshot?.change && snapshot.change !== 'deleted' ? ['changed'] : []),
+    ...(change && change !== 'deleted' ? ['changed'] : []),
     ...(browsedRevision === undefined ? [] : ['past']),
   ].join(' ');
   item.accessibilityInformation = { label: [configuration.name, ...marks, l10n.t('read-only')].join(', ') };
@@ -45,7 +46,7 @@ export function snapshotItem(
 }
 
 function marksOf(connection: Connection): string[] {
-  const { browsedRevision, configuration, state } = connection;
+  const { browsedRevision, configuration, state, source } = connection;
   const what = configuration.file?.kind === 'log' ? l10n.t('write-ahead log') : l10n.t('snapshot');
   switch (state.kind) {
     case 'disconnected':
@@ -55,16 +56,17 @@ function marksOf(connection: Connection): string[] {
     case 'failed':
       return [l10n.t('cannot be opened'), what];
     case 'connected': {
-      if (state.log) {
-        const { firstRevision, lastRevision } = state.log.report;
+      if (source?.kind === 'wal') {
+        const { firstRevision, lastRevision } = source.file.report;
         return [
-          ...(problemsOf(state.log).length > 0 ? [l10n.t('incomplete')] : []),
-          ...(isIncompleteAt(state.log, browsedRevision ?? lastRevision) ? [l10n.t('keys can be missing')] : []),
+          ...(problemsOf(source.file).length > 0 ? [l10n.t('incomplete')] : []),
+          ...(isIncompleteAt(source.file, browsedRevision ?? lastRevision) ? [l10n.t('keys can be missing')] : []),
           l10n.t('revisions {0} to {1}', revisionIn(connection, firstRevision), revisionIn(connection, lastRevision)),
-          state.log.report.isFromBackups ? l10n.t('incremental backups') : l10n.t('write-ahead log'),
+          source.file.report.isFromBackups ? l10n.t('incremental backups') : l10n.t('write-ahead log'),
         ];
       }
-      const { store, change, corruption } = state.snapshot ?? {};
+      const { file: store, integrity } = source?.kind === 'snapshot' ? source : {};
+      const { change, corruption } = integrity ?? {};
       return [
         // Problems are first, because the end of a row is often out of sight.
         ...(change ? [changeTexts()[change]] : []),
@@ -121,32 +123,32 @@ function iconOf(
 
 /** Returns the tooltip. Names and paths are untrusted, so they are shown as plain text, never as Markdown. */
 function tooltipOf(connection: Connection, problem: string | undefined): vscode.MarkdownString {
-  const { configuration, state, browsedRevision } = connection;
+  const { configuration, source, browsedRevision } = connection;
   const { name, file } = configuration;
   const textOf = (revision: bigint) => revisionIn(connection, revision);
   const tooltip = new vscode.MarkdownString('**');
   appendPlainText(tooltip, name).appendMarkdown('**');
   tooltip.appendCodeblock(file?.path ?? '', 'text');
   for (const note of problem === undefined
-    ? [...pastNote(browsedRevision, textOf), ...notesOf(state, file?.kind === 'log', textOf)]
+    ? [...pastNote(browsedRevision, textOf), ...notesOf(source, file?.kind === 'log', textOf)]
     : [problem]) {
     appendPlainText(tooltip.appendMarkdown('\n\n'), note);
   }
   return tooltip;
 }
 
-function notesOf(state: Connection['state'], isLog: boolean, textOf: (revision: bigint) => string): string[] {
-  const opened = state.kind === 'connected' ? state.snapshot : undefined;
-  if (!opened) {
-    return state.kind === 'connected' && state.log
-      ? logNotes(state.log, textOf)
+function notesOf(source: Source | undefined, isLog: boolean, textOf: (revision: bigint) => string): string[] {
+  if (source?.kind !== 'snapshot') {
+    return source?.kind === 'wal'
+      ? logNotes(source.file, textOf)
       : [
           isLog
             ? l10n.t('The write-ahead log of a member. It is read when you expand its row.')
             : l10n.t('A snapshot file. It is read when you expand its row.'),
         ];
   }
-  const { store, change, corruption } = opened;
+  const store = source.file;
+  const { change, corruption } = source.integrity;
   const { compactRevision, revision, damage } = store;
   const [first] = damage.firstPages;
   return [

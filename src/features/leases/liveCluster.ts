@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { EtcdStore } from '../../core/etcd';
-import { liveStore } from '../../host/connections/liveStore';
+import { liveStore } from '../../host/connections/connectedSource';
 import { chooseConnection } from '../../host/dialogs/chooseConnection';
 import type { Services } from '../../host/services';
 import { type ConnectionConfiguration, isCluster } from '../../report/connectionConfiguration';

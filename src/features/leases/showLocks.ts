@@ -5,7 +5,7 @@ import { connectionLine } from '../../capabilities/keys/changeLines';
 import { leaseText } from '../../core/base/keyValue';
 import { keyText } from '../../core/keyspace/keyText';
 import { findLocks, isElection, type Lock } from '../../core/keyspace/locks';
-import { readableReader } from '../../host/connections/shownKeyspace';
+import { readableReader } from '../../host/connections/connectedSource';
 import { showInformationMessage, showQuickPick } from '../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../host/dialogs/progress';
 import { commands } from '../../host/ids';

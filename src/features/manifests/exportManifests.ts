@@ -8,7 +8,7 @@ import { errorAbout } from '../../capabilities/keys/errorAbout';
 import { knownRegistries } from '../../capabilities/knownRegistries';
 import { emptyBytes } from '../../core/base/bytes';
 import type { ManifestList } from '../../core/kubernetes';
-import { shownKeyspace } from '../../host/connections/shownKeyspace';
+import { shownSource } from '../../host/connections/connectedSource';
 import { chooseConnection } from '../../host/dialogs/chooseConnection';
 import { showInformationMessage, showWarningMessage } from '../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../host/dialogs/progress';
@@ -66,7 +66,7 @@ async function collect(
   const { connections } = services;
   const [{ connectionId }] = targets as [ConnectionTarget];
   // Listed keys have revisions of their own; everything else is exported as the tree shows it.
-  const { reader: shown } = await shownKeyspace(connections, connectionId);
+  const { reader: shown } = await shownSource(connections, connectionId);
   const reader = targets.some(isKeysTarget) ? await connections.reader(connectionId) : shown;
   await knownRegistries(shown);
   const wanted = targets.map(target =>

@@ -8,7 +8,7 @@ import {
 import { freeSpaceActions } from '../../capabilities/operations/freeSpaceView';
 import type { Disposable } from '../../core/base/disposable';
 import type { FreeSpacePlan } from '../../core/operations';
-import { liveStore } from '../../host/connections/liveStore';
+import { liveStore } from '../../host/connections/connectedSource';
 import { chooseConnection } from '../../host/dialogs/chooseConnection';
 import { showInputBox } from '../../host/dialogs/dialogs';
 import type { Services } from '../../host/services';

@@ -11,7 +11,7 @@ import type { OperationState } from '../../capabilities/operations/operationView
 import type { Disposable } from '../../core/base/disposable';
 import { loadOperations } from '../../core/lazy';
 import type { MemberChange, MemberPlan } from '../../core/operations';
-import { liveStore } from '../../host/connections/liveStore';
+import { liveStore } from '../../host/connections/connectedSource';
 import { chooseConnection } from '../../host/dialogs/chooseConnection';
 import { showInformationMessage } from '../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../host/dialogs/progress';

@@ -8,7 +8,7 @@ import { EtcdscopeError } from '../../core/base/errors';
 import type { EtcdStore } from '../../core/etcd';
 import { loadOperations } from '../../core/lazy';
 import type { Plan, StepReport } from '../../core/operations';
-import { liveStore } from '../../host/connections/liveStore';
+import { liveStore } from '../../host/connections/connectedSource';
 import { confirmDanger } from '../../host/dialogs/confirmation';
 import { showInformationMessage, showWarningMessage } from '../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../host/dialogs/progress';

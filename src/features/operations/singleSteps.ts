@@ -16,7 +16,7 @@ import type { ClusterFacts, MemberFacts } from '../../core/health';
 import { spaceOf } from '../../core/health/members/memberSpace';
 import { loadOperations } from '../../core/lazy';
 import type { StepReport } from '../../core/operations';
-import { liveStore } from '../../host/connections/liveStore';
+import { liveStore } from '../../host/connections/connectedSource';
 import { chooseConnection } from '../../host/dialogs/chooseConnection';
 import { confirmDanger } from '../../host/dialogs/confirmation';
 import { showInformationMessage, showQuickPick } from '../../host/dialogs/dialogs';

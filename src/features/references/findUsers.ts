@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { isPartlyReadable } from '../../capabilities/sourceGaps';
 import { yieldIfDue } from '../../core/base/yieldIfDue';
 import type { ObjectUser } from '../../core/inspection';
 import { ObjectText } from '../../core/kubernetes/editing/objectText';
 import { loadInspection, loadKubernetes, loadKubernetesThread } from '../../core/lazy';
-import { isPartlyReadable } from '../../host/connections/partlyReadable';
 import { withCancellableProgress } from '../../host/dialogs/progress';
 import type { KeyTarget } from '../../host/keys/keyTarget';
 import { uriFromKey } from '../../host/keys/keyUri';
@@ -46,7 +46,7 @@ export async function findUsers(services: Services, target: KeyTarget, signal?: 
     await yieldIfDue();
     locations.push(...(await locationsIn(user, target)));
   }
-  const isPartial = reader.isIncomplete === true || isPartlyReadable(services, connectionId);
+  const isPartial = reader.isIncomplete === true || isPartlyReadable(services.connections.find(connectionId)?.source);
   return { text: usersText(found, isPartial), revision: found.revision, locations };
 }
 

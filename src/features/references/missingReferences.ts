@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { isPartlyReadable } from '../../capabilities/sourceGaps';
 import { isObjectKey } from '../../capabilities/values/documentFormat';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { isEtcdscopeError } from '../../core/base/errors';
 import { keyText } from '../../core/keyspace/keyText';
-import { isPartlyReadable } from '../../host/connections/partlyReadable';
 import { readerIfAvailable } from '../../host/connections/readerIfAvailable';
 import { kubernetesSource } from '../../host/ids';
 import type { Services } from '../../host/services';
@@ -63,7 +63,7 @@ async function missingIn(services: Services, document: vscode.TextDocument): Pro
     return [];
   });
   // A key that cannot be seen may exist.
-  if (reader.isIncomplete || isPartlyReadable(services, target.connectionId)) {
+  if (reader.isIncomplete || isPartlyReadable(services.connections.find(target.connectionId)?.source)) {
     return [];
   }
   return expected.flatMap(({ kind, name, keys: [key], start, end }, index) => {

@@ -141,8 +141,7 @@ async function lookingUp<T>(
 }
 
 function connectedReader({ connections }: Services, { target }: PointedReferences): KeyspaceReader | undefined {
-  const state = connections.find(target.connectionId)?.state;
-  return state?.kind === 'connected' ? state.reader : undefined;
+  return connections.find(target.connectionId)?.source?.wholeReader;
 }
 
 function rangeOf(document: vscode.TextDocument, { place }: PointedReferences): vscode.Range {

@@ -9,6 +9,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { noteProcess } from '../../core/base/folderProcess';
 import type { SnapshotStore } from '../../core/snapshot';
+import { connectedSource } from '../../host/connections/connectedSource';
 import { confirmDanger } from '../../host/dialogs/confirmation';
 import { showErrorMessage, showInformationMessage } from '../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../host/dialogs/progress';
@@ -60,11 +61,10 @@ export async function startLocalMember(services: SnapshotServices, target: unkno
   }
   const { connections } = services;
   const { id } = snapshot.configuration;
-  await connections.connect(id);
-  const state = connections.find(id)?.state;
-  if (state?.kind === 'connected' && state.snapshot) {
+  const source = await connectedSource(connections, id);
+  if (source.kind === 'snapshot') {
     const guard = vscode.Uri.joinPath(services.extensionUri, 'dist', 'folderGuard.mjs').fsPath;
-    await restoreAndStart(state.snapshot.store, { etcd, restorer, guard, name });
+    await restoreAndStart(source.file, { etcd, restorer, guard, name });
   }
 }
 

@@ -3,9 +3,8 @@ import * as vscode from 'vscode';
 import { examineCluster, isDataDirectory, restorePlanOf } from '../../capabilities/restorePlan/restorePlanCapability';
 import { type DamagedCluster, type RestorePlan, restorePlanView } from '../../capabilities/restorePlan/restorePlanView';
 import { type RestoreSystem, usualDataDirectory } from '../../capabilities/restorePlan/restoreSteps';
+import { connectedCluster, connectedSource } from '../../host/connections/connectedSource';
 import type { Connection } from '../../host/connections/connection';
-import { liveStore } from '../../host/connections/liveStore';
-import { readableReader } from '../../host/connections/shownKeyspace';
 import { showInputBox, showQuickPick } from '../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../host/dialogs/progress';
 import { commands } from '../../host/ids';
@@ -42,12 +41,10 @@ async function askAndPlan(services: SnapshotServices, target: unknown) {
     return undefined;
   }
   const { connections } = services;
-  const { configuration, state } = snapshot;
-  const reader = await readableReader(connections, configuration.id);
+  const { configuration, reader, file } = await connectedSource(connections, snapshot.configuration.id);
   const cluster = chosen.connection && (await examine(services, chosen.connection, configuration.id));
-  const databasePath = (state.kind === 'connected' && state.snapshot?.databasePath) || '';
   const { description } = await readStatus(services, snapshot);
-  const plan = await restorePlanOf({ configuration, databasePath }, reader, {
+  const plan = await restorePlanOf({ configuration, databasePath: file?.path ?? '' }, reader, {
     system,
     dataDirectory,
     description,
@@ -85,12 +82,12 @@ async function examine(
   snapshotId: string,
 ): Promise<DamagedCluster> {
   const { connections } = services;
-  const store = await liveStore(connections, configuration.id);
+  const cluster = await connectedCluster(connections, configuration.id);
   const snapshot = await connections.reader(snapshotId);
   return withCancellableProgress(
     l10n.t("Checking the members of '{0}'", shortened(configuration.name)),
     undefined,
-    (_report, signal) => examineCluster({ configuration, store }, snapshot, signal),
+    (_report, signal) => examineCluster(cluster, snapshot, signal),
   );
 }
 

@@ -8,7 +8,7 @@ import { hasCode } from '../../core/base/errors';
 import type { EtcdStore } from '../../core/etcd';
 import type { ClusterFacts } from '../../core/health';
 import { loadHealth, loadOperations } from '../../core/lazy';
-import { liveStore } from '../../host/connections/liveStore';
+import { connectedCluster } from '../../host/connections/connectedSource';
 import { chooseConnection } from '../../host/dialogs/chooseConnection';
 import {
   showErrorMessage,
@@ -38,8 +38,8 @@ export async function save(services: Services, target: unknown): Promise<void> {
     return;
   }
   const { id, name } = connection.configuration;
-  const store = await liveStore(services.connections, id);
-  const facts = await membersOf(store, name);
+  const source = await connectedCluster(services.connections, id);
+  const facts = await membersOf(source.store, name);
   const { conditionOf } = await loadHealth();
   const isQuorumLost = conditionOf(facts).outage !== undefined;
   const member = await chooseMember(facts, isQuorumLost, title);
@@ -51,7 +51,7 @@ export async function save(services: Services, target: unknown): Promise<void> {
     l10n.t("Saving a snapshot of '{0}' from {1}", shortened(name), shortened(member.name || member.endpoint)),
     undefined,
     (onProgress, signal) =>
-      saveAndAudit({ configuration: connection.configuration, store }, path, {
+      saveAndAudit(source, path, {
         facts,
         member,
         signal,

@@ -2,6 +2,7 @@ import { constants } from 'node:fs';
 import { access } from 'node:fs/promises';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import type { FileSource } from '../../capabilities/source';
 import { EtcdscopeError, hasCode } from '../../core/base/errors';
 import type { Connection } from '../../host/connections/connection';
 import { pickConnection } from '../../host/dialogs/chooseConnection';
@@ -86,19 +87,17 @@ async function openAs(services: SnapshotServices, { path, isLog }: FileKind, may
 /** Returns the files that complete a write-ahead log. */
 function logSources({ connections }: SnapshotServices, path: string): LogSources {
   // What open files have from before the log completes it. Those of a different cluster do not fit, and are not used.
-  const open = connections.all.flatMap(({ configuration, state }) =>
-    state.kind === 'connected' && configuration.file?.path !== path ? [state] : [],
-  );
-  return {
-    databases: open.flatMap(({ snapshot }) => snapshot?.databasePath ?? []),
-    logs: open.flatMap(({ log }) => log?.path ?? []),
-  };
+  const pathsOf = (kind: FileSource['kind']) =>
+    connections.all.flatMap(({ configuration, source }) =>
+      source?.file && source.kind === kind && configuration.file?.path !== path ? [source.file.path] : [],
+    );
+  return { databases: pathsOf('snapshot'), logs: pathsOf('wal') };
 }
 
 /** Warns about a corrupted file when the user opens it. After that, its row in the view shows the problem. */
 async function reportDamage({ connections }: SnapshotServices, connectionId: string, path: string): Promise<void> {
-  const state = connections.find(connectionId)?.state;
-  const store = state?.kind === 'connected' ? state.snapshot?.store : undefined;
+  const source = connections.find(connectionId)?.source;
+  const store = source?.kind === 'snapshot' ? source.file : undefined;
   if (!store || store.damage.unreadablePages === 0) {
     return;
   }

@@ -54,8 +54,8 @@ async function chosen(services: SnapshotServices, target: unknown): Promise<Conn
 
 /** Reads a complete snapshot file, with progress. */
 export async function readStatus(services: SnapshotServices, snapshot: Connection): Promise<Status> {
-  const { configuration, state } = snapshot;
-  const isChanged = state.kind === 'connected' && state.snapshot?.change !== undefined;
+  const { configuration } = snapshot;
+  const isChanged = snapshot.source?.kind === 'snapshot' && snapshot.source.integrity.change !== undefined;
   const source = { configuration, databasePath: await databaseOf(services, snapshot), isChanged };
   const title = l10n.t("Reading all of '{0}'", shortened(configuration.name));
   return withCancellableProgress(title, undefined, (report, signal) =>
@@ -81,6 +81,5 @@ async function databaseOf({ connections }: SnapshotServices, { configuration }: 
     }
     throw error;
   }
-  const state = connections.find(configuration.id)?.state;
-  return (state?.kind === 'connected' && state.snapshot?.databasePath) || path;
+  return connections.find(configuration.id)?.source?.file?.path ?? path;
 }

@@ -1,6 +1,5 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { KeyspaceSource } from '../../capabilities/capability';
 import { type StoryInput, storyCapability } from '../../capabilities/story/storyCapability';
 import { type Story, storyView } from '../../capabilities/story/storyView';
 import { emptyBytes } from '../../core/base/bytes';
@@ -9,9 +8,7 @@ import { prefixRange } from '../../core/base/keyValue';
 import type { StoryLine, StoryWrite } from '../../core/inspection';
 import { keyText } from '../../core/keyspace/keyText';
 import { readablePrefixes } from '../../core/keyspace/readableKeyspace';
-import type { Connection } from '../../host/connections/connection';
-import { isPartlyReadable } from '../../host/connections/partlyReadable';
-import { readableParts, readableReader } from '../../host/connections/shownKeyspace';
+import { connectedSource, readableParts } from '../../host/connections/connectedSource';
 import { chooseConnection } from '../../host/dialogs/chooseConnection';
 import { withCancellableProgress } from '../../host/dialogs/progress';
 import { missingUri, uriFromKey } from '../../host/keys/keyUri';
@@ -93,29 +90,21 @@ async function readablePrefix({ connections }: Services, id: string): Promise<st
   return first && keyText(first.key);
 }
 
-/** Unlike the tree, a story is not limited to the browsed revision. */
-async function sourceOf(services: Services, id: string): Promise<KeyspaceSource> {
-  const reader = await readableReader(services.connections, id);
-  const { configuration, state } = services.connections.find(id) as Connection;
-  const store = state.kind === 'connected' ? state.store : undefined;
-  return { configuration, reader, store, isPartlyReadable: () => isPartlyReadable(services, id) };
-}
-
 async function read(services: Services, id: string, input: StoryInput): Promise<ShownStory> {
-  const source = await sourceOf(services, id);
-  const generation = services.connections.find(id)?.generation;
+  // Unlike the tree, What Changed is not limited to the browsed revision.
+  const source = await connectedSource(services.connections, id);
   const progressTitle = l10n.t("Reading the writes of '{0}'", shortened(source.configuration.name));
   const story = await withCancellableProgress(progressTitle, undefined, (report, signal) =>
     storyCapability.run(source, input, {
       signal,
       progress: share => report({ share }),
-      openSource: other => sourceOf(services, other),
+      openSource: other => connectedSource(services.connections, other),
     }),
   );
   if (!story.isDifference) {
     (await services.incidents()).addStory(id, story.lines.slice(0, 10));
   }
-  return { input, story, generation };
+  return { input, story, generation: source.generation };
 }
 
 function viewOf({ story, opened, input }: ShownStory): ReportView {

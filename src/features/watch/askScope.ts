@@ -94,11 +94,8 @@ export async function askReadableScope(services: Services, scope: WatchScope): P
 
 async function readableParts({ connections, log }: Services, connectionId: string) {
   await connections.reader(connectionId);
-  const state = connections.find(connectionId)?.state;
   try {
-    return state?.kind === 'connected'
-      ? await state.readable?.parts({ signal: AbortSignal.timeout(patience) })
-      : undefined;
+    return await connections.find(connectionId)?.source?.readable?.parts({ signal: AbortSignal.timeout(patience) });
   } catch (error) {
     if (!hasCode(error, 'cancelled')) {
       log.error('Reading the permissions of a user', error);

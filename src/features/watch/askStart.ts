@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { timesSince } from '../../capabilities/history/revisionTimes';
 import { timeBefore } from '../../capabilities/history/timeBefore';
-import { readableReader } from '../../host/connections/shownKeyspace';
+import { readableReader } from '../../host/connections/connectedSource';
 import { showInformationMessage, showInputBox, showQuickPick } from '../../host/dialogs/dialogs';
 import { findRevision, timeProblem } from '../../host/keys/askRevision';
 import type { Services } from '../../host/services';

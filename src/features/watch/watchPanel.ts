@@ -153,10 +153,8 @@ export class WatchPanel implements Disposable {
       describeChange,
       describeDecryptedChange,
       valueBefore: entry => this.valueBefore(entry),
-      isOwnWrite: revision => {
-        const state = this.services.connections.find(connectionId)?.state;
-        return state?.kind === 'connected' && state.store?.hasWritten(revision) === true;
-      },
+      isOwnWrite: revision =>
+        this.services.connections.find(connectionId)?.source?.store?.hasWritten(revision) === true,
       openValue: (key, value, options) => atRest.open({ connectionId, key }, value, options),
       leaseWords: entry => leases.wordsOf(entry),
       earlierTimes: new EarlierTimes(timeOf, () => this.askForRows()),
@@ -220,11 +218,11 @@ export class WatchPanel implements Disposable {
 
   private connectedStore() {
     const { connectionId } = this.scope;
-    const state = this.services.connections.find(connectionId)?.state;
-    if (state?.kind !== 'connected' || !state.store) {
+    const store = this.services.connections.find(connectionId)?.source?.store;
+    if (!store) {
       throw new EtcdscopeError('connection.closed', { connectionId });
     }
-    return state.store;
+    return store;
   }
 
   /** Adds the previous value if it is known. */

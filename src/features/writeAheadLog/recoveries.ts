@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { emptyBytes } from '../../core/base/bytes';
+import { liveStore } from '../../host/connections/connectedSource';
 import type { Connection } from '../../host/connections/connection';
-import { liveStore } from '../../host/connections/liveStore';
 import { chooseConnection } from '../../host/dialogs/chooseConnection';
 import { showInputBox } from '../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../host/dialogs/progress';

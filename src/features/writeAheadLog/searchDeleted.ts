@@ -18,8 +18,8 @@ import { keyText } from '../../core/keyspace/keyText';
 import { limitedReader } from '../../core/keyspace/limitedReader';
 import { searchKeys } from '../../core/keyspace/searchKeys';
 import { isShortLived } from '../../core/kubernetes/registryObjects';
+import { readableParts } from '../../host/connections/connectedSource';
 import type { Connection } from '../../host/connections/connection';
-import { readableParts } from '../../host/connections/shownKeyspace';
 import type { Services } from '../../host/services';
 
 /** Where deleted keys were searched for, and how many can come back from there. */
@@ -113,36 +113,36 @@ export async function searchDeleted(
       ...(since !== undefined && { since }),
     },
   ];
-  for (const { configuration, state } of connections.all) {
-    if (!configuration.file || state.kind !== 'connected') {
+  for (const { configuration, source: opened } of connections.all) {
+    if (!opened?.file) {
       continue;
     }
     const source = { connectionId: configuration.id, name: configuration.name, keys: newFound() };
     try {
-      if (state.log) {
-        await searchHistory(state.log, current, source.keys, options);
+      if (opened.kind === 'wal') {
+        await searchHistory(opened.file, current, source.keys, options);
       }
       const onProgress = ({ basis, shared }: CompareProgress) => {
         source.keys.isParted = basis === 'values';
         source.keys.shared = shared;
       };
-      for await (const key of keysDeletedLater(limited(state.reader), current, { ...options, onProgress })) {
+      for await (const key of keysDeletedLater(limited(opened.file), current, { ...options, onProgress })) {
         source.keys.add(key);
       }
-      if (hasRemnants(state.reader)) {
-        const { deletions } = await state.reader.remnants(emptyBytes, options);
-        for await (const key of deletedKeys(state.reader, deletions, { ...options, current })) {
+      if (hasRemnants(opened.file)) {
+        const { deletions } = await opened.file.remnants(emptyBytes, options);
+        for await (const key of deletedKeys(opened.file, deletions, { ...options, current })) {
           source.keys.add({ ...key, isRemnant: true });
         }
       }
-      const [oldest] = state.log ? await readKnownTimes(state.log, options) : [];
+      const [oldest] = opened.kind === 'wal' ? await readKnownTimes(opened.file, options) : [];
       const { isParted, shared } = source.keys;
-      const known = await relationOf(state.reader, current);
+      const known = await relationOf(opened.file, current);
       sources.push({
         ...source,
-        kind: state.log ? 'log' : 'snapshot',
+        kind: opened.kind === 'wal' ? 'log' : 'snapshot',
         relation: known === 'unknown' && !isParted && shared > 0 ? 'same' : known,
-        reader: state.reader,
+        reader: opened.file,
         ...(oldest && { since: oldest.time }),
       });
     } catch (error) {

@@ -11,7 +11,7 @@ import {
   timelineView,
 } from '../../capabilities/timeline/timelineView';
 import { emptyBytes } from '../../core/base/bytes';
-import { openedFile } from '../../host/connections/connection';
+import { connectedSource } from '../../host/connections/connectedSource';
 import { chooseConnection } from '../../host/dialogs/chooseConnection';
 import { withCancellableProgress } from '../../host/dialogs/progress';
 import { commands } from '../../host/ids';
@@ -50,13 +50,14 @@ async function read(
   configuration: ConnectionConfiguration,
 ): Promise<TimelineContent | undefined> {
   const { id, name } = configuration;
-  await connections.connect(id);
-  const file = openedFile(connections.find(id));
+  const source = await connectedSource(connections, id);
+  if (source.kind === 'cluster') {
+    return undefined;
+  }
+  const delimited = { ...source, configuration: { ...configuration, delimiter: delimiterOf(configuration) } };
   const title = l10n.t("Reading the timeline of '{0}'", shortened(name));
-  const source = file && { configuration: { ...configuration, delimiter: delimiterOf(configuration) }, file };
-  return (
-    source &&
-    withCancellableProgress(title, undefined, (_report, signal) => timelineCapability.run(source, {}, { signal }))
+  return withCancellableProgress(title, undefined, (_report, signal) =>
+    timelineCapability.run(delimited, {}, { signal }),
   );
 }
 

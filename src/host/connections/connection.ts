@@ -1,31 +1,13 @@
+import type { Source } from '../../capabilities/source';
 import type { Disposable } from '../../core/base/disposable';
 import type { Event } from '../../core/base/emitter';
 import type { EtcdscopeError } from '../../core/base/errors';
-import type { EtcdStore } from '../../core/etcd';
 import type { ClusterCondition } from '../../core/health';
-import { isIncompleteAt, type KeyspaceReader, type KeyWriter } from '../../core/keyspace/keyspaceReader';
-import type { ReadableKeyspace, WritableKeys } from '../../core/keyspace/readableKeyspace';
-import type { SnapshotStore, WriteAheadLog } from '../../core/snapshot';
+import { type KeyspaceReader, type KeyWriter } from '../../core/keyspace/keyspaceReader';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
-import type { OpenedSnapshot } from '../../sources/files/snapshotFile';
 
 export type ConnectionState =
-  | { readonly kind: 'disconnected' }
-  | { readonly kind: 'connecting' }
-  /**
-   * `store` provides what a live cluster supports beyond reading; `readable` and `writable` are the keys that the user
-   * can read and write. `snapshot` is set for a snapshot file, and `log` for a write-ahead log.
-   */
-  | {
-      readonly kind: 'connected';
-      readonly reader: KeyspaceReader;
-      readonly store?: EtcdStore;
-      readonly readable?: ReadableKeyspace;
-      readonly writable?: WritableKeys;
-      readonly snapshot?: OpenedSnapshot;
-      readonly log?: WriteAheadLog;
-      readonly version: string;
-    }
+  | { readonly kind: 'disconnected' | 'connecting' | 'connected' }
   | { readonly kind: 'failed'; readonly error: EtcdscopeError };
 
 /** What the user last did with a connection. */
@@ -34,16 +16,15 @@ export type ConnectionIntent = 'open' | 'closed';
 export interface Connection {
   readonly configuration: ConnectionConfiguration;
   readonly state: ConnectionState;
+  /** The open cluster or file, at its current revision. Present while the state is `connected`. */
+  readonly source?: Source | undefined;
   /** The result of the last check of the connected cluster; absent before the first check, see {@link Connections.follow}. */
   readonly condition?: ClusterCondition | undefined;
   /** Includes earlier windows of the workspace; absent if it was never connected there. */
   readonly intent?: ConnectionIntent | undefined;
   /** The revision at which the tree shows the keyspace; absent for the current one. */
   readonly browsedRevision?: bigint | undefined;
-  /**
-   * Counts how often the cluster turned out to be restored from a backup, or replaced by a different one. Revisions are
-   * reused after that, so compare them only within one generation. Absent until this first happens.
-   */
+  /** As in {@link Source}, but also while it is not connected. Absent until the cluster is first restored or replaced. */
   readonly generation?: number | undefined;
   /** The `cluster.replaced` that began this generation. */
   readonly replacement?: EtcdscopeError | undefined;
@@ -92,39 +73,16 @@ export interface Connections {
 }
 
 /** Returns true if the connection is connected to a cluster. A snapshot file has no members. */
-export function isLive({ state }: Pick<Connection, 'state'>): boolean {
-  return state.kind === 'connected' && state.store !== undefined;
+export function isLive({ source }: Pick<Connection, 'source'>): boolean {
+  return source?.kind === 'cluster';
 }
 
 /** Returns true if the connection is connected to kine, which can only be read and watched. */
-export function isKine(connection: Pick<Connection, 'state'> | undefined): boolean {
-  return connection?.state.kind === 'connected' && connection.state.store?.isKine === true;
+export function isKine(connection: Pick<Connection, 'source'> | undefined): boolean {
+  return connection?.source?.store?.isKine === true;
 }
 
 /** Returns true if the connection is marked as read-only, or is connected to kine. */
 export function isReadOnly(connection: Connection | undefined): boolean {
   return connection?.configuration.readOnly === true || isKine(connection);
-}
-
-/** Returns the open snapshot or write-ahead log of a connection; undefined for a cluster, and before the file was read. */
-export function openedFile(
-  connection: Pick<Connection, 'state'> | undefined,
-): SnapshotStore | WriteAheadLog | undefined {
-  const state = connection?.state;
-  return state?.kind === 'connected' ? (state.snapshot?.store ?? state.log) : undefined;
-}
-
-/** Returns true for a corrupted snapshot. Its keys may be missing, outdated, or deleted long ago. */
-export function isIncomplete(connection: Connection | undefined): boolean {
-  const state = connection?.state;
-  return state?.kind === 'connected' && (state.snapshot?.store.damage.unreadablePages ?? 0) > 0;
-}
-
-/**
- * Returns true for a write-ahead log that lacks keys which were last written before it begins.
- * @param revision The one at which it is read; undefined for the last one.
- */
-export function lacksEarlierKeys(connection: Connection | undefined, revision?: bigint): boolean {
-  const log = connection?.state.kind === 'connected' ? connection.state.log : undefined;
-  return log !== undefined && isIncompleteAt(log, revision ?? log.revision);
 }

@@ -88,7 +88,7 @@ export class ConnectionManager implements Connections, Disposable {
   }
 
   async reader(id: string): Promise<KeyspaceReader> {
-    return (await this.connected(id)).reader;
+    return (await this.connected(id)).wholeReader;
   }
 
   async writer(id: string): Promise<KeyWriter> {
@@ -96,16 +96,16 @@ export class ConnectionManager implements Connections, Disposable {
     if (readOnly) {
       throw new EtcdscopeError('store.readOnly', { connectionId: id, ...(file && { reason: 'snapshot' }) });
     }
-    const { store, readable, reader } = await this.connected(id);
+    const { store, reader } = await this.connected(id);
     if (store === undefined || store.isKine) {
       throw new EtcdscopeError('store.readOnly', { connectionId: id, ...(store && { reason: 'kine' }) });
     }
     // Whoever writes warns of what this does to Kubernetes.
     const { knownRegistries } = await import('../../capabilities/knownRegistries');
-    await knownRegistries(readable ?? reader).catch(error => this.log.error('Looking for Kubernetes', error));
+    await knownRegistries(reader).catch(error => this.log.error('Looking for Kubernetes', error));
     const { configuration } = this.session(id);
     if (configuration.askBeforeFirstChange) {
-      await this.allow?.(configuration, readable ?? reader);
+      await this.allow?.(configuration, reader);
     }
     return store;
   }
@@ -198,12 +198,12 @@ export class ConnectionManager implements Connections, Disposable {
     }
   }
 
-  private logState({ configuration, state }: ConnectionSession): void {
+  private logState({ configuration, state, source }: ConnectionSession): void {
     const { id } = configuration;
     if (state.kind === 'failed') {
       this.log.error(`Connection ${id} to ${placeOf(configuration)}`, state.error);
     } else {
-      const version = state.kind === 'connected' && state.version !== '' ? ` to etcd ${state.version}` : '';
+      const version = source?.kind === 'cluster' && source.version !== '' ? ` to etcd ${source.version}` : '';
       this.log.info(`Connection ${id} is ${state.kind}${version}`);
     }
   }

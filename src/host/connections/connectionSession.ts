@@ -1,3 +1,4 @@
+import type { Source } from '../../capabilities/source';
 import type { Disposable } from '../../core/base/disposable';
 import { EtcdscopeError, hasCode, isEtcdscopeError, isOutage } from '../../core/base/errors';
 import { throwIfAborted } from '../../core/base/limiter';
@@ -6,8 +7,6 @@ import type { ClusterCondition } from '../../core/health';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import type { OpenConnection, OpenedConnection } from '../../sources/openedConnection';
 import type { Connection, ConnectionIntent, ConnectionState, ConnectOptions } from './connection';
-
-type ConnectedState = Extract<ConnectionState, { kind: 'connected' }>;
 
 /**
  * Minimum time in milliseconds between two replacements of a cluster. If they are more frequent, the endpoints belong
@@ -26,7 +25,7 @@ export interface SessionListener {
 
 interface Attempt {
   readonly controller: AbortController;
-  readonly result: Promise<ConnectedState>;
+  readonly result: Promise<Source>;
   mayAsk: boolean;
 }
 
@@ -57,6 +56,10 @@ export class ConnectionSession implements Connection, Disposable {
     return this.currentState;
   }
 
+  get source(): Source | undefined {
+    return this.opened && this.sourceOf(this.opened);
+  }
+
   get condition(): ClusterCondition | undefined {
     return this.currentCondition;
   }
@@ -76,12 +79,12 @@ export class ConnectionSession implements Connection, Disposable {
   }
 
   /**
-   * Returns the connected state, and joins an attempt that is in progress.
+   * Returns the open source, and joins an attempt that is in progress.
    * Throws the error that prevented the connection, or `cancelled` if it was disconnected in the meantime.
    */
-  connect({ mayAsk }: ConnectOptions = { mayAsk: true }): Promise<ConnectedState> {
-    if (this.currentState.kind === 'connected') {
-      return Promise.resolve(this.currentState);
+  connect({ mayAsk }: ConnectOptions = { mayAsk: true }): Promise<Source> {
+    if (this.opened) {
+      return Promise.resolve(this.sourceOf(this.opened));
     }
     this.attempt ??= this.begin();
     this.attempt.mayAsk ||= mayAsk;
@@ -119,13 +122,18 @@ export class ConnectionSession implements Connection, Disposable {
     this.browsedRevision = undefined;
     const opened = this.opened;
     this.opened = undefined;
-    this.history = opened?.store?.history.known ?? this.history;
+    this.history = opened?.source.store?.history.known ?? this.history;
     this.setState({ kind: 'disconnected' });
     opened?.close();
   }
 
   dispose(): void {
     this.disconnect();
+  }
+
+  /** The name of a connection, and other settings, can change while it stays open. */
+  private sourceOf({ source }: OpenedConnection): Source {
+    return { ...source, configuration: this.currentConfiguration, generation: this.generation };
   }
 
   private begin(): Attempt {
@@ -151,16 +159,14 @@ export class ConnectionSession implements Connection, Disposable {
     }
   }
 
-  private async run(signal: AbortSignal): Promise<ConnectedState> {
+  private async run(signal: AbortSignal): Promise<Source> {
     try {
       const opened = await this.openAnyHistory(signal);
       this.opened = opened;
-      opened.store?.history.onDidEnd(error => this.connectAnew(opened, error));
-      const { close, findCondition, ...source } = opened;
-      const state: ConnectedState = { kind: 'connected', ...source };
+      opened.source.store?.history.onDidEnd(error => this.connectAnew(opened, error));
       this.attempt = undefined;
-      this.setState(state);
-      return state;
+      this.setState({ kind: 'connected' });
+      return this.sourceOf(opened);
     } catch (error) {
       // A disconnect has already set the state, and a newer attempt may be in progress.
       throwIfAborted(signal);

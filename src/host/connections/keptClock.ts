@@ -19,7 +19,7 @@ const anyKey = Uint8Array.of(0);
  * The times belong to the connection, not only to the id of the cluster: all clusters of one member with default options have the same id.
  */
 export function keepClock(memory: vscode.Memento, connectionId: string, opened: OpenedConnection): OpenedConnection {
-  const { store, readable } = opened;
+  const { store, readable } = opened.source;
   if (!store) {
     return opened;
   }

@@ -9,16 +9,15 @@ import type { Connection, Connections } from './connection';
  * read. If they cannot be read, the user can try to write, and etcd decides.
  */
 export async function readWritePermissions(connection: Connection | undefined): Promise<void> {
-  const state = connection?.state;
-  if (state?.kind === 'connected' && (connection?.configuration.username !== undefined || state.readable?.knownParts)) {
-    await state.writable?.read().catch(() => undefined);
+  const source = connection?.source;
+  if (source?.configuration.username !== undefined || source?.readable?.knownParts) {
+    await source.writable?.read().catch(() => undefined);
   }
 }
 
 /** Returns false if the user is known to have no permission to write the key. */
 export function canWriteKey(connection: Connection | undefined, key: Uint8Array): boolean {
-  const state = connection?.state;
-  return state?.kind !== 'connected' || (state.writable?.canWrite(key) ?? true);
+  return connection?.source?.writable?.canWrite(key) ?? true;
 }
 
 /**
@@ -45,7 +44,7 @@ export async function requireWritable(
   extent: 'all' | 'any' = 'all',
 ): Promise<void> {
   const connection = connections.find(connectionId);
-  const writable = connection?.state.kind === 'connected' ? connection.state.writable : undefined;
+  const writable = connection?.source?.writable;
   const findDenied = () =>
     ranges.find(range => !(extent === 'all' ? writable?.canWriteAll(range) : writable?.canWriteAny(range)));
   await readWritePermissions(connection);

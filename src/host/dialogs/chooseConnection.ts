@@ -116,10 +116,10 @@ export function pickWritableConnection(
 ): Promise<Connection | undefined> {
   return pickConnection(connections, {
     title,
-    applies: ({ configuration, state }) =>
+    applies: ({ configuration, source }) =>
       configuration.readOnly !== true &&
       configuration.id !== except?.configuration.id &&
-      (state.kind !== 'connected' || state.store?.isReadOnly === false),
+      (!source || source.store?.isReadOnly === false),
     none: l10n.t('There is no connection that allows writes.'),
   });
 }

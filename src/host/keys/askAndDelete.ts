@@ -1,8 +1,9 @@
+import type { ChangedCluster } from '../../capabilities/keys/changedCluster';
 import { keyDeletion } from '../../capabilities/keys/deletionChanges';
 import type { KeyValue } from '../../core/base/keyValue';
 import { keyText } from '../../core/keyspace/keyText';
 import type { Services } from '../services';
-import { type ConnectedCluster, changeCluster } from './clusterChanges';
+import { changeCluster } from './clusterChanges';
 
 /** Maximum length in characters of a line that a dialog shows completely. It cuts off longer text that it cannot wrap. */
 const lineLength = 60;
@@ -15,7 +16,7 @@ const maxLines = 20;
  */
 export async function askAndDelete(
   services: Services,
-  cluster: ConnectedCluster,
+  cluster: ChangedCluster,
   current: KeyValue,
   { isAskedAgain, calledOn }: { readonly isAskedAgain?: boolean; readonly calledOn?: unknown } = {},
 ): Promise<void> {

@@ -7,8 +7,8 @@ import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { errorSentence } from '../../report/errors/errorSentences';
 import { shortened } from '../../report/messageText';
 import { numberText } from '../../report/numberText';
+import { connectedSource } from '../connections/connectedSource';
 import type { Connections } from '../connections/connection';
-import { readableReader } from '../connections/shownKeyspace';
 import { showInformationMessage, showInputBox } from '../dialogs/dialogs';
 import { withCancellableProgress } from '../dialogs/progress';
 
@@ -31,13 +31,12 @@ export async function askRevision(
   connectionId: string,
   title: string,
 ): Promise<bigint | undefined> {
-  const reader = await readableReader(connections, connectionId);
-  const { configuration, state } = connections.find(connectionId) ?? {};
-  const parts = state?.kind === 'connected' ? await state.readable?.parts() : undefined;
+  const { configuration, reader, readable } = await connectedSource(connections, connectionId);
+  const parts = await readable?.parts();
   // etcd denies a request for a key that the user cannot read.
   const key = parts?.[0]?.key ?? anyKey;
   const { revision: current } = await reader.range({ key, countOnly: true });
-  const isSnapshot = configuration?.file !== undefined;
+  const isSnapshot = configuration.file !== undefined;
   // On a slow connection, the question does not wait for these.
   const options = { signal: AbortSignal.timeout(maxWait) };
   const [oldest, timed] = await Promise.all([
@@ -72,7 +71,7 @@ export async function askRevision(
     }
   };
   const typed = await showInputBox({
-    title: `${title}: ${shortened(configuration?.name ?? '')}`,
+    title: `${title}: ${shortened(configuration.name)}`,
     prompt: promptOf(oldest, currentText, timed),
     validateInput: text => (text === '' ? undefined : problemOf(text)),
   });

@@ -1,14 +1,15 @@
 import * as l10n from '@vscode/l10n';
+import type { ChangedCluster } from '../../capabilities/keys/changedCluster';
 import { type ChangedCopies, keyMove, type MoveOutcome } from '../../capabilities/keys/keyMoves';
 import type { MoveRequest } from '../../core/changes';
 import { withCancellableProgress } from '../dialogs/progress';
 import type { Services } from '../services';
-import { type ConnectedCluster, changeCluster } from './clusterChanges';
+import { changeCluster } from './clusterChanges';
 
 /** Moves or copies keys, as `changeCluster` does. */
 export async function askToMove(
   services: Services,
-  cluster: ConnectedCluster,
+  cluster: ChangedCluster,
   request: MoveRequest,
   { skipsDialog, changed }: { readonly skipsDialog: boolean; readonly changed?: ChangedCopies | undefined },
 ): Promise<MoveOutcome | undefined> {

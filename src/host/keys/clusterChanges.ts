@@ -7,20 +7,14 @@ import type { ChangedCluster } from '../../capabilities/keys/changedCluster';
 import { EtcdscopeError, isOutage } from '../../core/base/errors';
 import type { KeyRange } from '../../core/base/keyValue';
 import { showError } from '../commandRegistry';
-import type { Connection, Connections } from '../connections/connection';
-import { liveStore } from '../connections/liveStore';
+import { connectedCluster, liveStore } from '../connections/connectedSource';
+import type { Connections } from '../connections/connection';
 import { requireWritable, writerOf } from '../connections/writePermissions';
 import { confirmByTyping } from '../dialogs/confirmation';
 import { showInformationMessage, showWarningMessage } from '../dialogs/dialogs';
 import { withCancellableProgress } from '../dialogs/progress';
 import type { Services } from '../services';
 import type { RecentWrite } from './recentWrites';
-
-/** The cluster of a connection, as it was when a change was planned. */
-export interface ConnectedCluster extends ChangedCluster {
-  /** See `Connection.generation`. */
-  readonly generation: number | undefined;
-}
 
 /**
  * Returns the cluster of a connection whose user can write some keys. Call it before the first question.
@@ -31,17 +25,16 @@ export async function clusterToChange(
   connectionId: string,
   ranges: readonly KeyRange[] = [],
   extent: 'all' | 'any' = 'all',
-): Promise<ConnectedCluster> {
+): Promise<ChangedCluster> {
   await writerOf(connections, connectionId, ranges, extent);
-  const store = await liveStore(connections, connectionId);
-  const { configuration, generation } = connections.find(connectionId) as Connection;
+  const source = await connectedCluster(connections, connectionId);
   const currentStore = async () => {
     // Connecting shows whether this is still the same cluster.
     const current = await liveStore(connections, connectionId);
-    requireGeneration(connections, connectionId, generation);
+    requireGeneration(connections, connectionId, source.generation);
     return current;
   };
-  return { configuration, store, atRest, connections, isFollowed: true, generation, currentStore };
+  return { ...source, atRest, connections, isFollowed: true, currentStore };
 }
 
 /** @throws EtcdscopeError `cluster.replaced` if the connection has met a restored or a different cluster since it had this generation. */
@@ -105,7 +98,7 @@ export type Reported<Outcome> = Outcome & { readonly write: RecentWrite | undefi
  */
 export async function changeCluster<Outcome extends ChangeOutcome>(
   services: Services,
-  cluster: ConnectedCluster,
+  cluster: ChangedCluster,
   change: ClusterChange<Outcome>,
   options: ChangeOptions = {},
 ): Promise<Reported<Outcome> | undefined> {
@@ -141,7 +134,7 @@ interface Applied {
 
 async function report(
   services: Services,
-  cluster: ConnectedCluster,
+  cluster: ChangedCluster,
   applied: Applied,
   { calledOn, afterWrite }: ChangeOptions = {},
 ): Promise<RecentWrite | undefined> {
@@ -173,7 +166,7 @@ async function report(
 /** Says what was done before the cluster stopped answering, with a button that continues. The command has ended until the user decides. */
 async function offerRest(
   services: Services,
-  cluster: ConnectedCluster,
+  cluster: ChangedCluster,
   { task, outcome: { sentence, resume } }: Applied,
   write: RecentWrite | undefined,
 ): Promise<void> {

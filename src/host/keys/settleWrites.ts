@@ -57,8 +57,8 @@ export async function untilSettled(connectionId: string, store: EtcdStore): Prom
 export function followLostWrites(services: Services): Disposable {
   const disposables = new DisposableStore();
   const followed = new WeakSet<EtcdStore>();
-  const follow = ({ configuration: { id }, state }: Connection) => {
-    const store = state.kind === 'connected' ? state.store : undefined;
+  const follow = ({ configuration: { id }, source }: Connection) => {
+    const store = source?.store;
     if (store && !followed.has(store)) {
       followed.add(store);
       store.onDidLoseWrite(write => {

@@ -1,12 +1,13 @@
 import * as l10n from '@vscode/l10n';
 import { decrypting } from '../../capabilities/atRest/decrypting';
-import type { Capability, KeyspaceSource } from '../../capabilities/capability';
+import type { Capability } from '../../capabilities/capability';
 import type { KeptSubject } from '../../capabilities/overview/keptResults';
+import type { Source } from '../../capabilities/source';
+import { currentStore } from '../../capabilities/source';
 import { isCluster } from '../../report/connectionConfiguration';
+import { shownSource } from '../connections/connectedSource';
 import type { Connection } from '../connections/connection';
 import { keptOf } from '../connections/keptOf';
-import { isPartlyReadable } from '../connections/partlyReadable';
-import { shownKeyspace } from '../connections/shownKeyspace';
 import { chooseConnection } from '../dialogs/chooseConnection';
 import { withCancellableProgress } from '../dialogs/progress';
 import type { Services } from '../services';
@@ -15,7 +16,7 @@ import type { ReportKind } from './reportTabs';
 /** What a tab needs besides its capability. */
 interface CapabilityTab<T> extends Pick<ReportKind<T>, 'icon' | 'tabTitle' | 'act'> {
   /** Asks for the input, and runs the capability, usually with {@link runWithProgress}. Returns undefined if the user closes a question. */
-  readonly inspect: (source: KeyspaceSource) => Promise<T | undefined>;
+  readonly inspect: (source: Source) => Promise<T | undefined>;
   /** The title of the dialog that exports the report, and the end of the file's name. */
   readonly exported?: { readonly title: string; readonly suffix: string };
   /** Its name in the Overview, which shows its last verdict. */
@@ -53,30 +54,21 @@ export function capabilityReport<T>(
   };
 }
 
-/** Returns the keyspace of a connection. Connects if necessary, and throws the errors of connecting. */
+/** Returns the source that the tree shows, with what earlier inspections have read. Connects if necessary, and throws the errors of connecting. */
 export async function inspectedKeyspace(
   services: Pick<Services, 'connections'>,
   { configuration }: Connection,
-): Promise<KeyspaceSource> {
-  const { reader, revision } = await shownKeyspace(services.connections, configuration.id);
-  const state = services.connections.find(configuration.id)?.state;
-  const store = revision === undefined && state?.kind === 'connected' ? state.store : undefined;
+): Promise<Source> {
+  const source = await shownSource(services.connections, configuration.id);
   // kine cannot omit unchanged keys, and a connection does not notice when its database is restored.
-  const kept = store && !store.isKine ? keptOf(reader) : undefined;
-  return {
-    configuration,
-    reader,
-    store,
-    kept,
-    isPartlyReadable: () => isPartlyReadable(services, configuration.id),
-  };
+  return currentStore(source)?.isKine === false ? { ...source, kept: keptOf(source.reader) } : source;
 }
 
 /** Runs a capability with progress and a button that cancels it. Values are decrypted as the connection permits. */
 export async function runWithProgress<Input, Result>(
   services: Services,
   capability: Capability<'keyspace', Input, Result>,
-  source: KeyspaceSource,
+  source: Source,
   { input, title }: { readonly input: Input; readonly title: string },
 ): Promise<Result> {
   return withCancellableProgress(title, undefined, (report, signal) =>

@@ -67,12 +67,8 @@ function permittedTexts(
   { facts }: EtcdscopeError,
   connection: KnownConnection | undefined,
 ): { readonly readable?: string | undefined; readonly writable?: string | undefined } {
-  const state = connection?.state;
-  if (state?.kind !== 'connected') {
-    return {};
-  }
   return facts.access === 'write'
-    ? { writable: partsText(state.writable?.knownParts) }
+    ? { writable: partsText(connection?.source?.writable?.knownParts) }
     : { readable: readableKeysText(connection) };
 }
 
@@ -83,8 +79,7 @@ const maxPartsNamed = 3;
  * everything.
  */
 export function readableKeysText(connection: KnownConnection | undefined): string | undefined {
-  const state = connection?.state;
-  return partsText(state?.kind === 'connected' ? state.readable?.knownParts : undefined);
+  return partsText(connection?.source?.readable?.knownParts);
 }
 
 /** Returns a text such as `/team/*, /shared/a and 2 more`; undefined for undefined. */

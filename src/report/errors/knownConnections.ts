@@ -5,8 +5,8 @@ import type { ConnectionConfiguration } from '../connectionConfiguration';
 /** What the sentence about an error can say of its connection. */
 export interface KnownConnection {
   readonly configuration: ConnectionConfiguration;
-  /** The keys that the user can read and write are known while it is open. */
-  readonly state?: { readonly kind: string; readonly readable?: ReadableKeyspace; readonly writable?: WritableKeys };
+  /** Present while it is open. */
+  readonly source?: { readonly readable?: ReadableKeyspace; readonly writable?: WritableKeys } | undefined;
   /** The last `cluster.replaced`. */
   readonly replacement?: EtcdscopeError | undefined;
 }

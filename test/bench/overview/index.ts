@@ -8,6 +8,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { healthCapability } from '../../../src/capabilities/health/healthCapability';
 import { overviewView } from '../../../src/capabilities/overview/overviewView';
+import { clusterSource } from '../../../src/capabilities/source';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { collectMembers } from '../../../src/core/health';
 import { startEtcd } from '../../support/etcd';
@@ -53,7 +54,11 @@ async function once(original: EtcdStore, endpoints: readonly string[], delay: nu
         firstFigures = performance.now() - started;
       },
     }),
-    healthCapability.run({ configuration, store }, { isLight: true }, { signal: new AbortController().signal }),
+    healthCapability.run(
+      clusterSource(configuration, store),
+      { isLight: true },
+      { signal: new AbortController().signal },
+    ),
   ]);
   overviewView(knowledge({ live, health }));
   const complete = performance.now() - started;

@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { openWriteAheadLog } from '../../../src/core/snapshot';
 import { joinedHistory } from '../../../src/features/history/joinedHistory';
-import type { Connection } from '../../../src/host/connections/connection';
 import type { Services } from '../../../src/host/services';
 import { withEtcd } from '../../support/etcd';
+import { connectedTo, sourceOver } from '../../support/sources';
 
 const key = bytesFromText('/app/flag');
 const kubeSystem = bytesFromText('/registry/namespaces/kube-system');
@@ -28,11 +28,8 @@ describe('the history of a key in several sources @anyEtcd', function () {
       const folder = await mkdtemp(join(tmpdir(), 'etcdscope-joined-'));
       await cp(etcd.members[0]?.dataDirectory ?? '', folder, { recursive: true });
       const log = await openWriteAheadLog(folder);
-      const connection = (id: string, state: object): Connection => ({
-        configuration: { id, name: id, endpoints: [] },
-        state: { kind: 'connected', version: '', ...state } as Connection['state'],
-      });
-      const all = [connection('cluster', { reader: store, store }), connection('log', { reader: log, log })];
+      const named = (id: string) => ({ id, name: id, endpoints: [] });
+      const all = [sourceOver(store, named('cluster')), sourceOver(log, named('log'))].map(connectedTo);
       const connections = { all, find: (id: string) => all.find(({ configuration }) => configuration.id === id) };
       const services = {
         connections: { ...connections, reader: async () => store },

@@ -2,15 +2,17 @@ import assert from 'node:assert/strict';
 import type { HealthOutcome } from '../../../src/capabilities/health/healthOutcome';
 import { healthReport } from '../../../src/capabilities/health/healthReportView';
 import { checkViews } from '../../../src/capabilities/health/healthView';
+import { clusterSource } from '../../../src/capabilities/source';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import type { EtcdStore } from '../../../src/core/etcd';
 import { collectMembers } from '../../../src/core/health';
 import { planMemberChange } from '../../../src/core/operations';
 import { examine } from '../../../src/features/health/examine';
-import type { Connection, Connections } from '../../../src/host/connections/connection';
+import type { Connections } from '../../../src/host/connections/connection';
 import type { ReportFinding } from '../../../src/report/reportView';
 import { withEtcd } from '../../support/etcd';
 import { freePorts } from '../../support/etcd/freePorts';
+import { connectedTo } from '../../support/sources';
 
 it('the commands against a lost quorum are those for the cluster that was there before @anyEtcd @slow', () =>
   withEtcd({ members: 3 }, async ({ etcd, open }) => {
@@ -84,9 +86,6 @@ function commandsOf(outcome: HealthOutcome): string {
 }
 
 function connectionsTo(store: EtcdStore, endpoints: readonly string[]): Connections {
-  const connection: Connection = {
-    configuration: { id: 'lab', name: 'Lab', endpoints },
-    state: { kind: 'connected', reader: store, store, version: '' },
-  };
+  const connection = connectedTo(clusterSource({ id: 'lab', name: 'Lab', endpoints }, store));
   return { connect: async () => undefined, find: () => connection } as Partial<Connections> as Connections;
 }

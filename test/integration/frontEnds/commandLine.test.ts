@@ -8,12 +8,12 @@ import { delimiter, join } from 'node:path';
 import { parseXml } from '@rgrove/parse-xml';
 import { parse, parseAllDocuments } from 'yaml';
 import { type CapabilityName, capabilities } from '../../../src/capabilities';
+import { neededSource } from '../../../src/capabilities/capability';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { countKeys } from '../../../src/core/keyspace/countKeys';
 import { readKey } from '../../../src/core/keyspace/readKey';
-import { openFileSource } from '../../../src/sources/openSource';
-import { neededSource, runSourceOf } from '../../../src/sources/runSource';
+import { openFileSource } from '../../../src/sources/openFileSource';
 import {
   commandLinePath,
   type Environment,
@@ -122,11 +122,7 @@ describe('the command line @anyEtcd', function () {
     ];
     for (const [name, input, ...args] of cases) {
       const capability = await capabilities[name]();
-      const result = await capability.run(
-        neededSource(capability.needs, runSourceOf(opened.configuration, opened)),
-        input,
-        {},
-      );
+      const result = await capability.run(neededSource(capability.needs, opened), input, {});
       const { stdout } = await run([name, ...args, '--log', path, '-o', 'json']);
       assert.equal(stdout, capability.formats?.[0]?.write(result), name);
     }

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { healthCapability } from '../../../src/capabilities/health/healthCapability';
 import type { HealthOutcome } from '../../../src/capabilities/health/healthOutcome';
 import { overviewView } from '../../../src/capabilities/overview/overviewView';
+import { clusterSource } from '../../../src/capabilities/source';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { collectMembers } from '../../../src/core/health';
 import type { ReportView } from '../../../src/report/reportView';
@@ -19,7 +20,7 @@ describe('the Overview of a real cluster @anyEtcd', function () {
     etcd = await startEtcd({ members: 3 });
     store = await openEtcd({ endpoints: etcd.endpoints });
     await putKubernetesKeys(store);
-    const source = { configuration: { id: 'a', name: 'production', endpoints: etcd.endpoints }, store };
+    const source = clusterSource({ id: 'a', name: 'production', endpoints: etcd.endpoints }, store);
     // On a busy machine, a check can end before everything has answered.
     health = await eventually('a complete health check', async () => {
       const result = await healthCapability.run(source, { isLight: true }, { signal: new AbortController().signal });

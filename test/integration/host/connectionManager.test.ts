@@ -77,8 +77,8 @@ describe('connections to a real etcd @anyEtcd', () => {
     assert.equal(opened(), 1);
     assert.deepEqual(states, ['local connecting', 'local connected']);
     assert.equal((await first.range({ key })).count, 1);
-    const state = manager.find('local')?.state;
-    assert.match(state?.kind === 'connected' ? state.version : '', /^3\.\d+\.\d+/);
+    const source = manager.find('local')?.source;
+    assert.match(source?.kind === 'cluster' ? source.version : '', /^3\.\d+\.\d+/);
     manager.dispose();
   });
 
@@ -138,10 +138,10 @@ describe('connections to a real etcd @anyEtcd', () => {
     manager.setConfigurations([{ ...local, readOnly: true }]);
     await rejectsWith(manager.writer('local'), 'store.readOnly');
     await manager.connect('local');
-    const state = manager.find('local')?.state;
-    assert.ok(state?.kind === 'connected');
+    const store = manager.find('local')?.source?.store;
+    assert.ok(store);
     await assert.rejects(
-      async () => state.store?.put(key, bytesFromText('2')),
+      async () => store.put(key, bytesFromText('2')),
       error => hasCode(error, 'store.readOnly'),
     );
     assert.equal((await etcd.etcdctl(['get', '/a', '--print-value-only'])).trim(), '1');

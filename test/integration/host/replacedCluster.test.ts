@@ -6,6 +6,7 @@ import { openEtcd } from '../../../src/core/etcd';
 import { KeyspaceModel } from '../../../src/features/keyspace/keyspaceModel';
 import { WatchModel } from '../../../src/features/watch/watchModel';
 import { WatchRun } from '../../../src/features/watch/watchRun';
+import { liveStore } from '../../../src/host/connections/connectedSource';
 import { ConnectionManager } from '../../../src/host/connections/connectionManager';
 import { createOpenConnection } from '../../../src/sources/openConnection';
 import { type RestorableEtcd, rejectsWith, startRestorableEtcd } from '../../support/etcd';
@@ -83,12 +84,7 @@ describe('the connection to a cluster that is restored or replaced @anyEtcd', fu
       range: prefixRange(bytes('')),
       model: events,
       clock: Date.now,
-      open: async () => {
-        await manager.reader(id);
-        const state = manager.find(id)?.state;
-        assert.ok(state?.kind === 'connected' && state.store);
-        return state.store;
-      },
+      open: () => liveStore(manager, id),
     });
     watch.onDidChange(() => changes++);
     void watch.start({ from: 'now' });

@@ -8,6 +8,7 @@ import type { OpenedConnection } from '../../../src/sources/openedConnection';
 import { type RestorableEtcd, startRestorableEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';
 import { memoryStorage } from '../../support/memoryStorage';
+import { sourceOver } from '../../support/sources';
 
 const minute = 60_000;
 const bytes = bytesFromText;
@@ -34,10 +35,7 @@ describe('the times of revisions in a cluster without Kubernetes @anyEtcd', func
   const connect = async (): Promise<EtcdStore> => {
     const store = await openEtcd({ endpoints: etcd.endpoints });
     const opened = keepClock(memory, 'a', {
-      reader: store,
-      store,
-      readable: new ReadableKeyspace(store),
-      version: '',
+      source: sourceOver(store),
       close: () => store.close(),
     });
     open.push(opened);

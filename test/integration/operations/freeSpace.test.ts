@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { freeSpaceView } from '../../../src/capabilities/operations/freeSpaceView';
 import { defragmentCapability } from '../../../src/capabilities/operations/stepCapabilities';
+import { clusterSource } from '../../../src/capabilities/source';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { collectFacts } from '../../../src/core/health';
@@ -110,7 +111,7 @@ describe('freeing space', function () {
         plan.members.filter(({ isAbsent }) => isAbsent).map(({ id }) => id),
         [dead?.id],
       );
-      const source = { configuration: { id: 'test', name: 'test', endpoints: etcd.endpoints }, store, reader: store };
+      const source = clusterSource({ id: 'test', name: 'test', endpoints: etcd.endpoints }, store);
       const whileFull = await defragmentCapability.run(source, {}, {});
       assert.equal(whileFull.question, "Defragment the reachable members of 'test'?");
       assert.match(JSON.stringify(whileFull.consequences), /permitted only because etcd is out of space/);

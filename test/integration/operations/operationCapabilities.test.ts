@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { ClusterSource } from '../../../src/capabilities/capability';
 import type { ClusterChange } from '../../../src/capabilities/clusterChange';
 import { membersCapability } from '../../../src/capabilities/members/membersCapability';
 import { freeSpaceCapability } from '../../../src/capabilities/operations/freeSpaceCapability';
@@ -18,6 +17,7 @@ import {
 } from '../../../src/capabilities/operations/stepCapabilities';
 import { restorePlanCapability } from '../../../src/capabilities/restorePlan/restorePlanCapability';
 import { saveSnapshotCapability } from '../../../src/capabilities/saveSnapshot/saveSnapshotCapability';
+import type { ClusterSource } from '../../../src/capabilities/source';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
 import { openClusterSource } from '../../../src/sources/openCluster';

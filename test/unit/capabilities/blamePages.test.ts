@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { blameCapability } from '../../../src/capabilities/blame/blameCapability';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { MemoryReader } from '../../support/memoryReader';
+import { readerSource } from '../../support/sources';
 
 describe('the blame of an object with many fields', () => {
   const key = '/registry/example.com/apps/shop/web';
@@ -9,7 +10,7 @@ describe('the blame of an object with many fields', () => {
   const object = { apiVersion: 'example.com/v1', kind: 'App', metadata: { managedFields }, list: Array(50).fill(1) };
   const reader = new MemoryReader();
   reader.put([key, bytesFromText(JSON.stringify(object))]);
-  const source = { configuration: { id: 'lab', name: 'lab', endpoints: [] }, reader };
+  const source = readerSource(reader);
 
   it('counts all fields, and repeats only the beginning of a long name for those of the page', async () => {
     const { fields } = await blameCapability.run(source, { key, field: 'list', skip: 10, limit: 2 }, {});

@@ -160,10 +160,7 @@ describe('error sentences', () => {
     ]);
     const configuration = { ...production.configuration, username: 'alice' };
     const readable = { knownParts } as ReadableKeyspace;
-    const limited: Connection = {
-      configuration,
-      state: { kind: 'connected', reader: readable, readable, version: '3.5.30' },
-    };
+    const limited = { configuration, source: { readable } };
     const error = new EtcdscopeError('auth.permissionDenied', { endpoint });
     assert.equal(
       texts[error.code].sentence(errorSubject(error, { all: [limited] })),
@@ -175,8 +172,8 @@ describe('error sentences', () => {
     const sentenceFor = (parts: readonly KeyRange[]) => {
       const reader = { knownParts: unitedSpans([{ key: bytesFromText('/motd') }]) } as ReadableKeyspace;
       const writable = { knownParts: unitedSpans(parts) } as WritableKeys;
-      const state = { kind: 'connected', reader, readable: reader, writable, version: '3.5.30' } as const;
-      const connections = { all: [{ configuration: production.configuration, state }] };
+      const source = { readable: reader, writable };
+      const connections = { all: [{ configuration: production.configuration, source }] };
       const error = new EtcdscopeError('auth.permissionDenied', { endpoint, key: '/motd', access: 'write' });
       return texts[error.code].sentence(errorSubject(error, connections));
     };

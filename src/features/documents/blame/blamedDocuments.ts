@@ -5,18 +5,18 @@ import {
   type KeyStates,
   readKeyStates,
   type StateOptions,
-  type StateSource,
   type WrittenState,
 } from '../../../capabilities/blame/keyStates';
+import type { Source } from '../../../capabilities/source';
 import { RecentMap } from '../../../core/base/collections';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { Emitter } from '../../../core/base/emitter';
 import { hasCode } from '../../../core/base/errors';
+import type { KeyValue } from '../../../core/base/keyValue';
 import type { JsonValue } from '../../../core/kubernetes';
 import type { FieldLine } from '../../../core/kubernetes/blame';
 import { valueOfNode } from '../../../core/kubernetes/encode/textNode';
 import { loadBlame, loadKubernetesThread } from '../../../core/lazy';
-import { type Connection, openedFile } from '../../../host/connections/connection';
 import { targetFromUri } from '../../../host/keys/keyUri';
 import type { Services } from '../../../host/services';
 import type { DocumentStates } from '../documentStates';
@@ -191,22 +191,12 @@ async function readStatesOfUri(
 ): Promise<KeyStates | undefined> {
   const { connections } = services;
   const { connectionId, key, revision } = targetFromUri(uri);
-  const sourcesOf = ({ configuration, state }: Connection): StateSource[] =>
-    state.kind === 'connected'
-      ? [
-          {
-            configuration,
-            reader: state.reader,
-            store: state.store,
-            decrypt: decrypting(services, configuration.id, options.signal),
-          },
-        ]
-      : [];
-  const [own] = connections.all.filter(({ configuration }) => configuration.id === connectionId).flatMap(sourcesOf);
-  const files = connections.all.filter(each => openedFile(each) && each.configuration.id !== connectionId);
-  return (
-    own && readKeyStates(own, key, { ...options, revision, files: options.isBrief ? [] : files.flatMap(sourcesOf) })
-  );
+  const sources = connections.all.flatMap(({ source }) => source ?? []);
+  const own = sources.find(({ configuration }) => configuration.id === connectionId);
+  const files = options.isBrief ? [] : sources.filter(each => each.file && each !== own);
+  const decrypts = new Map(sources.map(each => [each, decrypting(services, each.configuration.id, options.signal)]));
+  const decrypt = async (source: Source, keyValue: KeyValue) => decrypts.get(source)?.(keyValue);
+  return own && readKeyStates(own, key, { ...options, revision, files, decrypt });
 }
 
 async function parse(text: string, language: 'yaml' | 'json'): Promise<ParsedFields | undefined> {

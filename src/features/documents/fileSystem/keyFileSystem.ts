@@ -272,8 +272,8 @@ export class KeyFileSystem implements LoadedFileSystem, Disposable {
         this.services.log.error(uri.path, error);
       }
       if (hasCode(error, 'auth.permissionDenied') && error.facts.access === 'write') {
-        const state = this.services.connections.find(uri.authority)?.state;
-        await (state?.kind === 'connected' && state.writable?.readAgain().catch(() => undefined));
+        const writable = this.services.connections.find(uri.authority)?.source?.writable;
+        await writable?.readAgain().catch(() => undefined);
       }
       const target = findTarget(uri);
       const { fileSystemError } = await import('./fileSystemError');

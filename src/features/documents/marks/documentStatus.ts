@@ -4,13 +4,7 @@ import { type Disposable, DisposableStore } from '../../../core/base/disposable'
 import type { EtcdscopeError } from '../../../core/base/errors';
 import { leaseText } from '../../../core/base/keyValue';
 import { layersText } from '../../../core/kubernetes/layers/layer';
-import {
-  type Connection,
-  type Connections,
-  isKine,
-  isReadOnly,
-  openedFile,
-} from '../../../host/connections/connection';
+import { type Connection, type Connections, isKine, isReadOnly } from '../../../host/connections/connection';
 import { StatusBarEntry } from '../../../host/dialogs/dialogs';
 import { commands, keyScheme } from '../../../host/ids';
 import { targetFromUri } from '../../../host/keys/keyUri';
@@ -137,7 +131,7 @@ function outageText({ code }: EtcdscopeError): string {
 }
 
 function readOnlyText(connection: Connection): string {
-  const file = openedFile(connection);
+  const file = connection?.source?.file;
   if (!file) {
     return l10n.t('read-only');
   }
@@ -173,7 +167,7 @@ function editingText({ isEditable, form, protection }: DocumentFacts, { uri, isP
 
 /** Returns the revision of a file whose keyspace the document is from, which is shown next to its name. */
 function snapshotMark(connection: Connection | undefined, uri: vscode.Uri): string {
-  const file = openedFile(connection);
+  const file = connection?.source?.file;
   return file ? ` @ ${numberText(targetFromUri(uri).revision ?? file.revision)}` : '';
 }
 

@@ -26,8 +26,7 @@ export function showLeaseStatus({ connections, log }: Services, bases: DocumentS
   let timer: NodeJS.Timeout | undefined;
   const read = async () => {
     const asked = followed;
-    const state = asked && connections.find(asked.connectionId)?.state;
-    const store = state?.kind === 'connected' ? state.store : undefined;
+    const store = asked && connections.find(asked.connectionId)?.source?.store;
     let lease: Lease | undefined;
     try {
       lease = asked && (await store?.leases.read(asked.id, { signal: AbortSignal.timeout(patience) }));

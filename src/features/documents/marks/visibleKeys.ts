@@ -31,10 +31,10 @@ export function watchVisibleKeys(
     for (const { document } of vscode.window.visibleTextEditors) {
       if (isKeyDocument(document) && visible.size < maxWatched) {
         const { connectionId, key, revision } = targetFromUri(document.uri);
-        const state = connections.find(connectionId)?.state;
-        if (revision === undefined && state?.kind === 'connected' && state.store) {
+        const store = connections.find(connectionId)?.source?.store;
+        if (revision === undefined && store) {
           const target = { connectionId, key };
-          visible.set(uriFromKey(target).toString(), { ...target, store: state.store });
+          visible.set(uriFromKey(target).toString(), { ...target, store });
         }
       }
     }

@@ -123,8 +123,7 @@ export async function loadDocument(uri: vscode.Uri, sources: DocumentSources): P
 async function readWithoutQuorum(uri: vscode.Uri, connections: Connections, error: unknown): Promise<KeyValue> {
   const { connectionId, key, revision } = targetFromUri(uri);
   const id = uri.toString();
-  const state = connections.find(connectionId)?.state;
-  const store = state?.kind === 'connected' ? state.store : undefined;
+  const store = connections.find(connectionId)?.source?.store;
   const isForNewEditor = revision === undefined && hasEditor(id) && !findOpenDocument(id);
   const found =
     store && isForNewEditor && hasCode(error, 'cluster.noLeader')

@@ -150,11 +150,11 @@ export class EditCheck implements Disposable {
     if (kept?.revision === revision) {
       return kept;
     }
-    const state = this.parts.connections.find(connectionId)?.state;
-    if (state?.kind !== 'connected') {
+    const reader = this.parts.connections.find(connectionId)?.source?.wholeReader;
+    if (!reader) {
       return undefined;
     }
-    const current = revision === 0n ? undefined : await readKey(state.reader, key);
+    const current = revision === 0n ? undefined : await readKey(reader, key);
     const opened = current && (await this.parts.atRest.open({ connectionId, key }, current.value));
     const found = { revision, value: opened?.plaintext, isConflict: (current?.modRevision ?? 0n) !== revision };
     this.stored.set(id, found);

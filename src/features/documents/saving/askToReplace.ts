@@ -171,7 +171,7 @@ async function reloadDocument({ target, entry }: SaveConflict): Promise<void> {
 
 /** Returns true if a key's lease expired or was revoked; false if it exists, if there is none or if that is unknown. */
 export async function isLeaseGone(connection: Connection | undefined, lease: bigint): Promise<boolean> {
-  const store = connection?.state.kind === 'connected' ? connection.state.store : undefined;
+  const store = connection?.source?.store;
   // The user may not have the permission to list leases.
   return lease !== 0n && store !== undefined && (await store.leases.read(lease).catch(() => true)) === undefined;
 }

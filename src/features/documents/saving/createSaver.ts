@@ -29,8 +29,7 @@ export function createSaver({ atRest, connections, log }: Services, memory: Memo
         await warning.askAboutInvalidObject(target);
         return;
       }
-      const state = connections.find(target.connectionId)?.state;
-      const source = { atRest, reader: state?.kind === 'connected' ? state.reader : undefined };
+      const source = { atRest, reader: connections.find(target.connectionId)?.source?.wholeReader };
       const remarks = edit ? await reviewEdit(source, target, { ...edit, edited: value }) : [];
       if (remarks.some(({ level }) => level === 'refused' || level === 'omitted')) {
         await warning.askAboutRemarks(target, remarks);

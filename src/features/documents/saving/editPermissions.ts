@@ -57,7 +57,7 @@ export class EditPermissions implements Disposable {
     const connection = this.connections.find(uri.authority);
     const isReadOnly =
       connection?.configuration.readOnly === true ||
-      (connection?.state.kind === 'connected' && (connection.state.store?.isReadOnly ?? true));
+      (connection?.source !== undefined && (connection.source.store?.isReadOnly ?? true));
     return isEditable && target?.revision === undefined && target?.format === undefined && !isReadOnly;
   }
 

@@ -3,6 +3,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { errorAbout } from '../../../capabilities/keys/errorAbout';
+import { isPartlyReadable } from '../../../capabilities/sourceGaps';
 import { bytesFromText, textFromBytes } from '../../../core/base/bytes';
 import { hasCode } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';
@@ -12,7 +13,6 @@ import { finalizeCommand, objectCommands } from '../../../core/kubernetes/kubect
 import { describeStoredKey } from '../../../core/kubernetes/registryObjects';
 import { loadInspection, loadKubernetes } from '../../../core/lazy';
 import { showError } from '../../../host/commandRegistry';
-import { isPartlyReadable } from '../../../host/connections/partlyReadable';
 import { showInformationMessage, showWarningMessage } from '../../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../../host/dialogs/progress';
 import { commands } from '../../../host/ids';
@@ -174,7 +174,9 @@ async function contentOf(services: Services, { saved, write }: SavedObject): Pro
     const content = await withCancellableProgress(title, undefined, (_report, signal) =>
       namespaceContent(reader, saved.key, { signal }),
     );
-    return content.count === 0 && isPartlyReadable(services, connectionId) ? undefined : content;
+    return content.count === 0 && isPartlyReadable(services.connections.find(connectionId)?.source)
+      ? undefined
+      : content;
   } catch (error) {
     services.log.error('Counting the objects in a namespace', error);
     return undefined;

@@ -127,9 +127,8 @@ export class SecretPanel implements Disposable {
   /** Other clients can change the Secret too. One of a past revision never changes. */
   private followIfVisible(): void {
     const { services, target, watch } = this;
-    const state = services.connections.find(target.connectionId)?.state;
-    const isFollowed = this.panel.isVisible && target.revision === undefined && state?.kind === 'connected';
-    const store = isFollowed ? state.store : undefined;
+    const isFollowed = this.panel.isVisible && target.revision === undefined;
+    const store = isFollowed ? services.connections.find(target.connectionId)?.source?.store : undefined;
     if (store === watch?.store) {
       return;
     }
@@ -212,8 +211,7 @@ export class SecretPanel implements Disposable {
   }
 
   private isWritable(): boolean {
-    const { configuration, state } = this.services.connections.find(this.target.connectionId) ?? {};
-    const store = state?.kind === 'connected' ? state.store : undefined;
+    const { configuration, store } = this.services.connections.find(this.target.connectionId)?.source ?? {};
     return this.target.revision === undefined && !configuration?.readOnly && store?.isReadOnly === false;
   }
 

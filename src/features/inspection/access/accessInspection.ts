@@ -6,7 +6,7 @@ import type { Capability } from '../../../capabilities/capability';
 import type { ClusterChange } from '../../../capabilities/clusterChange';
 import { EtcdscopeError } from '../../../core/base/errors';
 import { keyText } from '../../../core/keyspace/keyText';
-import { liveStore } from '../../../host/connections/liveStore';
+import { connectedCluster } from '../../../host/connections/connectedSource';
 import { showInputBox, showQuickPick } from '../../../host/dialogs/dialogs';
 import { changeCluster, clusterToChange } from '../../../host/keys/clusterChanges';
 import { capabilityReport } from '../../../host/panels/capabilityReport';
@@ -18,11 +18,8 @@ import { shortened } from '../../../report/messageText';
 /** Shows users, roles and permissions, with the buttons that change them. */
 export function accessInspection(services: Services): ReportKind<AccessReport> {
   const { connections } = services;
-  const read = async (connectionId: string) => {
-    const store = await liveStore(connections, connectionId);
-    const { configuration } = answered(connections.find(connectionId));
-    return accessCapability.run({ configuration, store }, {}, {});
-  };
+  const read = async (connectionId: string) =>
+    accessCapability.run(await connectedCluster(connections, connectionId), {}, {});
   return capabilityReport(services, accessCapability, {
     icon: 'key',
     tabTitle: name => l10n.t('Access: {0}', name),

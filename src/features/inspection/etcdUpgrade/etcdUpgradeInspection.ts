@@ -13,7 +13,7 @@ import { readRegularFile } from '../../../core/base/regularFile';
 import type { ClusterFacts } from '../../../core/health';
 import { loadHealth, loadOperations } from '../../../core/lazy';
 import type { MemberConfiguration, MemberRecords } from '../../../core/operations';
-import { liveStore } from '../../../host/connections/liveStore';
+import { liveStore } from '../../../host/connections/connectedSource';
 import { showInformationMessage, showQuickPick } from '../../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../../host/dialogs/progress';
 import { commandOfAction } from '../../../host/ids';

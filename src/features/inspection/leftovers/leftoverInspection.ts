@@ -1,6 +1,5 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { KeyspaceSource } from '../../../capabilities/capability';
 import { leftoversCapability } from '../../../capabilities/leftovers/leftoversCapability';
 import {
   isCorrupted,
@@ -8,6 +7,7 @@ import {
   leftoverActions,
   shownEntries,
 } from '../../../capabilities/leftovers/leftoverView';
+import type { Source } from '../../../capabilities/source';
 import type { Connection } from '../../../host/connections/connection';
 import { commands } from '../../../host/ids';
 import { capabilityReport, inspectedKeyspace, runWithProgress } from '../../../host/panels/capabilityReport';
@@ -18,7 +18,7 @@ import { pickObject } from '../pickObject';
 
 /** Shows the objects that nobody will clean up. It deletes nothing. */
 export function leftoverInspection(services: Services): ReportKind<LeftoverCheck> {
-  const inspect = (source: KeyspaceSource) => {
+  const inspect = (source: Source) => {
     const title = l10n.t("Reading all objects of '{0}'", shortened(source.configuration.name));
     return runWithProgress(services, leftoversCapability, source, { input: {}, title });
   };

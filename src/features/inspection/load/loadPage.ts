@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { loadCapability } from '../../../capabilities/load/loadCapability';
 import type { Load } from '../../../capabilities/load/loadView';
-import { liveStore } from '../../../host/connections/liveStore';
+import { connectedCluster } from '../../../host/connections/connectedSource';
 import { withCancellableProgress } from '../../../host/dialogs/progress';
 import { capabilityReport } from '../../../host/panels/capabilityReport';
 import type { ReportKind } from '../../../host/panels/reportTabs';
@@ -15,10 +15,10 @@ export function loadPage(services: Services): ReportKind<Load> {
     tabTitle: name => l10n.t('Load: {0}', name),
     exported: { title: l10n.t('Export the Load'), suffix: 'load' },
     inspect: async ({ configuration }) => {
-      const store = await liveStore(services.connections, configuration.id);
+      const source = await connectedCluster(services.connections, configuration.id);
       const title = l10n.t("Measuring the load of '{0}'", shortened(configuration.name));
       return withCancellableProgress(title, undefined, (report, signal) =>
-        loadCapability.run({ configuration, store }, {}, { signal, progress: share => report({ share }) }),
+        loadCapability.run(source, {}, { signal, progress: share => report({ share }) }),
       );
     },
   });

@@ -3,7 +3,7 @@ import { hexFromBytes } from '../../../core/base/bytes';
 import { type KeyRange, prefixRange } from '../../../core/base/keyValue';
 import type { Rewrite } from '../../../core/changes';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { readableReader } from '../../../host/connections/shownKeyspace';
+import { readableReader } from '../../../host/connections/connectedSource';
 import { canWriteKey, readWritePermissions } from '../../../host/connections/writePermissions';
 import { showInformationMessage, showInputBox } from '../../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../../host/dialogs/progress';

@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { isPartlyReadable } from '../../../capabilities/sourceGaps';
 import { equalBytes, hexFromBytes } from '../../../core/base/bytes';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import type { FoundLine, FoundValue } from '../../../core/inspection';
 import { keyText } from '../../../core/keyspace/keyText';
 import { setContext } from '../../../host/commandRegistry';
 import type { Connections } from '../../../host/connections/connection';
-import { isPartlyReadable } from '../../../host/connections/partlyReadable';
 import { contextKeys, views } from '../../../host/ids';
 import { titleOfDocument } from '../../../host/keys/documentTitle';
 import type { Selection } from '../../../host/keys/focusedRow';
@@ -128,7 +128,8 @@ export class ResultsView implements Disposable, vscode.TreeDataProvider<ResultNo
     const { connectionId, prefix, text } = search.request;
     const name = this.connections.find(connectionId)?.configuration.name ?? connectionId;
     return [
-      ...(search.isPartial || (search.state.kind !== 'running' && isPartlyReadable(this, connectionId, prefix))
+      ...(search.isPartial ||
+      (search.state.kind !== 'running' && isPartlyReadable(this.connections.find(connectionId)?.source, prefix))
         ? [l10n.t('partial')]
         : []),
       shortened(text),
@@ -191,7 +192,7 @@ export class ResultsView implements Disposable, vscode.TreeDataProvider<ResultNo
             names(notTextKeys),
           )
         : undefined,
-      isPartlyReadable(this, request.connectionId, request.prefix)
+      isPartlyReadable(this.connections.find(request.connectionId)?.source, request.prefix)
         ? l10n.t('Only the keys that you can read were searched.')
         : undefined,
     ].filter(sentence => sentence !== undefined);

@@ -7,7 +7,7 @@ import { type Disposable, DisposableStore } from '../../../core/base/disposable'
 import { countKeys } from '../../../core/keyspace/countKeys';
 import { keyText } from '../../../core/keyspace/keyText';
 import { loadInspection } from '../../../core/lazy';
-import { shownKeyspace } from '../../../host/connections/shownKeyspace';
+import { shownSource } from '../../../host/connections/connectedSource';
 import { chooseConnection } from '../../../host/dialogs/chooseConnection';
 import { focusedRows } from '../../../host/keys/focusedRow';
 import { isConnectionTarget, isKeyTarget, isPrefixTarget, rowsOf } from '../../../host/keys/keyTarget';
@@ -49,7 +49,7 @@ export class ValueSearches implements Disposable {
     const given = isConnectionTarget(target) ? target : this.services.selection.targets()[0];
     const prefix = isPrefixTarget(given) && given.connectionId === connectionId ? given.prefix : emptyBytes;
     const where = [name, ...(prefix.length > 0 ? [keyText(prefix)] : [])].map(shortened).join(' · ');
-    const reader = async () => (await shownKeyspace(this.services.connections, connectionId)).reader;
+    const reader = async () => (await shownSource(this.services.connections, connectionId)).reader;
     const asked = await askQuery(`${title}: ${where}`, {
       before: this.current?.request.text ?? '',
       count: async signal => countKeys(await reader(), prefix, { signal }),
@@ -106,7 +106,7 @@ export class ValueSearches implements Disposable {
 
   private async start(request: SearchRequest, dismissed = new Set<string>()): Promise<void> {
     const { services, view } = this;
-    const { reader, revision } = await shownKeyspace(services.connections, request.connectionId);
+    const { reader, revision } = await shownSource(services.connections, request.connectionId);
     const { searchValues } = await loadInspection();
     const messageTypeOf = await loadMessageTypes();
     this.current?.dispose();

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { KeyspaceSource } from '../../../capabilities/capability';
+import type { Source } from '../../../capabilities/source';
 import { type EarlierAnalysis, minInterval, type SpaceAnalysis } from '../../../capabilities/space/spaceAnalysis';
 import { spaceCapability } from '../../../capabilities/space/spaceCapability';
 import { spaceActions, targetOf } from '../../../capabilities/space/spaceView';
@@ -53,7 +53,7 @@ export function spaceInspection(services: Services): ReportKind<SpaceAnalysis> {
   });
 }
 
-function measure(services: Services, source: KeyspaceSource): Promise<SpaceAnalysis> {
+function measure(services: Services, source: Source): Promise<SpaceAnalysis> {
   const { configuration } = source;
   const title = l10n.t("Reading all keys of '{0}'", shortened(configuration.name));
   return runWithProgress(services, spaceCapability, source, {
@@ -73,8 +73,8 @@ async function chooseEarlier(services: Services, connectionId: string): Promise<
     return undefined;
   }
   const { id, name } = other.configuration;
-  const { store: _, ...keys } = await inspectedKeyspace(services, other);
-  return { ...earlierOf(await measure(services, keys)), source: name || id };
+  const { database: _, ...keys } = earlierOf(await measure(services, await inspectedKeyspace(services, other)));
+  return { ...keys, source: name || id };
 }
 
 function earlierOf({ report, database, takenAt, time }: SpaceAnalysis): EarlierAnalysis {

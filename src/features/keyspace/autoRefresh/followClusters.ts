@@ -31,10 +31,7 @@ export function followClusters(view: KeyspaceView, services: Services): Disposab
       show: node => model.show(node),
       showRows: rows => model.showRows(rows),
       readAgain: (loaded, parent, rows) => model.readAgain(loaded, parent, rows),
-      readableParts: async () => {
-        const state = connections.find(id)?.state;
-        return state?.kind === 'connected' ? state.readable?.parts() : undefined;
-      },
+      readableParts: async () => connections.find(id)?.source?.readable?.parts(),
       logProblem: error => log.error('Auto-refresh', error),
     });
     following.set(id, { store, follower });
@@ -42,9 +39,9 @@ export function followClusters(view: KeyspaceView, services: Services): Disposab
   const update = () => {
     const wanted = new Map<string, EtcdStore>();
     if (refreshesItself() && tree.visible) {
-      for (const { configuration, state, browsedRevision } of connections.all) {
-        if (state.kind === 'connected' && state.store && browsedRevision === undefined) {
-          wanted.set(configuration.id, state.store);
+      for (const { configuration, source, browsedRevision } of connections.all) {
+        if (source?.store && browsedRevision === undefined) {
+          wanted.set(configuration.id, source.store);
         }
       }
     }

@@ -1,5 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import type { Corruption, FileChange } from '../../../capabilities/source';
+import { snapshotSource, walSource } from '../../../capabilities/source';
 import { EtcdscopeError, hasCode } from '../../../core/base/errors';
 import type { SnapshotStore } from '../../../core/snapshot';
 import type { ConnectionConfiguration, ConnectionFile } from '../../../report/connectionConfiguration';
@@ -9,7 +11,7 @@ import { textLanguage } from '../../../report/numberText';
 import { quantityText } from '../../../report/quantityText';
 import { closeFile, type OpenedFile, openSnapshotFile } from '../../../sources/files/openFile';
 import { openLogFolder } from '../../../sources/files/openLogFolder';
-import { type Corruption, type FileChange, findCorruption } from '../../../sources/files/snapshotFile';
+import { findCorruption } from '../../../sources/files/snapshotFile';
 import type { UnpackingSizes } from '../../../sources/files/unpackSnapshot';
 import type { OpenedConnection } from '../../../sources/openedConnection';
 import { confirmDanger } from '../../dialogs/confirmation';
@@ -54,7 +56,7 @@ export function openFileConnection(
     log.info(`${path}: revisions ${firstRevision} to ${lastRevision}, ${certain} changes certain, ${likely} likely`);
     const close = () =>
       void closeFile({ store, unpacked }).catch((error: unknown) => log.error(`Closing ${path}`, error));
-    return { reader: store, log: store, version: '', close };
+    return { source: walSource(configuration, store), close };
   });
 }
 
@@ -97,18 +99,15 @@ async function followSnapshot(
     }
   });
   return {
-    reader: store,
-    version: '',
-    snapshot: {
-      store,
-      databasePath: store.path,
+    source: snapshotSource(configuration, store, {
+      checked,
       get change() {
         return change;
       },
       get corruption() {
         return corruption;
       },
-    },
+    }),
     close: () => {
       following?.dispose();
       closing.abort();

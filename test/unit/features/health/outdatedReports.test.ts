@@ -9,14 +9,19 @@ describe('the report of a cluster whose condition changes', () => {
   function createReports() {
     const connection = {
       configuration: { id: 'a', name: 'A', endpoints: [] },
-      state: { kind: 'connected', store: {} },
+      state: { kind: 'connected' },
+      source: { kind: 'cluster' },
     } as unknown as Connection;
     let state: Connection['state'] = connection.state;
     const examinations: (() => void)[] = [];
     const checks = new HealthChecks(() => new Promise(resolve => examinations.push(() => resolve(sampleResult([])))));
-    const reports = new OutdatedReports({ find: () => ({ ...connection, state }) }, checks, async id => {
-      await checks.run(id);
-    });
+    const reports = new OutdatedReports(
+      { find: () => (state.kind === 'connected' ? connection : { configuration: connection.configuration, state }) },
+      checks,
+      async id => {
+        await checks.run(id);
+      },
+    );
     checks.onDidFinish(({ connectionId }) => reports.delete(connectionId));
     const disconnect = () => {
       state = { kind: 'disconnected' };

@@ -1,7 +1,9 @@
+import type { Source } from '../../../../src/capabilities/source';
 import { Emitter } from '../../../../src/core/base/emitter';
 import { EtcdscopeError } from '../../../../src/core/base/errors';
 import type { KeyspaceReader } from '../../../../src/core/keyspace/keyspaceReader';
 import type { Connection, ConnectionState, Connections } from '../../../../src/host/connections/connection';
+import { readerSource } from '../../../support/sources';
 
 /** One connection named `a` whose states a test decides, over any reader. */
 export class FakeConnections implements Connections {
@@ -18,7 +20,11 @@ export class FakeConnections implements Connections {
   connects = 0;
   browsedRevision: bigint | undefined;
 
-  constructor(public source: KeyspaceReader) {}
+  constructor(public keys: KeyspaceReader) {}
+
+  get source(): Source | undefined {
+    return this.state.kind === 'connected' ? readerSource(this.keys, this.configuration) : undefined;
+  }
 
   get all(): readonly Connection[] {
     return [this];
@@ -30,7 +36,7 @@ export class FakeConnections implements Connections {
 
   async reader(): Promise<KeyspaceReader> {
     await this.connect();
-    return this.source;
+    return this.keys;
   }
 
   writer(): never {
@@ -48,7 +54,7 @@ export class FakeConnections implements Connections {
       this.setState({ kind: 'failed', error: this.failure });
       throw this.failure;
     }
-    this.setState({ kind: 'connected', reader: this.source, version: '3.5.16' });
+    this.setState({ kind: 'connected' });
   }
 
   async disconnect(): Promise<void> {

@@ -3,12 +3,13 @@ import { storedIntents, storeIntents } from '../../../../src/host/connections/co
 import { ConnectionManager } from '../../../../src/host/connections/connectionManager';
 import { MemoryReader } from '../../../support/memoryReader';
 import { memoryStorage } from '../../../support/memoryStorage';
+import { readerSource } from '../../../support/sources';
 
 const configurations = ['used', 'closed', 'new'].map(id => ({ id, name: id, endpoints: [] }));
 
 /** The connections of one window; the memory is that of the workspace. */
 function openWindow(memory: ReturnType<typeof memoryStorage>): ConnectionManager {
-  const open = async () => ({ reader: new MemoryReader([]), version: '', close: () => undefined });
+  const open = async () => ({ source: readerSource(new MemoryReader([])), close: () => undefined });
   const log = { info: () => undefined, error: () => undefined };
   const manager = new ConnectionManager(open, log, storedIntents(memory));
   manager.onDidChangeState(() => void storeIntents(memory, manager.all));

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
+import { clusterSource } from '../../../../src/capabilities/source';
 import type { EtcdStore } from '../../../../src/core/etcd';
 import { ClusterHistory } from '../../../../src/core/etcd/clusterHistory';
 import { ConnectionSession } from '../../../../src/host/connections/connectionSession';
-import { MemoryReader } from '../../../support/memoryReader';
 
 describe('the session of a connection', () => {
   it('does not connect forever where its endpoints belong to different clusters', async () => {
@@ -13,7 +13,7 @@ describe('the session of a connection', () => {
       histories.push(history);
       // All that a session takes from a store.
       const store = { history } as Pick<EtcdStore, 'history'> as EtcdStore;
-      return { reader: new MemoryReader([]), store, version: '', close: () => undefined };
+      return { source: clusterSource({ id: 'a', name: 'A', endpoints: [] }, store), close: () => undefined };
     };
     const session = new ConnectionSession({ id: 'a', name: 'A', endpoints: [] }, open, {
       didChangeState: ({ state }) => states.push(state.kind),

@@ -1,23 +1,16 @@
 /** Opens files with the code that VS Code uses, for front ends that ask no questions. */
-import type { KeyspaceSource } from '../capabilities/capability';
-import type { WriteAheadLog } from '../core/snapshot';
+
+import type { FileSource } from '../capabilities/source';
+import { snapshotSource, walSource } from '../capabilities/source';
 import type { LogSources } from '../report/connectionConfiguration';
 import { type FileKind, looksLikeLog, otherKind } from './files/fileKind';
 import { closeFile, type FileOpening, openSnapshotFile } from './files/openFile';
 import { openLogFolder } from './files/openLogFolder';
-import { type Corruption, findCorruption } from './files/snapshotFile';
+import { findCorruption } from './files/snapshotFile';
 import { temporaryParent } from './files/temporaryFolder';
 
-export interface OpenedFileSource extends KeyspaceSource {
-  /** Of a snapshot: the unpacked copy, if the file is compressed. */
-  readonly databasePath?: string;
-  /** Of a snapshot that differs from what the server saved. */
-  readonly corruption?: Corruption | undefined;
-  /** The reader, if it is a write-ahead log or incremental backups. */
-  readonly log?: WriteAheadLog;
-  /** Also deletes what was unpacked. */
-  close(): Promise<void>;
-}
+/** `close` also deletes what was unpacked. */
+export type OpenedFileSource = FileSource & { close(): Promise<void> };
 
 /**
  * Opens a snapshot, a compressed backup, a data directory, the folder of a write-ahead log, or an archive of these.
@@ -38,14 +31,14 @@ export async function openFileSource(
       const file = { kind: 'log', path, databases, logs } as const;
       const opened = await openLogFolder(file, opening);
       const close = () => closeFile(opened);
-      return { configuration: { ...common, file }, reader: opened.store, log: opened.store, close };
+      return { ...walSource({ ...common, file }, opened.store), close };
     }
     const opened = await openSnapshotFile(path, opening);
     const close = () => closeFile(opened);
     try {
       const corruption = await findCorruption(opened.store, opening.signal);
       const configuration = { ...common, file: { kind: 'snapshot', path } } as const;
-      return { configuration, reader: opened.store, databasePath: opened.store.path, corruption, close };
+      return { ...snapshotSource(configuration, opened.store, { corruption }), close };
     } catch (error) {
       await close();
       throw error;

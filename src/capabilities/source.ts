@@ -1,0 +1,107 @@
+/** What capabilities read: an open cluster, snapshot or write-ahead log. `src/sources` opens them for all front ends. */
+import type { EtcdStore } from '../core/etcd';
+import type { KeptReadings } from '../core/keyspace/kept/keptReadings';
+import type { KeyspaceReader } from '../core/keyspace/keyspaceReader';
+import { readerAtRevision } from '../core/keyspace/keyspaceReader';
+import { ReadableKeyspace, WritableKeys } from '../core/keyspace/readableKeyspace';
+import type { SnapshotStore, WriteAheadLog } from '../core/snapshot';
+import type { ConnectionConfiguration } from '../report/connectionConfiguration';
+
+export type Source = ClusterSource | FileSource;
+export type FileSource = SnapshotSource | WalSource;
+
+interface CommonSource {
+  readonly configuration: ConnectionConfiguration;
+  /** Returns only the keys that the user can read, at `revision`. */
+  readonly reader: KeyspaceReader;
+  /** The store or the file itself. Unlike `reader`, it fails for a key that the user cannot read, and has the history. */
+  readonly wholeReader: KeyspaceReader;
+  /** Set if `reader` returns the keys of an earlier revision. */
+  readonly revision?: bigint | undefined;
+  /**
+   * Counts how often the cluster of this connection turned out to be restored or replaced. A cluster uses its revisions again after that,
+   * so compare them only within one generation.
+   */
+  readonly generation?: number | undefined;
+  /** What earlier runs have read of this source. Only a front end that stays connected has it. */
+  readonly kept?: KeptReadings | undefined;
+}
+
+export interface ClusterSource extends CommonSource {
+  readonly kind: 'cluster';
+  readonly store: EtcdStore;
+  readonly readable: ReadableKeyspace;
+  readonly writable: WritableKeys;
+  /** Empty if the user may not read it. */
+  readonly version: string;
+  readonly file?: undefined;
+}
+
+interface CommonFileSource extends CommonSource {
+  readonly store?: undefined;
+  readonly readable?: undefined;
+  readonly writable?: undefined;
+}
+
+export interface SnapshotSource extends CommonFileSource {
+  readonly kind: 'snapshot';
+  /** Its path is that of the unpacked copy, if the snapshot is compressed. */
+  readonly file: SnapshotStore;
+  readonly integrity: SnapshotIntegrity;
+}
+
+/** A write-ahead log, or incremental backups. */
+export interface WalSource extends CommonFileSource {
+  readonly kind: 'wal';
+  readonly file: WriteAheadLog;
+}
+
+/**
+ * Why a snapshot differs from what the server saved, although its keys can be read: `cutOff` if it ends before its database does,
+ * `wrongDigest` if its content does not match the SHA-256 digest at its end, `extended` if something was appended.
+ */
+export type Corruption = 'cutOff' | 'wrongDigest' | 'extended';
+
+/**
+ * What happened to a file after it was opened. `shorter` and `written` are changes of its content. `replaced` and `deleted` affect only
+ * its name: the original file can still be read as long as it stays open.
+ */
+export type FileChange = 'written' | 'shorter' | 'replaced' | 'deleted';
+
+/** VS Code shows the keys of a snapshot before it has checked the file, so these fields can change while it is open. */
+export interface SnapshotIntegrity {
+  /** Resolves when `corruption` is known. Never rejects. */
+  readonly checked?: Promise<void>;
+  readonly corruption?: Corruption | undefined;
+  readonly change?: FileChange | undefined;
+}
+
+export function clusterSource(configuration: ConnectionConfiguration, store: EtcdStore, version = ''): ClusterSource {
+  const readable = new ReadableKeyspace(store);
+  const writable = new WritableKeys(store);
+  return { kind: 'cluster', configuration, store, reader: readable, wholeReader: store, readable, writable, version };
+}
+
+export function snapshotSource(
+  configuration: ConnectionConfiguration,
+  file: SnapshotStore,
+  integrity: SnapshotIntegrity,
+): SnapshotSource {
+  return { kind: 'snapshot', configuration, file, reader: file, wholeReader: file, integrity };
+}
+
+export function walSource(configuration: ConnectionConfiguration, file: WriteAheadLog): WalSource {
+  return { kind: 'wal', configuration, file, reader: file, wholeReader: file };
+}
+
+/** Returns the source as it was at a revision, or the source itself for undefined. */
+export function sourceAt<Kind extends Source>(source: Kind, revision: bigint | undefined): Kind {
+  return revision === undefined
+    ? source
+    : { ...source, reader: readerAtRevision(source.reader, revision), revision, kept: undefined };
+}
+
+/** Returns the cluster whose current keys a source reads; undefined for a file and for an earlier revision. */
+export function currentStore({ store, revision }: Source): EtcdStore | undefined {
+  return revision === undefined ? store : undefined;
+}

@@ -1,0 +1,54 @@
+/** What is known about the completeness of a source. No answer is better than its source, so every report names these gaps. */
+
+import { emptyBytes } from '../core/base/bytes';
+import { prefixRange } from '../core/base/keyValue';
+import { isIncompleteAt } from '../core/keyspace/keyspaceReader';
+import { isInRange, reaches } from '../core/keyspace/partition';
+import type { Corruption, Source } from './source';
+
+/**
+ * Why keys can be missing or wrong, besides a {@link Corruption}:
+ * - `unreadablePages`: parts of a snapshot cannot be read.
+ * - `startsLate`: a write-ahead log lacks the keys that were last written before it begins.
+ * - `endsEarly`: a file of a write-ahead log is corrupted, so later writes are missing.
+ * - `permissions`: the user can read only a part of the keyspace.
+ */
+export type SourceGap = Corruption | 'unreadablePages' | 'startsLate' | 'endsEarly' | 'permissions';
+
+/**
+ * Returns the gaps of a source. Call it after a read, because only a read shows what the user cannot read.
+ * @param revision The one that was read. Defaults to that of the source.
+ */
+export function sourceGaps(source: Source, revision = source.revision): readonly SourceGap[] {
+  switch (source.kind) {
+    case 'cluster':
+      return isPartlyReadable(source) ? ['permissions'] : [];
+    case 'snapshot': {
+      const { corruption } = source.integrity;
+      const pages = source.file.damage.unreadablePages > 0 ? (['unreadablePages'] as const) : [];
+      return corruption ? [...pages, corruption] : pages;
+    }
+    case 'wal': {
+      const { file } = source;
+      const start = isIncompleteAt(file, revision ?? file.revision) ? (['startsLate'] as const) : [];
+      return file.report.problems.corruptedFiles > 0 ? [...start, 'endsEarly'] : start;
+    }
+  }
+}
+
+/** Returns false for undefined, which is the source of a connection that is not open. */
+export function hasGap(source: Source | undefined, gap: SourceGap, revision?: bigint): boolean {
+  return source !== undefined && sourceGaps(source, revision).includes(gap);
+}
+
+/** Returns true for a snapshot that differs from what the server saved. */
+export function isCorruptedSnapshot(source: Source): boolean {
+  return source.kind === 'snapshot' && source.integrity.corruption !== undefined;
+}
+
+/** Returns true if the user cannot read all keys with the prefix, as far as the last read has shown. */
+export function isPartlyReadable(source: Source | undefined, prefix: Uint8Array = emptyBytes): boolean {
+  const parts = source?.readable?.knownParts;
+  const { key, rangeEnd } = prefixRange(prefix);
+  return parts !== undefined && !parts.some(part => isInRange(key, part) && reaches(part.rangeEnd, rangeEnd));
+}

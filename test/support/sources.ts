@@ -1,0 +1,27 @@
+import type { Source } from '../../src/capabilities/source';
+import { clusterSource, snapshotSource, walSource } from '../../src/capabilities/source';
+import type { EtcdStore } from '../../src/core/etcd/etcdStore';
+import type { KeyspaceReader } from '../../src/core/keyspace/keyspaceReader';
+import type { SnapshotStore } from '../../src/core/snapshot/snapshotStore';
+import type { WriteAheadLog } from '../../src/core/snapshot/wal/writeAheadLog';
+import type { Connection } from '../../src/host/connections/connection';
+import type { ConnectionConfiguration } from '../../src/report/connectionConfiguration';
+
+/** Sources and connections over what a test has opened. */
+const lab: ConnectionConfiguration = { id: 'lab', name: 'lab', endpoints: [] };
+
+export function sourceOver(opened: EtcdStore | SnapshotStore | WriteAheadLog, configuration = lab): Source {
+  if ('memberAccess' in opened) {
+    return clusterSource(configuration, opened);
+  }
+  return 'report' in opened ? walSource(configuration, opened) : snapshotSource(configuration, opened, {});
+}
+
+/** Returns a source without a store, for code that only reads keys. */
+export function readerSource(reader: KeyspaceReader, configuration = lab): Source {
+  return { kind: 'cluster', configuration, reader, wholeReader: reader, version: '3.5.16' } as Source;
+}
+
+export function connectedTo(source: Source): Connection {
+  return { configuration: source.configuration, state: { kind: 'connected' }, source };
+}

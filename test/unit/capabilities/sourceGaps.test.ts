@@ -1,0 +1,16 @@
+import assert from 'node:assert/strict';
+import type { Source } from '../../../src/capabilities/source';
+import { isPartlyReadable } from '../../../src/capabilities/sourceGaps';
+import { bytesFromText } from '../../../src/core/base/bytes';
+import { prefixRange } from '../../../src/core/base/keyValue';
+
+describe('a prefix for a user with limited permissions', () => {
+  it('is partly readable unless a permission covers all of it', () => {
+    const source = { readable: { knownParts: [prefixRange(bytesFromText('/shop/qa/'))] } } as unknown as Source;
+    const prefixes = ['', '/shop/', '/shop/qa', '/shop/qa/', '/shop/qa/db/', '/team/'];
+    assert.deepEqual(
+      prefixes.filter(prefix => !isPartlyReadable(source, bytesFromText(prefix))),
+      ['/shop/qa/', '/shop/qa/db/'],
+    );
+  });
+});
