@@ -84,8 +84,8 @@ function isYamlText(key: Uint8Array, { format, object, text = '' }: DecodedValue
   return format === 'yaml' && (object === undefined || !isObjectKey(key) || /(?:^|\s)#/.test(text));
 }
 
-/** Returns true if a value, or the document with these facts, is a Kubernetes Secret or a ConfigMap with a Helm release. */
-export function isSecret(
+/** Returns true if Show Decoded Data applies to a value, or to the document with these facts: a Secret, or a ConfigMap with a Helm release. */
+export function hasEncodedData(
   value: Pick<DecodedValue, 'apiVersion' | 'kind' | 'object'> & { readonly hasRelease?: boolean },
 ): boolean {
   const { apiVersion, kind, object, hasRelease = isHelmConfigMap(object) } = value;

@@ -1,6 +1,6 @@
 /** The only place where a text is replaced in a value: turns the value into the text that its document shows, and back. */
 
-import { editModeOf, isKubernetesObject, isSecret, type ObjectForm } from '../../capabilities/values/documentFormat';
+import { editModeOf, isKubernetesObject, type ObjectForm } from '../../capabilities/values/documentFormat';
 import { encodeDocument, type ValueCodec } from '../../capabilities/values/encodeDocument';
 import { bytesFromText, equalBytes, textFromBytes } from '../../core/base/bytes';
 import { hasCode } from '../../core/base/errors';
@@ -12,6 +12,7 @@ import { isEditError } from '../../core/kubernetes/encode/editError';
 import type { LayerKind } from '../../core/kubernetes/layers/layer';
 import type { MessageTypeOf } from '../../core/kubernetes/messages/messageType';
 import type { Replacement } from '../../core/kubernetes/search/replaceText';
+import { isSecretObject } from '../../core/kubernetes/secretContent';
 import { loadKubernetes, loadKubernetesThread } from '../../core/lazy';
 import { loadRememberingCodec as loadCodec } from './rememberingCodec';
 
@@ -87,7 +88,11 @@ export async function valueReplacer(
         // The text of a message lacks the fields that its type does not have.
         return !matches ? 'skipped' : message?.lostField === undefined ? undefined : 'notText';
       }
-      if (isSecret(decoded) || isSecretByName(key) || containsSecretObject(message ? bytesFromText(text) : content)) {
+      if (
+        isSecretObject(decoded) ||
+        isSecretByName(key) ||
+        containsSecretObject(message ? bytesFromText(text) : content)
+      ) {
         return 'secret';
       }
       if (message ? message.lostField !== undefined || message.mayBePacked : !mode) {

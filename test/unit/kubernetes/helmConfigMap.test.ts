@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { gzipSync } from 'node:zlib';
-import { isSecret } from '../../../src/capabilities/values/documentFormat';
+import { hasEncodedData } from '../../../src/capabilities/values/documentFormat';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { searchValues } from '../../../src/core/inspection';
 import { decodeValue, encodeNew } from '../../../src/core/kubernetes';
@@ -43,8 +43,8 @@ describe('a ConfigMap with a Helm release', () => {
   });
 
   it('is secret in its document, unlike other ConfigMaps with that field', () => {
-    assert.equal(isSecret(aboutValue(decoded, true)), true);
-    assert.equal(isSecret(aboutValue(decodeValue(key, configMap('stable')), true)), false);
+    assert.equal(hasEncodedData(aboutValue(decoded, true)), true);
+    assert.equal(hasEncodedData(aboutValue(decodeValue(key, configMap('stable')), true)), false);
   });
 
   it('is left alone by a replacement', async () => {

@@ -5,9 +5,9 @@ import { isJsonObject, type JsonValue } from '../json';
 import { decodeContent } from '../layers/decodeContent';
 import { describeRegistryKey } from '../registryPath';
 import { writeJson } from '../render/renderValue';
-import { isHelmConfigMap } from '../secretContent';
+import { isHelmConfigMap, isSecretKind } from '../secretContent';
 import { containsSecretObject, isSecretByName } from './secretKeys';
-import { hasSecretText, isSecretKind, lastApplied, namesSecret } from './shownValue';
+import { hasSecretText, lastApplied, namesSecret } from './shownValue';
 
 export interface ConcealOptions {
   /** Returns the text that replaces a secret. Equal secrets should have equal texts. */
@@ -109,7 +109,7 @@ function conceal(value: JsonValue, outer: Walk, given: Secrecy): JsonValue {
       conceal(item, walk, given !== 'none' || followsFlag(value[index - 1]) ? 'all' : 'none'),
     );
   }
-  const secrecy = given === 'none' && isSecretObject(value) ? 'object' : given;
+  const secrecy = given === 'none' && hasSecretContent(value) ? 'object' : given;
   // As in the variables of a container.
   const isSecretPair = [value.name, value.key].some(name => typeof name === 'string' && isSecretName(name));
   const secrecyOf = (name: string, field: JsonValue): Secrecy => {
@@ -137,7 +137,7 @@ function conceal(value: JsonValue, outer: Walk, given: Secrecy): JsonValue {
   );
 }
 
-function isSecretObject(value: JsonValue & object): boolean {
+function hasSecretContent(value: JsonValue & object): boolean {
   const kind = isJsonObject(value) ? value.kind : undefined;
   // An owner reference or a role also names the kind, but has no content.
   const hasContent = isJsonObject(value) && !('uid' in value || 'name' in value);

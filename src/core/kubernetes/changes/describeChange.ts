@@ -3,9 +3,10 @@ import type { AtRestNames } from '../atRest/atRestNames';
 import type { DecodedValue } from '../decodedValue';
 import { decodeContent } from '../layers/decodeContent';
 import { describeRegistryKey } from '../registryPath';
+import { isSecretObject } from '../secretContent';
 import { compareObjects, type FieldChanges } from './fieldChanges';
 import { changedLines, hasLines, withoutLastBreaks } from './lineChanges';
-import { isSecretKind, namesSecret, shownPair, wholeObject } from './shownValue';
+import { namesSecret, shownPair, wholeObject } from './shownValue';
 import { type WriteOrigin, writeOrigin } from './writeOrigin';
 
 /** A key's value before and after a write. `before` is absent if the write created the key, `after` if it deleted the key. */
@@ -122,8 +123,8 @@ function changeOf(
     hidesValues ||
     hasTellingKey ||
     registryKey?.what === 'secret' ||
-    isSecretKind(decoded.before?.kind) ||
-    isSecretKind(decoded.after?.kind);
+    isSecretObject(decoded.before ?? {}) ||
+    isSecretObject(decoded.after ?? {});
   // Even the names of its fields can be secret. The registry's keys only name objects, such as a Pod called "token-7d9f".
   if (hasTellingKey && registryKey === undefined) {
     return { what: 'bytes' };

@@ -1,16 +1,8 @@
 import { identityOf, matchElements } from '../encode/matchElements';
 import { equalJson, isJsonObject, type JsonObject, type JsonValue } from '../json';
-import { isHelmConfigMap } from '../secretContent';
+import { isSecretObject } from '../secretContent';
 import { changedLines, hasLines, type MatchingBudget, newMatchingBudget } from './lineChanges';
-import {
-  hidesValues,
-  isSecretKind,
-  type ChangePath as Path,
-  type PathPart,
-  pathText,
-  shownPair,
-  shownValue,
-} from './shownValue';
+import { hidesValues, type ChangePath as Path, type PathPart, pathText, shownPair, shownValue } from './shownValue';
 
 /** A field that changed. */
 export interface FieldChange {
@@ -102,7 +94,7 @@ function compare(walk: Walk, path: Path, before: JsonValue | undefined, after: J
 
 function compareMembers(walk: Walk, path: Path, before: JsonObject, after: JsonObject): void {
   const { secretDepth } = walk;
-  if (secretDepth === undefined && [before, after].some(each => isSecretKind(each.kind) || isHelmConfigMap(each))) {
+  if (secretDepth === undefined && [before, after].some(each => isSecretObject({ kind: each.kind, object: each }))) {
     walk.secretDepth = path.length;
   }
   for (const name of Object.keys(before)) {

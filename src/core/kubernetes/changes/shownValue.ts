@@ -115,20 +115,6 @@ export function hasSecretText(text: string): boolean {
   return containsSecret.test(text);
 }
 
-/** `OAuth…` are those of OpenShift. */
-const secretKinds = new Set<JsonValue | undefined>([
-  'Secret',
-  'SecretList',
-  'OAuthClient',
-  'OAuthAccessToken',
-  'OAuthAuthorizeToken',
-]);
-
-/** Returns true for a Secret, a list of them, and other objects that consist of credentials. */
-export function isSecretKind(kind: JsonValue | undefined): boolean {
-  return secretKinds.has(kind);
-}
-
 /**
  * Returns true if the values of a field must not be shown, only the fact that it changed.
  * @param secretDepth the length of the path to the Secret that the field is in, if any.

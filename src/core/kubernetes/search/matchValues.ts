@@ -1,6 +1,6 @@
 import { emptyBytes, textFromBytes } from '../../base/bytes';
 import { containsSecretObject } from '../changes/secretKeys';
-import { isSecretKind, pathText } from '../changes/shownValue';
+import { pathText } from '../changes/shownValue';
 import type { DecodedValue } from '../decodedValue';
 import type { FieldPath } from '../json';
 import { isJsonObject, type JsonValue } from '../json';
@@ -9,7 +9,7 @@ import { packedTextsOf } from '../layers/packedTexts';
 import { isKubernetesObject, mayHideText, textOfContent } from '../layers/valueText';
 import { type FieldPlace, locateFields } from '../references/findReferences';
 import { writeYaml } from '../render/writeYaml';
-import { isHelmConfigMap, secretDataOf } from '../secretContent';
+import { isSecretKind, isSecretObject, secretDataOf } from '../secretContent';
 import { type FoundLines, LineMatcher, maxLines } from './lineMatcher';
 import { relevantLines } from './relevantLines';
 import { type FieldQuery, type FoundField, fieldsThatMatch, type ValueQuery } from './valueQuery';
@@ -48,14 +48,11 @@ export function matchValues(
       ? decoded.map(each => matchFields(each, query, mayParse))
       : matchTexts(decoded, new LineMatcher(query), { maxMilliseconds, maxUnpacked });
   return decoded.map((content, index) => {
-    const { kind, object, value } = content;
     const each = isTooLargeToUnpack(content) ? undefined : found?.[index];
     if (each?.count === 0) {
       return mayHideText(content) ? { ...each, isNotText: true } : each;
     }
-    return each && (isSecretKind(kind) || isHelmConfigMap(object) || containsSecretObject(value))
-      ? { ...each, lines: [] }
-      : each;
+    return each && (isSecretObject(content) || containsSecretObject(content.value)) ? { ...each, lines: [] } : each;
   });
 }
 

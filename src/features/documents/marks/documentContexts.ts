@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { isSecret } from '../../../capabilities/values/documentFormat';
+import { hasEncodedData } from '../../../capabilities/values/documentFormat';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { setContext } from '../../../host/commandRegistry';
 import { type ContextKey, contextKeys } from '../../../host/ids';
@@ -21,7 +21,7 @@ export function keepDocumentContexts(bases: DocumentStates, permissions: EditPer
     [contextKeys.documentsShowingFields, ({ managedFields }) => managedFields === 'shown'],
     [
       contextKeys.secretDocuments,
-      (facts, { query }) => isSecret(facts) && facts.keyValue !== undefined && query === '',
+      (facts, { query }) => hasEncodedData(facts) && facts.keyValue !== undefined && query === '',
     ],
     [contextKeys.decryptedDocuments, (facts, uri) => permissions.needsPermission(uri, facts)],
   ];

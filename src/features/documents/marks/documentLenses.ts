@@ -1,7 +1,7 @@
 /** Code lenses of documents: what happened to the key or the cluster, and a command that shows the data of a Secret. */
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { isSecret } from '../../../capabilities/values/documentFormat';
+import { hasEncodedData } from '../../../capabilities/values/documentFormat';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { type EtcdscopeError, isOutage } from '../../../core/base/errors';
 import { hasEntries } from '../../../core/kubernetes/dataEntries';
@@ -137,7 +137,7 @@ function lensesOfData(bases: DocumentStates, document: vscode.TextDocument): rea
   const { range } = document.lineAt(document.positionAt(data.index));
   const lens = (title: string, command: string) => new vscode.CodeLens(range, { title, command, arguments: [uri] });
   return [
-    ...(isSecret(facts) ? [lens(l10n.t('Show Decoded Data'), commands.showDecodedData)] : []),
+    ...(hasEncodedData(facts) ? [lens(l10n.t('Show Decoded Data'), commands.showDecodedData)] : []),
     ...(facts.form ? [lens(l10n.t('Edit Entry…'), commands.editEntry)] : []),
   ];
 }

@@ -1,6 +1,5 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { isSecret } from '../../../capabilities/values/documentFormat';
 import type { Disposable } from '../../../core/base/disposable';
 import { type GuessedLanguage, guessLanguage } from '../../../core/kubernetes/text/guessLanguage';
 import { maxEntries, type OutlineEntry, outlineOfText } from '../../../core/kubernetes/text/outlineOfText';
@@ -66,7 +65,7 @@ async function setLanguage(document: vscode.TextDocument, language: GivenLanguag
 
 function languageOf(facts: DocumentFacts): GivenLanguage | undefined {
   const { entry, language, protection } = facts;
-  if (!isSecret(facts) && !protection) {
+  if (!facts.isSecret && !protection) {
     return language;
   }
   return language ? secretLanguages[language] : entry && valueLanguage;

@@ -154,6 +154,6 @@ async function newDocument(key: Uint8Array, text: string, form: ObjectForm): Pro
     isEditable: true,
     format: 'text',
     ...(isObjectKey(key) && { language }),
-    ...(describeRegistryKey(key)?.what === 'secret' && { apiVersion: 'v1', kind: 'Secret' }),
+    ...(describeRegistryKey(key)?.what === 'secret' && { apiVersion: 'v1', kind: 'Secret', isSecret: true }),
   };
 }

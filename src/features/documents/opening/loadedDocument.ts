@@ -3,7 +3,6 @@ import type { ObjectForm } from '../../../capabilities/values/documentFormat';
 import type { KeyValue } from '../../../core/base/keyValue';
 import type { AtRestNames, DecodedValue, LayerKind } from '../../../core/kubernetes';
 import type { ShownEntry } from '../../../core/kubernetes/dataEntries';
-import type { Connection } from '../../../host/connections/connection';
 import type { binaryLanguage } from '../../../host/ids';
 import type { IdentityMismatch } from '../problems/identityMismatches';
 
@@ -35,6 +34,8 @@ export interface RenderedValue {
   /** Present for a Kubernetes object. */
   readonly apiVersion?: string;
   readonly kind?: string;
+  /** See `isSecretObject`. */
+  readonly isSecret?: boolean;
   /** True for a ConfigMap with a Helm release. */
   readonly hasRelease?: boolean;
   readonly atRest?: AtRestNames;

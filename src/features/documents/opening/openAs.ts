@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { errorAbout } from '../../../capabilities/keys/errorAbout';
-import { editModeOf, isEditableAsBytes, isSecret } from '../../../capabilities/values/documentFormat';
+import { editModeOf, hasEncodedData, isEditableAsBytes } from '../../../capabilities/values/documentFormat';
 import { layersText } from '../../../core/kubernetes/layers/layer';
 import { describeRegistryKey } from '../../../core/kubernetes/registryPath';
 import { loadKubernetes, loadKubernetesThread } from '../../../core/lazy';
@@ -61,7 +61,7 @@ export async function openAs({ services, forms, fileSystem }: OpenAsParts, given
       ...(message || (isEditableAsBytes(decoded) && !describeRegistryKey(key)) ? [messageItem()] : []),
       ...(isBinary ? [...notationItems(), encodingItem(), messagePackItem()] : []),
       ...(content.layers && revision === undefined ? [layersItem(layersText(content.layers), isStored === true)] : []),
-      ...(isSecret(decoded) ? [decodedDataItem()] : []),
+      ...(hasEncodedData(decoded) ? [decodedDataItem()] : []),
     ];
     const picked = await showQuickPick(items, {
       title: l10n.t('Open As'),

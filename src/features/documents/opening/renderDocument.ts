@@ -13,7 +13,7 @@ import { invalidJsonAt } from '../../../core/kubernetes/invalidJson';
 import { isJsonObject } from '../../../core/kubernetes/json';
 import { layersText } from '../../../core/kubernetes/layers/layer';
 import { describeRegistryKey } from '../../../core/kubernetes/registryPath';
-import { isHelmConfigMap } from '../../../core/kubernetes/secretContent';
+import { isHelmConfigMap, isSecretObject } from '../../../core/kubernetes/secretContent';
 import { mayBeEncodedText } from '../../../core/kubernetes/text/encodedText';
 import { binaryLanguage } from '../../../host/ids';
 import { nameText, shortened } from '../../../report/messageText';
@@ -136,6 +136,7 @@ export function aboutValue(
     isEditable,
     ...(apiVersion !== undefined && { apiVersion }),
     ...(kind !== undefined && { kind }),
+    ...(isSecretObject({ kind, object }) && { isSecret: true }),
     ...(isHelmConfigMap(object) && { hasRelease: true }),
     ...(atRest && { atRest }),
     ...(layers && { layers }),

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { isSecret } from '../../../capabilities/values/documentFormat';
 import { equalBytes } from '../../../core/base/bytes';
 import { EtcdscopeError } from '../../../core/base/errors';
 import { entriesOf } from '../../../core/kubernetes/dataEntries';
+import { isSecretObject } from '../../../core/kubernetes/secretContent';
 import { showInformationMessage, showQuickPick, showWarningMessage } from '../../../host/dialogs/dialogs';
 import { givenTarget } from '../../../host/keys/commandTarget';
 import { nameOfDocument } from '../../../host/keys/documentTitle';
@@ -37,7 +37,7 @@ export async function editEntry(
     return;
   }
   const isDecrypted = !equalBytes(plaintext, keyValue.value);
-  if (isSecret(decoded) || isDecrypted) {
+  if (isSecretObject(decoded) || isDecrypted) {
     await explainEditors(entryNotice);
   }
   const uri = uriFromKey(target, { revision: target.revision, entry: shownEntry(chosen, bytes) });

@@ -1,4 +1,4 @@
-import { isSecret } from '../../../capabilities/values/documentFormat';
+import { hasEncodedData } from '../../../capabilities/values/documentFormat';
 import { textFromBytes } from '../../../core/base/bytes';
 import type { DecodedValue } from '../../../core/kubernetes';
 import { secretDataOf } from '../../../core/kubernetes/secretContent';
@@ -20,7 +20,7 @@ export interface SecretEntry {
  * release. Undefined for any other value.
  */
 export async function secretEntries(decoded: DecodedValue): Promise<readonly SecretEntry[] | undefined> {
-  if (!isSecret(decoded) || decoded.object === undefined) {
+  if (!hasEncodedData(decoded) || decoded.object === undefined) {
     return undefined;
   }
   const values = secretDataOf(decoded);
