@@ -1,12 +1,14 @@
 /**
- * The only place that relates revisions to times, for everything that shows or asks for one. etcd stores no times. They are known from the
- * responses of the cluster while the extension was connected ({@link RevisionClock}), and from the Leases of Kubernetes (`recentRevision.ts`).
+ * Relates revisions to times, for everything that shows or asks for one. etcd stores no times. They are known from the
+ * responses of the cluster while the extension was connected ({@link RevisionClock}), and from the Leases of Kubernetes (`leaseTimes.ts`).
  */
 import type { CallOptions } from '../../core/base/keyValue';
+import { throwIfAborted } from '../../core/base/limiter';
+import { currentRevision } from '../../core/keyspace/countKeys';
 import type { PastRevision, TimeSpan } from '../../core/keyspace/history/revisionClock';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { loadKubernetes } from '../../core/lazy';
-import { hasLeases, leaseSpanOf, recentRevision } from './recentRevision';
+import { hasLeases, leaseSpanOf } from './leaseTimes';
 
 /** Milliseconds. Somebody who has just connected has no use for the times since then. */
 const minKnown = 60_000;
@@ -16,11 +18,6 @@ const moment = 60_000;
 
 /** Milliseconds. Kubernetes renews its Leases every few seconds, so they are only read if they can be more exact than this. */
 const exact = 10_000;
-
-export interface RevisionOfTime extends PastRevision {
-  /** The first revision after that time. */
-  readonly next: bigint;
-}
 
 export interface TimeOptions extends CallOptions {
   /** True if the time is shown with seconds: then a short span is not reduced to its beginning. */
@@ -46,29 +43,52 @@ export async function timeOfRevision(
   return !renewed || from > to ? seen : { from, to: to - from <= moment && !isExact ? from : to };
 }
 
+export type RevisionAtTime =
+  /** `time` is when the revision is last known to have been the current one. */
+  | ({ readonly kind: 'found' } & PastRevision)
+  /** The first revision with a known time is later. */
+  | { readonly kind: 'tooEarly'; readonly first: PastRevision }
+  /** The file ends before that time. */
+  | { readonly kind: 'tooLate'; readonly end: TimeSpan }
+  | { readonly kind: 'unknown' };
+
+/** Milliseconds after the last renewal of a Lease that a file can still cover. */
+const maxAfterEnd = 60_000;
+
 /**
- * Returns the revision that was the current one some milliseconds ago, or the oldest readable one after it; undefined if that is unknown.
- * @throws any error of the reader.
+ * Returns the last revision that is known to be before a time.
+ * @param time In milliseconds since 1970.
+ * @throws any error of the reader; `cancelled`.
  */
-export async function revisionAgo(
+export async function revisionAtTime(
   reader: KeyspaceReader,
-  milliseconds: number,
+  time: number,
   signal?: AbortSignal,
-): Promise<RevisionOfTime | undefined> {
-  const time = Date.now() - milliseconds;
-  const known = reader.clock?.revisionAt(time);
-  const seen = known && { ...known, next: known.revision + 1n };
+): Promise<RevisionAtTime> {
+  const seen = reader.clock?.revisionAt(time);
   if (seen && time - seen.time <= exact) {
-    return seen;
+    return { kind: 'found', ...seen };
   }
-  const { decodeValue } = await loadKubernetes();
-  const latest = await recentRevision(reader, 0, decodeValue, signal);
-  // In a snapshot, and while the API servers are down, the last renewal is long ago.
-  const age = latest ? Date.now() - latest.since : 0;
-  const found = latest && (await recentRevision(reader, Math.max(0, milliseconds - age), decodeValue, signal));
-  return found && found.since >= (seen?.time ?? 0)
-    ? { revision: found.revision, next: found.revision, time: found.since }
-    : seen;
+  const timeOf = (revision: bigint) => timeOfRevision(reader, revision, { signal, isExact: true });
+  const current = await currentRevision(reader, { signal });
+  const end = reader.clock ? undefined : await timeOf(current);
+  // With 02:40 for a file of last week, its last state would pass for that of today.
+  if (end && time > end.to + maxAfterEnd) {
+    return { kind: 'tooLate', end };
+  }
+  // Revisions without a time are the oldest ones: compacted, or from before the first Lease.
+  let [last, firstLater] = [seen?.revision ?? 0n, current + 1n];
+  while (firstLater - last > 1n) {
+    throwIfAborted(signal);
+    const middle = (last + firstLater) / 2n;
+    [last, firstLater] = ((await timeOf(middle))?.to ?? 0) > time ? [last, middle] : [middle, firstLater];
+  }
+  const lastTime = last === seen?.revision ? seen.time : last === 0n ? undefined : (await timeOf(last))?.to;
+  if (lastTime !== undefined) {
+    return { kind: 'found', revision: last, time: lastTime };
+  }
+  const first = await timeOf(firstLater);
+  return first ? { kind: 'tooEarly', first: { revision: firstLater, time: first.from } } : { kind: 'unknown' };
 }
 
 /**

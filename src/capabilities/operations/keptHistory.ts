@@ -3,7 +3,7 @@ import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../../core/base/errors';
 import type { EtcdStore } from '../../core/etcd';
 import { oldestRevision } from '../../core/keyspace/history/oldestRevision';
-import { revisionAgo } from '../history/revisionTimes';
+import { revisionAtTime } from '../history/revisionTimes';
 import { field } from '../inputFields';
 
 export interface KeptHistory {
@@ -45,9 +45,26 @@ export async function keptHistoryOf(
   const { oldest, current } = await historyBounds(store, signal);
   const age = keepMinutes === undefined ? undefined : keepMinutes * 60_000;
   const first =
-    age === undefined ? BigInt(revision ?? 0) : age === 0 ? current : (await revisionAgo(store, age, signal))?.revision;
+    age === undefined ? BigInt(revision ?? 0) : age === 0 ? current : await revisionToKeep(store, age, oldest, signal);
   if (first === undefined || first > current) {
     throw new EtcdscopeError('operation.badInput', { reason: first ? 'futureRevision' : 'ageUnknown', current });
   }
   return { revision: first > oldest ? first : 0n, ...(age !== undefined && { age }) };
+}
+
+/**
+ * Returns the first revision to keep for some milliseconds of history; undefined if the times of revisions are unknown that far back.
+ * @param oldest The oldest readable revision. It is the result if the history is shorter.
+ */
+export async function revisionToKeep(
+  store: EtcdStore,
+  age: number,
+  oldest: bigint,
+  signal: AbortSignal | undefined,
+): Promise<bigint | undefined> {
+  const result = await revisionAtTime(store, Date.now() - age, signal);
+  if (result.kind === 'found') {
+    return result.revision;
+  }
+  return result.kind === 'tooEarly' && result.first.revision <= oldest ? oldest : undefined;
 }

@@ -7,8 +7,8 @@ import { loadInspection } from '../../core/lazy';
 import { prefixFromInput } from '../../report/keyInput';
 import { jsonText } from '../../report/writers/dataFormats';
 import type { Capability } from '../capability';
+import { resolveRevision } from '../history/resolveRevision';
 import { argument, field, inputOf } from '../inputFields';
-import { revisionNamed } from '../keyContent';
 import { knownRegistries } from '../knownRegistries';
 import { sourceFacts } from '../sourceFacts';
 import { type Story, storyView } from './storyView';
@@ -49,9 +49,10 @@ export const storyCapability: Capability<'keyspace', StoryInput, Story> = {
       throw new EtcdscopeError('input.noEarlierState');
     }
     await knownRegistries(source.reader);
-    const named = (reader: KeyspaceReader, text?: string) => (text ? revisionNamed(reader, text, signal) : undefined);
+    const named = async (reader: KeyspaceReader, text?: string) =>
+      text ? (await resolveRevision(reader, text, signal)).revision : undefined;
     let isSinceUnknown = false;
-    const since = await named((earlier ?? source).reader, asked.since)?.catch((error: unknown) => {
+    const since = await named((earlier ?? source).reader, asked.since).catch((error: unknown) => {
       // Kubernetes compacts every five minutes. What is left of the last hour is still the answer.
       isSinceUnknown = !earlier && hasCode(error, 'input.badTime') && !error.facts.reason && !error.facts.newest;
       return isSinceUnknown ? undefined : Promise.reject(error);

@@ -5,7 +5,7 @@ import type { KeyRevision } from '../../core/keyspace/history/liveHistory';
 import { registryPrefixes } from '../../core/kubernetes/registryPath';
 import { loadKubernetes } from '../../core/lazy';
 import type { SnapshotStore, WriteAheadLog } from '../../core/snapshot';
-import { renewTime } from '../history/recentRevision';
+import { renewTime } from '../history/leaseTimes';
 import { knownRegistries } from '../knownRegistries';
 
 /** A time at which this revision was the last one. Between two of these points, etcd stores no times. */

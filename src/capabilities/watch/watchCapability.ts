@@ -11,8 +11,9 @@ import { numberText, numberTexts } from '../../report/numberText';
 import type { ReportView } from '../../report/reportView';
 import { jsonLine, jsonText } from '../../report/writers/dataFormats';
 import type { Capability, RunContext } from '../capability';
+import { resolveRevision } from '../history/resolveRevision';
 import { argument, field, inputOf } from '../inputFields';
-import { describeWrite, revisionNamed } from '../keyContent';
+import { describeWrite } from '../keyContent';
 import { type Listed, limitField, pageOf, pageText } from '../listed';
 import type { ClusterSource } from '../source';
 
@@ -55,7 +56,8 @@ async function* watch(
 ): AsyncGenerator<Write | string> {
   throwIfAborted(context.signal);
   const range = prefixRange(prefixFromInput(input.prefix ?? ''));
-  const since = input.since === undefined ? undefined : await revisionNamed(store, input.since, context.signal);
+  const since =
+    input.since === undefined ? undefined : (await resolveRevision(store, input.since, context.signal)).revision;
   const ended = new AbortController();
   const timer = input.seconds === undefined ? undefined : setTimeout(() => ended.abort(), input.seconds * 1000);
   const signal = AbortSignal.any([ended.signal, ...(context.signal ? [context.signal] : [])]);

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import { revisionAgo } from '../../capabilities/history/revisionTimes';
-import { historyBounds, type KeptHistory } from '../../capabilities/operations/keptHistory';
+import { parseRevision } from '../../capabilities/history/resolveRevision';
+import { historyBounds, type KeptHistory, revisionToKeep } from '../../capabilities/operations/keptHistory';
 import type { EtcdStore } from '../../core/etcd';
 import { showInputBox, showQuickPick } from '../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../host/dialogs/progress';
@@ -16,7 +16,7 @@ export async function askHistoryToKeep(store: EtcdStore, title: string): Promise
     undefined,
     async (_report, signal) => {
       const bounds = await historyBounds(store, signal);
-      const find = (age: number) => revisionAgo(store, age, signal).catch(() => undefined);
+      const find = (age: number) => revisionToKeep(store, age, bounds.oldest, signal).catch(() => undefined);
       return [bounds, await Promise.all(offered.map(find))] as const;
     },
   );
@@ -29,13 +29,13 @@ export async function askHistoryToKeep(store: EtcdStore, title: string): Promise
       revision: current,
       age: 0,
     },
-    ...recent.flatMap((found, index) =>
-      found && found.revision > oldest
+    ...recent.flatMap((revision, index) =>
+      revision !== undefined && revision > oldest
         ? [
             {
               label: labels[index] ?? '',
-              description: l10n.t('from revision {0}', numberText(found.revision)),
-              revision: found.revision,
+              description: l10n.t('from revision {0}', numberText(revision)),
+              revision,
               age: offered[index],
             },
           ]
@@ -55,6 +55,7 @@ async function askRevision(
   { oldest, current }: { readonly oldest: bigint; readonly current: bigint },
   title: string,
 ): Promise<KeptHistory | undefined> {
+  const isValid = (revision = 0n) => revision > oldest && revision <= current;
   const typed = await showInputBox({
     title,
     prompt: l10n.t(
@@ -63,7 +64,7 @@ async function askRevision(
     ),
     value: String(current),
     validateInput: text =>
-      /^[1-9]\d{0,18}$/.test(text) && BigInt(text) > oldest && BigInt(text) <= current
+      isValid(parseRevision(text))
         ? undefined
         : l10n.t(
             'Enter a revision from {0} to {1}. Earlier ones are already removed.',
@@ -71,5 +72,6 @@ async function askRevision(
             numberText(current),
           ),
   });
-  return typed === undefined ? undefined : { revision: BigInt(typed) };
+  const revision = parseRevision(typed ?? '');
+  return revision === undefined ? undefined : { revision };
 }

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { timeBefore } from '../../capabilities/history/timeBefore';
+import { parseRevision, parseTime } from '../../capabilities/history/resolveRevision';
 import type { StoryInput } from '../../capabilities/story/storyCapability';
 import type { Connection } from '../../host/connections/connection';
 import { showInputBox, showQuickPick } from '../../host/dialogs/dialogs';
@@ -37,8 +37,7 @@ export async function askSpan({ connections }: Services, connection: Connection)
     return picked?.span;
   }
   const partsOf = (text: string) => text.split('..').map(part => part.trim());
-  const isValid = (part: string) =>
-    /^([1-9][\d,]*|\d{4}-\d\d-\d\d.*)$/.test(part) || timeBefore(part, new Date()) !== undefined;
+  const isValid = (part: string) => (parseRevision(part) ?? parseTime(part)) !== undefined;
   const hint = l10n.t('Enter 02:10, 45m or a revision. To add an end, enter 02:10..02:30.');
   const typed = await showInputBox({
     title,

@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { timesSince } from '../../capabilities/history/revisionTimes';
-import { timeBefore } from '../../capabilities/history/timeBefore';
+import { parseRevision, parseTime } from '../../capabilities/history/resolveRevision';
+import { revisionAtTime, timesSince } from '../../capabilities/history/revisionTimes';
 import { readableReader } from '../../host/connections/connectedSource';
 import { showInformationMessage, showInputBox, showQuickPick } from '../../host/dialogs/dialogs';
-import { findRevision, timeProblem } from '../../host/keys/askRevision';
+import { findingRevision, timeProblem } from '../../host/keys/askRevision';
 import type { Services } from '../../host/services';
 import type { WatchStart } from './watchRun';
 import { scopeText, type WatchScope } from './watchScope';
@@ -25,7 +25,7 @@ export async function askStart(services: Services, scope: WatchScope): Promise<W
   const timed = await timesOf(services, scope.connectionId);
   const items: readonly (vscode.QuickPickItem & { readonly choice: Choice })[] = [
     { choice: 'now', label: l10n.t('From Now On'), iconPath: new vscode.ThemeIcon('play') },
-    ...(timeProblem(recent, timed) === undefined
+    ...(timeProblem(Date.now() - recent, timed) === undefined
       ? [
           {
             choice: 'recent',
@@ -59,7 +59,7 @@ export async function askStart(services: Services, scope: WatchScope): Promise<W
     case 'oldest':
       return { from: 'oldest' };
     case 'recent':
-      return startAgo(services, scope.connectionId, recent);
+      return startAt(services, scope.connectionId, Date.now() - recent);
     case 'revision':
       return askRevision(services, scope.connectionId, timed);
     default:
@@ -73,15 +73,15 @@ async function timesOf({ connections }: Services, connectionId: string): Promise
   return reader && timesSince(reader, { signal: AbortSignal.timeout(maxWait) });
 }
 
-async function startAgo(
-  { connections }: Services,
-  connectionId: string,
-  milliseconds: number,
-): Promise<WatchStart | undefined> {
-  const found = await findRevision(await readableReader(connections, connectionId), milliseconds);
-  if (found) {
-    // If nothing was written since the last compaction, this revision no longer exists.
-    return { from: 'revision', revision: found.next, isEstimate: true };
+async function startAt({ connections }: Services, connectionId: string, time: number): Promise<WatchStart> {
+  const reader = await readableReader(connections, connectionId);
+  const result = await findingRevision(signal => revisionAtTime(reader, time, signal));
+  if (result.kind === 'found') {
+    // The revision can be compacted before the watch starts.
+    return { from: 'revision', revision: result.revision + 1n, isEstimate: true };
+  }
+  if (result.kind === 'tooEarly') {
+    return { from: 'revision', revision: result.first.revision, isEstimate: true };
   }
   void showInformationMessage(
     l10n.t('The revision of that time is unknown. The watch starts at the oldest revision that was not compacted.'),
@@ -103,27 +103,18 @@ async function askRevision(
             'The first revision to show, or a time such as "20 minutes ago". If it was compacted, you can continue from the oldest revision.',
           ),
     validateInput: text => {
-      const ago = timeBefore(text, new Date());
-      return ago !== undefined
-        ? timeProblem(ago, timed)
-        : revisionFromInput(text) === undefined
+      const time = parseTime(text);
+      return time !== undefined
+        ? timeProblem(time, timed)
+        : parseRevision(text) === undefined
           ? l10n.t('A revision is a whole number above 0.')
           : undefined;
     },
   });
-  const ago = typed === undefined ? undefined : timeBefore(typed, new Date());
-  if (ago !== undefined) {
-    return startAgo(services, connectionId, ago);
+  const time = parseTime(typed ?? '');
+  if (time !== undefined) {
+    return startAt(services, connectionId, time);
   }
-  const revision = typed === undefined ? undefined : revisionFromInput(typed);
+  const revision = parseRevision(typed ?? '');
   return revision === undefined ? undefined : { from: 'revision', revision };
-}
-
-/**
- * Returns the revision that the user entered. Revisions start at 1. Separators as in `1 234` are ignored. With at most 18 digits,
- * the number fits in the signed 64-bit revisions of etcd.
- */
-function revisionFromInput(text: string): bigint | undefined {
-  const digits = text.replace(/[\s,._']/g, '');
-  return /^[1-9]\d{0,17}$/.test(digits) ? BigInt(digits) : undefined;
 }

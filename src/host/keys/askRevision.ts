@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { historyStart, momentText, withTime } from '../../capabilities/history/historyStart';
-import { type RevisionOfTime, revisionAgo, timesSince } from '../../capabilities/history/revisionTimes';
-import { timeBefore } from '../../capabilities/history/timeBefore';
+import type { ResolvedRevision } from '../../capabilities/history/resolveRevision';
+import { parseRevision, parseTime, resolveRevision } from '../../capabilities/history/resolveRevision';
+import { timesSince } from '../../capabilities/history/revisionTimes';
 import { hasCode } from '../../core/base/errors';
-import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { errorSentence } from '../../report/errors/errorSentences';
 import { shortened } from '../../report/messageText';
 import { numberText } from '../../report/numberText';
@@ -45,11 +45,11 @@ export async function askRevision(
   ]);
   const currentText = isSnapshot ? await withTime(reader, current) : numberText(current);
   const problemOf = async (text: string): Promise<string | undefined> => {
-    const ago = timeBefore(text, new Date());
-    if (ago !== undefined) {
-      return timeProblem(ago, timed);
+    const time = parseTime(text);
+    if (time !== undefined) {
+      return timeProblem(time, timed);
     }
-    const revision = revisionFrom(text);
+    const revision = parseRevision(text);
     if (revision === undefined) {
       return timed === undefined
         ? l10n.t('Enter a revision.')
@@ -78,17 +78,24 @@ export async function askRevision(
   if (!typed || (await problemOf(typed)) !== undefined) {
     return undefined;
   }
-  const milliseconds = timeBefore(typed, new Date());
-  if (milliseconds === undefined) {
-    return revisionFrom(typed);
+  const time = parseTime(typed);
+  if (time === undefined) {
+    return parseRevision(typed);
   }
-  const found = await findRevision(reader, milliseconds);
-  const problem = found ? await revisionProblem(found.revision) : l10n.t('The revision of that time is unknown.');
-  if (found && problem === undefined) {
-    reportDistance(found, milliseconds);
-    return found.revision;
+  try {
+    const found = await findingRevision(signal => resolveRevision(reader, typed, signal));
+    const problem = await revisionProblem(found.revision);
+    if (problem === undefined) {
+      reportDistance(found, time);
+      return found.revision;
+    }
+    void showInformationMessage(problem);
+  } catch (error) {
+    if (!hasCode(error, 'input.badTime')) {
+      throw error;
+    }
+    void showInformationMessage(errorSentence(error, connections));
   }
-  void showInformationMessage(problem ?? '');
   return askRevision(connections, connectionId, title);
 }
 
@@ -105,25 +112,23 @@ function promptOf(oldest: string, current: string, timed: number | undefined): s
     : l10n.t('{0}, or a time since {1}, such as "2 minutes ago"', revisions, momentText(timed));
 }
 
-/** Returns why no revision can be found for a time. */
-export function timeProblem(ago: number, timed: number | undefined): string | undefined {
+/** Returns why no revision can be found for a time, which is in milliseconds since 1970. */
+export function timeProblem(time: number, timed: number | undefined): string | undefined {
   if (timed === undefined) {
     return l10n.t('The times of revisions are unknown here. Enter a revision.');
   }
-  return Date.now() - ago < timed
-    ? l10n.t('The times of revisions are known since {0}.', momentText(timed))
-    : undefined;
+  return time < timed ? l10n.t('The times of revisions are known since {0}.', momentText(timed)) : undefined;
 }
 
-/** Finds the revision of some milliseconds ago, with progress because it can require many reads. */
-export function findRevision(reader: KeyspaceReader, milliseconds: number): Promise<RevisionOfTime | undefined> {
+/** Shows progress while the revision of a time is searched, which can require many reads. */
+export function findingRevision<Result>(search: (signal: AbortSignal) => Promise<Result>): Promise<Result> {
   const title = l10n.t('Finding the revision of that time');
-  return withCancellableProgress(title, undefined, (_report, signal) => revisionAgo(reader, milliseconds, signal));
+  return withCancellableProgress(title, undefined, (_report, signal) => search(signal));
 }
 
 /** Says so if the revision that was found is clearly older than requested, for example because there was no connection in between. */
-function reportDistance({ revision, time }: RevisionOfTime, milliseconds: number): void {
-  if (Date.now() - milliseconds - time > maxDistance) {
+function reportDistance({ revision, time }: ResolvedRevision, requested: number): void {
+  if (time !== undefined && requested - time > maxDistance) {
     void showInformationMessage(
       l10n.t(
         'The last revision that is known from before that time is {0}, from {1}.',
@@ -132,9 +137,4 @@ function reportDistance({ revision, time }: RevisionOfTime, milliseconds: number
       ),
     );
   }
-}
-
-/** Returns the revision that a text contains; undefined if it is not valid. etcd revisions are signed 64-bit integers. */
-function revisionFrom(text: string): bigint | undefined {
-  return /^[1-9]\d{0,17}$/.test(text.trim()) ? BigInt(text.trim()) : undefined;
 }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
-import { revisionAgo, timeOfRevision, timesSince } from '../../../src/capabilities/history/revisionTimes';
+import { resolveRevision } from '../../../src/capabilities/history/resolveRevision';
+import { timeOfRevision, timesSince } from '../../../src/capabilities/history/revisionTimes';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { ReadableKeyspace } from '../../../src/core/keyspace/readableKeyspace';
@@ -105,11 +106,10 @@ describe('the times of revisions in a cluster without Kubernetes @anyEtcd', func
     await age(40 * minute);
     const store = await connect();
     await store.put(bytes('/flag'), bytes('broken'));
-    const found = await revisionAgo(new ReadableKeyspace(store), 20 * minute);
-    assert.equal(found?.revision, revision);
-    assert.equal(found?.next, revision + 1n);
+    const found = await resolveRevision(new ReadableKeyspace(store), '20 minutes ago');
+    assert.equal(found.revision, revision);
     assert.ok(((await timesSince(store)) ?? 0) < Date.now() - 39 * minute);
-    assert.equal(await revisionAgo(store, 60 * minute), undefined);
+    await assert.rejects(resolveRevision(store, '1h'), { code: 'input.badTime' });
   });
 
   it('are forgotten when the cluster was restored while no window was open', async () => {
@@ -122,7 +122,7 @@ describe('the times of revisions in a cluster without Kubernetes @anyEtcd', func
     await etcd.restore(backup);
     const store = await connect();
     await store.put(bytes('/a'), bytes('3'));
-    assert.equal(await revisionAgo(store, 20 * minute), undefined);
+    await assert.rejects(resolveRevision(store, '20m'), { code: 'input.badTime' });
     const span = await timeOfRevision(store, revision);
     assert.ok(span === undefined || span.from > Date.now() - 10 * minute);
   });

@@ -4,11 +4,11 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { recentRevision } from '../../../src/capabilities/history/recentRevision';
+import { revisionAtTime } from '../../../src/capabilities/history/revisionTimes';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { prefixRange } from '../../../src/core/base/keyValue';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
-import { decodeValue, describeChange, describeDecryptedChange } from '../../../src/core/kubernetes';
+import { describeChange, describeDecryptedChange } from '../../../src/core/kubernetes';
 import { EntryRows } from '../../../src/features/watch/entryRows';
 import { WatchModel } from '../../../src/features/watch/watchModel';
 import { WatchRun, type WatchStart } from '../../../src/features/watch/watchRun';
@@ -93,12 +93,12 @@ describe('the run of a watch on a real etcd', function () {
     const demo = await startDemoEtcd(directory);
     const reader = await openEtcd({ endpoints: demo.endpoints });
     try {
-      const minute = await recentRevision(reader, 60_000, decodeValue);
-      const hour = await recentRevision(reader, 3_600_000, decodeValue);
-      assert.ok(minute && hour);
+      const minute = await revisionAtTime(reader, Date.parse('2026-11-20T22:13:30Z'));
+      const hour = await revisionAtTime(reader, Date.parse('2026-11-20T21:15:00Z'));
+      assert.ok(minute.kind === 'found' && hour.kind === 'tooEarly');
       // The state's history begins at revision 627, two and a half minutes before its end.
-      assert.ok(hour.revision <= 640n && hour.revision >= 627n, String(hour.revision));
-      assert.ok(minute.revision > hour.revision && minute.revision < 1460n, String(minute.revision));
+      assert.ok(hour.first.revision <= 640n && hour.first.revision >= 627n, String(hour.first.revision));
+      assert.equal(minute.revision, 1324n);
     } finally {
       reader.close();
       await demo.stop();

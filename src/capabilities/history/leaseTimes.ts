@@ -7,18 +7,10 @@ import { bytesFromText } from '../../core/base/bytes';
 import { type CallOptions, type KeyValue, prefixRange } from '../../core/base/keyValue';
 import type { TimeSpan } from '../../core/keyspace/history/revisionClock';
 import { type KeyspaceReader, maxRangesTogether } from '../../core/keyspace/keyspaceReader';
-import { readPast } from '../../core/keyspace/readKey';
 import type { decodeValue } from '../../core/kubernetes';
 import { isJsonObject } from '../../core/kubernetes/json';
 import { registryPrefixes } from '../../core/kubernetes/registryPath';
 import { knownRegistries } from '../knownRegistries';
-
-export interface RecentRevision {
-  /** The first revision at or after that time that can still be read. */
-  readonly revision: bigint;
-  /** The time in milliseconds since 1970, according to the clock of the Lease's holder. */
-  readonly since: number;
-}
 
 /** The maximum number of Leases that are read to find the most recent renewal. Each node has one, so there can be thousands. */
 const maxLeases = 500;
@@ -28,37 +20,6 @@ const maxRegistries = 16;
 const maxAhead = 60_000;
 /** The maximum number of Leases whose next renewal is looked for. One of them can belong to a node that has stopped. */
 const maxFollowed = 3;
-/** The maximum number of reads in one search. Enough for any number of revisions. */
-const maxSteps = 64;
-
-/**
- * Returns the first readable revision of the last `milliseconds`, counted back from the most recent renewal of a Lease. Undefined
- * if there is no Lease.
- */
-export async function recentRevision(
-  reader: KeyspaceReader,
-  milliseconds: number,
-  decode: typeof decodeValue,
-  signal?: AbortSignal,
-): Promise<RecentRevision | undefined> {
-  const options = signal ? { signal } : {};
-  const leases = await leasesAt(reader, undefined, decode, options);
-  const newest = newestOf(leases);
-  const since = newest - milliseconds;
-  // Of the Leases in use, the oldest one: a new one would hide what happened before it was created.
-  const [oldest] = leases
-    .filter(({ time }) => time > newest - maxAhead)
-    .sort((a, b) => (a.keyValue.createRevision < b.keyValue.createRevision ? -1 : 1));
-  if (oldest === undefined) {
-    return undefined;
-  }
-  const { key, modRevision } = oldest.keyValue;
-  const isRecent = async (revision: bigint): Promise<boolean> => {
-    const keyValue = await readPast(reader, key, { ...options, revision });
-    return keyValue !== undefined && keyValue !== 'compacted' && (renewTime(keyValue, decode) ?? 0) >= since;
-  };
-  return { revision: await firstThat(isRecent, modRevision), since };
-}
 
 /** Returns true if the user can read Leases, so that they show the times of revisions. Never rejects. */
 export async function hasLeases(
@@ -140,22 +101,4 @@ export function renewTime({ key, value }: KeyValue, decode: typeof decodeValue):
   const spec = isJsonObject(object) ? object.spec : undefined;
   const time = isJsonObject(spec) && typeof spec.renewTime === 'string' ? Date.parse(spec.renewTime) : Number.NaN;
   return Number.isFinite(time) ? time : undefined;
-}
-
-/**
- * Returns the first revision for which the condition is true, by binary search. `known` is a revision for which it is true; it
- * must stay true for all later revisions.
- */
-async function firstThat(holds: (revision: bigint) => Promise<boolean>, known: bigint): Promise<bigint> {
-  let low = 1n;
-  let high = known;
-  for (let step = 0; step < maxSteps && low < high; step++) {
-    const middle = (low + high) / 2n;
-    if (await holds(middle)) {
-      high = middle;
-    } else {
-      low = middle + 1n;
-    }
-  }
-  return high;
 }

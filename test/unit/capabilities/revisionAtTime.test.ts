@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
-import { recentRevision } from '../../../../src/capabilities/history/recentRevision';
-import { bytesFromText } from '../../../../src/core/base/bytes';
-import { decodeValue } from '../../../../src/core/kubernetes';
-import { MemoryReader } from '../../../support/memoryReader';
+import { revisionAtTime } from '../../../src/capabilities/history/revisionTimes';
+import { bytesFromText } from '../../../src/core/base/bytes';
+import { MemoryReader } from '../../support/memoryReader';
 
 const start = Date.UTC(2026, 0, 1);
 const minute = 60_000;
@@ -12,7 +11,7 @@ function lease(time: number): Uint8Array {
   return bytesFromText(JSON.stringify({ apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', spec: { renewTime } }));
 }
 
-describe('the revision of a while ago', () => {
+describe('the revision of a time', () => {
   /** A Lease renewed each minute for an hour, nine other writes between. */
   const history = () => {
     const reader = new MemoryReader();
@@ -26,36 +25,41 @@ describe('the revision of a while ago', () => {
     return { reader, renewals };
   };
 
-  it('is found by the renewals of a Lease, in few questions', async () => {
+  it('is the last one that the renewals of a Lease prove to be earlier', async () => {
     const { reader, renewals } = history();
-    const found = await recentRevision(reader, 5 * minute, decodeValue);
-    assert.deepEqual(found, { revision: renewals[55], since: start + 55 * minute });
-    assert.ok(reader.work.calls < 20);
+    const found = await revisionAtTime(reader, start + 55.5 * minute);
+    assert.deepEqual(found, { kind: 'found', revision: (renewals[55] ?? 0n) - 1n, time: start + 55 * minute });
+    assert.ok(reader.work.calls < 50);
   });
 
-  it('is the oldest that can be read where history does not reach', async () => {
+  it('is not replaced by a later one if the history does not reach back that far', async () => {
     const { reader, renewals } = history();
     const compacted = (renewals[58] ?? 0n) + 4n;
     reader.compact(compacted);
-    const found = await recentRevision(reader, 5 * minute, decodeValue);
-    assert.equal(found?.revision, compacted);
+    const first = { revision: compacted, time: start + 58 * minute };
+    assert.deepEqual(await revisionAtTime(reader, start + 55 * minute), { kind: 'tooEarly', first });
+  });
+
+  it('is not the end of a file that ends long before', async () => {
+    assert.equal((await revisionAtTime(history().reader, start + 120 * minute)).kind, 'tooLate');
   });
 
   it('goes by the Lease that was renewed last', async () => {
     const { reader } = history();
+    const before = await revisionAtTime(reader, start + 55 * minute);
     reader.put(['/registry/leases/kube-node-lease/stopped', lease(start)]);
-    assert.equal((await recentRevision(reader, 5 * minute, decodeValue))?.since, start + 55 * minute);
+    assert.deepEqual(await revisionAtTime(reader, start + 55 * minute), before);
   });
 
   it('is found for an API server with its own prefix', async () => {
     const reader = new MemoryReader();
     reader.put(['/tenant-a/namespaces/default', bytesFromText('{"apiVersion":"v1","kind":"Namespace"}')]);
     const revision = reader.put(['/tenant-a/leases/kube-system/controller', lease(start)]);
-    assert.deepEqual(await recentRevision(reader, minute, decodeValue), { revision, since: start - minute });
+    assert.deepEqual(await revisionAtTime(reader, start), { kind: 'found', revision, time: start });
   });
 
-  it('is not known where there are no Leases', async () => {
+  it('is unknown if there are no Leases', async () => {
     const reader = new MemoryReader(['/a', '/registry/leases/odd/name']);
-    assert.equal(await recentRevision(reader, 5 * minute, decodeValue), undefined);
+    assert.deepEqual(await revisionAtTime(reader, start), { kind: 'unknown' });
   });
 });
