@@ -1,7 +1,9 @@
 /** Lines that the questions of several changes share. */
 
 import * as l10n from '@vscode/l10n';
+import type { DescribedChange } from '../../core/kubernetes/changes/describeChange';
 import { registryOfKey } from '../../core/kubernetes/registryPath';
+import { changeWords } from '../../report/changeWords';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { quoted } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
@@ -41,4 +43,13 @@ export function deletedList(keys: readonly Uint8Array[], count = keys.length): Q
 /** Returns the text of the button that deletes keys. */
 export function deleteLabel(count: number): string {
   return count === 1 ? l10n.t('Delete 1 Key') : l10n.t('Delete {0} Keys', numberText(count));
+}
+
+/** Returns the line of a question that says what a write changes. Like a row of the history, it shows no values of Secrets. */
+export function changeLine(described: DescribedChange): string | undefined {
+  const { change } = described;
+  if (change.what === 'text') {
+    return l10n.t('The value will be: {0}', change.after);
+  }
+  return change.what === 'fields' ? l10n.t('What changes: {0}', changeWords(described)) : undefined;
 }

@@ -6,10 +6,8 @@ import { readRegularFile } from '../../core/base/regularFile';
 import { type ShapeType, text } from '../../core/base/shape';
 import { plainCodec } from '../../core/changes/restoration/valueCodec';
 import { readKey } from '../../core/keyspace/readKey';
-import { corruptedObjectAt } from '../../core/kubernetes/corruption';
 import { isEditError } from '../../core/kubernetes/encode/editError';
 import { layersText } from '../../core/kubernetes/layers/layer';
-import { describeRegistryKey } from '../../core/kubernetes/registryPath';
 import { loadChanges, loadKubernetes } from '../../core/lazy';
 import type { ConnectionKey } from '../../report/connectionConfiguration';
 import { keyFromInput, quoted } from '../../report/keyInput';
@@ -17,22 +15,26 @@ import { shortened } from '../../report/messageText';
 import { numberText } from '../../report/numberText';
 import { decrypted } from '../atRest/connectionCodec';
 import { isEncryptionInUse, unusedKeyText } from '../atRest/encryptionInUse';
-import type { Capability } from '../capability';
+import type { Capability, RunContext } from '../capability';
 import { type ClusterChange, changeReport, type Lines, noChange, questionOf, refusedChange } from '../clusterChange';
+import { optionName } from '../commandText';
 import { argument, field, inputOf, required } from '../inputFields';
+import { describeWrite } from '../keyContent';
 import { brokenSentence } from '../values/brokenSentence';
-import { isKubernetesObject, isListedByApiServer, isObjectKey } from '../values/documentFormat';
+import { isObjectKey } from '../values/documentFormat';
 import { editProblemSentence } from '../values/editProblemSentence';
 import { type DocumentText, encodeDocument, loadCodec } from '../values/encodeDocument';
+import { objectionLines, remarkLines, reviewWrite } from '../values/reviewWrite';
 import { singleOutcome } from './applyPlan';
 import { type ChangedCluster, maxValueFileBytes, undoLine, writableCluster } from './changedCluster';
-import { bypassLine, connectionLine } from './changeLines';
+import { bypassLine, changeLine, connectionLine } from './changeLines';
 
 const input = inputOf({
   key: required(argument(field.key(l10n.t('The key to write.')))),
   value: argument(field.text(l10n.t('The value. For a Kubernetes object, YAML or JSON.'), text(maxValueFileBytes))),
   file: field.file(l10n.t('The file that contains the value.')),
   exact: field.flag(l10n.t('Takes the bytes as they are, without encoding them and without checking their syntax.')),
+  skipValidation: field.flag(l10n.t('Writes a Kubernetes object even if the API server would refuse it.')),
 });
 
 export const putCapability: Capability<'cluster', ShapeType<typeof input>, ClusterChange> = {
@@ -43,14 +45,14 @@ export const putCapability: Capability<'cluster', ShapeType<typeof input>, Clust
   needs: 'cluster',
   effect: 'changes',
   input,
-  run: async (source, { key, value, file, exact = false }, context) => {
+  run: async (source, { key, value, file, ...options }, context) => {
     const cluster = await writableCluster(source, context);
     if ((value === undefined) === (file === undefined)) {
       return refusedChange(l10n.t('Nothing was written: specify either a value or a file.'));
     }
     const content = file === undefined ? bytesFromText(value ?? '') : await readRegularFile(file, maxValueFileBytes);
     try {
-      return await keyWrite(cluster, keyFromInput(key), content, exact);
+      return await keyWrite(cluster, keyFromInput(key), content, options, context);
     } catch (error) {
       if (!hasCode(error, 'edit.invalid')) {
         throw error;
@@ -61,12 +63,13 @@ export const putCapability: Capability<'cluster', ShapeType<typeof input>, Clust
   report: change => changeReport(putCapability.title, change),
 };
 
-/** What the editor asks about before a save is refused here: a `--yes` is given before the warning can be read. */
+/** Refuses what the editor would ask about before a save, because `--yes` is given before a warning can be read. */
 async function keyWrite(
   cluster: ChangedCluster,
   key: Uint8Array,
   content: Uint8Array,
-  isExact: boolean,
+  { exact: isExact = false, skipValidation = false }: Pick<ShapeType<typeof input>, 'exact' | 'skipValidation'>,
+  context: RunContext,
 ): Promise<ClusterChange> {
   const { atRest, configuration, store } = cluster;
   const target = { connectionId: configuration.id, key };
@@ -82,17 +85,25 @@ async function keyWrite(
   if (stored && equalBytes(stored.plaintext, plaintext)) {
     return noChange(l10n.t('{0} already has this value. Nothing was written.', quoted(key)));
   }
-  const decoded = (await loadKubernetes()).decodeValue(key, plaintext);
-  if (
-    isListedByApiServer(key) &&
-    (!isKubernetesObject(decoded) || corruptedObjectAt(describeRegistryKey(key), decoded) !== undefined)
-  ) {
+  const review = await reviewWrite({ atRest, reader: store }, target, { edited: plaintext, stored: stored?.plaintext });
+  if (review.objection === 'undecodable') {
     return refusedChange(
       l10n.t(
         'Nothing was written: the API server could not decode this value, and could not list its resource while {0} exists.',
         quoted(key),
       ),
     );
+  }
+  if (review.objection && !skipValidation) {
+    return {
+      ...refusedChange(
+        review.objection === 'refused'
+          ? l10n.t('Nothing was written: the API server would refuse {0}.', quoted(key))
+          : l10n.t('Nothing was written: {0} would be incomplete without the API server.', quoted(key)),
+        l10n.t('To write it anyway, use {0}.', optionName('skipValidation')),
+      ),
+      consequences: [{ title: l10n.t('Reasons'), items: objectionLines(key, review).map(line => [line]) }],
+    };
   }
   // The API servers can read the current key. They may not have loaded the first one of the configuration yet.
   const replaces = stored?.protection;
@@ -119,6 +130,8 @@ async function keyWrite(
       lines: [
         connectionLine(configuration),
         bypassLine([target]),
+        before && changeLine(await describeWrite(key, before.value, value, context)),
+        ...remarkLines(review.remarks),
         before && l10n.t('Last changed at revision {0}.', numberText(before.modRevision)),
         before && before.lease !== 0n && l10n.t('The key keeps its lease and is deleted when it expires.'),
         layers && l10n.t('Packed as the current value is: {0}.', layersText(layers)),

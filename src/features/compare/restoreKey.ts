@@ -1,12 +1,11 @@
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { ComparisonRequest } from '../../capabilities/compare/comparison';
 import type { ListedDifference } from '../../capabilities/compare/differenceList';
+import { changeLine } from '../../capabilities/keys/changeLines';
 import { errorAbout } from '../../capabilities/keys/errorAbout';
 import { keyRestoration, readFormerState } from '../../capabilities/restore/keyRestoration';
 import { emptyBytes } from '../../core/base/bytes';
 import { differenceOf } from '../../core/keyspace/compare/compareKeyspaces';
-import type { DescribedChange } from '../../core/kubernetes/changes/describeChange';
 import { connectedSource } from '../../host/connections/connectedSource';
 import { commands } from '../../host/ids';
 import { changeCluster, clusterToChange } from '../../host/keys/clusterChanges';
@@ -14,7 +13,6 @@ import { untilUnchanged } from '../../host/keys/keyChanges';
 import type { KeyTarget } from '../../host/keys/keyTarget';
 import type { Services } from '../../host/services';
 import { loadDescribeChange } from '../../host/values/messageTypes';
-import { changeWords } from '../../report/changeWords';
 import { closeDifference, openDifference } from './openDifference';
 
 /**
@@ -52,7 +50,7 @@ async function showAndRestore(
     const { keyValues, revision: now } = await cluster.store.range({ key });
     const [current] = keyValues;
     const valueLine = (after: Uint8Array) =>
-      valueText(describeChange({ key, before: current?.value ?? emptyBytes, after }));
+      changeLine(describeChange({ key, before: current?.value ?? emptyBytes, after }));
     const change = await keyRestoration(cluster, source, former, current, { isRetry, valueLine });
     if (!change.apply) {
       services.keyChanges.fire(target);
@@ -72,13 +70,4 @@ async function showAndRestore(
     };
     return (await changeCluster(services, cluster, change, { afterWrite })) !== undefined;
   });
-}
-
-/** The dialog can cover the diff. Like a row of the history, this shows no values of Secrets. */
-function valueText(described: DescribedChange): string | undefined {
-  const { change } = described;
-  if (change.what === 'text') {
-    return l10n.t('The value will be: {0}', change.after);
-  }
-  return change.what === 'fields' ? l10n.t('What changes: {0}', changeWords(described)) : undefined;
 }

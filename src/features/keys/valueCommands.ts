@@ -7,17 +7,20 @@ import { bypassLine, connectionLine } from '../../capabilities/keys/changeLines'
 import { errorAbout } from '../../capabilities/keys/errorAbout';
 import { recoveryNote } from '../../capabilities/keys/recoveryNote';
 import { singleWrite } from '../../capabilities/keys/undoableWrite';
+import { reviewWrite } from '../../capabilities/values/reviewWrite';
 import { equalBytes, textFromBytes } from '../../core/base/bytes';
 import { EtcdscopeError } from '../../core/base/errors';
 import type { KeyValue } from '../../core/base/keyValue';
 import { keyText } from '../../core/keyspace/keyText';
 import { readKey } from '../../core/keyspace/readKey';
 import { loadChanges } from '../../core/lazy';
+import { connectedSource } from '../../host/connections/connectedSource';
 import { writerOf } from '../../host/connections/writePermissions';
 import { setStatusBarMessage, showInformationMessage, showQuickPick } from '../../host/dialogs/dialogs';
 import { writeChosenFile } from '../../host/dialogs/saveText';
 import { confirmed } from '../../host/keys/clusterChanges';
 import { givenTarget } from '../../host/keys/commandTarget';
+import { confirmObjection } from '../../host/keys/confirmObjection';
 import { isPrefixTarget, type KeyTarget, type PrefixTarget } from '../../host/keys/keyTarget';
 import { uriFromKey } from '../../host/keys/keyUri';
 import type { Services } from '../../host/services';
@@ -180,7 +183,7 @@ export async function loadValue(services: Services, row: unknown): Promise<void>
  * an object keeps its uid.
  */
 async function writeValue(services: Services, target: KeyTarget, bytes: Uint8Array): Promise<void> {
-  const { connections, keyChanges, recentWrites } = services;
+  const { atRest, connections, keyChanges, recentWrites } = services;
   const { connectionId, key } = target;
   if (textFromBytes(bytes)?.includes('\0') === false) {
     await vscode.workspace.fs.writeFile(uriFromKey(target), bytes);
@@ -192,10 +195,19 @@ async function writeValue(services: Services, target: KeyTarget, bytes: Uint8Arr
   const options = { codec: valueCodec(services, connectionId), keepsUids: true };
   const [change] = await withIdentities([{ key, value: bytes, lease, before }], options);
   const value = change?.value ?? expectedValue;
+  const { configuration, wholeReader: reader, generation } = await connectedSource(connections, connectionId);
+  const [edited, stored] = [await atRest.open(target, value), await atRest.open(target, expectedValue)];
+  // A value that was saved to a file can be loaded again without the key that decrypts it.
+  if (edited.protection?.kind !== 'locked') {
+    const review = await reviewWrite({ atRest, reader }, target, {
+      edited: edited.plaintext,
+      stored: stored.plaintext,
+    });
+    await confirmObjection(configuration, key, review);
+  }
   const writer = await connections.writer(connectionId);
   const { revision } = await writer.put(key, value, { expectedModRevision, expectedValue });
   keyChanges.fire({ connectionId, key });
-  const { generation } = connections.find(connectionId) ?? {};
   (await recentWrites()).add({
     connectionId,
     generation,

@@ -2,7 +2,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { readDefinition, readNames } from '../../../capabilities/values/clusterObjects';
-import { successorOf } from '../../../capabilities/values/reviewEdit';
+import { successorOf } from '../../../capabilities/values/reviewWrite';
 import { type FieldShape, shapeOfKind } from '../../../core/kubernetes/editing/fieldShapes';
 import { type LinePart, ObjectText } from '../../../core/kubernetes/editing/objectText';
 import {

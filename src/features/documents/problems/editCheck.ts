@@ -5,7 +5,7 @@ import { brokenSentence } from '../../../capabilities/values/brokenSentence';
 import { isObjectKey } from '../../../capabilities/values/documentFormat';
 import { editProblemSentence } from '../../../capabilities/values/editProblemSentence';
 import { encodeDocument, loadCodec } from '../../../capabilities/values/encodeDocument';
-import { reviewEdit } from '../../../capabilities/values/reviewEdit';
+import { reviewWrite } from '../../../capabilities/values/reviewWrite';
 import { bytesFromText } from '../../../core/base/bytes';
 import { RecentMap } from '../../../core/base/collections';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
@@ -123,7 +123,9 @@ export class EditCheck implements Disposable {
         };
         const review = async (value: Uint8Array) => {
           const source = { atRest, reader: readerIfAvailable(connections.find(target.connectionId)) };
-          const remarks = isCurrent() ? await reviewEdit(source, target, { edited: value, stored: stored.value }) : [];
+          const remarks = isCurrent()
+            ? (await reviewWrite(source, target, { edited: value, stored: stored.value })).remarks
+            : [];
           return remarkDiagnostics(remarks, target.entry ? undefined : text);
         };
         const found = await encodeDocument(edited, stored.value, codec).then(review, problemsOf);

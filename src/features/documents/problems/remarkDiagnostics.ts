@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import type { Remark } from '../../../capabilities/values/reviewEdit';
+import type { Remark } from '../../../capabilities/values/reviewWrite';
 import { ObjectText } from '../../../core/kubernetes/editing/objectText';
 import { kubernetesSource } from '../../../host/ids';
 

@@ -1,7 +1,7 @@
-import { isKubernetesObject, isListedByApiServer, isObjectKey } from '../../../capabilities/values/documentFormat';
 import { loadCodec } from '../../../capabilities/values/encodeDocument';
-import { reviewEdit } from '../../../capabilities/values/reviewEdit';
-import { loadKubernetes } from '../../../core/lazy';
+import { reviewWrite } from '../../../capabilities/values/reviewWrite';
+import { connectedSource } from '../../../host/connections/connectedSource';
+import { confirmObjection } from '../../../host/keys/confirmObjection';
 import type { Services } from '../../../host/services';
 import { toEncoding } from '../../../host/values/textEncoding';
 import { createAskToReplace } from './askToReplace';
@@ -22,19 +22,13 @@ export function createSaver({ atRest, connections, log }: Services, memory: Memo
     presumeForm,
     chooseEncryption: (target, change) => chooser.choose(target, change),
     confirmBrokenText: (target, error) => confirmBrokenText(connections, target, error),
-    confirmWrite: async (target, value, edit) => {
-      const { key } = target;
-      const isObject = isKubernetesObject((await loadKubernetes()).decodeValue(key, value));
-      if (!isObject && isListedByApiServer(key)) {
-        await warning.askAboutInvalidObject(target);
-        return;
-      }
-      const source = { atRest, reader: connections.find(target.connectionId)?.source?.wholeReader };
-      const remarks = edit ? await reviewEdit(source, target, { ...edit, edited: value }) : [];
-      if (remarks.some(({ level }) => level === 'refused' || level === 'omitted')) {
-        await warning.askAboutRemarks(target, remarks);
-      } else if ((isObject || isObjectKey(key)) && warning.isNeeded(target)) {
-        await warning.ask(target, remarks);
+    confirmWrite: async (target, values) => {
+      const { configuration, wholeReader: reader } = await connectedSource(connections, target.connectionId);
+      const review = await reviewWrite({ atRest, reader }, target, values);
+      if (review.objection) {
+        await confirmObjection(configuration, target.key, review);
+      } else if (review.isKubernetes && warning.isNeeded(target)) {
+        await warning.ask(target, review.remarks);
       }
     },
   });

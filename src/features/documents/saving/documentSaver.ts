@@ -83,11 +83,14 @@ export interface DocumentSaverOptions {
    */
   confirmBrokenText(target: KeyTarget, error: EtcdscopeError): Promise<void>;
   /**
-   * Asks the user before a write that bypasses the API server, unless they have been asked before.
-   * @param edit Present for the text of an editor, with the decrypted value that it replaces.
+   * Asks the user before a write that the API server would refuse, and before the first one that bypasses it.
+   * @param values Decrypted.
    * @throws EtcdscopeError `cancelled` if they decline.
    */
-  confirmWrite(target: KeyTarget, value: Uint8Array, edit?: { readonly stored: Uint8Array | undefined }): Promise<void>;
+  confirmWrite(
+    target: KeyTarget,
+    values: { readonly edited: Uint8Array; readonly stored: Uint8Array | undefined },
+  ): Promise<void>;
 }
 
 export class DocumentSaver {
@@ -162,7 +165,7 @@ export class DocumentSaver {
         expected = state;
         plaintext = (answer === 'merge' && merged?.value) || plaintext;
       }
-      await confirmWrite(target, plaintext, origin && { stored: opened?.plaintext });
+      await confirmWrite(target, { edited: plaintext, stored: opened?.plaintext });
       const value = await this.seal(target, plaintext, opened?.protection);
       try {
         const { revision } = await writer.put(key, value, {
@@ -238,7 +241,8 @@ export class DocumentSaver {
       throw conflict(to, 0n, current.modRevision);
     }
     const { plaintext, protection } = await decrypted(atRest, from, copied.value);
-    await confirmWrite(to, plaintext);
+    const replaced = current && (await atRest.open(to, current.value));
+    await confirmWrite(to, { edited: plaintext, stored: replaced?.plaintext });
     const value = await this.seal(to, plaintext, protection);
     await writer.put(to.key, value, {
       expectedModRevision: current?.modRevision ?? 0n,

@@ -1,19 +1,12 @@
 /** What the questions before a save say about an edit of a Kubernetes object. */
 import * as l10n from '@vscode/l10n';
-import type { Remark } from '../../../capabilities/values/reviewEdit';
+import type { Remark } from '../../../capabilities/values/reviewWrite';
+import { remarkLines } from '../../../capabilities/values/reviewWrite';
 import { describeRegistryKey } from '../../../core/kubernetes/registryPath';
-import { firstTexts } from '../../../report/firstTexts';
 import { quoted } from '../../../report/keyInput';
-
-/** Maximum number of remarks in a question. The Problems view has all. */
-const maxRemarks = 6;
 
 /** For these, kubectl compares the generation with status.observedGeneration (kubectl, pkg/polymorphichelpers/rollout_status.go). */
 const rolledOut: ReadonlySet<string> = new Set(['deployments', 'statefulsets', 'daemonsets']);
-
-export function remarkLines(remarks: readonly Remark[]): readonly string[] {
-  return firstTexts([...new Set(remarks.map(({ sentence }) => sentence))], maxRemarks);
-}
 
 /** Returns what it means for this key and this edit to bypass the API server. */
 export function bypassLines(key: Uint8Array, remarks: readonly Remark[]): readonly string[] {

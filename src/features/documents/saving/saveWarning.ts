@@ -1,14 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import type * as vscode from 'vscode';
-import type { Remark } from '../../../capabilities/values/reviewEdit';
+import { connectionLine } from '../../../capabilities/keys/changeLines';
+import type { Remark } from '../../../capabilities/values/reviewWrite';
 import { EtcdscopeError } from '../../../core/base/errors';
-import { keyText } from '../../../core/keyspace/keyText';
-import { describeRegistryKey } from '../../../core/kubernetes/registryPath';
 import type { Connections } from '../../../host/connections/connection';
 import { showWarningMessage } from '../../../host/dialogs/dialogs';
 import type { KeyTarget } from '../../../host/keys/keyTarget';
-import { shortened } from '../../../report/messageText';
-import { bypassLines, remarkLines } from './saveLines';
+import { bypassLines } from './saveLines';
 
 /** The storage of an extension that VS Code keeps across windows. */
 export type Memory = Pick<vscode.Memento, 'get' | 'update'>;
@@ -65,63 +63,14 @@ export class SaveWarning {
     }
   }
 
-  /**
-   * Warns before a value that is not an object is written where the API server expects one. Asks every time.
-   * @throws EtcdscopeError `cancelled` if the user declines.
-   */
-  async askAboutInvalidObject({ connectionId, key }: KeyTarget): Promise<void> {
-    const save = l10n.t('Save Invalid Object');
-    const answer = await showWarningMessage(
-      l10n.t("'{0}' would not be a Kubernetes object. Save it?", shortened(keyText(key))),
-      {
-        modal: true,
-        detail: [
-          this.connectionLine(connectionId),
-          l10n.t(
-            'The API server cannot decode this value, and cannot list {0} while it exists. Controllers and kubectl then fail for all of them.',
-            describeRegistryKey(key)?.resource ?? '',
-          ),
-        ].join('\n'),
-      },
-      // The first button, because Enter must not write.
-      l10n.t('Keep Editing'),
-      save,
-    );
-    if (answer !== save) {
-      throw new EtcdscopeError('cancelled');
-    }
-  }
-
-  /**
-   * Warns before an object is written that the API server would have refused or completed. Asks every time.
-   * @throws EtcdscopeError `cancelled` if the user declines.
-   */
-  async askAboutRemarks({ connectionId, key }: KeyTarget, remarks: readonly Remark[]): Promise<void> {
-    const name = shortened(keyText(key));
-    const save = l10n.t('Save Anyway');
-    const message = remarks.some(({ level }) => level === 'refused')
-      ? l10n.t("The API server would refuse '{0}'. Write it directly to etcd?", name)
-      : l10n.t("'{0}' would be incomplete without the API server. Write it directly to etcd?", name);
-    const detail = [
-      this.connectionLine(connectionId),
-      ...remarkLines(remarks),
-      l10n.t('Not checked: admission policies, webhooks and quotas.'),
-    ].join('\n');
-    // The first button, because Enter must not write.
-    if ((await showWarningMessage(message, { modal: true, detail }, l10n.t('Keep Editing'), save)) !== save) {
-      throw new EtcdscopeError('cancelled');
-    }
-  }
-
   /** Returns the ID of the connection and its endpoints. */
   private nameOf(connectionId: string): string {
     return [connectionId, ...(this.connections.find(connectionId)?.configuration.endpoints ?? [])].join(' ');
   }
 
   private connectionLine(connectionId: string): string {
-    const { name = connectionId, production = false } = this.connections.find(connectionId)?.configuration ?? {};
-    const connection = shortened(name);
-    return production ? l10n.t('Connection: {0} (production)', connection) : l10n.t('Connection: {0}', connection);
+    const unknown = { id: connectionId, name: connectionId, endpoints: [] };
+    return connectionLine(this.connections.find(connectionId)?.configuration ?? unknown);
   }
 
   private remembered(): readonly string[] {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { Remark } from '../../../../src/capabilities/values/reviewEdit';
+import type { Remark } from '../../../../src/capabilities/values/reviewWrite';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { bypassLines } from '../../../../src/features/documents/saving/saveLines';
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { reviewEdit } from '../../../../src/capabilities/values/reviewEdit';
+import { reviewWrite } from '../../../../src/capabilities/values/reviewWrite';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { decodeValue, encodeNew, type JsonObject, renderJson, renderYaml } from '../../../../src/core/kubernetes';
 import { shapeOfKind } from '../../../../src/core/kubernetes/editing/fieldShapes';
@@ -197,7 +197,7 @@ describe('what only an API server does', () => {
     const edited = encodeNew(target.key, pod('').replace('v1', 'batch/v1beta1').replace('Pod', 'CronJob'), 'yaml');
     const source = { reader: undefined, atRest: { open: async () => assert.fail() } };
     const sentences = async (stored?: Uint8Array) =>
-      (await reviewEdit(source, target, { edited, stored })).flatMap(each =>
+      (await reviewWrite(source, target, { edited, stored })).remarks.flatMap(each =>
         each.code === 'removedVersion' ? each.sentence : [],
       );
     assert.deepEqual(await sentences(), ['Kubernetes 1.25 removed this version. Its successor is batch/v1.']);

@@ -1,22 +1,25 @@
-/** What an API server would have refused or done, had the user sent it an edited object. */
+/** What an API server would have refused or done, had the user sent it a value. The editor, Load Value and `put` all ask this. */
 import * as l10n from '@vscode/l10n';
 import { hasCode } from '../../core/base/errors';
 import { removalOf } from '../../core/inspection/versions/releases';
 import { newestRelease } from '../../core/inspection/versions/removedVersions.generated';
+import { corruptedObjectAt } from '../../core/kubernetes/corruption';
+import type { DecodedValue } from '../../core/kubernetes/decodedValue';
 import { type Omission, omissionsOf } from '../../core/kubernetes/editing/omissions';
 import type { FieldPath } from '../../core/kubernetes/json';
 import { isJsonObject, type JsonObject } from '../../core/kubernetes/json';
 import { pathText } from '../../core/kubernetes/problem';
+import { describeRegistryKey } from '../../core/kubernetes/registryPath';
 import type { Validation } from '../../core/kubernetes/validation';
 import { loadKubernetes, loadKubernetesThread } from '../../core/lazy';
 import type { ConnectionKey } from '../../report/connectionConfiguration';
+import { firstTexts } from '../../report/firstTexts';
 import { shortened } from '../../report/messageText';
 import { refusalText, uncheckedText } from '../../report/refusalText';
 import { type ObjectSource, readDefinition } from './clusterObjects';
-import { isObjectKey } from './documentFormat';
+import { isKubernetesObject, isListedByApiServer, isObjectKey } from './documentFormat';
 
 export interface Remark {
-  /** `refused` and `omitted` require a confirmation. */
   readonly level: 'refused' | 'omitted' | 'warning' | 'unchecked' | 'information';
   readonly code: string;
   readonly path: FieldPath;
@@ -24,27 +27,55 @@ export interface Remark {
   readonly sentence: string;
 }
 
-/**
- * Returns the remarks about what an edit changes. That there are none does not mean that the object is valid.
- * @param values decrypted. `stored` is undefined for a new key.
- */
-export async function reviewEdit(
+export interface WriteReview {
+  /**
+   * Why the value must not be written unless the user insists:
+   * - `undecodable`: the API server could not list the resource while this value exists.
+   * - `refused`: the API server would have refused the object.
+   * - `omitted`: the object lacks something that only the API server adds.
+   */
+  readonly objection?: 'undecodable' | 'refused' | 'omitted' | undefined;
+  /** They are about what the write changes. That there are none does not mean that the object is valid. */
+  readonly remarks: readonly Remark[];
+  /** True if the write bypasses an API server. */
+  readonly isKubernetes: boolean;
+}
+
+/** @param values Decrypted. `stored` is undefined for a new key. */
+export async function reviewWrite(
   source: ObjectSource,
   target: ConnectionKey,
   values: { readonly edited: Uint8Array; readonly stored: Uint8Array | undefined },
-): Promise<readonly Remark[]> {
-  if (!isObjectKey(target.key)) {
-    return [];
-  }
+): Promise<WriteReview> {
+  const { key } = target;
   const { decodeValue } = await loadKubernetes();
-  const [object, stored] = [values.edited, values.stored].map(value => {
-    const decoded = value && decodeValue(target.key, value);
-    return decoded?.kind !== undefined && isJsonObject(decoded.object) ? decoded.object : undefined;
-  });
-  if (!object) {
-    return [];
+  const edited = decodeValue(key, values.edited);
+  const isObject = isKubernetesObject(edited);
+  if (isListedByApiServer(key) && (!isObject || corruptedObjectAt(describeRegistryKey(key), edited) !== undefined)) {
+    return { objection: 'undecodable', remarks: [], isKubernetes: true };
   }
-  const { refusals, unchecked } = await validate(object, stored, await readDefinition(source, target));
+  const object = isObjectKey(key) ? objectOf(edited) : undefined;
+  const remarks = object
+    ? await remarksAbout(
+        object,
+        values.stored && objectOf(decodeValue(key, values.stored)),
+        await readDefinition(source, target),
+      )
+    : [];
+  const objection = (['refused', 'omitted'] as const).find(level => remarks.some(remark => remark.level === level));
+  return { objection, remarks, isKubernetes: isObject };
+}
+
+function objectOf({ kind, object }: DecodedValue): JsonObject | undefined {
+  return kind !== undefined && isJsonObject(object) ? object : undefined;
+}
+
+async function remarksAbout(
+  object: JsonObject,
+  stored?: JsonObject,
+  definition?: JsonObject,
+): Promise<readonly Remark[]> {
+  const { refusals, unchecked } = await validate(object, stored, definition);
   return [
     ...refusals.map((refusal): Remark => {
       const { code, path } = refusal;
@@ -116,4 +147,24 @@ function remarkOf({ code, path }: Omission): Remark {
       return { level: 'unchecked', code, path, sentence };
     }
   }
+}
+
+/** The maximum number of remarks in a question. The Problems view has all. */
+const maxRemarks = 6;
+
+export function remarkLines(remarks: readonly Remark[]): readonly string[] {
+  return firstTexts([...new Set(remarks.map(({ sentence }) => sentence))], maxRemarks);
+}
+
+/** Returns the reasons for the objection of a review, one sentence each. */
+export function objectionLines(key: Uint8Array, { objection, remarks }: WriteReview): readonly string[] {
+  if (objection !== 'undecodable') {
+    return [...remarkLines(remarks), l10n.t('Not checked: admission policies, webhooks and quotas.')];
+  }
+  return [
+    l10n.t(
+      'The API server cannot decode this value, and cannot list {0} while it exists. Controllers and kubectl then fail for all of them.',
+      describeRegistryKey(key)?.resource ?? '',
+    ),
+  ];
 }
