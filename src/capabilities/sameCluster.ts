@@ -1,18 +1,16 @@
 import { bytesFromText } from '../core/base/bytes';
-import type { EtcdStore } from '../core/etcd';
-import type { KeyspaceReader } from '../core/keyspace/keyspaceReader';
 import { isJsonObject } from '../core/kubernetes/json';
 import { loadKubernetes } from '../core/lazy';
-import type { WriteAheadLog } from '../core/snapshot';
 import { knownRegistries } from './knownRegistries';
+import type { Source } from './source';
 
 /** Returns true if two keyspaces are known to belong to different clusters. */
-export async function areDifferentClusters(one: KeyspaceReader, other: KeyspaceReader): Promise<boolean> {
+export async function areDifferentClusters(one: Source, other: Source): Promise<boolean> {
   return (await relationOf(one, other)) === 'different';
 }
 
 /** Returns true if two keyspaces are known to belong to the same cluster. */
-export async function areSameClusters(one: KeyspaceReader, other: KeyspaceReader): Promise<boolean> {
+export async function areSameClusters(one: Source, other: Source): Promise<boolean> {
   return (await relationOf(one, other)) === 'same';
 }
 
@@ -23,10 +21,10 @@ export type ClusterRelation = 'same' | 'different' | 'unknown';
  * Compares the uids of the namespaces `kube-system`, which live as long as their Kubernetes clusters, also if etcd is restored. Without
  * them, compares the ID of the cluster that wrote a log. It says nothing about two live clusters, which users may compare on purpose.
  */
-export async function relationOf(one: KeyspaceReader, other: KeyspaceReader): Promise<ClusterRelation> {
-  const hasLog = [one, other].some(reader => 'clusterId' in reader);
+export async function relationOf(one: Source, other: Source): Promise<ClusterRelation> {
+  const hasLog = [one, other].some(({ kind }) => kind === 'wal');
   for (const idsOf of hasLog ? [uidsOf, clusterIdOf] : [uidsOf]) {
-    const [left, right] = await Promise.all([one, other].map(reader => idsOf(reader).catch(() => noIds)));
+    const [left, right] = await Promise.all([one, other].map(source => idsOf(source).catch(() => noIds)));
     const equal = [...(left ?? noIds)].flatMap(([place, id]) => (right?.has(place) ? [right.get(place) === id] : []));
     if (equal.length > 0) {
       // Of several Kubernetes clusters in one etcd, some can have been set up anew.
@@ -44,7 +42,7 @@ const noIds: Ids = new Map();
 const maxRegistries = 100;
 
 /** Returns the uid of each Kubernetes cluster, by its prefix. */
-async function uidsOf(reader: KeyspaceReader): Promise<Ids> {
+async function uidsOf({ reader }: Source): Promise<Ids> {
   const registries = (await knownRegistries(reader)).slice(0, maxRegistries);
   const results = await reader.ranges(
     registries.map(registry => ({
@@ -65,8 +63,7 @@ async function uidsOf(reader: KeyspaceReader): Promise<Ids> {
   return ids;
 }
 
-async function clusterIdOf(reader: KeyspaceReader | EtcdStore | WriteAheadLog): Promise<Ids> {
-  const id =
-    'clusterId' in reader ? reader.clusterId : 'status' in reader ? (await reader.status()).header.clusterId : 0n;
+async function clusterIdOf(source: Source): Promise<Ids> {
+  const id = source.kind === 'wal' ? source.file.clusterId : ((await source.store?.status())?.header.clusterId ?? 0n);
   return id === 0n ? noIds : new Map([['etcd', String(id)]]);
 }

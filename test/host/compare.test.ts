@@ -12,6 +12,7 @@ import type { Connection, Connections } from '../../src/host/connections/connect
 import { commands } from '../../src/host/ids';
 import { assertSome, eventually } from '../support/eventually';
 import { skip } from '../support/skip';
+import { readerSource } from '../support/sources';
 import { answering, closeEditors, startTestCluster, type TestCluster, valueText } from './testCluster';
 
 const bytes = bytesFromText;
@@ -124,15 +125,19 @@ describe('comparing and restoring', function () {
     if (process.env.ETCDSCOPE_HOST_EXTENSION === 'packaged') {
       skip(this, 'questions can only be answered for an extension under development');
     }
+    const result = { keyValues: [], count: 0, more: false, revision: 1463n };
+    const reader = { range: async () => result, ranges: async () => [] };
     const browsing: Connection = {
       configuration: { id: 'writable', name: 'Writable', endpoints: [] },
-      state: { kind: 'disconnected' },
+      state: { kind: 'connected' },
+      source: readerSource(reader),
       browsedRevision: 1462n,
     };
     const connections = {
       all: [browsing],
       find: () => browsing,
-      reader: async () => ({ range: async () => ({ keyValues: [], count: 0, more: false, revision: 1463n }) }),
+      connect: async () => undefined,
+      reader: async () => reader,
     } as unknown as Connections;
     const { showQuickPick, showInputBox } = vscode.window;
     const sides = async (revision: string) => {

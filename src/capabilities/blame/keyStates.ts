@@ -71,7 +71,7 @@ export async function readKeyStates(own: Source, key: Uint8Array, options: State
   for (const file of newest && oldest ? files : []) {
     try {
       const found = newest ? await fileValues(file, newest, signal) : [];
-      if (found.length === 0 || !(await areSameClusters(own.reader, file.reader))) {
+      if (found.length === 0 || !(await areSameClusters(own, file))) {
         continue;
       }
       const isOlder = ({ keyValue }: FoundValue) => keyValue.modRevision < (oldest?.modRevision ?? 0n);

@@ -79,6 +79,17 @@ export class DifferenceList {
     this.shown = undefined;
   }
 
+  /** Adds what a comparison finds. Restored objects are only noted, as long as there is room for their keys. */
+  async addAll(differences: AsyncIterable<ListedDifference & { readonly isRestored?: boolean }>): Promise<void> {
+    for await (const difference of differences) {
+      if (difference.isRestored && this.restored.size < maxListed) {
+        this.restored.add(keyText(difference.key));
+      } else {
+        this.add(difference);
+      }
+    }
+  }
+
   /** Returns the difference of a key; undefined if it is not listed. */
   find(key: Uint8Array): ListedDifference | undefined {
     this.sort();

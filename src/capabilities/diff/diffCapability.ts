@@ -1,16 +1,13 @@
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../../core/base/errors';
 import type { ShapeType } from '../../core/base/shape';
-import {
-  compareKeyspaces,
-  type DifferenceKind,
-  type KeyDifference,
-} from '../../core/keyspace/compare/compareKeyspaces';
+import { type DifferenceKind, type KeyDifference } from '../../core/keyspace/compare/compareKeyspaces';
 import { countKeys, currentRevision } from '../../core/keyspace/countKeys';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { keyText } from '../../core/keyspace/keyText';
 import { readPast } from '../../core/keyspace/readKey';
 import type { DescribedChange } from '../../core/kubernetes';
+import { isEncryptedAtRest } from '../../core/kubernetes/atRest/atRestNames';
 import { isShortLived } from '../../core/kubernetes/registryObjects';
 import { describeRegistryKey } from '../../core/kubernetes/registryPath';
 import { changeWords, writerWords } from '../../report/changeWords';
@@ -20,12 +17,16 @@ import { atRevision, keysText, numberText, numberTexts } from '../../report/numb
 import type { ReportView } from '../../report/reportView';
 import { goodIfSeen } from '../../report/verdict';
 import { jsonText } from '../../report/writers/dataFormats';
-import type { Capability } from '../capability';
+import type { Capability, RunContext } from '../capability';
+import { compareSources } from '../compare/compareSources';
+import { resolveRevision } from '../history/resolveRevision';
 import { argument, field, inputOf } from '../inputFields';
-import { atField, describeWrite, readerAt } from '../keyContent';
+import { atField, describeWrite } from '../keyContent';
 import { knownRegistries, namespaceKeys } from '../knownRegistries';
 import { type Listed, pageFields, pageOf, pageText } from '../listed';
 import { areDifferentClusters } from '../sameCluster';
+import type { Source } from '../source';
+import { sourceAt } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
 
 const input = inputOf({
@@ -53,6 +54,8 @@ export interface Differences {
   readonly namespaces: readonly (Counts & { readonly name: string })[];
   /** The number of omitted keys that change all the time. */
   readonly routine: number;
+  /** The number of restored Kubernetes objects that are the same except for their new uids. They are no changes. */
+  readonly restored: number;
   readonly keys: Listed<{ readonly kind: DifferenceKind; readonly key: Uint8Array; readonly write?: DescribedChange }>;
 }
 
@@ -73,26 +76,34 @@ export const diffCapability: Capability<'keyspace', ShapeType<typeof input>, Dif
     if (!other) {
       throw new EtcdscopeError('input.noEarlierState');
     }
-    const [left, right] = await Promise.all([
-      readerAt(other.reader, input.since, context),
-      readerAt(source.reader, input.at, context),
+    const [earlier, later] = await Promise.all([
+      pinned(other, input.since, context),
+      pinned(source, input.at, context),
+      knownRegistries(source.reader),
     ]);
-    const [leftRevision, rightRevision] = await Promise.all([
-      currentRevision(left, context),
-      currentRevision(right, context),
-      knownRegistries(right),
-    ]);
-    const [counts, byNamespace] = [none(), new Map<string, Counts>()];
-    let routine = 0;
-    async function* wanted(): AsyncGenerator<KeyDifference> {
-      for await (const difference of compareKeyspaces(left, right, {
-        ...{ prefix: prefixFromInput(input.prefix ?? ''), leftRevision, rightRevision, signal },
+    const [{ reader: left, revision: leftRevision }, { reader: right, revision: rightRevision }] = [earlier, later];
+    const codec = {
+      plaintextOf: async (key: Uint8Array, value: Uint8Array) =>
+        (isEncryptedAtRest(value) && (await context.decrypt?.({ key, value }))) || value,
+    };
+    const { differences } = await compareSources(
+      { source: earlier, codec },
+      { source: later, codec },
+      {
+        prefix: prefixFromInput(input.prefix ?? ''),
+        includes: key => input.namespace === undefined || namespaceName(key) === input.namespace,
+        signal,
         onProgress: ({ compared, total }) => progress?.(compared / Math.max(1, total)),
-      })) {
-        const { key, kind } = difference;
-        const described = describeRegistryKey(key);
-        const namespace = described?.what === 'namespace' ? described.name : described?.namespace;
-        if (input.namespace !== undefined && namespace !== input.namespace) {
+      },
+    );
+    const [counts, byNamespace] = [none(), new Map<string, Counts>()];
+    let [routine, restored] = [0, 0];
+    async function* wanted(): AsyncGenerator<KeyDifference> {
+      for await (const difference of differences) {
+        const { key, kind, isRestored } = difference;
+        const namespace = namespaceName(key);
+        if (isRestored) {
+          restored++;
           continue;
         }
         if (!input.all && isShortLived(key)) {
@@ -115,7 +126,11 @@ export const diffCapability: Capability<'keyspace', ShapeType<typeof input>, Dif
         ? countKeys(reader, prefixFromInput(prefix), { signal })
         : (await namespaceKeys(reader, namespace, '')).length;
     // A misspelled name must not look like one without differences.
-    if (listed.total + routine === 0 && (prefix !== '' || namespace !== undefined) && (await counted(right)) === 0) {
+    if (
+      listed.total + routine + restored === 0 &&
+      (prefix !== '' || namespace !== undefined) &&
+      (await counted(right)) === 0
+    ) {
       throw new EtcdscopeError('key.notFound', {
         key: namespace === undefined ? `${prefix}*` : `namespaces/${namespace}`,
       });
@@ -134,12 +149,13 @@ export const diffCapability: Capability<'keyspace', ShapeType<typeof input>, Dif
     return {
       earlier: sourceFacts(other, leftRevision),
       source: sourceFacts(source, rightRevision),
-      isOtherCluster: other !== source && (await areDifferentClusters(other.reader, source.reader)),
+      isOtherCluster: other !== source && (await areDifferentClusters(other, source)),
       counts,
       namespaces: Array.from(byNamespace, ([name, each]) => ({ name, ...each }))
         .sort((a, b) => sumOf(b) - sumOf(a))
         .slice(0, maxNamespaces),
       routine,
+      restored,
       keys: { ...listed, items },
     };
   },
@@ -148,6 +164,25 @@ export const diffCapability: Capability<'keyspace', ShapeType<typeof input>, Dif
   formats: [{ ending: 'json', description: l10n.t('the keys, with their changed fields'), write: jsonText }],
 };
 
+/** Returns a source at the revision that a text names, or at its current one, so that all later reads see the same state. */
+async function pinned(
+  source: Source,
+  at: string | undefined,
+  { signal }: RunContext,
+): Promise<Source & { readonly revision: bigint }> {
+  const revision =
+    at === undefined
+      ? await currentRevision(source.reader, { signal })
+      : (await resolveRevision(source.reader, at, signal)).revision;
+  return { ...sourceAt(source, revision), revision };
+}
+
+/** Returns the namespace that an object is in, or the name of a Namespace itself. */
+function namespaceName(key: Uint8Array): string | undefined {
+  const described = describeRegistryKey(key);
+  return described?.what === 'namespace' ? described.name : described?.namespace;
+}
+
 function differencesReport({
   earlier,
   source,
@@ -155,12 +190,16 @@ function differencesReport({
   counts,
   namespaces,
   routine,
+  restored,
   keys,
 }: Differences): ReportView {
   const gap = source.gap ?? earlier.gap;
   const kinds = { created: l10n.t('created'), changed: l10n.t('changed'), deleted: l10n.t('deleted') };
   const detail = [
     ...(isOtherCluster ? [l10n.t('These are two different clusters.')] : []),
+    ...(restored > 0
+      ? [l10n.t('Not listed, because they were restored and only have new uids: {0}.', keysText(restored))]
+      : []),
     ...(routine > 0
       ? [l10n.t('Not listed, because they change all the time, such as Events and Leases: {0}.', keysText(routine))]
       : []),

@@ -1,16 +1,14 @@
 import * as l10n from '@vscode/l10n';
-import { EtcdscopeError } from '../../core/base/errors';
 import type { ShapeType } from '../../core/base/shape';
-import { deletedKeys, hasDeletions } from '../../core/keyspace/history/deletedKeys';
 import type { TimeSpan } from '../../core/keyspace/history/revisionClock';
 import { keyText } from '../../core/keyspace/keyText';
-import { isShortLived } from '../../core/kubernetes/registryObjects';
 import { prefixFromInput } from '../../report/keyInput';
 import { keysText, numberText } from '../../report/numberText';
 import type { ReportView } from '../../report/reportView';
 import { revisionText } from '../../report/revisionText';
 import { jsonText } from '../../report/writers/dataFormats';
 import type { Capability } from '../capability';
+import { findDeleted, isExpired } from '../compare/findDeleted';
 import { argument, field, inputOf } from '../inputFields';
 import { type Listed, pageFields, pageOf, pageText } from '../listed';
 import { keyQuery } from '../search/keyQuery';
@@ -32,6 +30,8 @@ interface Deleted {
   readonly lastRevision: bigint;
   readonly isEstimate: boolean;
   readonly hasValue: boolean;
+  /** True if only unused parts of a snapshot have the key. Later values of it can be missing. */
+  readonly isRemnant: boolean;
 }
 
 export interface DeletedKeys {
@@ -45,6 +45,8 @@ export interface DeletedKeys {
   readonly time?: TimeSpan | undefined;
   /** The number of omitted Events, Leases, and keys that had a lease. */
   readonly expired: number;
+  /** The number of all keys with `isRemnant`. */
+  readonly remnants: number;
 }
 
 export const deletedCapability: Capability<'keyspace', ShapeType<typeof input>, DeletedKeys> = {
@@ -56,43 +58,49 @@ export const deletedCapability: Capability<'keyspace', ShapeType<typeof input>, 
   effect: 'reads',
   input,
   run: async (source, input, { signal }) => {
-    const reader = source.store ?? source.reader;
-    if (!hasDeletions(reader)) {
-      throw new EtcdscopeError('store.notLive');
-    }
-    const found = await reader.deletions(prefixFromInput(input.prefix ?? ''), { signal });
-    const { matches } = keyQuery(input.text ?? '');
-    const wanted = found.deletions.filter(({ key }) => matches(key));
+    const { searched, keys: found } = await findDeleted(source, {
+      prefix: prefixFromInput(input.prefix ?? ''),
+      includes: keyQuery(input.text ?? '').matches,
+      signal,
+    });
     const all: Deleted[] = [];
     let expired = 0;
-    for await (const { key, left, leftRevision, isLikely = false, isValueMissing } of deletedKeys(reader, wanted, {
-      signal,
-    })) {
-      if (isShortLived(key) || left?.lease !== 0n) {
+    for await (const deleted of found) {
+      const { key, leftRevision, isLikely = false, isValueMissing, isRemnant = false } = deleted;
+      if (isExpired(deleted)) {
         expired++;
       } else {
-        all.push({ key, lastRevision: leftRevision, isEstimate: isLikely, hasValue: !isValueMissing });
+        all.push({ key, lastRevision: leftRevision, isEstimate: isLikely, hasValue: !isValueMissing, isRemnant });
       }
     }
     const keys = await pageOf(
       all.sort((a, b) => Number(a.lastRevision - b.lastRevision)),
       input,
     );
+    const inHistory = keys.items.filter(({ isRemnant }) => !isRemnant);
     const [first, last] = await Promise.all(
-      [keys.items[0], keys.items.at(-1)].map(
-        each => each && timeOfRevision(reader, each.lastRevision + 1n, { signal, isExact: true }),
+      [inHistory[0], inHistory.at(-1)].map(
+        each => each && timeOfRevision(source.reader, each.lastRevision + 1n, { signal, isExact: true }),
       ),
     );
-    const { since, revision, isComplete } = found;
+    const { since, revision, isComplete } = searched;
     const time = first && last && { from: first.from, to: last.to };
-    return { source: sourceFacts(source, revision), keys, since, isComplete, time, expired };
+    return {
+      source: sourceFacts(source, revision),
+      keys,
+      since,
+      isComplete,
+      time,
+      expired,
+      remnants: all.filter(({ isRemnant }) => isRemnant).length,
+    };
   },
   report: deletedReport,
   formats: [{ ending: 'json', description: l10n.t('the keys, with their last revisions'), write: jsonText }],
 };
 
-function deletedReport({ source, keys, since, isComplete, time, expired }: DeletedKeys): ReportView {
-  const names = { keys: keysText(keys.total), revision: numberText(since) };
+function deletedReport({ source, keys, since, isComplete, time, expired, remnants }: DeletedKeys): ReportView {
+  const names = { keys: keysText(keys.total - remnants), revision: numberText(since) };
   return {
     ...sourceHeader(source),
     title: l10n.t('Deleted Keys'),
@@ -101,6 +109,14 @@ function deletedReport({ source, keys, since, isComplete, time, expired }: Delet
       sentence: l10n.t('Deleted since revision {revision}: {keys}', names),
       detail: [
         ...(isComplete ? [] : [l10n.t('There can be more: not all deletions were read.')]),
+        ...(remnants > 0
+          ? [
+              l10n.t(
+                'Only in unused parts of the file: {0}. Later values of them can be missing.',
+                numberText(remnants),
+              ),
+            ]
+          : []),
         ...(since > 1n ? [l10n.t('For earlier deletions, read a write-ahead log, or compare with a snapshot.')] : []),
         ...(expired > 0 ? [l10n.t('Not listed, because they expire by design: {0}.', keysText(expired))] : []),
       ].join(' '),
@@ -111,9 +127,9 @@ function deletedReport({ source, keys, since, isComplete, time, expired }: Delet
         text: pageText(keys),
         table: {
           head: [[l10n.t('Last value at')], [l10n.t('Key')]],
-          rows: keys.items.map(({ key, lastRevision, isEstimate, hasValue }) => [
+          rows: keys.items.map(({ key, lastRevision, isEstimate, hasValue, isRemnant }) => [
             [hasValue ? revisionText(lastRevision, isEstimate) : l10n.t('no value')],
-            [{ code: keyText(key) }],
+            [{ code: keyText(key) }, ...(isRemnant ? [` (${l10n.t('in an unused part of the file')})`] : [])],
           ]),
           numbers: [0],
         },

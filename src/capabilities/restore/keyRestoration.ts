@@ -16,10 +16,9 @@ import type { ChangedCluster } from '../keys/changedCluster';
 import { connectionLine } from '../keys/changeLines';
 import { errorAbout } from '../keys/errorAbout';
 import type { Source } from '../source';
-import { hasGap } from '../sourceGaps';
 import { likelyText, remnantText, restoreNotes } from './restoreNotes';
 import { restoreObstacleTexts } from './restoreObstacleTexts';
-import { existingLeases, isFromOtherCluster, sidesOf, sourceLine } from './restoreSource';
+import { corruptionLines, existingLeases, isFromOtherCluster, sidesOf, sourceLine } from './restoreSource';
 
 /** A key of a source, in the state that is to be restored. */
 export interface FormerState {
@@ -93,9 +92,7 @@ export async function keyRestoration(
     uids: plan.uids,
     keepsLease: lease !== undefined,
     fate: plan.ownerless.length > 0 ? 'ownerless' : plan.recreated.length > 0 ? 'recreated' : undefined,
-    isFromDamaged: hasGap(source, 'unreadablePages'),
     isAfterEnd: difference.isAfterEnd === true,
-    hasWrongDigest: hasGap(source, 'wrongDigest'),
     isKubernetes: registryOfKey(key) !== undefined,
   });
   return {
@@ -112,6 +109,7 @@ export async function keyRestoration(
         valueLine?.(value),
         ...restoreObstacleTexts(obstacles).lines,
         ...notes,
+        ...(await corruptionLines(source)),
       ],
       extent: { existingKeys: current ? 1 : 0, isFromOtherCluster: isOther },
     }),

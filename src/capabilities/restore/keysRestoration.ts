@@ -10,7 +10,7 @@ import { namesOf } from '../../report/namesOf';
 import { keysText, numberText } from '../../report/numberText';
 import type { RunContext } from '../capability';
 import { type ChangeOutcome, type ClusterChange, type Lines, noChange, questionOf } from '../clusterChange';
-import type { ComparisonRequest } from '../compare/comparison';
+import type { ComparisonRequest } from '../compare/comparisonRequest';
 import type { ListedDifference } from '../compare/differenceList';
 import { writeOf } from '../keys/applyPlan';
 import { type ChangedCluster, withReason } from '../keys/changedCluster';
@@ -23,7 +23,7 @@ import type { Source } from '../source';
 import { likelyText, remnantText } from './restoreNotes';
 import { restoreObstacleTexts } from './restoreObstacleTexts';
 import { leftOutTexts, planOf, planWithout, type RestorePlan } from './restorePlan';
-import { existingLeases, isFromOtherCluster, sidesOf, sourceLine } from './restoreSource';
+import { corruptionLines, existingLeases, isFromOtherCluster, sidesOf, sourceLine } from './restoreSource';
 
 export interface ComparedKeys extends Pick<ComparisonRequest, 'prefix' | 'findsDeletedKeys'> {
   readonly differences: readonly ListedDifference[];
@@ -74,7 +74,7 @@ export async function keysRestoration(
   const plan = planWithout(all, restoration);
   if (plan.deleted.length + plan.changed.length === 0) {
     const [, reason] = leftOutTexts(plan).find(([keys]) => keys.length > 0) ?? [];
-    return noChange(l10n.t('There is nothing to restore.'), reason, ...notes);
+    return noChange(l10n.t('There is nothing to restore.'), reason, ...notes, ...(await corruptionLines(source)));
   }
   return changeOf(
     { cluster, source, compared, plan, restoration },
@@ -93,6 +93,7 @@ async function changeOf(planned: Planned, obstacles: Obstacles, isAskedAgain = f
     isOther && l10n.t('⚠ THESE KEYS ARE FROM A DIFFERENT CLUSTER.'),
     connectionLine(cluster.configuration),
     isAskedAgain && l10n.t('⚠ ASKED AGAIN, because volumes or addresses have changed in the meantime.'),
+    ...(await corruptionLines(source)),
     ...compared.notes,
     ...obstacleLines,
     ...(await planLines(planned, wanted)),
@@ -253,7 +254,7 @@ export async function writtenText(applied: readonly AppliedChange[], all: number
   }
   return isFollowed
     ? l10n.t('Wrote {0} of {1}. Checking for a minute whether Kubernetes keeps them.', ...counts)
-    : l10n.t('Wrote {0} of {1}. Check in a minute whether Kubernetes has kept them.', ...counts);
+    : l10n.t('Wrote {0} of {1}.', ...counts);
 }
 
 /** Returns the differences that an interrupted restoration has left: keys that were not written, and objects without their owners. */

@@ -2,22 +2,28 @@ import * as l10n from '@vscode/l10n';
 import { emptyBytes } from '../../core/base/bytes';
 import { EtcdscopeError } from '../../core/base/errors';
 import { prefixRange } from '../../core/base/keyValue';
-import { throwIfAborted } from '../../core/base/limiter';
 import type { ShapeType } from '../../core/base/shape';
 import { readKey } from '../../core/keyspace/readKey';
 import { namespaceOfKey } from '../../core/kubernetes/registryObjects';
 import { keyFromInput, prefixFromInput } from '../../report/keyInput';
 import type { Capability, RunContext } from '../capability';
 import { type ClusterChange, changeReport, noChange, refusedChange } from '../clusterChange';
-import { Comparison, type ComparisonRequest } from '../compare/comparison';
+import { compareSources } from '../compare/compareSources';
+import { isSelected } from '../compare/comparisonRequest';
+import { DifferenceList } from '../compare/differenceList';
+import { findDeleted } from '../compare/findDeleted';
 import { argument, field, inputOf, required } from '../inputFields';
+import { describing } from '../keyContent';
 import { type ChangedCluster, writableCluster } from '../keys/changedCluster';
+import { changeLine } from '../keys/changeLines';
 import { knownRegistries } from '../knownRegistries';
 import type { Source } from '../source';
-import { hasGap } from '../sourceGaps';
+import { sourceAt } from '../source';
+import { checkAfterRestoring } from './checkKept';
 import { keyRestoration, readFormerState } from './keyRestoration';
+import type { KeysRestoration } from './keysRestoration';
 import { keysRestoration, unlistedText } from './keysRestoration';
-import { sidesOf } from './restoreSource';
+import { corruptionLines, sidesOf } from './restoreSource';
 
 const input = inputOf({
   key: required(
@@ -33,6 +39,11 @@ const input = inputOf({
     ),
   ),
   onlyDeleted: field.flag(l10n.t('Overwrites no key that exists.')),
+  wait: field.count(
+    l10n.t(
+      'The seconds after which to check whether Kubernetes has kept the restored objects. Default: 5. 0 skips the check.',
+    ),
+  ),
 });
 
 export const restoreCapability: Capability<'cluster', ShapeType<typeof input>, ClusterChange> = {
@@ -41,27 +52,44 @@ export const restoreCapability: Capability<'cluster', ShapeType<typeof input>, C
   needs: 'cluster',
   effect: 'changes',
   input,
-  run: async (target, { key: typed, prefix: isPrefix, from, revision, onlyDeleted }, context) => {
+  run: async (target, { key: typed, prefix: isPrefix, from, revision, onlyDeleted, wait = 5 }, context) => {
     const cluster = await writableCluster(target, context);
     const source = await sourceOf(cluster, from, context);
     const key = isPrefix ? prefixFromInput(typed) : keyFromInput(typed);
     const namespace = isPrefix ? undefined : namespaceOfKey(key);
-    // The end of a history is the state that lacks the keys.
-    const findsDeletedKeys = revision === undefined && (source === cluster || source.kind === 'wal');
     const request = {
-      left: { connectionId: 'source', ...(revision !== undefined && { revision: BigInt(revision) }) },
-      right: { connectionId: 'cluster' },
+      left: { connectionId: source.configuration.id },
+      right: { connectionId: cluster.configuration.id },
       prefix: namespace ? emptyBytes : key,
       ...(!isPrefix && { parts: [namespace ?? { key }] }),
-      findsDeletedKeys,
     };
-    const { list, searchedHistory } = await compare(cluster, source, request, context);
+    const { count } = await cluster.store.range({ ...(isPrefix ? prefixRange(key) : { key }), countOnly: true });
+    const list = new DifferenceList();
+    const selection = {
+      prefix: request.prefix,
+      includes: (each: Uint8Array) => isSelected(each, request),
+      signal: context.signal,
+    };
+    // The last state of a cluster or a log already lacks the keys.
+    const isState = revision !== undefined || (source !== cluster && source.kind !== 'wal');
+    if (isState) {
+      const { from, to } = sidesOf(cluster, source);
+      const former = sourceAt(source, revision === undefined ? undefined : BigInt(revision));
+      await list.addAll(
+        (await compareSources({ ...from, source: former }, { ...to, source: cluster }, selection)).differences,
+      );
+    }
+    // A snapshot can still have keys that were deleted before it was saved. They return only if nothing else has their names.
+    const findsDeletedKeys =
+      !isState || (revision === undefined && source.kind === 'snapshot' && count === 0 && list.count('deleted') === 0);
+    const deleted = findsDeletedKeys ? await findDeleted(source, { ...selection, missingIn: cluster }) : undefined;
+    await (deleted && list.addAll(deleted.keys));
+    const searchedHistory = isState ? undefined : deleted?.searched;
     const differences = list.listed.filter(({ kind }) => !onlyDeleted || kind === 'deleted');
     const notes = [
       unlistedText(list.unlisted),
       searchedHistory?.isComplete === false &&
         l10n.t('The search for deleted keys is incomplete: some can be missing.'),
-      hasGap(source, 'unreadablePages') && l10n.t('The snapshot is corrupted: keys can be missing or outdated.'),
     ];
     const first = differences.find(({ kind }) => kind !== 'created');
     if (!first) {
@@ -72,13 +100,22 @@ export const restoreCapability: Capability<'cluster', ShapeType<typeof input>, C
           )
         : l10n.t('The source has no such keys that the cluster lacks or has changed.');
       // If the cluster lacks the keys, too, the user has not got what they asked for.
-      const { count } = await cluster.store.range({ ...(isPrefix ? prefixRange(key) : { key }), countOnly: true });
-      return (count > 0 ? noChange : refusedChange)(l10n.t('There is nothing to restore.'), reason, ...notes);
+      return (count > 0 ? noChange : refusedChange)(
+        l10n.t('There is nothing to restore.'),
+        reason,
+        ...notes,
+        ...(await corruptionLines(source)),
+      );
     }
     if (isPrefix || namespace) {
-      return keysRestoration(cluster, source, { ...request, differences, notes }, context);
+      const compared = { prefix: request.prefix, findsDeletedKeys, differences, notes };
+      return withCheck(cluster, await keysRestoration(cluster, source, compared, context), wait * 1000);
     }
-    return keyRestoration(cluster, source, await readFormerState(source, first), await readKey(cluster.store, key));
+    const current = await readKey(cluster.store, key);
+    const describe = await describing(context);
+    return keyRestoration(cluster, source, await readFormerState(source, first), current, {
+      valueLine: after => current && changeLine(describe({ key, before: current.value, after })),
+    });
   },
   report: change => changeReport(restoreCapability.title, change),
 };
@@ -99,29 +136,21 @@ async function sourceOf(
   return source;
 }
 
-async function compare(
-  cluster: ChangedCluster,
-  source: Source,
-  request: ComparisonRequest,
-  { signal }: RunContext,
-): Promise<Comparison> {
-  const { from, to } = sidesOf(cluster, source);
-  const comparison = new Comparison(request, async id => (id === request.left.connectionId ? from : to).reader, {
-    left: from.codec,
-    right: to.codec,
-  });
-  const cancel = () => comparison.cancel();
-  throwIfAborted(signal);
-  signal?.addEventListener('abort', cancel);
-  await comparison.run();
-  signal?.removeEventListener('abort', cancel);
-  const { state } = comparison;
-  if (state.kind !== 'done') {
-    const { code, facts } = state.kind === 'failed' ? state.error : new EtcdscopeError('cancelled');
-    throw new EtcdscopeError(code, {
-      ...facts,
-      connectionId: (facts.side === 'left' ? source : cluster).configuration.id,
-    });
-  }
-  return comparison;
+/**
+ * Adds the check whether Kubernetes keeps the restored objects. VS Code runs the same check in the background.
+ * @param delay In milliseconds; 0 for no check.
+ */
+function withCheck(cluster: ChangedCluster, change: KeysRestoration, delay: number): ClusterChange {
+  const { apply } = change;
+  return {
+    ...change,
+    apply:
+      apply &&
+      (async context => {
+        const outcome = await apply(context);
+        const check = outcome.restored && (await checkAfterRestoring(cluster, outcome.restored, delay, context));
+        const level = check?.level === 'warning' ? check.level : outcome.level;
+        return check ? { ...outcome, level, sentence: `${outcome.sentence} ${check.sentence}` } : outcome;
+      }),
+  };
 }

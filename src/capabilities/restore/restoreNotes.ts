@@ -17,10 +17,6 @@ export interface Restoration {
   readonly current: KeyValue | undefined;
   /** True if the key does not exist, and its former lease still does. */
   readonly keepsLease?: boolean;
-  /** True if the value comes from a corrupted snapshot. */
-  readonly isFromDamaged?: boolean;
-  /** True if the value comes from a snapshot whose content does not match its SHA-256 digest. */
-  readonly hasWrongDigest?: boolean;
   /** True if the key was deleted after the end of the log or snapshot that has the value. */
   readonly isAfterEnd?: boolean;
   /** `ownerless`: the garbage collector would delete the object again. `recreated`: its controller replaces it when it is missing. */
@@ -54,12 +50,6 @@ export function restoreNotes(restoration: Restoration): readonly string[] {
     ...(restoration.isKubernetes ? kubernetesNotes(restoration) : []),
     restoration.isAfterEnd
       ? l10n.t('The key was deleted after the end of the log: later changes to it are lost.')
-      : undefined,
-    restoration.isFromDamaged
-      ? l10n.t('The snapshot is corrupted: this can be an outdated value, or a key that was deleted.')
-      : undefined,
-    restoration.hasWrongDigest
-      ? l10n.t('The snapshot does not match its SHA-256 digest: this value can be corrupted.')
       : undefined,
   ].filter(note => note !== undefined);
 }

@@ -5,6 +5,8 @@ import { valueCodec } from '../atRest/connectionCodec';
 import type { ChangedCluster } from '../keys/changedCluster';
 import { areDifferentClusters, areSameClusters } from '../sameCluster';
 import type { Source } from '../source';
+import type { SourceGap } from '../sourceGaps';
+import { sourceGaps } from '../sourceGaps';
 
 /** Returns both sides as `core/changes` takes them. */
 export function sidesOf(cluster: ChangedCluster, { configuration, wholeReader }: Source) {
@@ -14,8 +16,8 @@ export function sidesOf(cluster: ChangedCluster, { configuration, wholeReader }:
   };
 }
 
-export async function isFromOtherCluster({ store }: ChangedCluster, source: Source): Promise<boolean> {
-  return source.store !== store && areDifferentClusters(source.reader, store);
+export async function isFromOtherCluster(cluster: ChangedCluster, source: Source): Promise<boolean> {
+  return source.store !== cluster.store && areDifferentClusters(source, cluster);
 }
 
 /** Returns the line of a question that names the source. */
@@ -33,15 +35,30 @@ const maxLeases = 1000;
  * @throws {EtcdscopeError} whatever the store throws.
  */
 export async function existingLeases(
-  { store }: ChangedCluster,
+  cluster: ChangedCluster,
   source: Source,
   leases: readonly bigint[],
 ): Promise<ReadonlySet<bigint>> {
+  const { store } = cluster;
   const ids = [...new Set(leases)].filter(id => id !== 0n);
-  if (ids.length === 0 || !(source.store === store || (await areSameClusters(source.wholeReader, store)))) {
+  if (ids.length === 0 || !(source.store === store || (await areSameClusters(source, cluster)))) {
     return new Set();
   }
   const found = await store.leases.readAll(ids.slice(0, maxLeases));
   // The others are tried: etcd refuses a key whose lease does not exist.
   return new Set([...found.leases.map(({ id }) => id), ...ids.slice(maxLeases)]);
+}
+
+/** Returns a warning for each reason why the values of a snapshot can be wrong. Waits until its digest is checked. */
+export async function corruptionLines(source: Source): Promise<readonly string[]> {
+  if (source.kind !== 'snapshot') {
+    return [];
+  }
+  await source.integrity.checked;
+  const lines: Partial<Record<SourceGap, string>> = {
+    unreadablePages: l10n.t('⚠ The snapshot is corrupted: keys can be missing, outdated, or deleted long ago.'),
+    cutOff: l10n.t('⚠ The snapshot is incomplete: the file ends before its database does.'),
+    wrongDigest: l10n.t('⚠ The snapshot does not match its SHA-256 digest: values can be corrupted.'),
+  };
+  return sourceGaps(source).flatMap(gap => lines[gap] ?? []);
 }

@@ -11,7 +11,8 @@ import type { Capability, SnapshotFile } from '../capability';
 import { field, inputOf, required } from '../inputFields';
 import { storesKubernetes } from '../knownRegistries';
 import { areDifferentClusters } from '../sameCluster';
-import type { ClusterSource } from '../source';
+import type { ClusterSource, Source } from '../source';
+import { snapshotSource } from '../source';
 import { type DamagedCluster, type RestorePlan, restorePlanView } from './restorePlanView';
 import { restoreSystems, usualDataDirectory } from './restoreSteps';
 
@@ -55,7 +56,10 @@ export const restorePlanCapability: Capability<
     const description = await describeSnapshot(source.databasePath, { signal, onProgress: progress });
     const reader = await openSnapshot(source.databasePath, { signal });
     try {
-      const cluster = live?.kind === 'cluster' ? await examineCluster(live, reader, signal) : undefined;
+      const cluster =
+        live?.kind === 'cluster'
+          ? await examineCluster(live, snapshotSource(source.configuration, reader, {}), signal)
+          : undefined;
       const plan = await restorePlanOf(source, reader, { system, dataDirectory, description, cluster });
       return { plan, name: source.configuration.name };
     } finally {
@@ -85,17 +89,18 @@ export async function restorePlanOf(
 }
 
 export async function examineCluster(
-  { configuration, store }: ClusterSource,
-  snapshot: KeyspaceReader,
+  cluster: ClusterSource,
+  snapshot: Source,
   signal: AbortSignal | undefined,
 ): Promise<DamagedCluster> {
+  const { configuration, store } = cluster;
   const facts = await (await loadHealth()).collectMembers(store, { signal, isBrief: true });
   const revisions = facts.members.map(({ status }) => status.value?.header.revision ?? 0n);
   return {
     name: configuration.name,
     revision: revisions.reduce((highest, next) => (next > highest ? next : highest), 0n),
     hasQuorum: facts.quorum?.isProven ?? false,
-    isOther: await areDifferentClusters(snapshot, store),
+    isOther: await areDifferentClusters(snapshot, cluster),
     members: facts.members
       .filter(({ isLearner }) => !isLearner)
       .map(({ name, id, peerUrls }) => ({ name: name || id.toString(16), peerUrls })),

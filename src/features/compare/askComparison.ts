@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { ComparedConnection, ComparisonRequest, Side } from '../../capabilities/compare/comparison';
+import type { ComparedConnection, ComparisonRequest, Side } from '../../capabilities/compare/comparisonRequest';
 import { type DifferenceList, differenceKinds } from '../../capabilities/compare/differenceList';
 import { emptyBytes, equalBytes } from '../../core/base/bytes';
 import type { DifferenceKind } from '../../core/keyspace/compare/compareKeyspaces';

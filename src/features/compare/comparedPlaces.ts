@@ -1,5 +1,5 @@
-import { hasTwoPrefixes } from '../../capabilities/compare/comparedPrefixes';
-import type { ComparisonRequest, Side } from '../../capabilities/compare/comparison';
+import type { ComparisonRequest, Side } from '../../capabilities/compare/comparisonRequest';
+import { hasTwoPrefixes } from '../../capabilities/compare/comparisonRequest';
 import type { Connections } from '../../host/connections/connection';
 import { quoted } from '../../report/keyInput';
 import { nameOf } from './openDifference';

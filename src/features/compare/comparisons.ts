@@ -1,13 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { valueCodec } from '../../capabilities/atRest/connectionCodec';
-import { mappingFrom } from '../../capabilities/compare/comparedPrefixes';
-import {
-  type ComparedConnection,
-  Comparison,
-  type ComparisonRequest,
-  type Side,
-} from '../../capabilities/compare/comparison';
+import type { ComparedConnection, ComparisonRequest, Side } from '../../capabilities/compare/comparisonRequest';
+import { mappingFrom } from '../../capabilities/compare/comparisonRequest';
 import {
   type DifferenceList,
   differenceLines,
@@ -20,7 +15,7 @@ import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { hasCode } from '../../core/base/errors';
 import { isInNamespace, namespaceOfKey } from '../../core/kubernetes/registryObjects';
 import { showError } from '../../host/commandRegistry';
-import { readableParts } from '../../host/connections/connectedSource';
+import { connectedSource } from '../../host/connections/connectedSource';
 import { pickWritableConnection } from '../../host/dialogs/chooseConnection';
 import { showInformationMessage } from '../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../host/dialogs/progress';
@@ -35,6 +30,7 @@ import { numberText } from '../../report/numberText';
 import { askComparison, askKinds, askText } from './askComparison';
 import { placeName } from './comparedPlaces';
 import { compareSelected } from './compareSelected';
+import { Comparison } from './comparison';
 import { differenceDecorations, kindText } from './differenceItem';
 import { DifferencesView } from './differencesView';
 import type { DifferenceNode, DirectoryNode } from './differenceTree';
@@ -271,12 +267,10 @@ export class Comparisons implements Disposable {
     const { connections, log } = this.services;
     this.current?.dispose();
     const codecOf = ({ connectionId }: ComparedConnection) => valueCodec(this.services, connectionId, maxPluginCalls);
-    const comparison = new Comparison(
-      request,
-      id => connections.reader(id),
-      { left: codecOf(request.left), right: codecOf(request.right) },
-      id => readableParts(connections, id),
-    );
+    const comparison = new Comparison(request, id => connectedSource(connections, id), {
+      left: codecOf(request.left),
+      right: codecOf(request.right),
+    });
     comparison.setFilter(filter);
     this.current = comparison;
     comparison.onDidChange(() => {

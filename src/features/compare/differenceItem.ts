@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { Side } from '../../capabilities/compare/comparison';
+import type { Side } from '../../capabilities/compare/comparisonRequest';
 import { differenceKinds, type ListedDifference } from '../../capabilities/compare/differenceList';
 import { hexFromBytes } from '../../core/base/bytes';
 import type { DifferenceKind } from '../../core/keyspace/compare/compareKeyspaces';

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { hasTwoPrefixes } from '../../capabilities/compare/comparedPrefixes';
-import type { Comparison, Side } from '../../capabilities/compare/comparison';
+import type { Side } from '../../capabilities/compare/comparisonRequest';
+import { hasTwoPrefixes } from '../../capabilities/compare/comparisonRequest';
 import { type ListedDifference, maxListed } from '../../capabilities/compare/differenceList';
 import { revisionAndTime } from '../../capabilities/history/historyStart';
 import { hasGap } from '../../capabilities/sourceGaps';
@@ -19,6 +19,7 @@ import { quoted } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
 import { numberText } from '../../report/numberText';
 import { areTwoPlaces, placeName } from './comparedPlaces';
+import type { Comparison } from './comparison';
 import { countsText, differenceItem, type Places } from './differenceItem';
 import { DifferenceTree, type DifferenceTreeNode } from './differenceTree';
 import { nameOf, sideText } from './openDifference';

@@ -1,7 +1,7 @@
 /** Comparisons that find what can be restored: former keys of a row in the tree, and keys that were deleted. */
 
 import * as l10n from '@vscode/l10n';
-import type { ComparedPart, ComparisonRequest } from '../../capabilities/compare/comparison';
+import type { ComparedPart, ComparisonRequest } from '../../capabilities/compare/comparisonRequest';
 import { knownRegistries } from '../../capabilities/knownRegistries';
 import { emptyBytes } from '../../core/base/bytes';
 import { keyText } from '../../core/keyspace/keyText';

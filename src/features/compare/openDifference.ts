@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { ComparisonRequest, Side } from '../../capabilities/compare/comparison';
+import type { ComparisonRequest, Side } from '../../capabilities/compare/comparisonRequest';
 import type { ListedDifference } from '../../capabilities/compare/differenceList';
 import { hasCode } from '../../core/base/errors';
 import { keyText } from '../../core/keyspace/keyText';

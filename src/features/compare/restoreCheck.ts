@@ -1,14 +1,14 @@
-/** Checks in the background whether Kubernetes keeps restored keys: its controllers delete or replace some of them within seconds. */
+/** Checks in the background whether Kubernetes keeps restored keys, and reports it. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { valueCodec } from '../../capabilities/atRest/connectionCodec';
-import { detailLines, verdictText } from '../../capabilities/restore/restoreCheckTexts';
+import type { RestoredObjects } from '../../capabilities/restore/checkKept';
+import { checkKept, keptVerdict, restoredObjects, settlingTime } from '../../capabilities/restore/checkKept';
+import { detailLines } from '../../capabilities/restore/restoreCheckTexts';
 import { DisposableStore } from '../../core/base/disposable';
 import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../core/base/errors';
-import type { AppliedChange, RestorationCheck, RestoredKey } from '../../core/changes';
-import { loadChanges } from '../../core/lazy';
+import type { AppliedChange, RestorationCheck } from '../../core/changes';
 import { showError } from '../../host/commandRegistry';
 import { liveStore } from '../../host/connections/connectedSource';
 import { showInformationMessage, showWarningMessage, withProgress } from '../../host/dialogs/dialogs';
@@ -16,15 +16,10 @@ import { showPreview } from '../../host/dialogs/showPreview';
 import { requireGeneration } from '../../host/keys/clusterChanges';
 import type { RecentWrite } from '../../host/keys/recentWrites';
 import type { Services } from '../../host/services';
-import { durationText } from '../../report/durationText';
-import { errorSentence } from '../../report/errors/errorSentences';
 import { keysText } from '../../report/numberText';
 
-/** Milliseconds after the restoration. The garbage collector needs a second or two, and some controllers half a minute. */
-const usualDelays: readonly number[] = [5000, 60_000];
-
-/** The number of plugin calls that one check can make to decrypt objects. */
-const maxPluginCalls = 100;
+/** Milliseconds after the restoration. */
+const usualDelays: readonly number[] = [5000, settlingTime];
 
 export interface FollowOptions {
   /** All changes of the restoration, also those that cannot be undone. Defaults to those of the write. */
@@ -48,15 +43,13 @@ export async function followRestoration(
   { applied = write.applied ?? [], newUids = [], delays = usualDelays, signal }: FollowOptions = {},
 ): Promise<void> {
   const { connectionId, generation, range } = write;
-  const startedAt = Date.now();
   let end: AbortSignal | undefined;
   const disposables = new DisposableStore();
   try {
-    const { restoredKeys } = await loadChanges();
-    const restored = await restoredKeys(applied, valueCodec(services, connectionId, maxPluginCalls).plaintextOf);
-    if (restored.length > 0) {
+    const objects = await restoredObjects(services.atRest, connectionId, applied, newUids);
+    if (objects) {
       end = await endOf(services, write, disposables);
-      const followed = { connectionId, generation, range, restored, newUids: new Set(newUids), startedAt };
+      const followed = { ...objects, generation, range };
       await follow(services, followed, { delays, signal: signal ? AbortSignal.any([signal, end]) : end });
     }
   } catch (error) {
@@ -68,11 +61,7 @@ export async function followRestoration(
   }
 }
 
-interface FollowedKeys extends Pick<RecentWrite, 'connectionId' | 'generation' | 'range'> {
-  readonly restored: readonly RestoredKey[];
-  readonly newUids: ReadonlySet<string>;
-  readonly startedAt: number;
-}
+type FollowedKeys = RestoredObjects & Pick<RecentWrite, 'generation' | 'range'>;
 
 async function follow(
   services: Services,
@@ -84,7 +73,7 @@ async function follow(
     let reported = 0;
     for (const [index, delay] of delays.entries()) {
       // A closing window does not wait for it.
-      await sleep(Math.max(0, followed.startedAt + delay - Date.now()), undefined, { signal, ref: false });
+      await sleep(Math.max(0, followed.writtenAt + delay - Date.now()), undefined, { signal, ref: false });
       const check = await checkNow(services, followed, signal);
       const isLast = index === delays.length - 1;
       // What is lost already is reported at once, and again only if more is lost.
@@ -100,19 +89,14 @@ async function follow(
 }
 
 /** Checks once. Never asks for a password: nobody expects a question in the background. */
-async function checkNow(
-  services: Services,
-  { connectionId, generation, restored, newUids }: FollowedKeys,
-  signal: AbortSignal,
-): Promise<RestorationCheck> {
-  const { connections, log } = services;
+async function checkNow(services: Services, followed: FollowedKeys, signal: AbortSignal): Promise<RestorationCheck> {
+  const { atRest, connections, log } = services;
+  const { connectionId, generation } = followed;
   try {
     await connections.connect(connectionId, { mayAsk: false });
     const store = await liveStore(connections, connectionId);
     requireGeneration(connections, connectionId, generation);
-    const { checkRestored } = await loadChanges();
-    const { plaintextOf } = valueCodec(services, connectionId, maxPluginCalls);
-    const check = await checkRestored(store, restored, { signal, newUids, plaintextOf });
+    const check = await checkKept(store, atRest, followed, signal);
     log.info(`Checked restored keys on ${connectionId}: ${check.kept.length} kept, ${check.findings.length} not`);
     return check;
   } catch (error) {
@@ -125,31 +109,20 @@ async function checkNow(
 }
 
 async function report(services: Services, followed: FollowedKeys, check: RestorationCheck): Promise<void> {
-  const { kept, findings, reason } = check;
-  const checked = kept.length + findings.length;
-  const after = durationText(Date.now() - followed.startedAt);
-  const sentences = [
-    ...(findings.length > 0 || (checked > 0 && !reason) ? [verdictText(check, after)] : []),
-    ...(reason ? [uncheckedText(followed.restored.length - checked), errorSentence(reason, services.connections)] : []),
-  ];
-  if (sentences.length === 0) {
+  const { findings, reason } = check;
+  const { level, sentence: text } = keptVerdict(check, followed, services.connections);
+  if (text === '') {
     return;
   }
-  const text = sentences.join(' ');
   const [show, again] = [l10n.t('Show Keys'), l10n.t('Check Again')];
   const buttons = [...(findings.length > 0 ? [show] : []), ...(reason ? [again] : [])];
-  const isFine = !reason && findings.every(({ cause }) => cause === 'finishedJob');
-  const answer = await (isFine ? showInformationMessage : showWarningMessage)(text, ...buttons);
+  const answer = await (level === 'good' ? showInformationMessage : showWarningMessage)(text, ...buttons);
   if (answer === show) {
     const lines = [text, ...detailLines(check)];
     await showPreview(lines.join('\n'), l10n.t('Restored Keys'));
   } else if (answer === again) {
     await follow(services, followed, { delays: [0], signal: new AbortController().signal });
   }
-}
-
-function uncheckedText(count: number): string {
-  return l10n.t('It is unknown whether Kubernetes has kept {0}.', keysText(count));
 }
 
 /** Returns a signal that fires when there is nothing left to check: the connection was closed, or the write undone. */

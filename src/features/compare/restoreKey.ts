@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import type { ComparisonRequest } from '../../capabilities/compare/comparison';
+import type { ComparisonRequest } from '../../capabilities/compare/comparisonRequest';
 import type { ListedDifference } from '../../capabilities/compare/differenceList';
 import { changeLine } from '../../capabilities/keys/changeLines';
 import { errorAbout } from '../../capabilities/keys/errorAbout';

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { ComparisonRequest } from '../../capabilities/compare/comparison';
+import type { ComparisonRequest } from '../../capabilities/compare/comparisonRequest';
 import { withoutOwnerText } from '../../capabilities/keys/omittedObjects';
 import { type ComparedKeys, keysRestoration } from '../../capabilities/restore/keysRestoration';
 import { isOutage } from '../../core/base/errors';

@@ -2,6 +2,7 @@ import type { SourcedRevision } from '../../capabilities/history/revisionRow';
 import { areSameClusters } from '../../capabilities/sameCluster';
 import type { CallOptions } from '../../core/base/keyValue';
 import { hasHistory, type KeyHistory, liveHistory } from '../../core/keyspace/history/liveHistory';
+import { connectedSource } from '../../host/connections/connectedSource';
 import type { KeyTarget } from '../../host/keys/keyTarget';
 import type { Services } from '../../host/services';
 
@@ -34,7 +35,10 @@ export async function joinedHistory(
     try {
       const other = await source.file.historyOf(key, options);
       // The revisions of different clusters have nothing to do with each other.
-      if (other.revisions.length > 0 && (await areSameClusters(reader, source.file))) {
+      if (
+        other.revisions.length > 0 &&
+        (await areSameClusters(await connectedSource(connections, connectionId), source))
+      ) {
         for (const revision of other.revisions.filter(({ modRevision }) => !revisions.has(modRevision))) {
           revisions.set(revision.modRevision, { ...revision, connectionId: configuration.id });
         }

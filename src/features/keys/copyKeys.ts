@@ -9,7 +9,7 @@ import { type KeyspaceReader, maxKeyBytesTogether, readerAtRevision } from '../.
 import { walkValues } from '../../core/keyspace/walkValues';
 import { registryOfKey } from '../../core/kubernetes/registryPath';
 import { loadChanges } from '../../core/lazy';
-import { shownSource } from '../../host/connections/connectedSource';
+import { connectedSource, shownSource } from '../../host/connections/connectedSource';
 import { writerOf } from '../../host/connections/writePermissions';
 import { showInformationMessage } from '../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../host/dialogs/progress';
@@ -93,7 +93,10 @@ async function readAndCopy(services: Services, target: CopyTarget): Promise<void
     ],
     isFromOtherCluster:
       copies.some(({ key }) => registryOfKey(key) !== undefined) &&
-      (await areDifferentClusters(reader, await connections.reader(to))),
+      (await areDifferentClusters(
+        await connectedSource(connections, (target.rows[0] as KeyTarget).connectionId),
+        await connectedSource(connections, to),
+      )),
   };
   await writeKeys(services, to, copies, texts);
 }

@@ -83,7 +83,7 @@ async function examine(
 ): Promise<DamagedCluster> {
   const { connections } = services;
   const cluster = await connectedCluster(connections, configuration.id);
-  const snapshot = await connections.reader(snapshotId);
+  const snapshot = await connectedSource(connections, snapshotId);
   return withCancellableProgress(
     l10n.t("Checking the members of '{0}'", shortened(configuration.name)),
     undefined,

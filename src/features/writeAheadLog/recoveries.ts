@@ -1,7 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { findExisting, locateDeleted } from '../../capabilities/compare/locateDeleted';
 import { emptyBytes } from '../../core/base/bytes';
-import { liveStore } from '../../host/connections/connectedSource';
+import { connectedCluster } from '../../host/connections/connectedSource';
 import type { Connection } from '../../host/connections/connection';
 import { chooseConnection } from '../../host/dialogs/chooseConnection';
 import { showInputBox } from '../../host/dialogs/dialogs';
@@ -14,8 +15,7 @@ import { isCluster } from '../../report/connectionConfiguration';
 import { durationText } from '../../report/durationText';
 import { shortened } from '../../report/messageText';
 import { describeLogCopy } from './logCopy';
-import { type RecoveryContent, recoveryActions, recoveryView } from './recoveryView';
-import { findExisting, searchDeleted } from './searchDeleted';
+import { isForComparison, type RecoveryContent, recoveryActions, recoveryView } from './recoveryView';
 
 /** Guides from "I deleted something" to the place that still has it, one tab per cluster. */
 export function recoveryKind(services: Services): ReportKind<RecoveryContent> {
@@ -49,19 +49,22 @@ export function recoveryKind(services: Services): ReportKind<RecoveryContent> {
 }
 
 async function search(services: Services, cluster: Connection, text: string): Promise<RecoveryContent> {
+  const { connections, log } = services;
   const { id, name } = cluster.configuration;
-  const store = await liveStore(services.connections, id);
+  const source = await connectedCluster(connections, id);
+  const files = connections.all.flatMap(each => (each.source?.file ? [each.source] : []));
   return withCancellableProgress(
     l10n.t('Searching for deleted keys'),
     undefined,
     async (_report, signal): Promise<RecoveryContent> => {
-      const sources = await searchDeleted(services, cluster, { text, signal });
+      const sources = await locateDeleted(source, files, {
+        text,
+        signal,
+        onUnreadable: (file, error) => log.error(`Searching ${file.configuration.id}`, error),
+      });
       const isFound = sources.some(({ found }) => found > 0);
-      const existing =
-        text === '' || isFound
-          ? undefined
-          : await findExisting(await services.connections.reader(id), text, { signal });
-      const copy = await describeLogCopy(store, { signal });
+      const existing = text === '' || isFound ? undefined : await findExisting(source.reader, text, { signal });
+      const copy = await describeLogCopy(source.store, { signal });
       return {
         ...{ name, text, sources, copy },
         ...(existing && { existing }),
@@ -93,7 +96,7 @@ async function act(
     await run(commands.saveSnapshot, { connectionId });
   } else {
     const source = content.sources[Number(action.slice(recoveryActions.show.length))];
-    if (source?.kind === 'snapshot' && source.remnants === 0) {
+    if (source && isForComparison(source)) {
       await run(commands.compareWith, { connectionId: source.connectionId });
     } else if (source) {
       const target: DeletionTarget = {

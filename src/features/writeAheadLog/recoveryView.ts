@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import type { ExistingKeys, SearchedSource } from '../../capabilities/compare/locateDeleted';
 import { keyText } from '../../core/keyspace/keyText';
 import { andMore } from '../../report/firstTexts';
 import { counted } from '../../report/foundObjects';
@@ -8,7 +9,6 @@ import { againAction } from '../../report/reportActions';
 import { prose, type ReportAction, type ReportFinding, type ReportView } from '../../report/reportView';
 import { dateTimeText } from '../../report/timeText';
 import type { LogCopy } from './logCopy';
-import type { ExistingKeys, SearchedSource } from './searchDeleted';
 
 /** What the tab of a cluster shows. */
 export interface RecoveryContent {
@@ -236,8 +236,13 @@ function doubtText({ relation }: SearchedSource): string | undefined {
   }[relation];
 }
 
+/** Returns true for a snapshot whose last state has all that was found. A comparison shows these keys, and also those that were changed. */
+export function isForComparison({ kind, found, deletedLater, remnants }: SearchedSource): boolean {
+  return kind === 'snapshot' && remnants === 0 && found === deletedLater;
+}
+
 function findingOf(source: SearchedSource, index: number, isPrimary: boolean): ReportFinding {
-  const { name, kind, found, outdated, deletedLater, isParted, remnants, withoutValue, expired, since } = source;
+  const { name, kind, found, outdated, deletedLater, hasDiverged, remnants, withoutValue, expired, since } = source;
   const { firstKeys } = source;
   const doubt = doubtText(source);
   const titles = {
@@ -264,7 +269,7 @@ function findingOf(source: SearchedSource, index: number, isPrimary: boolean): R
         ),
     ),
     doubt,
-    isParted && doubt === undefined
+    hasDiverged && doubt === undefined
       ? l10n.t('The cluster was restored since then: these can be keys that it never had. Compare them first.')
       : undefined,
     some(outdated, l10n.t('1 key is outdated: a different source here has a later value.'), count =>
@@ -285,7 +290,7 @@ function findingOf(source: SearchedSource, index: number, isPrimary: boolean): R
   ];
   return {
     level:
-      found > 0 && (doubt !== undefined || isParted || outdated + deletedLater > 0)
+      found > 0 && (doubt !== undefined || hasDiverged || outdated + deletedLater > 0)
         ? 'warning'
         : found > 0
           ? 'good'
@@ -300,8 +305,7 @@ function findingOf(source: SearchedSource, index: number, isPrimary: boolean): R
     ...(found + remnants + withoutValue > 0 && {
       action: {
         id: `${recoveryActions.show}${index}`,
-        label:
-          kind === 'snapshot' && remnants === 0 ? l10n.t('Compare With the Cluster…') : l10n.t('Show Deleted Keys'),
+        label: isForComparison(source) ? l10n.t('Compare With the Cluster…') : l10n.t('Show Deleted Keys'),
         isPrimary,
       },
     }),

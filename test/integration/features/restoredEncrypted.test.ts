@@ -1,14 +1,15 @@
 import assert from 'node:assert/strict';
 import type { AtRestValues } from '../../../src/capabilities/atRest/atRestValues';
 import { valueCodec } from '../../../src/capabilities/atRest/connectionCodec';
-import { Comparison } from '../../../src/capabilities/compare/comparison';
 import { emptyBytes } from '../../../src/core/base/bytes';
 import { carryOutRestoration, planRestoration, type ValueCodec } from '../../../src/core/changes';
 import { plainCodec } from '../../../src/core/changes/restoration/valueCodec';
 import { openEtcd } from '../../../src/core/etcd';
+import { Comparison } from '../../../src/features/compare/comparison';
 import { startEtcd } from '../../support/etcd';
 import { ownedObjects } from '../../support/ownedObjects';
 import { sealedValues } from '../../support/sealedValues';
+import { sourceOver } from '../../support/sources';
 
 it('a comparison does not list an encrypted object that was restored for an owner with a new uid @anyEtcd', async function () {
   this.timeout(60_000);
@@ -28,7 +29,7 @@ it('a comparison does not list an encrypted object that was restored for an owne
 
     const compare = async (each: ValueCodec) => {
       const request = { left: { connectionId, revision }, right: { connectionId }, prefix: emptyBytes };
-      const comparison = new Comparison(request, async () => store, { left: each, right: each });
+      const comparison = new Comparison(request, async () => sourceOver(store), { left: each, right: each });
       await comparison.run();
       return comparison;
     };

@@ -4,10 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
-import { type DeletionsReader, deletedKeys } from '../../../src/core/keyspace/history/deletedKeys';
+import { deletedKeys } from '../../../src/core/keyspace/history/deletedKeys';
 import { oldestRevision } from '../../../src/core/keyspace/history/oldestRevision';
 import { keyText } from '../../../src/core/keyspace/keyText';
 import { openSnapshot } from '../../../src/core/snapshot';
+import type { SnapshotStore } from '../../../src/core/snapshot/snapshotStore';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 
 const bytes = bytesFromText;
@@ -33,7 +34,7 @@ describe('deleted keys @anyEtcd', function () {
   const remove = async (key: string) => (await store.delete(bytes(key))).revision;
 
   /** Returns each deleted key with the value that it had last. */
-  const found = async (reader: DeletionsReader, prefix: string) => {
+  const found = async (reader: EtcdStore | SnapshotStore, prefix: string) => {
     const { deletions } = await reader.deletions(bytes(prefix));
     const keys: string[] = [];
     for await (const { kind, key, left, leftRevision } of deletedKeys(reader, deletions)) {

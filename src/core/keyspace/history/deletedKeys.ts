@@ -36,30 +36,6 @@ export interface DeletionsOptions extends CallOptions {
   readonly parts?: readonly KeyRange[] | undefined;
 }
 
-/** A source that can list what was deleted. */
-export interface DeletionsReader extends KeyspaceReader {
-  /** @throws {EtcdscopeError} whatever reading throws; `cancelled`. */
-  deletions(prefix: Uint8Array, options?: DeletionsOptions): Promise<Deletions>;
-}
-
-/** A source that can have values of keys that were deleted before its last compaction. */
-export interface RemnantsReader extends KeyspaceReader {
-  /**
-   * Returns keys that only unused parts of a file still have. Their last value can be missing. From then on, `range` returns what is left of
-   * them at earlier revisions.
-   * @throws {EtcdscopeError} whatever reading throws; `cancelled`.
-   */
-  remnants(prefix: Uint8Array, options?: CallOptions): Promise<Pick<Deletions, 'deletions' | 'isComplete'>>;
-}
-
-export function hasRemnants(reader: KeyspaceReader): reader is RemnantsReader {
-  return 'remnants' in reader;
-}
-
-export function hasDeletions(reader: KeyspaceReader): reader is DeletionsReader {
-  return 'deletions' in reader;
-}
-
 /** A key that does not exist. The left side is its last state. */
 export interface DeletedKey extends KeyDifference {
   /** The revision before the deletion, at which the last value can be read. */
@@ -90,11 +66,10 @@ export async function* deletedKeys(
 ): AsyncGenerator<DeletedKey, void, undefined> {
   for (const part of batchesOf(deletions, together)) {
     throwIfAborted(signal);
-    const current = await now.ranges(
-      part.map(({ key }) => ({ key, countOnly: true })),
-      { signal },
-    );
-    const missing = part.filter((_, index) => current[index]?.count === 0);
+    const requests = part.map(({ key }) => ({ key, countOnly: true }));
+    // A key that a file has again at its end has a later value than this deletion: see `keysDeletedLater`.
+    const counts = await Promise.all([...new Set([reader, now])].map(each => each.ranges(requests, { signal })));
+    const missing = part.filter((_, index) => counts.every(results => results[index]?.count === 0));
     const before = missing.map(({ key, revision }) => ({ key, revision: revision - 1n }));
     for (const [index, left] of (await readPastKeys(reader, before, { signal, keysOnly: true })).entries()) {
       const difference = left === 'compacted' ? undefined : differenceOf(left, undefined);

@@ -1,14 +1,20 @@
 import assert from 'node:assert/strict';
-import { Comparison, type ComparisonRequest } from '../../../../src/capabilities/compare/comparison';
+import type { ComparisonRequest } from '../../../../src/capabilities/compare/comparisonRequest';
 import { differenceLines } from '../../../../src/capabilities/compare/differenceList';
 import { bytesFromText, emptyBytes } from '../../../../src/core/base/bytes';
 import { prefixRange } from '../../../../src/core/base/keyValue';
 import { plainCodec } from '../../../../src/core/changes/restoration/valueCodec';
+import { Comparison } from '../../../../src/features/compare/comparison';
 import { MemoryReader } from '../../../support/memoryReader';
+import { readerSource } from '../../../support/sources';
 
 function comparing(left: MemoryReader, right: MemoryReader, request: Partial<ComparisonRequest> = {}): Comparison {
   const whole = { left: { connectionId: 'left' }, right: { connectionId: 'right' }, prefix: emptyBytes, ...request };
-  return new Comparison(whole, async id => (id === 'left' ? left : right), { left: plainCodec, right: plainCodec });
+  return new Comparison(
+    whole,
+    async id => readerSource(id === 'left' ? left : right, { id, name: id, endpoints: [] }),
+    { left: plainCodec, right: plainCodec },
+  );
 }
 
 function letters({ list }: Comparison): readonly string[] {

@@ -37,14 +37,11 @@ describe('what to know before restoring a key', () => {
     assert.match(notes(encrypted), /encrypted at rest by aescbc with the key "key-a" and is restored as it is/);
   });
 
-  it('tells that a damaged snapshot may not have the last state, after all else', () => {
+  it('says last that a file may not have the last state', () => {
     const from = keyValue(object('one'));
     const decoded = decodeValue(key, from.value);
     const restoration = { from, decoded, current: undefined, isKubernetes: true };
-    assert.match(restoreNotes({ ...restoration, isFromDamaged: true }).at(-1) ?? '', /snapshot is corrupted/);
-    assert.doesNotMatch(restoreNotes(restoration).join(), /damaged|digest/);
     assert.match(restoreNotes({ ...restoration, isAfterEnd: true }).at(-1) ?? '', /later changes .* are lost/);
-    assert.match(restoreNotes({ ...restoration, hasWrongDigest: true }).at(-1) ?? '', /can be corrupted/);
   });
 
   it('mentions owned objects and status only if there are any', () => {

@@ -1,5 +1,6 @@
 /** Verdicts about keys: of a cluster, of a file, and of what was deleted or restored. */
 
+import type { SearchedSource } from '../../../../src/capabilities/compare/locateDeleted';
 import { viewOfReport } from '../../../../src/capabilities/encryptionAudit/viewOfReport';
 import { upgradeView } from '../../../../src/capabilities/kubernetesUpgrade/upgradeView';
 import { leftoverView } from '../../../../src/capabilities/leftovers/leftoverView';
@@ -19,7 +20,6 @@ import {
 import { findLeftovers, measureSpace, storedVersions } from '../../../../src/core/inspection';
 import type { SnapshotDescription } from '../../../../src/core/snapshot';
 import { type RecoveryContent, recoveryView } from '../../../../src/features/writeAheadLog/recoveryView';
-import type { SearchedSource } from '../../../../src/features/writeAheadLog/searchDeleted';
 import { MemoryReader } from '../../../support/memoryReader';
 import { changed, type Subject } from './subject';
 
@@ -163,7 +163,7 @@ const source: SearchedSource = {
     remnants: 0,
     withoutValue: 0,
     expired: 0,
-    isParted: false,
+    hasDiverged: false,
     isPartial: false,
   },
 };

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
+import type { ExistingKeys, SearchedSource } from '../../../../src/capabilities/compare/locateDeleted';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { recoveryView } from '../../../../src/features/writeAheadLog/recoveryView';
-import type { ExistingKeys, SearchedSource } from '../../../../src/features/writeAheadLog/searchDeleted';
 
 const source = (kind: SearchedSource['kind'], found: number, outdated = 0): SearchedSource => ({
   connectionId: kind,
@@ -12,7 +12,7 @@ const source = (kind: SearchedSource['kind'], found: number, outdated = 0): Sear
   outdated,
   deletedLater: 0,
   remnants: 0,
-  isParted: false,
+  hasDiverged: false,
   isPartial: false,
   relation: 'same',
   withoutValue: 0,

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
-import { findsLackedKeys } from '../../../../src/capabilities/compare/lackedKeys';
-import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
-import { compareKeyspaces } from '../../../../src/core/keyspace/compare/compareKeyspaces';
-import { MemoryReader } from '../../../support/memoryReader';
+import { compareSources } from '../../../src/capabilities/compare/compareSources';
+import { bytesFromText, emptyBytes, textFromBytes } from '../../../src/core/base/bytes';
+import { plainCodec } from '../../../src/core/changes/restoration/valueCodec';
+import { MemoryReader } from '../../support/memoryReader';
+import { readerSource } from '../../support/sources';
 
 const kubeSystem = '/registry/namespaces/kube-system';
 const namespaceWith = (uid: string) =>
@@ -17,12 +18,13 @@ describe('a comparison with a log that lacks its beginning', () => {
     log.put([kubeSystem, namespaceWith('a')]);
     cluster.put([kubeSystem, namespaceWith(uid)]);
     cluster.put(['/new', bytesFromText('x')]);
-    const isLacked = await findsLackedKeys({ reader: log, revision: 3n }, { reader: cluster, revision: 4n });
+    const [left, right] = [log, cluster].map(reader => ({ source: readerSource(reader), codec: plainCodec }));
+    assert.ok(left && right);
+    const includes = (key: Uint8Array) => textFromBytes(key) !== kubeSystem;
     const found: string[] = [];
-    for await (const difference of compareKeyspaces(log, cluster, { keysOnly: true })) {
-      if (!isLacked(difference)) {
-        found.push(`${difference.kind} ${textFromBytes(difference.key)}`);
-      }
+    for await (const { kind, key } of (await compareSources(left, right, { prefix: emptyBytes, includes }))
+      .differences) {
+      found.push(`${kind} ${textFromBytes(key)}`);
     }
     return found;
   };

@@ -1,0 +1,97 @@
+/** The search for deleted keys. Show Deleted Keys, Recover Deleted Keys, `deleted` and `restore` all list what it finds. */
+
+import type { CallOptions } from '../../core/base/keyValue';
+import type { CompareProgress } from '../../core/keyspace/compare/compareKeyspaces';
+import type { DeletedKey, Deletion } from '../../core/keyspace/history/deletedKeys';
+import { deletedKeys, keysDeletedLater } from '../../core/keyspace/history/deletedKeys';
+import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
+import { limitedReader } from '../../core/keyspace/limitedReader';
+import { isReadable } from '../../core/keyspace/readableKeyspace';
+import { isShortLived } from '../../core/kubernetes/registryObjects';
+import { timeOfRevision } from '../history/revisionTimes';
+import type { Source } from '../source';
+import type { TimeSpan } from '../timeline/timeline';
+import { readableOnBoth } from './compareSources';
+import type { ListedDifference } from './differenceList';
+
+export interface FindDeletedOptions extends CallOptions {
+  /** The keyspace in which the keys are missing: the cluster to which a file belongs. Defaults to the source itself. */
+  readonly missingIn?: Source;
+  /** Empty for the whole keyspace. */
+  readonly prefix: Uint8Array;
+  readonly includes?: (key: Uint8Array) => boolean;
+  /** Omits keys that expire by design, see {@link isExpired}. */
+  readonly omitsExpired?: boolean | undefined;
+  /** Called while the end of a file is compared with its cluster. */
+  readonly onProgress?: (progress: CompareProgress) => void;
+}
+
+export interface SearchedHistory {
+  /** False if deleted keys can be missing. */
+  readonly isComplete: boolean;
+  /** The number of deleted keys at which the search ended. */
+  readonly limit: number | undefined;
+  /** The first revision that was searched. */
+  readonly since: bigint;
+  /** When that revision was written. */
+  readonly time: TimeSpan | undefined;
+  /** The last revision of the source. */
+  readonly revision: bigint;
+}
+
+export interface DeletedInSource {
+  readonly searched: SearchedHistory;
+  /** True if not all keys are searched, because the user cannot read them. */
+  readonly isLimited: boolean;
+  /** Reads while it is iterated: first the history, then the unused pages of a snapshot, then what was deleted after a file ends. */
+  readonly keys: AsyncIterable<DeletedKey & ListedDifference>;
+}
+
+/**
+ * Finds the keys of which a source has a last value, or at least the name, and that do not exist any more.
+ * @throws EtcdscopeError what the sources throw; `cancelled`.
+ */
+export async function findDeleted(source: Source, options: FindDeletedOptions): Promise<DeletedInSource> {
+  const { missingIn = source, prefix, includes = () => true, omitsExpired, onProgress, signal } = options;
+  const reader = source.kind === 'cluster' ? source.store : source.file;
+  const current = missingIn.wholeReader;
+  const parts = await readableOnBoth(source, missingIn, prefix);
+  const { deletions, isComplete, limit, since, revision } = await reader.deletions(prefix, { signal, parts });
+  // A file does not know the permissions of the cluster's user.
+  const isWanted = (key: Uint8Array) => includes(key) && (!parts || isReadable({ key }, parts));
+  const stillMissing = (all: readonly Deletion[]) => {
+    const wanted = all.filter(
+      ({ key, hadLease }) => isWanted(key) && !(omitsExpired && (hadLease || isShortLived(key))),
+    );
+    return deletedKeys(reader, wanted, { signal, current });
+  };
+
+  async function* candidates(): AsyncGenerator<DeletedKey> {
+    yield* stillMissing(deletions);
+    if (source.kind === 'snapshot') {
+      for await (const key of stillMissing((await source.file.remnants(prefix, { signal })).deletions)) {
+        yield { ...key, isRemnant: true };
+      }
+    }
+    if (current !== source.wholeReader) {
+      const limited = (each: KeyspaceReader) => (parts ? limitedReader(each, parts) : each);
+      yield* keysDeletedLater(limited(reader), limited(current), { prefix, signal, onProgress });
+    }
+  }
+
+  async function* keys(): AsyncGenerator<DeletedKey & ListedDifference> {
+    for await (const deleted of candidates()) {
+      if (isWanted(deleted.key) && !(omitsExpired && isExpired(deleted))) {
+        yield { ...deleted, rightRevision: revision };
+      }
+    }
+  }
+
+  const time = await timeOfRevision(source.reader, since, { signal });
+  return { searched: { isComplete, limit, since, time, revision }, isLimited: parts !== undefined, keys: keys() };
+}
+
+/** Returns true for a key that nobody has to delete: an Event, a Lease of Kubernetes, or a key that had a lease of etcd. */
+export function isExpired({ key, left }: DeletedKey): boolean {
+  return isShortLived(key) || left?.lease !== 0n;
+}
