@@ -5,6 +5,7 @@ import type { FieldOwner, FieldPeriod, FieldStory } from '../../core/kubernetes/
 import { durationText } from '../../report/durationText';
 import { nameText } from '../../report/messageText';
 import { revisionText } from '../../report/revisionText';
+import { unusedFileNotes } from '../history/joinFiles';
 import type { KeyStates, WrittenState } from './keyStates';
 
 export type Story = FieldStory<WrittenState>;
@@ -179,7 +180,7 @@ export function storyNotes(story: Story): readonly string[] {
 }
 
 /** Returns the sentences that say which revisions of a key are missing. */
-export function historyNotes({ states, isCut, disagreeing, unread }: KeyStates): readonly string[] {
+export function historyNotes({ states, isCut, ...unused }: KeyStates): readonly string[] {
   const oldest = states.at(-1);
   const since = oldest ? revisionText(oldest.keyValue.modRevision, oldest.isEstimate) : '';
   const notes = [
@@ -194,10 +195,7 @@ export function historyNotes({ states, isCut, disagreeing, unread }: KeyStates):
       l10n.t('Some writes between the sources are missing, so there may have been more values.'),
     states.some(({ fields }) => fields === undefined) &&
       l10n.t('An earlier value cannot be decrypted or decoded. Nothing is known from before it.'),
-    ...disagreeing.map(name =>
-      l10n.t('{0} was not used: it has different writes at the same revisions, as after a restore.', nameText(name)),
-    ),
-    ...unread.map(name => l10n.t('{0} could not be read.', nameText(name))),
+    ...unusedFileNotes(unused),
   ];
   return notes.filter(note => note !== false);
 }

@@ -3,15 +3,15 @@ import { equalBytes } from '../../core/base/bytes';
 import type { KeyValue } from '../../core/base/keyValue';
 import { throwIfAborted } from '../../core/base/limiter';
 import { yieldIfDue } from '../../core/base/yieldIfDue';
-import { hasHistory } from '../../core/keyspace/history/liveHistory';
 import type { TimeSpan } from '../../core/keyspace/history/revisionClock';
 import { readKey, readPast } from '../../core/keyspace/readKey';
 import type { FieldManager } from '../../core/kubernetes';
 import { isEncryptedAtRest } from '../../core/kubernetes/atRest/atRestNames';
 import type { ObjectState } from '../../core/kubernetes/blame';
 import { loadBlame } from '../../core/lazy';
+import type { RecordedWrite, UnusedFiles } from '../history/joinFiles';
+import { joinFiles } from '../history/joinFiles';
 import { timeOfRevision } from '../history/revisionTimes';
-import { areSameClusters } from '../sameCluster';
 import type { Source } from '../source';
 
 interface FoundValue {
@@ -30,14 +30,11 @@ export interface WrittenState extends ObjectState, FoundValue {
   readonly time?: TimeSpan | undefined;
 }
 
-export interface KeyStates {
+export interface KeyStates extends UnusedFiles {
   /** The newest first; none if the key does not exist. */
   readonly states: readonly WrittenState[];
   /** True if there can be older states, which were not read. */
   readonly isCut: boolean;
-  /** The names of files that were not used: they have different writes at the same revisions, or could not be read. */
-  readonly disagreeing: readonly string[];
-  readonly unread: readonly string[];
 }
 
 export interface StateOptions {
@@ -66,35 +63,22 @@ export async function readKeyStates(own: Source, key: Uint8Array, options: State
   throwIfAborted(signal);
   const { values, isCut } = await ownValues(own, key, options);
   const [newest, oldest] = [values[0]?.keyValue, values.at(-1)?.keyValue];
-  const byRevision = new Map(values.map(value => [value.keyValue.modRevision, value]));
-  const [disagreeing, unread]: [string[], string[]] = [[], []];
-  for (const file of newest && oldest ? files : []) {
-    try {
-      const found = newest ? await fileValues(file, newest, signal) : [];
-      if (found.length === 0 || !(await areSameClusters(own, file))) {
-        continue;
-      }
-      const isOlder = ({ keyValue }: FoundValue) => keyValue.modRevision < (oldest?.modRevision ?? 0n);
-      // After a restore, a cluster uses its revisions again for different writes.
-      const agrees = (value: FoundValue) => {
-        const known = byRevision.get(value.keyValue.modRevision);
-        return known ? known.isEstimate || equalBytes(known.keyValue.value, value.keyValue.value) : isOlder(value);
-      };
-      if (!found.every(value => value.isEstimate || agrees(value))) {
-        disagreeing.push(file.configuration.name);
-        continue;
-      }
-      for (const value of found.filter(each => isOlder(each) && !byRevision.has(each.keyValue.modRevision))) {
-        byRevision.set(value.keyValue.modRevision, value);
-      }
-    } catch {
-      // The result names the file, and the other sources still answer.
-      throwIfAborted(signal);
-      unread.push(file.configuration.name);
-    }
-  }
-  const all = [...byRevision.values()].sort((a, b) => Number(b.keyValue.modRevision - a.keyValue.modRevision));
-  return { states: await statesOf(all, options), isCut, disagreeing, unread };
+  const { writes, ...unused } = await joinFiles(
+    {
+      source: own,
+      writes: values.map(recordedWriteOf),
+      covers: [oldest?.modRevision ?? 0n, newest?.modRevision ?? 0n],
+    },
+    files,
+    async file => (newest ? await fileValues(file, newest, signal) : []).map(recordedWriteOf),
+    signal,
+  );
+  return { states: await statesOf(writes.map(({ found }) => found).reverse(), options), isCut, ...unused };
+}
+
+function recordedWriteOf(found: FoundValue): RecordedWrite & { readonly found: FoundValue } {
+  const { keyValue, isEstimate } = found;
+  return { ...keyValue, isEstimate, found, readValue: async () => keyValue.value };
 }
 
 /** Reads backwards: the state just before a write is the result of the previous one. */
@@ -103,8 +87,8 @@ async function ownValues(
   key: Uint8Array,
   { signal, revision, isBrief, earlier = [] }: StateOptions,
 ): Promise<{ readonly values: readonly FoundValue[]; readonly isCut: boolean }> {
-  const { reader } = source;
-  const history = hasHistory(reader) ? await reader.historyOf(key, { signal }) : undefined;
+  const reader = source.wholeReader;
+  const history = await source.file?.historyOf(key, { signal });
   const estimates = new Set(history?.revisions.filter(each => each.isLikely).map(each => each.modRevision));
   const first = await reader.range({ key, ...(revision !== undefined && { revision }) }, { signal });
   const values: FoundValue[] = [];
@@ -125,7 +109,7 @@ async function ownValues(
     const index = earlier.findIndex(each => each.keyValue.modRevision === modRevision);
     const [same, next] = index < 0 ? [] : earlier.slice(index, index + 2);
     keyValue =
-      same?.replaced === 'next' && next?.source.reader === reader && equalBytes(same.keyValue.value, value)
+      same?.replaced === 'next' && next?.source.wholeReader === reader && equalBytes(same.keyValue.value, value)
         ? next.keyValue
         : await readPast(reader, key, { revision: at, signal });
     if (keyValue !== 'compacted') {
@@ -138,8 +122,8 @@ async function ownValues(
 
 /** Returns the values that a file has from the creation of a key up to a state of it. */
 async function fileValues(source: Source, newest: KeyValue, signal?: AbortSignal): Promise<FoundValue[]> {
-  const { reader } = source;
-  const { revisions = [] } = hasHistory(reader) ? await reader.historyOf(newest.key, { signal }) : {};
+  const { reader, file } = source;
+  const { revisions = [] } = (await file?.historyOf(newest.key, { signal })) ?? {};
   const wanted = revisions.filter(
     ({ modRevision }) => modRevision >= newest.createRevision && modRevision <= newest.modRevision,
   );

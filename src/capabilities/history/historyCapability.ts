@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { ShapeType } from '../../core/base/shape';
-import { type HistoryEnd, hasHistory, type KeyHistory, liveHistory } from '../../core/keyspace/history/liveHistory';
+import { type HistoryEnd } from '../../core/keyspace/history/liveHistory';
 import type { TimeSpan } from '../../core/keyspace/history/revisionClock';
 import { keyText } from '../../core/keyspace/keyText';
 import type { describeChange } from '../../core/kubernetes';
@@ -16,12 +16,16 @@ import { describing } from '../keyContent';
 import { type Listed, pageFields, pageOf, pageText } from '../listed';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
 import { utcSpanText } from './historyStart';
+import type { UnusedFiles } from './joinFiles';
+import { unusedFileNotes } from './joinFiles';
+import { keyHistory } from './keyHistory';
 import { readTimes } from './readTimes';
 import { readRevisionDetails } from './revisionDetails';
 import { type RevisionDetails, revisionRows } from './revisionRow';
 
 const input = inputOf({
   key: argument(required(field.key(l10n.t('The key, which can be deleted.')))),
+  from: field.source(l10n.t('A snapshot or a write-ahead log of the same cluster, for older values.')),
   ...pageFields(),
 });
 
@@ -34,7 +38,7 @@ interface Write extends Partial<RevisionDetails> {
   readonly time?: TimeSpan | undefined;
 }
 
-export interface History {
+export interface History extends UnusedFiles {
   readonly source: SourceFacts;
   readonly key: Uint8Array;
   /** Newest first. */
@@ -49,39 +53,37 @@ export const historyCapability: Capability<'keyspace', ShapeType<typeof input>, 
   effect: 'reads',
   input,
   run: async (source, input, context) => {
-    const { reader, store } = source;
     const { signal = new AbortController().signal, decrypt } = context;
     const key = keyFromInput(input.key);
-    const history: KeyHistory = hasHistory(reader)
-      ? await reader.historyOf(key, { signal })
-      : store
-        ? await liveHistory(store, key, { signal })
-        : { revisions: [], end: 'limit', revision: 0n };
-    const connectionId = '';
-    const all = revisionRows(
-      { connectionId, key },
-      history.revisions.map(each => ({ ...each, connectionId })),
-    );
+    const file = input.from === undefined ? undefined : await context.openSource?.(input.from);
+    const { revisions, revision, ...limits } = await keyHistory(source, key, { files: file ? [file] : [], signal });
+    const all = revisionRows({ connectionId: source.configuration.id, key }, revisions);
     const rows = await pageOf(all, input);
     const open = async (_target: unknown, value: Uint8Array) => ({
       plaintext: (await decrypt?.({ key, value })) ?? value,
     });
     const describe: typeof describeChange = await describing(context);
-    await readRevisionDetails(async () => reader, rows.items, { open }, signal, describe);
-    await readTimes(reader, rows.items, signal, true);
+    await readRevisionDetails(
+      async id => (file?.configuration.id === id ? file : source).wholeReader,
+      rows.items,
+      { open },
+      signal,
+      describe,
+    );
+    await readTimes(source.reader, rows.items, signal, true);
     const items = rows.items.map(({ written: { type, modRevision, version, isLikely = false }, details, time }) => {
       const exact = details?.origin?.kind === 'writer' ? details.origin.time : undefined;
       const when = exact === undefined ? time : { from: exact, to: exact };
       return { type, revision: modRevision, isEstimate: isLikely, version, time: when, ...details };
     });
-    return { source: sourceFacts(source, history.revision), key, writes: { ...rows, items }, end: history.end };
+    return { source: sourceFacts(source, revision), key, writes: { ...rows, items }, ...limits };
   },
   report: historyReport,
   fails: ({ writes }) => writes.total === 0,
   formats: [{ ending: 'json', description: l10n.t('each write, with its changed fields'), write: jsonText }],
 };
 
-function historyReport({ source, key, writes, end }: History): ReportView {
+function historyReport({ source, key, writes, end, ...unused }: History): ReportView {
   const names = { key: keyText(key), count: numberText(writes.total) };
   const ends: Readonly<Record<HistoryEnd, string>> = {
     beginning: '',
@@ -99,7 +101,7 @@ function historyReport({ source, key, writes, end }: History): ReportView {
           : writes.total === 1
             ? l10n.t("1 revision of '{key}'", names)
             : l10n.t("{count} revisions of '{key}'", names),
-      detail: ends[end],
+      detail: [ends[end], ...unusedFileNotes(unused)].join(' ').trim(),
     },
     sections: [
       {

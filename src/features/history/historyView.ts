@@ -1,5 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { unusedFileNotes } from '../../capabilities/history/joinFiles';
+import { keyHistory } from '../../capabilities/history/keyHistory';
 import { readTimes } from '../../capabilities/history/readTimes';
 import { readRevisionDetails } from '../../capabilities/history/revisionDetails';
 import { type RevisionRow, revisionRows } from '../../capabilities/history/revisionRow';
@@ -11,7 +13,7 @@ import { keyText } from '../../core/keyspace/keyText';
 import { isInRange } from '../../core/keyspace/partition';
 import { readKey } from '../../core/keyspace/readKey';
 import { setContext } from '../../host/commandRegistry';
-import { readableReader } from '../../host/connections/connectedSource';
+import { connectedSource, otherFiles, readableReader } from '../../host/connections/connectedSource';
 import { withCancellableProgress } from '../../host/dialogs/progress';
 import { contextKeys, views } from '../../host/ids';
 import type { KeyTarget } from '../../host/keys/keyTarget';
@@ -20,7 +22,6 @@ import { loadDescribeChange } from '../../host/values/messageTypes';
 import { lastSegment } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
 import { HistoryFollower } from './historyFollower';
-import { joinedHistory } from './joinedHistory';
 import { revisionItem } from './revisionItem';
 
 /** The view below the keyspace that lists the revisions of a single key, newest first. Showing a different key replaces them. */
@@ -148,16 +149,17 @@ export class HistoryView implements Disposable, vscode.TreeDataProvider<Revision
     const { signal } = this.loading;
     const title = l10n.t("Reading the history of '{0}'", shortened(keyText(key)));
     try {
-      const history = await withCancellableProgress(title, signal, (_report, either) =>
-        joinedHistory(this.services, target, { signal: either }),
-      );
+      const history = await withCancellableProgress(title, signal, async (_report, either) => {
+        const source = await connectedSource(connections, connectionId);
+        return keyHistory(source, key, { files: otherFiles(connections, connectionId), signal: either });
+      });
       if (signal.aborted) {
         return;
       }
       const connection = connections.find(connectionId)?.configuration.name ?? connectionId;
       this.rows = revisionRows(target, history.revisions);
       this.view.description = `${lastSegment(key)} · ${connection}`;
-      this.view.message = messageOf(history);
+      this.view.message = [messageOf(history) ?? [], unusedFileNotes(history)].flat().join(' ') || undefined;
       this.changes.fire(undefined);
       void this.readDetails(connectionId, signal);
     } catch (error) {

@@ -94,7 +94,7 @@ async function readAndCopy(services: Services, target: CopyTarget): Promise<void
     isFromOtherCluster:
       copies.some(({ key }) => registryOfKey(key) !== undefined) &&
       (await areDifferentClusters(
-        await connectedSource(connections, (target.rows[0] as KeyTarget).connectionId),
+        await connectedSource(connections, source.configuration.id),
         await connectedSource(connections, to),
       )),
   };

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { findExisting, locateDeleted } from '../../capabilities/compare/locateDeleted';
 import { emptyBytes } from '../../core/base/bytes';
-import { connectedCluster } from '../../host/connections/connectedSource';
+import { connectedCluster, otherFiles } from '../../host/connections/connectedSource';
 import type { Connection } from '../../host/connections/connection';
 import { chooseConnection } from '../../host/dialogs/chooseConnection';
 import { showInputBox } from '../../host/dialogs/dialogs';
@@ -52,7 +52,7 @@ async function search(services: Services, cluster: Connection, text: string): Pr
   const { connections, log } = services;
   const { id, name } = cluster.configuration;
   const source = await connectedCluster(connections, id);
-  const files = connections.all.flatMap(each => (each.source?.file ? [each.source] : []));
+  const files = otherFiles(connections, id);
   return withCancellableProgress(
     l10n.t('Searching for deleted keys'),
     undefined,

@@ -1,6 +1,6 @@
-/** The sources of the connections of this window. Each function connects if necessary, and throws the errors of connecting. */
+/** The sources of the connections of this window. The asynchronous functions connect if necessary, and throw the errors of connecting. */
 
-import type { ClusterSource, Source } from '../../capabilities/source';
+import type { ClusterSource, FileSource, Source } from '../../capabilities/source';
 import { sourceAt } from '../../capabilities/source';
 import { EtcdscopeError } from '../../core/base/errors';
 import type { EtcdStore } from '../../core/etcd/etcdStore';
@@ -52,4 +52,11 @@ export async function readableParts(
   connectionId: string,
 ): Promise<readonly Span[] | undefined> {
   return (await connectedSource(connections, connectionId)).readable?.parts();
+}
+
+/** Returns the snapshots and write-ahead logs that are open, except that of one connection. Opens none. */
+export function otherFiles({ all }: Pick<Connections, 'all'>, connectionId: string): readonly FileSource[] {
+  return all.flatMap(({ configuration, source }) =>
+    source?.file && configuration.id !== connectionId ? [source] : [],
+  );
 }

@@ -256,7 +256,3 @@ export interface HistoryReader {
   /** @throws {EtcdscopeError} whatever reading throws; `cancelled`. */
   historyOf(key: Uint8Array, options?: CallOptions): Promise<KeyHistory>;
 }
-
-export function hasHistory(reader: KeyspaceReader): reader is KeyspaceReader & HistoryReader {
-  return 'historyOf' in reader;
-}

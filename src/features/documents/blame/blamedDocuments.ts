@@ -17,6 +17,7 @@ import type { JsonValue } from '../../../core/kubernetes';
 import type { FieldLine } from '../../../core/kubernetes/blame';
 import { valueOfNode } from '../../../core/kubernetes/encode/textNode';
 import { loadBlame, loadKubernetesThread } from '../../../core/lazy';
+import { otherFiles } from '../../../host/connections/connectedSource';
 import { targetFromUri } from '../../../host/keys/keyUri';
 import type { Services } from '../../../host/services';
 import type { DocumentStates } from '../documentStates';
@@ -191,12 +192,17 @@ async function readStatesOfUri(
 ): Promise<KeyStates | undefined> {
   const { connections } = services;
   const { connectionId, key, revision } = targetFromUri(uri);
-  const sources = connections.all.flatMap(({ source }) => source ?? []);
-  const own = sources.find(({ configuration }) => configuration.id === connectionId);
-  const files = options.isBrief ? [] : sources.filter(each => each.file && each !== own);
-  const decrypts = new Map(sources.map(each => [each, decrypting(services, each.configuration.id, options.signal)]));
+  const own = connections.find(connectionId)?.source;
+  if (!own) {
+    return undefined;
+  }
+  const files = options.isBrief ? [] : otherFiles(connections, connectionId);
+  // Each connection has its own keys, and its own limit of calls to plugins.
+  const decrypts = new Map(
+    [own, ...files].map(each => [each, decrypting(services, each.configuration.id, options.signal)]),
+  );
   const decrypt = async (source: Source, keyValue: KeyValue) => decrypts.get(source)?.(keyValue);
-  return own && readKeyStates(own, key, { ...options, revision, files, decrypt });
+  return readKeyStates(own, key, { ...options, revision, files, decrypt });
 }
 
 async function parse(text: string, language: 'yaml' | 'json'): Promise<ParsedFields | undefined> {

@@ -2,12 +2,11 @@ import assert from 'node:assert/strict';
 import { cp, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { openWriteAheadLog } from '../../../src/core/snapshot';
-import { joinedHistory } from '../../../src/features/history/joinedHistory';
-import type { Services } from '../../../src/host/services';
-import { withEtcd } from '../../support/etcd';
-import { connectedTo, sourceOver } from '../../support/sources';
+import { keyHistory } from '../../src/capabilities/history/keyHistory';
+import { bytesFromText } from '../../src/core/base/bytes';
+import { openWriteAheadLog } from '../../src/core/snapshot';
+import { withEtcd } from '../support/etcd';
+import { sourceOver } from '../support/sources';
 
 const key = bytesFromText('/app/flag');
 const kubeSystem = bytesFromText('/registry/namespaces/kube-system');
@@ -29,14 +28,9 @@ describe('the history of a key in several sources @anyEtcd', function () {
       await cp(etcd.members[0]?.dataDirectory ?? '', folder, { recursive: true });
       const log = await openWriteAheadLog(folder);
       const named = (id: string) => ({ id, name: id, endpoints: [] });
-      const all = [sourceOver(store, named('cluster')), sourceOver(log, named('log'))].map(connectedTo);
-      const connections = { all, find: (id: string) => all.find(({ configuration }) => configuration.id === id) };
-      const services = {
-        connections: { ...connections, reader: async () => store },
-        log: { error: (what: string, error: unknown) => assert.fail(`${what}: ${error}`) },
-      } as unknown as Services;
+      const files = [sourceOver(log, named('log'))];
       const sources = async () =>
-        (await joinedHistory(services, { connectionId: 'cluster', key })).revisions.map(
+        (await keyHistory(sourceOver(store, named('cluster')), key, { files })).revisions.map(
           ({ modRevision, connectionId }) => `${modRevision} ${connectionId}`,
         );
       assert.deepEqual(await sources(), ['3 log', '4 log', '5 cluster']);
