@@ -20,6 +20,8 @@ import { type Listed, pageFields, pageOf, pageText } from '../listed';
 import type { Source } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
 import { type KeyQuery, keyQuery } from './keyQuery';
+import type { Unsearched } from './unsearchedTexts';
+import { allSearched, unsearchedSentences } from './unsearchedTexts';
 
 const input = inputOf({
   text: argument(
@@ -45,8 +47,6 @@ interface Match {
   /** None for keys, and for secrets. */
   readonly lines?: readonly Pick<FoundLine, 'line' | 'text'>[];
 }
-
-type Unsearched = Pick<ValuesProgress, 'locked' | 'skipped' | 'notText' | 'withoutValue'>;
 
 export interface Search {
   readonly source: SourceFacts;
@@ -144,11 +144,16 @@ export const searchCapability: Capability<'keyspace', Input, Search> = {
   effect: 'reads',
   input,
   run: async (source, input, context) => {
-    let unsearched: Unsearched = { locked: 0, skipped: 0, notText: 0, withoutValue: 0 };
+    let unsearched = allSearched;
     const revision = await currentRevision(await readerAt(source.reader, input.at, context), context);
-    const found = find(source, input, context, ({ locked, skipped, notText, withoutValue }) => {
-      unsearched = { locked, skipped, notText, withoutValue };
-    });
+    const found = find(
+      source,
+      input,
+      context,
+      ({ locked, skipped, skippedKeys, notText, notTextKeys, withoutValue }) => {
+        unsearched = { locked, skipped, skippedKeys, notText, notTextKeys, withoutValue };
+      },
+    );
     const matches = await pageOf(found, input);
     const isConcealed = context.conceal !== undefined && (input.in ?? 'keys') !== 'keys';
     return { source: sourceFacts(source, revision), matches, unsearched, isConcealed };
@@ -166,15 +171,8 @@ export const searchCapability: Capability<'keyspace', Input, Search> = {
 };
 
 function searchView({ source, matches, unsearched, isConcealed }: Search): ReportView {
-  const { locked, skipped, notText, withoutValue } = unsearched;
-  const gaps = [
-    [locked, l10n.t('Encrypted at rest with a key that this connection does not have: {0}.', keysText(locked))],
-    [skipped, l10n.t('Too large, or too slow to search: {0}.', keysText(skipped))],
-    [notText, l10n.t('Binary, or text in a different encoding than UTF-8: {0}.', keysText(notText))],
-    [withoutValue, l10n.t('No file has their values: {0}.', keysText(withoutValue))],
-    [Number(isConcealed), l10n.t('Secrets and binary values, because they are hidden.')],
-  ] as const;
-  const items = gaps.filter(([count]) => count > 0).map(([, text]) => [text]);
+  const hidden = isConcealed ? [l10n.t('Secrets and binary values were not searched, because they are hidden.')] : [];
+  const items = [...unsearchedSentences(unsearched), ...hidden].map(text => [text]);
   const isPartial = items.length > 0 || source.gap !== undefined;
   return {
     ...sourceHeader(source),

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { allSearched, unsearchedSentences } from '../../../capabilities/search/unsearchedTexts';
 import { isPartlyReadable } from '../../../capabilities/sourceGaps';
 import { equalBytes, hexFromBytes } from '../../../core/base/bytes';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
@@ -15,14 +16,10 @@ import { appearanceOfKey } from '../../../host/keys/keyAppearance';
 import type { KeyTarget } from '../../../host/keys/keyTarget';
 import { uriFromKey } from '../../../host/keys/keyUri';
 import { errorSentence } from '../../../report/errors/errorSentences';
-import { quoted } from '../../../report/keyInput';
 import { shortened } from '../../../report/messageText';
 import { keysText, numberText } from '../../../report/numberText';
 import { visible } from '../../../report/writers/markdownText';
 import { maxFound, type ValueSearch } from './valueSearch';
-
-/** The maximum number of keys that the message names. */
-const maxNamed = 3;
 
 /** The row of a key. It is a `KeyTarget`, so that commands for keys accept it. */
 export interface KeyNode extends KeyTarget {
@@ -163,35 +160,10 @@ export class ResultsView implements Disposable, vscode.TreeDataProvider<ResultNo
 
   /** Returns sentences about keys that were not searched. */
   private gapsOf({ request, progress, dismissed }: ValueSearch): readonly string[] {
-    const {
-      locked = 0,
-      withoutValue = 0,
-      skipped = 0,
-      skippedKeys = [],
-      notText = 0,
-      notTextKeys = [],
-    } = progress ?? {};
-    const names = (keys: readonly Uint8Array[]) => keys.slice(0, maxNamed).map(quoted).join(', ');
     return [
       dismissed.size > 0 ? l10n.t('Dismissed, and not listed: {0}.', keysText(dismissed.size)) : undefined,
-      locked === 1
-        ? l10n.t('1 value is encrypted and was not searched.')
-        : locked > 1
-          ? l10n.t('{0} values are encrypted and were not searched.', numberText(locked))
-          : undefined,
-      withoutValue > 0
-        ? l10n.t('Not searched, because no file has their values: {0}.', keysText(withoutValue))
-        : undefined,
-      skipped > 0
-        ? l10n.t('Not searched, because it takes too long: {0}, such as {1}.', keysText(skipped), names(skippedKeys))
-        : undefined,
-      notText > 0
-        ? l10n.t(
-            'Not searched, because the values are not UTF-8 text: {0}, such as {1}. To read one in a different encoding, use "Open As…".',
-            keysText(notText),
-            names(notTextKeys),
-          )
-        : undefined,
+      ...unsearchedSentences(progress ?? allSearched),
+      progress?.notText ? l10n.t('To read one in a different encoding, use "Open As…".') : undefined,
       isPartlyReadable(this.connections.find(request.connectionId)?.source, request.prefix)
         ? l10n.t('Only the keys that you can read were searched.')
         : undefined,
