@@ -9,6 +9,7 @@ import { shortened } from '../../../report/messageText';
 import { numberText } from '../../../report/numberText';
 import { findOpenDocument } from '../openDocuments';
 import type { AskToReplace, SaveConflict } from './documentSaver';
+import { connectionLineOf } from './saveLines';
 
 /**
  * Creates the question that a save asks if the key is not in the state that the text is based on. Only "Apply My Changes",
@@ -22,7 +23,7 @@ export function createAskToReplace(
   return async conflict => {
     const { target, current } = conflict;
     const connection = connections.find(target.connectionId);
-    const detail = detailOf(connection);
+    const detail = connectionLineOf(connections, target.connectionId);
     if (current === undefined) {
       const create = l10n.t('Create Again');
       const message = [sentenceOfMissing(conflict), await sentenceOfLease(conflict, connection)].join(' ').trim();
@@ -113,13 +114,6 @@ function sentenceOfChanged(
         numberText(expectedRevision),
       );
   }
-}
-
-function detailOf(connection: Connection | undefined): string {
-  const name = shortened(connection?.configuration.name ?? '');
-  return connection?.configuration.production
-    ? l10n.t('Connection: {0} (production)', name)
-    : l10n.t('Connection: {0}', name);
 }
 
 /** Returns what each side changed, and what the user loses with each answer. */

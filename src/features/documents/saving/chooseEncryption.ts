@@ -7,6 +7,7 @@ import type { Connections } from '../../../host/connections/connection';
 import { showWarningMessage } from '../../../host/dialogs/dialogs';
 import type { KeyTarget } from '../../../host/keys/keyTarget';
 import { shortened } from '../../../report/messageText';
+import { connectionLineOf } from './saveLines';
 
 /** How a save would change the encryption of a value. */
 export interface EncryptionChange {
@@ -70,10 +71,7 @@ export class EncryptionChooser {
       readonly change: string;
     },
   ): Promise<'current' | 'next'> {
-    const { name = connectionId, production = false } = this.connections.find(connectionId)?.configuration ?? {};
-    const connection = production
-      ? l10n.t('Connection: {0} (production)', shortened(name))
-      : l10n.t('Connection: {0}', shortened(name));
+    const connection = connectionLineOf(this.connections, connectionId);
     const options = { modal: true, detail: `${connection}\n${detail}` };
     const answer = await showWarningMessage(message, options, ...(keep === undefined ? [] : [keep]), change);
     if (answer === undefined) {

@@ -1,5 +1,4 @@
 import * as l10n from '@vscode/l10n';
-import { connectionLine } from '../../../capabilities/keys/changeLines';
 import { brokenSentence } from '../../../capabilities/values/brokenSentence';
 import type { EtcdscopeError } from '../../../core/base/errors';
 import { keyText } from '../../../core/keyspace/keyText';
@@ -7,6 +6,7 @@ import type { Connections } from '../../../host/connections/connection';
 import { showWarningMessage } from '../../../host/dialogs/dialogs';
 import type { KeyTarget } from '../../../host/keys/keyTarget';
 import { shortened } from '../../../report/messageText';
+import { connectionLineOf } from './saveLines';
 
 /** Asks before a configuration file is written that was valid and no longer is. Throws the error unless the user insists. */
 export async function confirmBrokenText(
@@ -15,9 +15,8 @@ export async function confirmBrokenText(
   error: EtcdscopeError,
 ): Promise<void> {
   const save = l10n.t('Save Anyway');
-  const connection = connections.find(connectionId);
   const detail = [
-    ...(connection ? [connectionLine(connection.configuration)] : []),
+    connectionLineOf(connections, connectionId),
     l10n.t("Programs that read '{0}' can fail. Nothing was written yet.", shortened(keyText(key))),
   ].join('\n');
   // The first button, because Enter must not write.

@@ -1,8 +1,10 @@
 /** What the questions before a save say about an edit of a Kubernetes object. */
 import * as l10n from '@vscode/l10n';
+import { connectionLine } from '../../../capabilities/keys/changeLines';
 import type { Remark } from '../../../capabilities/values/reviewWrite';
 import { remarkLines } from '../../../capabilities/values/reviewWrite';
 import { describeRegistryKey } from '../../../core/kubernetes/registryPath';
+import type { Connections } from '../../../host/connections/connection';
 import { quoted } from '../../../report/keyInput';
 
 /** For these, kubectl compares the generation with status.observedGeneration (kubectl, pkg/polymorphichelpers/rollout_status.go). */
@@ -25,4 +27,10 @@ export function bypassLines(key: Uint8Array, remarks: readonly Remark[]): readon
     ...remarkLines(remarks.filter(({ code }) => !hidesRollout || code !== 'generation')),
     l10n.t('You are asked once per connection and window, not for each object.'),
   ];
+}
+
+/** Returns the line of a question that names the cluster; empty if its connection was removed while a document was open. */
+export function connectionLineOf(connections: Pick<Connections, 'find'>, connectionId: string): string {
+  const connection = connections.find(connectionId);
+  return connection ? connectionLine(connection.configuration) : '';
 }

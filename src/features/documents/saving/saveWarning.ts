@@ -1,12 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import type * as vscode from 'vscode';
-import { connectionLine } from '../../../capabilities/keys/changeLines';
 import type { Remark } from '../../../capabilities/values/reviewWrite';
 import { EtcdscopeError } from '../../../core/base/errors';
 import type { Connections } from '../../../host/connections/connection';
 import { showWarningMessage } from '../../../host/dialogs/dialogs';
 import type { KeyTarget } from '../../../host/keys/keyTarget';
-import { bypassLines } from './saveLines';
+import { bypassLines, connectionLineOf } from './saveLines';
 
 /** The storage of an extension that VS Code keeps across windows. */
 export type Memory = Pick<vscode.Memento, 'get' | 'update'>;
@@ -49,7 +48,10 @@ export class SaveWarning {
     const never = l10n.t("Save and Don't Ask Again for This Connection");
     const answer = await showWarningMessage(
       l10n.t('Write directly to etcd, bypassing the Kubernetes API server?'),
-      { modal: true, detail: [this.connectionLine(connectionId), ...bypassLines(key, remarks)].join('\n') },
+      {
+        modal: true,
+        detail: [connectionLineOf(this.connections, connectionId), ...bypassLines(key, remarks)].join('\n'),
+      },
       save,
       ...(this.memory ? [never] : []),
     );
@@ -66,11 +68,6 @@ export class SaveWarning {
   /** Returns the ID of the connection and its endpoints. */
   private nameOf(connectionId: string): string {
     return [connectionId, ...(this.connections.find(connectionId)?.configuration.endpoints ?? [])].join(' ');
-  }
-
-  private connectionLine(connectionId: string): string {
-    const unknown = { id: connectionId, name: connectionId, endpoints: [] };
-    return connectionLine(this.connections.find(connectionId)?.configuration ?? unknown);
   }
 
   private remembered(): readonly string[] {
