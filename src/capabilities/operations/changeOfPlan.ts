@@ -2,13 +2,15 @@
 import * as l10n from '@vscode/l10n';
 import { loadOperations } from '../../core/lazy';
 import type { Plan } from '../../core/operations';
+import type { PlanEvent } from '../../core/operations/runPlan';
 import { errorSentence } from '../../report/errors/errorSentences';
 import { shortened } from '../../report/messageText';
 import type { ReportView } from '../../report/reportView';
-import type { Capability } from '../capability';
+import type { Capability, RunContext } from '../capability';
+import type { ChangeOutcome } from '../clusterChange';
 import { type ClusterChange, changeReport } from '../clusterChange';
 import type { ClusterSource } from '../source';
-import { textToType } from '../typedConfirmation';
+import { textToType, typingPrompt } from '../typedConfirmation';
 import type { OperationState, ViewWords } from './operationView';
 
 /** The texts of one kind of operation. */
@@ -30,6 +32,7 @@ export const maxPlanAge = 10 * 60 * 1000;
 export interface PlanChange extends ClusterChange {
   /** The plan as VS Code shows it. Without steps, its verdict is bad if something prevents them. */
   readonly view: ReportView;
+  readonly apply?: (context: RunContext & { readonly onStep?: (event: PlanEvent) => void }) => Promise<ChangeOutcome>;
 }
 
 export async function changeOfPlan<P extends Plan>(
@@ -58,13 +61,17 @@ export async function changeOfPlan<P extends Plan>(
     confirmLabel,
     consequences: [{ title: l10n.t('Summary'), findings: [summary] }, ...view.sections],
     mustType: textToType(configuration),
-    apply: async ({ signal, progress }) => {
+    typingPrompt: typingPrompt(configuration, {}),
+    apply: async ({ signal, progress, onStep }) => {
       if (Date.now() - takenAt > maxPlanAge) {
         return { level: 'bad', sentence: l10n.t('Nothing was changed: the plan is older than 10 minutes.') };
       }
       const report = await runPlan(store, plan, {
         signal,
-        onEvent: ({ index, state: reached }) => progress?.((index + Number(reached === 'ended')) / plan.steps.length),
+        onEvent: event => {
+          progress?.((event.index + Number(event.state === 'ended')) / plan.steps.length);
+          onStep?.(event);
+        },
       });
       const reason = report.reason && errorSentence(report.reason, { all: [{ configuration }] });
       const ended = { ...state, report, steps: report.steps, ...(reason && { reason }) };

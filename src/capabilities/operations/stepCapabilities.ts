@@ -18,13 +18,20 @@ import { doneText, memberName, planWarnings, type StepWords } from './stepTexts'
 /** The steps to carry out, or the reason why there are none. */
 export type ChosenSteps = readonly PlanStep[] | string;
 
+/** @throws EtcdscopeError the outage of a cluster that cannot be changed now. It would otherwise seem to have no alarm. */
 export async function factsForSteps(store: EtcdStore, signal: AbortSignal | undefined): Promise<ClusterFacts> {
-  // Not brief: the quotas of older members are in their metrics.
-  return (await loadHealth()).collectMembers(store, { isCompared: true, signal });
+  const { collectMembers, conditionOf } = await loadHealth();
+  // The quotas of older members are only in their metrics, which a brief collection omits.
+  const facts = await collectMembers(store, { isCompared: true, signal });
+  const { outage } = conditionOf(facts);
+  if (outage) {
+    throw outage;
+  }
+  return facts;
 }
 
 /** @throws {EtcdscopeError} `operation.stopped` if the first step is not possible now: a question that ends in a refusal costs time. */
-export async function planOfSteps(
+async function planOfSteps(
   store: EtcdStore,
   facts: ClusterFacts,
   steps: readonly PlanStep[],
@@ -62,7 +69,7 @@ export function stepsQuestion(plan: Plan, cluster: string): string {
 }
 
 /** Returns what a run has done; empty if nothing was necessary any more. */
-export function stepsDoneText({ plan, steps }: PlanReport): string {
+function stepsDoneText({ plan, steps }: PlanReport): string {
   return steps.flatMap(step => (step.outcome === 'done' ? [doneText(step, { plan })] : [])).join(' ');
 }
 
@@ -100,19 +107,26 @@ export function disarmSteps({ members }: ClusterFacts): ChosenSteps {
   return steps.length === 0 ? l10n.t('No NOSPACE alarm is active.') : [...steps, { kind: 'proveWrites' }];
 }
 
-async function changeOfSteps(
+async function chooseSteps(
   source: ClusterSource,
   title: string,
   signal: AbortSignal | undefined,
   choose: (facts: ClusterFacts) => ChosenSteps | Promise<ChosenSteps>,
 ): Promise<PlanChange> {
   const facts = await factsForSteps(source.store, signal);
-  const { outage } = (await loadHealth()).conditionOf(facts);
-  // Otherwise, a cluster that does not answer would have "no alarm".
-  if (outage) {
-    throw outage;
-  }
-  const chosen = await choose(facts);
+  return changeOfSteps(source, { title, facts, chosen: await choose(facts) }, signal);
+}
+
+export interface StepsChange extends PlanChange {
+  readonly plan: StepWords['plan'];
+}
+
+/** @throws EtcdscopeError `operation.stopped` if the first step is not possible now. */
+export async function changeOfSteps(
+  source: ClusterSource,
+  { title, facts, chosen }: { readonly title: string; readonly facts: ClusterFacts; readonly chosen: ChosenSteps },
+  signal: AbortSignal | undefined,
+): Promise<StepsChange> {
   const plan = await planOfSteps(source.store, facts, typeof chosen === 'string' ? [] : chosen, signal);
   const texts: OperationTexts<Plan> = {
     question: (_plan, name) => ({
@@ -134,7 +148,7 @@ async function changeOfSteps(
         : forgottenView(title, '', words);
     },
   };
-  return changeOfPlan(source, { plan, takenAt: facts.takenAt }, texts);
+  return { ...(await changeOfPlan(source, { plan, takenAt: facts.takenAt }, texts)), plan };
 }
 
 export const compactCapability = planCapability({
@@ -147,7 +161,7 @@ export const compactCapability = planCapability({
       throw new EtcdscopeError('operation.badInput', { reason: 'history' });
     }
     const { revision } = kept;
-    return changeOfSteps(source, l10n.t('Compact'), signal, () =>
+    return chooseSteps(source, l10n.t('Compact'), signal, () =>
       revision === 0n ? l10n.t('There are no earlier revisions to remove.') : [{ kind: 'compact', revision }],
     );
   },
@@ -160,7 +174,7 @@ export const defragmentCapability = planCapability({
   ),
   input: inputOf({ member: argument(field.text(l10n.t('The name, ID or endpoint of a member. Without it, all.'))) }),
   run: (source, { member }, { signal }) =>
-    changeOfSteps(source, l10n.t('Defragment'), signal, facts =>
+    chooseSteps(source, l10n.t('Defragment'), signal, facts =>
       defragmentSteps(facts, member === undefined ? facts.members : [memberNamed(facts.members, member)]),
     ),
 });
@@ -169,7 +183,7 @@ export const disarmCapability = planCapability({
   title: l10n.t('Disarm Alarm'),
   description: l10n.t('Disarms the NOSPACE alarm if all databases have space again, and checks that writes work.'),
   input: inputOf({}),
-  run: (source, _input, { signal }) => changeOfSteps(source, l10n.t('Disarm Alarm'), signal, disarmSteps),
+  run: (source, _input, { signal }) => chooseSteps(source, l10n.t('Disarm Alarm'), signal, disarmSteps),
 });
 
 export const moveLeaderCapability = planCapability({
@@ -179,7 +193,7 @@ export const moveLeaderCapability = planCapability({
     member: argument(field.text(l10n.t('The name, ID or endpoint of the new leader. Without it, any follower.'))),
   }),
   run: (source, { member }, { signal }) =>
-    changeOfSteps(source, l10n.t('Move Leader'), signal, facts =>
+    chooseSteps(source, l10n.t('Move Leader'), signal, facts =>
       leaderSteps(facts, member === undefined ? possibleLeaders(facts)[0] : memberNamed(facts.members, member)),
     ),
 });

@@ -1,33 +1,31 @@
 import * as l10n from '@vscode/l10n';
+import type { ChangeQuestion } from '../../capabilities/clusterChange';
 import {
   type ChosenSteps,
+  changeOfSteps,
   defragmentSteps,
   disarmSteps,
   factsForSteps,
   leaderSteps,
-  planOfSteps,
   possibleLeaders,
-  stepsDoneText,
-  stepsQuestion,
 } from '../../capabilities/operations/stepCapabilities';
 import { planWarnings, type StepWords, stepView } from '../../capabilities/operations/stepTexts';
 import type { EtcdStore } from '../../core/etcd';
 import type { ClusterFacts, MemberFacts } from '../../core/health';
 import { spaceOf } from '../../core/health/members/memberSpace';
-import { loadOperations } from '../../core/lazy';
 import type { StepReport } from '../../core/operations';
-import { liveStore } from '../../host/connections/connectedSource';
+import { connectedCluster } from '../../host/connections/connectedSource';
 import { chooseConnection } from '../../host/dialogs/chooseConnection';
-import { confirmDanger } from '../../host/dialogs/confirmation';
-import { showInformationMessage, showQuickPick } from '../../host/dialogs/dialogs';
+import { showInformationMessage, showQuickPick, showWarningMessage } from '../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../host/dialogs/progress';
-import { confirmChange } from '../../host/keys/confirmChange';
+import { confirmed } from '../../host/keys/clusterChanges';
 import { isMemberTarget } from '../../host/keys/keyTarget';
 import type { Services } from '../../host/services';
 import { isCluster } from '../../report/connectionConfiguration';
 import { nameText, shortened } from '../../report/messageText';
 import { textLanguage } from '../../report/numberText';
 import { quantityText } from '../../report/quantityText';
+import type { ReportSection } from '../../report/reportView';
 import { askHistoryToKeep } from './historyQuestion';
 
 interface QuestionContext {
@@ -63,36 +61,31 @@ async function runSteps(services: Services, target: unknown, title: string, ask:
   const name = shortened(configuration.name);
   // Fails for a read-only connection before the user is asked anything.
   await services.connections.writer(configuration.id);
-  const store = await liveStore(services.connections, configuration.id);
+  const source = await connectedCluster(services.connections, configuration.id);
+  const { store } = source;
   const checking = l10n.t("Checking the members of '{0}'", name);
   const facts = await withCancellableProgress(checking, undefined, (_report, signal) => factsForSteps(store, signal));
   const member = facts.members.find(({ id }) => isMemberTarget(target) && id.toString(16) === target.memberId);
-  const steps = await ask(facts, { title, store, member });
-  if (typeof steps !== 'object') {
-    void (steps && showInformationMessage(steps));
+  const chosen = await ask(facts, { title, store, member });
+  if (chosen === undefined) {
     return;
   }
-  const plan = await withCancellableProgress(checking, undefined, (_report, signal) =>
-    planOfSteps(store, facts, steps, signal),
+  const { plan, apply, ...question } = await withCancellableProgress(checking, undefined, (_report, signal) =>
+    changeOfSteps(source, { title, facts, chosen }, signal),
   );
-  if (!(await isConfirmed(plan, title, name)) || !(await confirmChange(stepsQuestion(plan, name), configuration))) {
-    return;
-  }
-  const report = await withCancellableProgress(`${title}: ${name}`, undefined, async (progress, signal) =>
-    (await loadOperations()).runPlan(store, plan, {
-      signal,
-      onEvent: event => {
-        void services.incidents().then(journal => journal.ranStep(configuration.id, plan, event));
-        progress({ share: event.index / steps.length, step: textOf(event.report, plan), hasAmount: true });
-      },
-    }),
-  );
-  if (report.reason) {
-    throw report.reason;
-  }
-  const done = stepsDoneText(report);
-  if (done !== '') {
-    void showInformationMessage(done);
+  if (!apply) {
+    void showInformationMessage(question.question);
+  } else if (await confirmed<ChangeQuestion>({ ...question, consequences: [dialogSection(plan)] })) {
+    const { level, sentence } = await withCancellableProgress(`${title}: ${name}`, undefined, (progress, signal) =>
+      apply({
+        signal,
+        onStep: event => {
+          void services.incidents().then(journal => journal.ranStep(configuration.id, plan, event));
+          progress({ share: event.index / plan.steps.length, step: textOf(event.report, plan), hasAmount: true });
+        },
+      }),
+    );
+    void (level === 'good' ? showInformationMessage : showWarningMessage)(sentence);
   }
 }
 
@@ -101,18 +94,15 @@ function textOf(report: StepReport, plan: StepWords['plan']): string {
   return `${title.join('')}: ${detail.join('')}`;
 }
 
-function isConfirmed(plan: StepWords['plan'], title: string, name: string): Promise<boolean> {
+/** Returns the steps as lines, because a dialog cannot show the sections of a report. */
+function dialogSection(plan: StepWords['plan']): ReportSection {
   const lines = plan.steps.map(step => {
     const { title: what, detail } = stepView(step, undefined, { plan });
     // The question already names the member.
     const isAsked = plan.steps.length === 1 && step.kind === 'defragment';
     return isAsked ? detail.join('') : `${what.join('')}. ${detail.join('')}`;
   });
-  return confirmDanger({
-    message: stepsQuestion(plan, name),
-    detail: [...planWarnings(plan), ...lines].join('\n'),
-    confirmLabel: title,
-  });
+  return { title: '', items: [...planWarnings(plan), ...lines].map(line => [line]) };
 }
 
 async function chooseMembersToDefragment(
