@@ -25,7 +25,7 @@ export interface AgentHost {
   /** Returns the connections that agents may use now. */
   connections(): Promise<readonly ConnectionConfiguration[]>;
   open(configuration: ConnectionConfiguration): Promise<Source>;
-  atRestOf(configuration: ConnectionConfiguration): Promise<AtRest>;
+  atRestOf(source: Source): Promise<AtRest>;
   /** Returns the program, and the options that select the connection. */
   commandFor(configuration: ConnectionConfiguration): Promise<readonly [program: string, source: string]>;
 }
@@ -41,11 +41,14 @@ export class ToolError extends Error {}
 /** Never stored, so that nobody can test a guess against a fingerprint. */
 const fingerprintKey = randomBytes(32);
 
-const conceal: RunContext['conceal'] = (key, plaintext, wasEncrypted) =>
-  concealValue(key, plaintext, {
-    wasEncrypted,
-    replacement: secret => `(hidden ${createHmac('sha256', fingerprintKey).update(secret).digest('hex').slice(0, 12)})`,
-  });
+const concealing =
+  ({ etcdPrefixes }: Source): RunContext['conceal'] =>
+  (key, plaintext, wasEncrypted) =>
+    concealValue(key, plaintext, etcdPrefixes, {
+      wasEncrypted,
+      replacement: secret =>
+        `(hidden ${createHmac('sha256', fingerprintKey).update(secret).digest('hex').slice(0, 12)})`,
+    });
 
 /** Never rejects. */
 export async function callTool(
@@ -108,12 +111,12 @@ async function run(
   const input = checkedInput(capability, choice, given);
   const source = await host.open(configuration);
   const { id } = source.configuration;
-  const atRest = await host.atRestOf(source.configuration);
+  const atRest = await host.atRestOf(source);
   const result = await capability.run(neededSource(capability.needs, source), input, {
     atRest,
     decrypt: decrypting({ atRest }, id, signal),
     signal,
-    conceal,
+    conceal: concealing(source),
     openSource: id => host.open(allowed(id)),
   });
   const report = `${isCorruptedSnapshot(source) ? `${corruptionSentence()}\n` : ''}${textOfReport(capability.report(result))}`;

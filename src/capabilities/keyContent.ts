@@ -4,6 +4,7 @@ import type { KeyValue } from '../core/base/keyValue';
 import { type KeyspaceReader, readerAtRevision } from '../core/keyspace/keyspaceReader';
 import type { DescribedChange, describeChange } from '../core/kubernetes';
 import { isEncryptedAtRest } from '../core/kubernetes/atRest/atRestNames';
+import type { EtcdPrefixes } from '../core/kubernetes/registryPath';
 import { loadKubernetes } from '../core/lazy';
 import type { RunContext } from './capability';
 import { resolveRevision } from './history/resolveRevision';
@@ -31,9 +32,13 @@ export async function contentOf(keyValue: KeyValue, { decrypt, conceal }: RunCon
 /** Returns `describeChange`, for values as {@link contentOf} returns them. Encrypted ones are described by their labels. */
 export async function describing({ conceal }: RunContext): Promise<typeof describeChange> {
   const tools = await loadKubernetes();
-  return ({ key, before, after }, options) => {
+  return ({ key, before, after }, etcdPrefixes, options) => {
     const [old, current] = [before, after].map(value => value && (conceal?.(key, value, false) ?? value));
-    return tools.describeChange({ key, ...(old && { before: old }), ...(current && { after: current }) }, options);
+    return tools.describeChange(
+      { key, ...(old && { before: old }), ...(current && { after: current }) },
+      etcdPrefixes,
+      options,
+    );
   };
 }
 
@@ -45,10 +50,12 @@ export async function describeWrite(
   key: Uint8Array,
   before: Uint8Array | undefined,
   after: Uint8Array | undefined,
+  etcdPrefixes: EtcdPrefixes,
   context: RunContext,
 ): Promise<DescribedChange> {
   const stored = (await describing(context))(
     { key, ...(before && { before }), ...(after && { after }) },
+    etcdPrefixes,
     { most: maxFields },
   );
   const [old, current] = await Promise.all(
@@ -58,5 +65,5 @@ export async function describeWrite(
     return stored;
   }
   const decrypted = { key, ...(before && { before: old ?? before }), ...(after && { after: current ?? after }) };
-  return (await loadKubernetes()).describeDecryptedChange(stored, decrypted, maxFields);
+  return (await loadKubernetes()).describeDecryptedChange(stored, decrypted, maxFields, etcdPrefixes);
 }

@@ -1,13 +1,15 @@
 import { bytesFromText } from '../core/base/bytes';
 import { findRegistries, hasKubernetes } from '../core/health/kubernetes/findRegistries';
 import { type KeyspaceReader, maxRangesTogether } from '../core/keyspace/keyspaceReader';
-import { addRegistries } from '../core/kubernetes/registryPath';
+import { prefixesOfBoth } from '../core/kubernetes/registryObjects';
+import { addEtcdPrefixes } from '../core/kubernetes/registryPath';
+import type { Source } from './source';
 
 /** By the reader of a store, which is replaced when the connection is opened again. */
 const searches = new WeakMap<KeyspaceReader, Promise<readonly string[]>>();
 
 /**
- * Returns the prefixes below which API servers keep their objects. Afterwards, everything that interprets keys knows them. Searches once per
+ * Returns the prefixes below which API servers keep their objects. Afterwards, they are in `reader.etcdPrefixes`. Searches once per
  * connection, and again after a failure. Of the keys outside of large API servers, it reads only one page of names.
  * @param reader As `readableReader` or `shownSource` returns it.
  * @throws any error of the reader.
@@ -18,7 +20,7 @@ export function knownRegistries(reader: KeyspaceReader): Promise<readonly string
     return known;
   }
   const search = findRegistries(reader, { isOver: () => true }).then(({ found }) => {
-    addRegistries(found);
+    addEtcdPrefixes(reader, found);
     return found;
   });
   searches.set(reader, search);
@@ -41,4 +43,10 @@ export async function namespaceKeys(
   const keys = registries.slice(0, maxRangesTogether).map(registry => bytesFromText(`${registry}/namespaces/${name}`));
   const results = await reader.ranges(keys.map(key => ({ key, countOnly: true })));
   return keys.filter((_, index) => results[index]?.count === 1);
+}
+
+/** Returns the prefixes for keys that can be from any of these sources. A source that cannot be searched adds only what is known. */
+export async function prefixesOfSources(...sources: readonly Source[]): Promise<Set<string>> {
+  await Promise.all(sources.map(({ reader }) => knownRegistries(reader).catch(() => undefined)));
+  return prefixesOfBoth(...sources);
 }

@@ -16,6 +16,8 @@ interface CommonSource {
   readonly reader: KeyspaceReader;
   /** The store or the file itself. Unlike `reader`, it fails for a key that the user cannot read, and has the history. */
   readonly wholeReader: KeyspaceReader;
+  /** The prefixes of its API servers, as far as they are known. `knownRegistries` searches for them. */
+  readonly etcdPrefixes: Set<string> | undefined;
   /** Set if `reader` returns the keys of an earlier revision. */
   readonly revision?: bigint | undefined;
   /**
@@ -79,7 +81,7 @@ export interface SnapshotIntegrity {
 export function clusterSource(configuration: ConnectionConfiguration, store: EtcdStore, version = ''): ClusterSource {
   const readable = new ReadableKeyspace(store);
   const writable = new WritableKeys(store);
-  return { kind: 'cluster', configuration, store, reader: readable, wholeReader: store, readable, writable, version };
+  return { kind: 'cluster', configuration, store, reader: readable, ...whole(store), readable, writable, version };
 }
 
 export function snapshotSource(
@@ -87,11 +89,15 @@ export function snapshotSource(
   file: SnapshotStore,
   integrity: SnapshotIntegrity,
 ): SnapshotSource {
-  return { kind: 'snapshot', configuration, file, reader: file, wholeReader: file, integrity };
+  return { kind: 'snapshot', configuration, file, reader: file, ...whole(file), integrity };
 }
 
 export function walSource(configuration: ConnectionConfiguration, file: WriteAheadLog): WalSource {
-  return { kind: 'wal', configuration, file, reader: file, wholeReader: file };
+  return { kind: 'wal', configuration, file, reader: file, ...whole(file) };
+}
+
+function whole(wholeReader: KeyspaceReader): Pick<Source, 'wholeReader' | 'etcdPrefixes'> {
+  return { wholeReader, etcdPrefixes: wholeReader.etcdPrefixes };
 }
 
 /** Returns the source as it was at a revision, or the source itself for undefined. */

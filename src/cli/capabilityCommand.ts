@@ -159,7 +159,7 @@ async function run(
       sources.named(
         [Object.values(values).find(value => Array.isArray(value) && value[0] === name) ?? name].flat() as string[],
       ),
-    ...(await session.encryptionOf(opened.configuration, capability.effect)),
+    ...(await session.encryptionOf(opened, capability.effect)),
   };
   const { output = '' } = options;
   const stream = capability.streams?.[output];

@@ -83,13 +83,16 @@ async function hostOf(session: Session, sources: OpenedSources): Promise<AgentHo
           // Plans are refused for a client that cannot write. No tool applies one.
           const source = await sources.cluster(configuration, { isReadOnly: false, isMain });
           // After a restore, the next call connects again.
-          source.store?.history.onDidEnd(() => opened.delete(JSON.stringify(configuration)));
+          source.store?.history.onDidEnd(() => {
+            opened.delete(JSON.stringify(configuration));
+            encryptions.delete(JSON.stringify(source.configuration));
+          });
           return source;
         } catch (error) {
           throw error instanceof UsageError ? new ToolError(error.message) : error;
         }
       }),
-    atRestOf: configuration => remembered(encryptions, configuration, () => session.atRestOf(configuration)),
+    atRestOf: source => remembered(encryptions, source.configuration, () => session.atRestOf(source)),
     commandFor: async configuration => {
       const flags = (['cacert', 'cert', 'key', 'settings', 'encryptionConfiguration'] as const).flatMap(name =>
         options[name] ? [`${optionName(name)}=${shellWord(resolve(options[name]))}`] : [],

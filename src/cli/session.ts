@@ -2,8 +2,8 @@ import { setMaxListeners } from 'node:events';
 import type { AtRest } from '../capabilities/atRest/atRestValues';
 import { decrypting } from '../capabilities/atRest/decrypting';
 import type { Capability, RunContext } from '../capabilities/capability';
+import type { Source } from '../capabilities/source';
 import { type ErrorCode, hasCode, isEtcdscopeError } from '../core/base/errors';
-import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import { OpenedSources } from './openedSources';
 import type { SourceOptions } from './sourceOptions';
 import { Terminal, UsageError } from './terminal';
@@ -58,25 +58,22 @@ export class Session {
   }
 
   /** Returns what decrypts and encrypts the values of a connection. A command that has no use for it does not load it. */
-  async encryptionOf(
-    configuration: ConnectionConfiguration,
-    effect: Capability['effect'],
-  ): Promise<Pick<RunContext, 'atRest' | 'decrypt'>> {
-    const { id, encryptionConfigurationFile, kmsPlugins } = configuration;
+  async encryptionOf(source: Source, effect: Capability['effect']): Promise<Pick<RunContext, 'atRest' | 'decrypt'>> {
+    const { id, encryptionConfigurationFile, kmsPlugins } = source.configuration;
     if (effect !== 'changes' && encryptionConfigurationFile === undefined && !kmsPlugins) {
       return {};
     }
-    const atRest = await this.atRestOf(configuration);
+    const atRest = await this.atRestOf(source);
     return { atRest, decrypt: decrypting({ atRest }, id, this.signal) };
   }
 
-  async atRestOf(configuration: ConnectionConfiguration): Promise<AtRest> {
-    const { encryptionConfigurationFile: file } = configuration;
+  async atRestOf(source: Source): Promise<AtRest> {
+    const { encryptionConfigurationFile: file } = source.configuration;
     if (file !== undefined) {
       // A wrong file is an error, and no reason for values to stay encrypted.
       await (await import('../capabilities/atRest/readConfiguration')).readConfiguration(file);
     }
-    const atRest = (await import('../capabilities/atRest/openAtRest')).openAtRest(configuration);
+    const atRest = (await import('../capabilities/atRest/openAtRest')).openAtRest(source);
     this.disposables.push(atRest);
     return atRest;
   }

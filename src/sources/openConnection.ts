@@ -64,7 +64,7 @@ export function createOpenConnection(tools: OpeningTools): OpenConnection<Opened
 }
 
 function opening(tools: OpeningTools, { way, credentials }: RemoteAccess): OpenConnection<OpenedCluster> {
-  return async (configuration, { signal, history, mayAsk = () => true }) => {
+  return async (configuration, { signal, history, etcdPrefixes, mayAsk = () => true }) => {
     const { tls } = configuration;
     const { password: readPassword, ...pem } = credentials ?? {};
     const files = tls?.source ? { ...pem, serverName: tls.serverName } : await readTlsFiles(tls);
@@ -113,7 +113,8 @@ function opening(tools: OpeningTools, { way, credentials }: RemoteAccess): OpenC
           readOnly: configuration.readOnly ?? false,
           timeouts: timeoutsOf(tools.callTimeoutSeconds() * 1000),
           signal,
-          ...(history && { history }),
+          history,
+          etcdPrefixes,
         });
         const opened = await describeStore(configuration, store, signal);
         for (const [kind, secret] of typed) {

@@ -26,6 +26,8 @@ export type OpenConnection<Opened = OpenedConnection> = (
     readonly mayAsk?: () => boolean;
     /** What the last connection knew about the cluster. Opening throws `cluster.replaced` if it is a different cluster. */
     readonly history?: HistoryMark | undefined;
+    /** As in `EtcdOptions`. */
+    readonly etcdPrefixes?: Set<string>;
   },
 ) => Promise<Opened>;
 

@@ -7,6 +7,7 @@ import { bytesFromText } from '../../src/core/base/bytes';
 import { prefixRange } from '../../src/core/base/keyValue';
 import { type EtcdStore, openEtcd } from '../../src/core/etcd';
 import { isInNamespace } from '../../src/core/kubernetes';
+import { registryPrefixes } from '../../src/core/kubernetes/registryPath';
 import { runCommandLine } from '../support/commandLine';
 import { type ControlPlane, startControlPlane } from '../support/controlPlane/startControlPlane';
 import { eventually } from '../support/eventually';
@@ -94,7 +95,7 @@ describe('a namespace that was deleted through a real API server', function () {
   // This shows that the other tests can fail. In the order of their keys, claims and Secrets come before the StatefulSet that owns them.
   it('loses what has an owner if its keys are only written back', async () => {
     for (const { key, value, lease } of formerKeys.keyValues) {
-      if (lease === 0n && isInNamespace(key, { namespace: control })) {
+      if (lease === 0n && isInNamespace(key, { namespace: control }, registryPrefixes)) {
         await store.put(key, value);
       }
     }

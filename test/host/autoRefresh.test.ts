@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../src/core/base/bytes';
+import { registryPrefixes } from '../../src/core/kubernetes/registryPath';
 import { prefixItem } from '../../src/features/keyspace/levelItem';
 import type { PrefixNode } from '../../src/features/keyspace/treeNode';
 import { commands, settings, views } from '../../src/host/ids';
@@ -63,7 +64,11 @@ describe('auto-refresh', function () {
       count: 1,
       isAlone: false,
     };
-    const { iconPath, resourceUri } = prefixItem({ ...row, mark: 'new' }, { isWritable: true, isLive: true });
+    const { iconPath, resourceUri } = prefixItem(
+      { ...row, mark: 'new' },
+      { isWritable: true, isLive: true },
+      registryPrefixes,
+    );
     assert.ok(resourceUri && iconPath instanceof vscode.ThemeIcon);
     // VS Code leaves these two to the file icon theme for a row with a `resourceUri`, and the default one has no folder.
     assert.ok(![vscode.ThemeIcon.Folder.id, vscode.ThemeIcon.File.id].includes(iconPath.id));

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { encodeNew } from '../../src/core/kubernetes';
+import { registryPrefixes } from '../../src/core/kubernetes/registryPath';
 import { commands, extensionId } from '../../src/host/ids';
 import { skip } from '../support/skip';
 import { acceptUntilEnd } from './quickInput';
@@ -46,7 +47,7 @@ describe('scheduling backups', function () {
         const spec = { containers: [{ name: 'etcd', image: containerImage }] };
         const pod = { apiVersion: 'v1', kind: 'Pod', metadata, spec };
         const key = bytesFromText(`/custom/pods/kube-system/${name}`);
-        await cluster.put(key, encodeNew(key, JSON.stringify(pod), 'json'));
+        await cluster.put(key, encodeNew(key, JSON.stringify(pod), 'json', registryPrefixes));
       };
       // Anyone who can create pods there can choose this name and the label.
       await putPod('etcd-backup-0', 'registry.example/forged:3.5.21', false);

@@ -12,6 +12,7 @@ import * as vscode from 'vscode';
 import { detailTexts } from '../../src/capabilities/keys/objectDetailTexts';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { describeChange } from '../../src/core/kubernetes';
+import { registryPrefixes } from '../../src/core/kubernetes/registryPath';
 import { snapshotEntry } from '../../src/features/snapshot/snapshotEntry';
 import {
   createInputBox,
@@ -248,11 +249,14 @@ describe('hostile names', function () {
   it('are quoted where they could pass for what etcdscope says', async () => {
     const value = (kind: string) => bytesFromText(JSON.stringify({ kind, data: 1 }));
     const words = 'Pod · status.phase Running → Failed\u202e';
-    const described = changeWords(describeChange({ key: bytesFromText('/a'), after: value(words) }));
+    const described = changeWords(describeChange({ key: bytesFromText('/a'), after: value(words) }, registryPrefixes));
     assert.equal(described, 'new "Pod · status.phase Running → Failed\ufffd"');
     const label = bytesFromText('k8s:enc:aesgcm:v1:key1 → plaintext:a');
     const encrypted = { key: bytesFromText('/a'), before: label, after: value('Pod') };
-    assert.equal(changeWords(describeChange(encrypted)), 'encrypted: aesgcm v1 "key1 → plaintext" → plaintext');
+    assert.equal(
+      changeWords(describeChange(encrypted, registryPrefixes)),
+      'encrypted: aesgcm v1 "key1 → plaintext" → plaintext',
+    );
     assert.deepEqual(detailTexts({ owner: 'encrypted · aesgcm v1 key1/a' }, 0), ['"encrypted · aesgcm v1 key1/a"']);
   });
 

@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { bytesFromText, concatBytes } from '../../src/core/base/bytes';
+import { registryPrefixes } from '../../src/core/kubernetes/registryPath';
 import { keyItem } from '../../src/features/keyspace/levelItem';
 import type { TreeNode } from '../../src/features/keyspace/treeNode';
 import { commands, settings } from '../../src/host/ids';
@@ -121,7 +122,7 @@ describe('keyspace', function () {
     await put(key);
     await vscode.commands.executeCommand(commands.refreshAll);
     const node = { kind: 'key', connectionId, key, name: 'x'.repeat(400_000) } as const;
-    assert.equal(keyItem(node, { isWritable: true, isLive: true }).command, undefined);
+    assert.equal(keyItem(node, { isWritable: true, isLive: true }, registryPrefixes).command, undefined);
     assert.throws(() => uriFromKey(node), { code: 'key.tooLong' });
     assert.equal((await reveal(key)).length, key.length);
     await answering(this, ['Delete Key'], async () => vscode.commands.executeCommand(commands.deleteKey, node));

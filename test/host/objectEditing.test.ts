@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { decodeValue, encodeNew, type JsonObject } from '../../src/core/kubernetes';
+import { registryPrefixes } from '../../src/core/kubernetes/registryPath';
 import { commands } from '../../src/host/ids';
 import { assertIncludes, assertSome, eventually } from '../support/eventually';
 import {
@@ -23,7 +24,7 @@ describe('editing objects like code', function () {
   const put = async (resource: string, name: string, object: object) => {
     const key = `/registry/${resource}/lab/${name}`;
     const text = JSON.stringify({ apiVersion: 'v1', metadata: { name, namespace: 'lab', uid: name }, ...object });
-    await cluster.put(key, encodeNew(bytesFromText(key), text, 'json'));
+    await cluster.put(key, encodeNew(bytesFromText(key), text, 'json', registryPrefixes));
     return key;
   };
   const objectOf = async (key: string) =>

@@ -7,8 +7,10 @@ import { bytesFromText } from '../../src/core/base/bytes';
 import { prefixRange } from '../../src/core/base/keyValue';
 import { keyText } from '../../src/core/keyspace/keyText';
 import { snapshotEntry } from '../../src/features/snapshot/snapshotEntry';
-import { commands } from '../../src/host/ids';
+import { commands, settings } from '../../src/host/ids';
+import { startEtcd } from '../support/etcd/startEtcd';
 import { answering, startTestCluster, type TestCluster } from './testCluster';
+import { setConnections, untilConnected } from './testConnections';
 
 const bytes = bytesFromText;
 const objects = (prefix: string) => ({
@@ -65,6 +67,25 @@ describe('Kubernetes under its own prefix', function () {
     };
     assert.match(await detailOf('/tenant-a/configmaps/shop/a'), /bypasses the API server/);
     assert.doesNotMatch(await detailOf('/app/pods/shop/a'), /API server/);
+  });
+
+  it('changes nothing about the same keys in a cluster that has no such API server', async function () {
+    const key = '/tenant-a/configmaps/shop/a';
+    const other = await startEtcd();
+    const setting = vscode.workspace.getConfiguration(settings.section).get<object[]>(settings.connections) ?? [];
+    try {
+      await other.etcdctl(['put', key, 'no object']);
+      await setConnections([...setting, { id: 'other', name: 'Other', endpoints: other.endpoints }]);
+      await untilConnected('other');
+      const deletion = async () =>
+        vscode.commands.executeCommand(commands.deleteKey, { connectionId: 'other', key: bytes(key) });
+      const [dialog] = (await answering(this, [undefined], deletion)).dialogs;
+      assert.match(dialog?.detail ?? '', /^Connection: Other/m);
+      assert.doesNotMatch(dialog?.detail ?? '', /API server/);
+    } finally {
+      await setConnections(setting);
+      await other.stop();
+    }
   });
 
   it('restores a namespace with everything in it', async function () {

@@ -5,6 +5,7 @@ import { bytesFromText } from '../../src/core/base/bytes';
 import { Emitter } from '../../src/core/base/emitter';
 import { applyChanges, planChanges } from '../../src/core/changes';
 import { type EtcdStore, openEtcd } from '../../src/core/etcd';
+import { registryPrefixes } from '../../src/core/kubernetes/registryPath';
 import { followRestoration } from '../../src/features/compare/restoreCheck';
 import type { Connection } from '../../src/host/connections/connection';
 import type { RecentWrite } from '../../src/host/keys/recentWrites';
@@ -62,7 +63,7 @@ describe('what happens to restored keys afterwards', function () {
     return {
       connectionId: 'shop',
       generation: undefined,
-      sentence: await writtenText(changes, keys.length),
+      sentence: await writtenText(changes, keys.length, registryPrefixes),
       range: { key: bytes('/') },
       revision,
       applied: changes,

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../src/core/base/bytes';
+import { registryPrefixes } from '../../src/core/kubernetes/registryPath';
 import { compareEvent } from '../../src/features/watch/actOnKey';
 import { type EventEntry, entryOfEvent } from '../../src/features/watch/listEntry';
 import { commands } from '../../src/host/ids';
@@ -79,7 +80,9 @@ describe('a watch', function () {
     const entries: EventEntry[] = [];
     for await (const updates of events) {
       const puts = updates.flatMap(update => (update.type === 'put' ? [update] : []));
-      entries.push(...puts.map(event => entryOfEvent(event, { id: 0, time: Date.now(), isEarlier: false })));
+      entries.push(
+        ...puts.map(event => entryOfEvent(event, { id: 0, time: Date.now(), isEarlier: false }, registryPrefixes)),
+      );
       if (entries.length === 2) {
         break;
       }

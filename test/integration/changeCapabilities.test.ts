@@ -6,6 +6,7 @@ import { type CapabilityName, capabilities } from '../../src/capabilities';
 import { openAtRest } from '../../src/capabilities/atRest/openAtRest';
 import type { RunContext } from '../../src/capabilities/capability';
 import { type ClusterChange, changeReport } from '../../src/capabilities/clusterChange';
+import { knownRegistries } from '../../src/capabilities/knownRegistries';
 import { clusterSource } from '../../src/capabilities/source';
 import { bytesFromText as bytes, emptyBytes } from '../../src/core/base/bytes';
 import { hasCode } from '../../src/core/base/errors';
@@ -133,7 +134,7 @@ describe('the capabilities that change keys, without VS Code @anyEtcd', () => {
         resources: [{ resources: ['secrets'], providers }],
       }),
     );
-    const atRest = openAtRest({ ...configuration, encryptionConfigurationFile: file });
+    const atRest = openAtRest(sourceOver(store, { ...configuration, encryptionConfigurationFile: file }));
     const secret = (name: string, password: string) => ({
       key: `/registry/secrets/shop/${name}`,
       value: JSON.stringify({ ...object('Secret', name, 'shop'), data: { password } }),
@@ -148,6 +149,14 @@ describe('the capabilities that change keys, without VS Code @anyEtcd', () => {
       await change('put', input, { atRest });
       assert.match((await text(input.key)) ?? '', /^k8s:enc:secretbox:v1:one:/);
     }
+    // The same for an API server with its own prefix, which only this store knows.
+    await put('/east/namespaces/shop', object('Namespace', 'shop'));
+    const east = (name: string) => ({ ...secret(name, 'BBBB'), key: `/east/secrets/shop/${name}` });
+    await knownRegistries(clusterSource(configuration, store).reader);
+    const first = { connectionId: 'lab', key: bytes(east('db').key) };
+    await store.put(first.key, (await atRest.seal(first, bytes(value))).value);
+    await change('put', east('new'), { atRest });
+    assert.match((await text(east('new').key)) ?? '', /^k8s:enc:secretbox:v1:one:/);
     atRest.dispose();
   });
 

@@ -44,7 +44,7 @@ import { fitOf } from '../../src/core/kubernetes/messages/messageFit';
 import { registryOf } from '../../src/core/kubernetes/messages/messageRegistry';
 import { findReferences } from '../../src/core/kubernetes/references';
 import { describeStoredKey } from '../../src/core/kubernetes/registryObjects';
-import { describeRegistryKey } from '../../src/core/kubernetes/registryPath';
+import { describeRegistryKey, registryPrefixes } from '../../src/core/kubernetes/registryPath';
 import { copiedNames } from '../../src/core/kubernetes/search/copiedNames';
 import { matchValues } from '../../src/core/kubernetes/search/matchValues';
 import { findBrokenText } from '../../src/core/kubernetes/text/findBrokenText';
@@ -87,7 +87,7 @@ function configMap(data: JsonObject): JsonObject {
 /** A well-known type that contains itself, lists and maps. */
 const anyMessage = { name: 'google.protobuf.Value', schema: { descriptors: emptyBytes, digest: '' } };
 
-const stored = decodeValue(key, encodeNew(key, JSON.stringify(configMap({ a: 'b' })), 'json'));
+const stored = decodeValue(key, encodeNew(key, JSON.stringify(configMap({ a: 'b' })), 'json', registryPrefixes));
 
 /** Returns the result, or the error of a refusal: what that costs counts as well. */
 function attempt(work: () => unknown): unknown {
@@ -144,13 +144,16 @@ export const workOnTexts: readonly HostileWork<string>[] = [
     run: text => {
       const fitting = cutForJson(text);
       const [before, after] = ['a', 'b'].map(data => bytesFromText(JSON.stringify(configMap({ text: fitting, data }))));
-      return describeChange({ key, ...(before && { before }), ...(after && { after }) });
+      return describeChange({ key, ...(before && { before }), ...(after && { after }) }, registryPrefixes);
     },
   },
   {
     name: 'change of the lines of a text',
     run: text =>
-      describeChange({ key, before: bytesFromText(`a\n${text}\na`), after: bytesFromText(`b\n${text}\n${text}`) }),
+      describeChange(
+        { key, before: bytesFromText(`a\n${text}\na`), after: bytesFromText(`b\n${text}\n${text}`) },
+        registryPrefixes,
+      ),
   },
   {
     name: 'change of many texts in an object',
@@ -165,7 +168,7 @@ export const workOnTexts: readonly HostileWork<string>[] = [
           JSON.stringify(configMap(Object.fromEntries(each.map((lines, index) => [`${index}`, lines.join('\n')])))),
         ),
       );
-      return describeChange({ key, ...(before && { before }), ...(after && { after }) });
+      return describeChange({ key, ...(before && { before }), ...(after && { after }) }, registryPrefixes);
     },
   },
   {
@@ -181,7 +184,7 @@ export const workOnTexts: readonly HostileWork<string>[] = [
   {
     name: 'references',
     limit: inThread,
-    run: text => findReferences(`apiVersion: v1\nkind: Pod\nspec:\n  nodeName: a\n${text}`, key),
+    run: text => findReferences(`apiVersion: v1\nkind: Pod\nspec:\n  nodeName: a\n${text}`, key, registryPrefixes),
   },
   { name: 'search for a field', limit: inThread, run: text => matchValues([bytesFromText(text)], fieldQuery, atOnce) },
   {
@@ -204,12 +207,14 @@ export const workOnTexts: readonly HostileWork<string>[] = [
   { name: 'search in a key', run: keyPattern('a*b?c') },
   {
     name: 'search in the key of an object',
-    run: text => keyQuery('po a*b').matchOf(bytesFromText(`/registry/pods/${text}`)),
+    run: text => keyQuery('po a*b', registryPrefixes).matchOf(bytesFromText(`/registry/pods/${text}`)),
   },
   {
     name: 'place of a key in the registry',
     run: text =>
-      [`/registry/${text}`, text].map(bytesFromText).map(each => [describeStoredKey(each), describeRegistryKey(each)]),
+      [`/registry/${text}`, text]
+        .map(bytesFromText)
+        .map(each => [describeStoredKey(each, registryPrefixes), describeRegistryKey(each, registryPrefixes)]),
   },
   {
     name: 'parts of a level that begins with a key',
@@ -265,7 +270,7 @@ export const workOnTexts: readonly HostileWork<string>[] = [
 export const workOnValues: readonly HostileWork<Uint8Array>[] = [
   {
     name: 'document',
-    run: value => identityMismatches(key, decodeValue(key, value)),
+    run: value => identityMismatches(key, decodeValue(key, value), registryPrefixes),
   },
   {
     name: 'document, rendered',
@@ -281,7 +286,7 @@ export const workOnValues: readonly HostileWork<Uint8Array>[] = [
     name: 'blame',
     limit: { characters: 256 * 1024, beyond: 'refused' },
     run: value => {
-      const states = [value, Uint8Array.from(value)].map(each => objectState(key, each, false));
+      const states = [value, Uint8Array.from(value)].map(each => objectState(key, each, false, registryPrefixes));
       const [path = []] = leafPaths(states[0]?.fields ?? null);
       return fieldStory(states, path);
     },
@@ -297,11 +302,11 @@ export const workOnValues: readonly HostileWork<Uint8Array>[] = [
   { name: 'MessagePack', run: textOfMessagePack },
   { name: 'uids', run: value => replaceUids(value, new Map([['', '']])) },
   { name: 'links to other objects', run: linksOf },
-  { name: 'uids that differ', run: value => areSameExceptUids(key, value, Uint8Array.from(value)) },
+  { name: 'uids that differ', run: value => areSameExceptUids(key, value, Uint8Array.from(value), registryPrefixes) },
   { name: 'brackets', run: hasTooManyBrackets },
   {
     name: 'change',
-    run: value => describeChange({ key, before: value, after: value.subarray(0, value.length - 1) }),
+    run: value => describeChange({ key, before: value, after: value.subarray(0, value.length - 1) }, registryPrefixes),
   },
   {
     name: 'entry of a write-ahead log',

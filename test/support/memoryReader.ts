@@ -10,6 +10,7 @@ import {
 } from '../../src/core/base/keyValue';
 import { throwIfAborted } from '../../src/core/base/limiter';
 import { type KeyspaceReader, maxRangesTogether } from '../../src/core/keyspace/keyspaceReader';
+import { registryPrefixes } from '../../src/core/kubernetes/registryPath';
 
 /** What was asked of a reader: the measure of how much work an algorithm causes. */
 export interface ReaderWork {
@@ -26,6 +27,7 @@ export type KeyChange = readonly [key: Uint8Array | string, value?: Uint8Array];
 
 /** A sorted array of keys with its earlier revisions: a source of keys in its own right, as a snapshot file is one. */
 export class MemoryReader implements KeyspaceReader {
+  readonly etcdPrefixes = new Set(registryPrefixes);
   readonly work: ReaderWork = { calls: 0, operations: 0, keysReturned: 0, valuesReturned: 0, keysWalked: 0 };
   /** Called before each call is answered, with the number of calls so far. */
   beforeCall: ((calls: number) => unknown) | undefined;

@@ -19,9 +19,21 @@ export function sourceOver(opened: EtcdStore | SnapshotStore | WriteAheadLog, co
 
 /** Returns a source without a store, for code that only reads keys. */
 export function readerSource(reader: KeyspaceReader, configuration = lab): Source {
-  return { kind: 'cluster', configuration, reader, wholeReader: reader, version: '3.5.16' } as Source;
+  return {
+    kind: 'cluster',
+    configuration,
+    reader,
+    wholeReader: reader,
+    etcdPrefixes: reader.etcdPrefixes,
+    version: '3.5.16',
+  } as Source;
 }
 
 export function connectedTo(source: Source): Connection {
-  return { configuration: source.configuration, state: { kind: 'connected' }, source };
+  return {
+    configuration: source.configuration,
+    state: { kind: 'connected' },
+    source,
+    etcdPrefixes: source.etcdPrefixes,
+  };
 }

@@ -14,6 +14,7 @@ import { checkTlsMaterial } from '../../src/core/etcd/tlsMaterial';
 import { translateError, translateWords } from '../../src/core/etcd/translateError';
 import { readKeyRecord } from '../../src/core/keyspace/keyRecord';
 import { encodeNew } from '../../src/core/kubernetes';
+import { registryPrefixes } from '../../src/core/kubernetes/registryPath';
 import { patternOf } from '../../src/core/kubernetes/search/textPattern';
 import { callThread } from '../../src/core/kubernetes/thread/callThread';
 import { openSnapshot, openWriteAheadLog } from '../../src/core/snapshot';
@@ -58,10 +59,12 @@ describe('an error', () => {
   /** Each reads something that contains the secret, and fails. */
   const failures: Readonly<Record<string, () => unknown>> = {
     'exported keys': () => readKeyRecord(secret, 1),
-    'a new value in JSON': () => encodeNew(bytesFromText('/registry/pods/a/b'), `{"a":${secret}}`, 'json'),
-    'a new value in YAML': () => encodeNew(bytesFromText('/registry/pods/a/b'), `a: "${secret}`, 'yaml'),
+    'a new value in JSON': () =>
+      encodeNew(bytesFromText('/registry/pods/a/b'), `{"a":${secret}}`, 'json', registryPrefixes),
+    'a new value in YAML': () =>
+      encodeNew(bytesFromText('/registry/pods/a/b'), `a: "${secret}`, 'yaml', registryPrefixes),
     'a long value, in a thread': () =>
-      callThread('encodeNew', bytesFromText('/registry/pods/a/b'), `a: "${secret}`, 'yaml'),
+      callThread('encodeNew', bytesFromText('/registry/pods/a/b'), `a: "${secret}`, 'yaml', registryPrefixes),
     'an EncryptionConfiguration': () => parseEncryptionConfiguration(secret),
     'a key in an EncryptionConfiguration': () => parseEncryptionConfiguration(configuration(secret)),
     'a certificate': () => checkTlsMaterial({ ca: pem('CERTIFICATE') }),

@@ -3,6 +3,7 @@ import type { Event } from '../../core/base/emitter';
 import { EtcdscopeError, hasCode } from '../../core/base/errors';
 import type { EncryptionConfiguration, GroupResource, KmsDecrypt, KmsKeyId } from '../../core/encryption';
 import { describeStoredKey } from '../../core/kubernetes/registryObjects';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { describeRegistryKey, type RegistryKey } from '../../core/kubernetes/registryPath';
 import { loadEncryption } from '../../core/lazy';
 import type { ConnectionConfiguration, ConnectionKey } from '../../report/connectionConfiguration';
@@ -69,12 +70,13 @@ export class ConnectionVaults implements Omit<AtRestValues, 'onDidChange'>, Disp
     const { provider = '', version = '', keyName = '' } = parseAtRest(value) ?? {};
     const encryption = { provider, version, keyName };
     const vault = this.vaultOf(connectionId);
+    const etcdPrefixes = this.services.connections.find(connectionId)?.etcdPrefixes;
     try {
       const found = await vault?.configuration(budget !== undefined);
       if (!vault || !found) {
         return { plaintext: value, protection: { kind: 'locked', ...encryption } };
       }
-      const resource = resourceOf(key) ?? storedResourceOf(key);
+      const resource = resourceOf(key, etcdPrefixes) ?? storedResourceOf(key, etcdPrefixes);
       const opened = await decryptAtRest(key, value, found.configuration, {
         kmsDecrypt: vault.kmsDecrypt(budget),
         ...(resource && { resource }),
@@ -86,7 +88,8 @@ export class ConnectionVaults implements Omit<AtRestValues, 'onDidChange'>, Disp
         // With AES-CBC, a wrong key occasionally appears to be correct, but the result is not an object.
         throw new EtcdscopeError('encryption.decryptionFailed', { ...used, reason: 'noObject' });
       }
-      const canSeal = found.isFromFile && (await resourceToSeal(key, found.configuration, used)) !== undefined;
+      const canSeal =
+        found.isFromFile && (await resourceToSeal(key, found.configuration, used, etcdPrefixes)) !== undefined;
       return {
         plaintext,
         protection: { kind: 'opened', ...used, isAuthenticated: authenticated, isStale, writesPlain, canSeal },
@@ -105,10 +108,11 @@ export class ConnectionVaults implements Omit<AtRestValues, 'onDidChange'>, Disp
     plaintext: Uint8Array,
     { signal, replaces, keepsKey = false }: SealOptions = {},
   ): Promise<SealedValue> {
-    const isOfObject = replaces !== undefined || resourceOf(key) !== undefined;
+    const etcdPrefixes = this.services.connections.find(connectionId)?.etcdPrefixes;
+    const isOfObject = replaces !== undefined || resourceOf(key, etcdPrefixes) !== undefined;
     const vault = this.vaultOf(connectionId);
     const found = isOfObject ? await vault?.configuration() : undefined;
-    const resource = found && (await resourceToSeal(key, found.configuration, replaces));
+    const resource = found && (await resourceToSeal(key, found.configuration, replaces, etcdPrefixes));
     if (!resource || !vault || !found.isFromFile) {
       return { value: plaintext };
     }
@@ -171,13 +175,13 @@ export class ConnectionVaults implements Omit<AtRestValues, 'onDidChange'>, Disp
 }
 
 /** Returns the resource that the API server stores under a key; undefined if the key does not belong to an object. */
-function resourceOf(key: Uint8Array): GroupResource | undefined {
-  return groupResourceOf(describeRegistryKey(key));
+function resourceOf(key: Uint8Array, etcdPrefixes: EtcdPrefixes): GroupResource | undefined {
+  return groupResourceOf(describeRegistryKey(key, etcdPrefixes));
 }
 
 /** Like {@link resourceOf}, for keys that an API server is known to have written, under any prefix. */
-function storedResourceOf(key: Uint8Array): GroupResource | undefined {
-  return groupResourceOf(describeStoredKey(key));
+function storedResourceOf(key: Uint8Array, etcdPrefixes: EtcdPrefixes): GroupResource | undefined {
+  return groupResourceOf(describeStoredKey(key, etcdPrefixes));
 }
 
 function groupResourceOf(described: RegistryKey | undefined): GroupResource | undefined {
@@ -193,9 +197,10 @@ async function resourceToSeal(
   key: Uint8Array,
   configuration: EncryptionConfiguration,
   replaces: Encryption | undefined,
+  etcdPrefixes: EtcdPrefixes,
 ): Promise<GroupResource | undefined> {
-  const own = resourceOf(key);
-  const stored = own || !replaces ? undefined : storedResourceOf(key);
+  const own = resourceOf(key, etcdPrefixes);
+  const stored = own || !replaces ? undefined : storedResourceOf(key, etcdPrefixes);
   if (!stored || !replaces) {
     return own;
   }

@@ -17,7 +17,7 @@ export async function isEncryptionInUse(
   key: Uint8Array,
   encryption?: Encryption,
 ): Promise<boolean> {
-  const { namespace, name } = describeStoredKey(key) ?? {};
+  const { namespace, name } = describeStoredKey(key, reader.etcdPrefixes) ?? {};
   if (name === undefined) {
     return false;
   }

@@ -150,7 +150,7 @@ async function statesOf(
     await yieldIfDue();
     throwIfAborted(signal);
     const plaintext = isEncryptedAtRest(keyValue.value) ? await decrypt?.(source, keyValue) : undefined;
-    objects.push(objectState(keyValue.key, plaintext ?? keyValue.value, plaintext !== undefined));
+    objects.push(objectState(keyValue.key, plaintext ?? keyValue.value, plaintext !== undefined, source.etcdPrefixes));
   }
   const states: WrittenState[] = [];
   for (const [index, found] of values.entries()) {

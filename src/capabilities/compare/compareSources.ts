@@ -212,6 +212,7 @@ export async function compareKey(
       key,
       await left.codec.plaintextOf(before.key, before.value),
       await right.codec.plaintextOf(key, after.value),
+      left.source.etcdPrefixes,
     );
   return { ...withLeftKey({ ...difference, key, leftRevision, rightRevision }, mapping), isRestored };
 }

@@ -3,6 +3,7 @@ import { mappedKey, type PrefixMapping, reversedMapping } from '../../core/keysp
 import { keyText } from '../../core/keyspace/keyText';
 import type { StoredNamespace } from '../../core/kubernetes/registryObjects';
 import { isInNamespace } from '../../core/kubernetes/registryObjects';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 
 /** One side of a comparison. */
 export interface ComparedConnection {
@@ -14,12 +15,12 @@ export interface ComparedConnection {
 /** A key, a directory, or a Kubernetes namespace: its own key, and the objects in it. */
 export type ComparedPart = { readonly key: Uint8Array } | { readonly prefix: Uint8Array } | StoredNamespace;
 
-function isInPart(key: Uint8Array, part: ComparedPart): boolean {
+function isInPart(key: Uint8Array, part: ComparedPart, etcdPrefixes: EtcdPrefixes): boolean {
   return 'key' in part
     ? equalBytes(key, part.key)
     : 'prefix' in part
       ? startsWithBytes(key, part.prefix)
-      : isInNamespace(key, part);
+      : isInNamespace(key, part, etcdPrefixes);
 }
 
 /** What to compare. Differences are reported as changes from the left side to the right side. */
@@ -73,12 +74,12 @@ function isOfOtherSide(key: Uint8Array, request: Sides): boolean {
 }
 
 /** Returns true if a key, by its name on the right side, is among those that a request selects. */
-export function isSelected(key: Uint8Array, request: ComparisonRequest): boolean {
+export function isSelected(key: Uint8Array, request: ComparisonRequest, etcdPrefixes: EtcdPrefixes): boolean {
   const { prefix, parts, deleted } = request;
   return (
     startsWithBytes(key, prefix) &&
     !isOfOtherSide(key, request) &&
-    (parts === undefined || parts.some(part => isInPart(key, part))) &&
+    (parts === undefined || parts.some(part => isInPart(key, part, etcdPrefixes))) &&
     (deleted === undefined || deleted.has(keyText(key)))
   );
 }

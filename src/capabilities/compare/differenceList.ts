@@ -2,6 +2,7 @@ import { compareBytes, equalBytes, textFromBytes } from '../../core/base/bytes';
 import { firstNotBefore } from '../../core/base/collections';
 import type { DifferenceKind, KeyDifference, KeyNumbers } from '../../core/keyspace/compare/compareKeyspaces';
 import { keyText } from '../../core/keyspace/keyText';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { keyQuery } from '../search/keyQuery';
 
 /** A difference, and the revisions at which the two sides were read. */
@@ -38,6 +39,8 @@ export class DifferenceList {
   unlisted = 0;
   /** The keys of restored Kubernetes objects, as `keyText` writes them: they have new uids, and are the same otherwise. Not listed. */
   readonly restored = new Set<string>();
+  /** Those of both sides, for a filter such as `cm -n shop`. */
+  etcdPrefixes: EtcdPrefixes;
 
   get filter(): DifferenceFilter {
     return this.currentFilter;
@@ -62,7 +65,7 @@ export class DifferenceList {
     if (!this.shown) {
       this.sort();
       const { text, kinds } = this.currentFilter;
-      const matches = text === '' ? () => true : keyQuery(text).matches;
+      const matches = text === '' ? () => true : keyQuery(text, this.etcdPrefixes).matches;
       this.shown = this.isFiltered ? this.all.filter(({ kind, key }) => kinds.has(kind) && matches(key)) : this.all;
     }
     return this.shown;

@@ -9,6 +9,7 @@ import { limitedReader } from '../../core/keyspace/limitedReader';
 import { isReadable } from '../../core/keyspace/readableKeyspace';
 import { isShortLived } from '../../core/kubernetes/registryObjects';
 import { timeOfRevision } from '../history/revisionTimes';
+import { prefixesOfSources } from '../knownRegistries';
 import type { Source } from '../source';
 import type { TimeSpan } from '../timeline/timeline';
 import { readableOnBoth } from './compareSources';
@@ -20,7 +21,7 @@ export interface FindDeletedOptions extends CallOptions {
   /** Empty for the whole keyspace. */
   readonly prefix: Uint8Array;
   readonly includes?: (key: Uint8Array) => boolean;
-  /** Omits keys that expire by design, see {@link isExpired}. */
+  /** Omits keys that expire by design, see {@link FoundDeletion}. */
   readonly omitsExpired?: boolean | undefined;
   /** Called while the end of a file is compared with its cluster. */
   readonly onProgress?: (progress: CompareProgress) => void;
@@ -39,12 +40,17 @@ export interface SearchedHistory {
   readonly revision: bigint;
 }
 
+export interface FoundDeletion extends DeletedKey, ListedDifference {
+  /** True for a key that nobody has to delete: an Event, a Lease of Kubernetes, or a key that had a lease of etcd. */
+  readonly isExpired: boolean;
+}
+
 export interface DeletedInSource {
   readonly searched: SearchedHistory;
   /** True if not all keys are searched, because the user cannot read them. */
   readonly isLimited: boolean;
   /** Reads while it is iterated: first the history, then the unused pages of a snapshot, then what was deleted after a file ends. */
-  readonly keys: AsyncIterable<DeletedKey & ListedDifference>;
+  readonly keys: AsyncIterable<FoundDeletion>;
 }
 
 /**
@@ -55,13 +61,14 @@ export async function findDeleted(source: Source, options: FindDeletedOptions): 
   const { missingIn = source, prefix, includes = () => true, omitsExpired, onProgress, signal } = options;
   const reader = source.kind === 'cluster' ? source.store : source.file;
   const current = missingIn.wholeReader;
+  const etcdPrefixes = await prefixesOfSources(source, missingIn);
   const parts = await readableOnBoth(source, missingIn, prefix);
   const { deletions, isComplete, limit, since, revision } = await reader.deletions(prefix, { signal, parts });
   // A file does not know the permissions of the cluster's user.
   const isWanted = (key: Uint8Array) => includes(key) && (!parts || isReadable({ key }, parts));
   const stillMissing = (all: readonly Deletion[]) => {
     const wanted = all.filter(
-      ({ key, hadLease }) => isWanted(key) && !(omitsExpired && (hadLease || isShortLived(key))),
+      ({ key, hadLease }) => isWanted(key) && !(omitsExpired && (hadLease || isShortLived(key, etcdPrefixes))),
     );
     return deletedKeys(reader, wanted, { signal, current });
   };
@@ -79,19 +86,15 @@ export async function findDeleted(source: Source, options: FindDeletedOptions): 
     }
   }
 
-  async function* keys(): AsyncGenerator<DeletedKey & ListedDifference> {
+  async function* keys(): AsyncGenerator<FoundDeletion> {
     for await (const deleted of candidates()) {
-      if (isWanted(deleted.key) && !(omitsExpired && isExpired(deleted))) {
-        yield { ...deleted, rightRevision: revision };
+      const isExpired = isShortLived(deleted.key, etcdPrefixes) || deleted.left?.lease !== 0n;
+      if (isWanted(deleted.key) && !(omitsExpired && isExpired)) {
+        yield { ...deleted, rightRevision: revision, isExpired };
       }
     }
   }
 
   const time = await timeOfRevision(source.reader, since, { signal });
   return { searched: { isComplete, limit, since, time, revision }, isLimited: parts !== undefined, keys: keys() };
-}
-
-/** Returns true for a key that nobody has to delete: an Event, a Lease of Kubernetes, or a key that had a lease of etcd. */
-export function isExpired({ key, left }: DeletedKey): boolean {
-  return isShortLived(key) || left?.lease !== 0n;
 }

@@ -4,17 +4,18 @@ import { emptyBytes } from '../../core/base/bytes';
 import type { CallOptions } from '../../core/base/keyValue';
 import { throwIfAborted } from '../../core/base/limiter';
 import type { CompareProgress } from '../../core/keyspace/compare/compareKeyspaces';
-import type { DeletedKey } from '../../core/keyspace/history/deletedKeys';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { keyText } from '../../core/keyspace/keyText';
 import { searchKeys } from '../../core/keyspace/searchKeys';
 import { isShortLived } from '../../core/kubernetes/registryObjects';
+import { prefixesOfSources } from '../knownRegistries';
 import type { ClusterRelation } from '../sameCluster';
 import { areSameClusters, relationOf } from '../sameCluster';
 import { keyQuery } from '../search/keyQuery';
 import type { ClusterSource, FileSource, Source } from '../source';
 import { readKnownTimes } from '../timeline/knownTimes';
-import { findDeleted, isExpired } from './findDeleted';
+import type { FoundDeletion } from './findDeleted';
+import { findDeleted } from './findDeleted';
 
 /** Where deleted keys were searched for, and how many can come back from there. */
 export interface SearchedSource {
@@ -91,7 +92,7 @@ async function search(source: Source, cluster: ClusterSource, { text, signal }: 
   const { searched, keys } = await findDeleted(source, {
     missingIn: cluster,
     prefix: emptyBytes,
-    includes: keyQuery(text).matches,
+    includes: keyQuery(text, await prefixesOfSources(source, cluster)).matches,
     signal,
     onProgress: progress => {
       compared = progress;
@@ -117,11 +118,11 @@ async function search(source: Source, cluster: ClusterSource, { text, signal }: 
   return { source, summary, revisions };
 }
 
-async function countDeleted(keys: AsyncIterable<DeletedKey>) {
+async function countDeleted(keys: AsyncIterable<FoundDeletion>) {
   const revisions = new Map<string, bigint>();
   const counts = { expired: 0, remnants: 0, withoutValue: 0, deletedLater: 0 };
   for await (const deleted of keys) {
-    if (isExpired(deleted)) {
+    if (deleted.isExpired) {
       counts.expired++;
     } else if (deleted.isRemnant) {
       counts.remnants++;
@@ -167,8 +168,8 @@ export async function findExisting(
 ): Promise<ExistingKeys | undefined> {
   let count = 0;
   let first: Uint8Array | undefined;
-  for await (const { key } of searchKeys(reader, keyQuery(text).matches, options)) {
-    if (isShortLived(key)) {
+  for await (const { key } of searchKeys(reader, keyQuery(text, reader.etcdPrefixes).matches, options)) {
+    if (isShortLived(key, reader.etcdPrefixes)) {
       continue;
     }
     if (count === maxExisting) {

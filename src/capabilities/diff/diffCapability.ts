@@ -9,6 +9,7 @@ import { readPast } from '../../core/keyspace/readKey';
 import type { DescribedChange } from '../../core/kubernetes';
 import { isEncryptedAtRest } from '../../core/kubernetes/atRest/atRestNames';
 import { isShortLived } from '../../core/kubernetes/registryObjects';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { describeRegistryKey } from '../../core/kubernetes/registryPath';
 import { changeWords, writerWords } from '../../report/changeWords';
 import { prefixFromInput } from '../../report/keyInput';
@@ -22,7 +23,7 @@ import { compareSources } from '../compare/compareSources';
 import { resolveRevision } from '../history/resolveRevision';
 import { argument, field, inputOf } from '../inputFields';
 import { atField, describeWrite } from '../keyContent';
-import { knownRegistries, namespaceKeys } from '../knownRegistries';
+import { namespaceKeys, prefixesOfSources } from '../knownRegistries';
 import { type Listed, pageFields, pageOf, pageText } from '../listed';
 import { areDifferentClusters } from '../sameCluster';
 import type { Source } from '../source';
@@ -76,10 +77,10 @@ export const diffCapability: Capability<'keyspace', ShapeType<typeof input>, Dif
     if (!other) {
       throw new EtcdscopeError('input.noEarlierState');
     }
-    const [earlier, later] = await Promise.all([
+    const [earlier, later, etcdPrefixes] = await Promise.all([
       pinned(other, input.since, context),
       pinned(source, input.at, context),
-      knownRegistries(source.reader),
+      prefixesOfSources(other, source),
     ]);
     const [{ reader: left, revision: leftRevision }, { reader: right, revision: rightRevision }] = [earlier, later];
     const codec = {
@@ -91,7 +92,7 @@ export const diffCapability: Capability<'keyspace', ShapeType<typeof input>, Dif
       { source: later, codec },
       {
         prefix: prefixFromInput(input.prefix ?? ''),
-        includes: key => input.namespace === undefined || namespaceName(key) === input.namespace,
+        includes: key => input.namespace === undefined || namespaceName(key, etcdPrefixes) === input.namespace,
         signal,
         onProgress: ({ compared, total }) => progress?.(compared / Math.max(1, total)),
       },
@@ -101,12 +102,12 @@ export const diffCapability: Capability<'keyspace', ShapeType<typeof input>, Dif
     async function* wanted(): AsyncGenerator<KeyDifference> {
       for await (const difference of differences) {
         const { key, kind, isRestored } = difference;
-        const namespace = namespaceName(key);
+        const namespace = namespaceName(key, etcdPrefixes);
         if (isRestored) {
           restored++;
           continue;
         }
-        if (!input.all && isShortLived(key)) {
+        if (!input.all && isShortLived(key, etcdPrefixes)) {
           routine++;
           continue;
         }
@@ -143,7 +144,7 @@ export const diffCapability: Capability<'keyspace', ShapeType<typeof input>, Dif
       items.push({
         kind,
         key,
-        ...(areRead && { write: await describeWrite(key, before.value, after.value, context) }),
+        ...(areRead && { write: await describeWrite(key, before.value, after.value, etcdPrefixes, context) }),
       });
     }
     return {
@@ -178,8 +179,8 @@ async function pinned(
 }
 
 /** Returns the namespace that an object is in, or the name of a Namespace itself. */
-function namespaceName(key: Uint8Array): string | undefined {
-  const described = describeRegistryKey(key);
+function namespaceName(key: Uint8Array, etcdPrefixes: EtcdPrefixes): string | undefined {
+  const described = describeRegistryKey(key, etcdPrefixes);
   return described?.what === 'namespace' ? described.name : described?.namespace;
 }
 

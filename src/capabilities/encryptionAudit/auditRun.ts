@@ -9,6 +9,7 @@ import type {
 } from '../../core/encryption';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { keyText } from '../../core/keyspace/keyText';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { describeRegistryKey, type Registries } from '../../core/kubernetes/registryPath';
 import { atRestText, expectationOf, type IsExpected, stateOf } from './atRestState';
 import { AuditRows } from './auditRows';
@@ -94,7 +95,7 @@ export class AuditRun {
       const { reader, configuration, options } = inputs;
       const { auditEncryption, configurationDigest } = await import('../../core/encryption');
       const isExpected = expectationOf(configuration);
-      let plaintextSecrets = prefixes.some(isOfSecrets) ? 0 : undefined;
+      let plaintextSecrets = prefixes.some(prefix => isOfSecrets(prefix, reader.etcdPrefixes)) ? 0 : undefined;
       const report = await auditEncryption(reader, {
         ...options,
         prefixes,
@@ -103,7 +104,11 @@ export class AuditRun {
         onProgress: this.createProgress(),
         onObjects: objects => {
           for (const object of objects) {
-            if (plaintextSecrets !== undefined && object.provider === 'plaintext' && isOfSecrets(object.key)) {
+            if (
+              plaintextSecrets !== undefined &&
+              object.provider === 'plaintext' &&
+              isOfSecrets(object.key, reader.etcdPrefixes)
+            ) {
               plaintextSecrets++;
             }
             this.rows.add(rowOf(object, { isExpected, hasConfiguration: configuration !== undefined }));
@@ -162,8 +167,8 @@ function unprovenIn({ resources }: AuditReport): ReadonlySet<string> {
   );
 }
 
-function isOfSecrets(keyOrPrefix: Uint8Array): boolean {
-  return describeRegistryKey(keyOrPrefix)?.what === 'secret';
+function isOfSecrets(keyOrPrefix: Uint8Array, etcdPrefixes: EtcdPrefixes): boolean {
+  return describeRegistryKey(keyOrPrefix, etcdPrefixes)?.what === 'secret';
 }
 
 function rowOf(object: AuditedObject, context: Parameters<typeof stateOf>[1]): Parameters<AuditRows['add']>[0] {

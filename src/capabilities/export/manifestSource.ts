@@ -7,7 +7,7 @@ import { yieldIfDue } from '../../core/base/yieldIfDue';
 import { type KeyspaceReader, maxKeyBytesTogether } from '../../core/keyspace/keyspaceReader';
 import { type PastKey, readPastKeys } from '../../core/keyspace/readKey';
 import { walkValues } from '../../core/keyspace/walkValues';
-import type { ManifestList } from '../../core/kubernetes';
+import { ManifestList } from '../../core/kubernetes/manifests/manifestList';
 import { isInNamespace, namespaceOfKey } from '../../core/kubernetes/registryObjects';
 import { loadKubernetes } from '../../core/lazy';
 import type { RunContext } from '../capability';
@@ -77,7 +77,7 @@ async function* readTarget(
   target: ManifestTarget,
   signal: AbortSignal | undefined,
 ): AsyncGenerator<ManifestPage, void, undefined> {
-  const namespace = 'key' in target ? namespaceOfKey(target.key) : undefined;
+  const namespace = 'key' in target ? namespaceOfKey(target.key, reader.etcdPrefixes) : undefined;
   if ('keys' in target) {
     let read = 0;
     for (const part of batchesOf(target.keys, together)) {
@@ -92,7 +92,7 @@ async function* readTarget(
   } else if (namespace !== undefined) {
     const keys: Uint8Array[] = [];
     for await (const { keyValues } of walkValues(reader, [emptyBytes], { keysOnly: true, signal })) {
-      keys.push(...keyValues.map(({ key }) => key).filter(key => isInNamespace(key, namespace)));
+      keys.push(...keyValues.map(({ key }) => key).filter(key => isInNamespace(key, namespace, reader.etcdPrefixes)));
     }
     yield* readKeys(reader, keys, signal);
   } else if ('key' in target) {

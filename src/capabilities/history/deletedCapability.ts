@@ -8,8 +8,9 @@ import type { ReportView } from '../../report/reportView';
 import { revisionText } from '../../report/revisionText';
 import { jsonText } from '../../report/writers/dataFormats';
 import type { Capability } from '../capability';
-import { findDeleted, isExpired } from '../compare/findDeleted';
+import { findDeleted } from '../compare/findDeleted';
 import { argument, field, inputOf } from '../inputFields';
+import { prefixesOfSources } from '../knownRegistries';
 import { type Listed, pageFields, pageOf, pageText } from '../listed';
 import { keyQuery } from '../search/keyQuery';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
@@ -60,14 +61,14 @@ export const deletedCapability: Capability<'keyspace', ShapeType<typeof input>, 
   run: async (source, input, { signal }) => {
     const { searched, keys: found } = await findDeleted(source, {
       prefix: prefixFromInput(input.prefix ?? ''),
-      includes: keyQuery(input.text ?? '').matches,
+      includes: keyQuery(input.text ?? '', await prefixesOfSources(source)).matches,
       signal,
     });
     const all: Deleted[] = [];
     let expired = 0;
     for await (const deleted of found) {
       const { key, leftRevision, isLikely = false, isValueMissing, isRemnant = false } = deleted;
-      if (isExpired(deleted)) {
+      if (deleted.isExpired) {
         expired++;
       } else {
         all.push({ key, lastRevision: leftRevision, isEstimate: isLikely, hasValue: !isValueMissing, isRemnant });

@@ -68,6 +68,7 @@ export const historyCapability: Capability<'keyspace', ShapeType<typeof input>, 
       rows.items,
       { open },
       signal,
+      source.etcdPrefixes,
       describe,
     );
     await readTimes(source.reader, rows.items, signal, true);

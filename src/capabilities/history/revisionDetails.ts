@@ -1,7 +1,8 @@
 import { throwIfAborted } from '../../core/base/limiter';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { readPast } from '../../core/keyspace/readKey';
-import type { describeChange } from '../../core/kubernetes';
+import { describeChange } from '../../core/kubernetes/changes/describeChange';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { loadKubernetes } from '../../core/lazy';
 import type { AtRestValues } from '../atRest/atRestValues';
 import type { ConnectionKey, RevisionDetails, RevisionRow, SourcedRevision } from './revisionRow';
@@ -35,6 +36,7 @@ export async function readRevisionDetails(
   rows: readonly RevisionRow[],
   atRest: Pick<AtRestValues, 'open'>,
   signal: AbortSignal,
+  etcdPrefixes: EtcdPrefixes,
   describe?: typeof describeChange,
 ): Promise<void> {
   const tools = { ...(await loadKubernetes()), ...(describe && { describeChange: describe }) };
@@ -61,7 +63,7 @@ export async function readRevisionDetails(
     const before = after && previous && bytes <= maxBytes ? await read(row, previous) : undefined;
     known = previous && before && { of: previous, value: before };
     if (after) {
-      row.details = detailsOf(row, before, after, tools);
+      row.details = detailsOf(row, before, after, tools, etcdPrefixes);
     }
     if (bytes > maxBytes) {
       return;
@@ -74,6 +76,7 @@ function detailsOf(
   before: ReadValue | undefined,
   after: ReadValue,
   { decodeValue, describeChange, describeDecryptedChange, writeOrigin }: Awaited<ReturnType<typeof loadKubernetes>>,
+  etcdPrefixes: EtcdPrefixes,
 ): RevisionDetails {
   const size = after.stored.length;
   const isNew = written.version === 1n;
@@ -82,8 +85,8 @@ function detailsOf(
     return { size, ...(origin && { origin }) };
   }
   const stored = { key, after: after.stored, ...(before && { before: before.stored }) };
-  const change = describeChange(stored, { most: maxFields });
+  const change = describeChange(stored, etcdPrefixes, { most: maxFields });
   const isDecrypted = [before, after].some(value => value && value.plaintext !== value.stored);
   const decrypted = { key, after: after.plaintext, ...(before && { before: before.plaintext }) };
-  return { size, ...(isDecrypted ? describeDecryptedChange(change, decrypted, maxFields) : change) };
+  return { size, ...(isDecrypted ? describeDecryptedChange(change, decrypted, maxFields, etcdPrefixes) : change) };
 }

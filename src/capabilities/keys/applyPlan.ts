@@ -2,6 +2,7 @@ import { isOutage } from '../../core/base/errors';
 import type { KeyRange } from '../../core/base/keyValue';
 import type { AppliedChange, ChangePlan } from '../../core/changes';
 import { keyText } from '../../core/keyspace/keyText';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { loadChanges } from '../../core/lazy';
 import { keysText, numberText } from '../../report/numberText';
 import type { RunContext } from '../capability';
@@ -41,7 +42,7 @@ export function applyingPlan(
     return {
       level: count === all ? 'good' : 'warning',
       sentence: withReason(cluster, outcomeSentences(changes, all, done(numberText(count), keysText(all))), reason),
-      note: await recoveryNoteOf(changes),
+      note: await recoveryNoteOf(changes, store.etcdPrefixes),
       logLine: `Wrote or deleted ${count} of ${all} keys on ${connectionId}`,
       changed: [range],
       undo: canUndo(plan.changes) ? writeOf(changes, range) : undefined,
@@ -64,12 +65,13 @@ export async function singleOutcome(
   key: Uint8Array,
   write: Parameters<typeof singleWrite>[1],
   sentence: string,
+  etcdPrefixes: EtcdPrefixes,
 ): Promise<ChangeOutcome> {
   const { before, value, revision } = write;
   return {
     level: 'good',
     sentence,
-    note: await recoveryNote(before ? [before] : []),
+    note: await recoveryNote(before ? [before] : [], etcdPrefixes),
     logLine: `${value ? 'Wrote' : 'Deleted'} ${keyText(key)} on ${configuration.id}, revision ${revision}`,
     changed: [{ key }],
     undo: singleWrite(key, write),

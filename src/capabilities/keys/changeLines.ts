@@ -2,6 +2,7 @@
 
 import * as l10n from '@vscode/l10n';
 import type { DescribedChange } from '../../core/kubernetes/changes/describeChange';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { registryOfKey } from '../../core/kubernetes/registryPath';
 import { changeWords } from '../../report/changeWords';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
@@ -17,8 +18,8 @@ export function connectionLine({ name, endpoints, production }: ConnectionConfig
 }
 
 /** Returns what it means to delete a Kubernetes object without the API server; undefined for other keys. */
-export function kubernetesLine(keyOrPrefix: Uint8Array): string | undefined {
-  return registryOfKey(keyOrPrefix) !== undefined
+export function kubernetesLine(keyOrPrefix: Uint8Array, etcdPrefixes: EtcdPrefixes): string | undefined {
+  return registryOfKey(keyOrPrefix, etcdPrefixes) !== undefined
     ? l10n.t(
         'This is the state of a Kubernetes cluster. Deleting it here bypasses the API server: no finalizers, no admission. Kubernetes then deletes what the objects own, such as Pods and volume claims.',
       )
@@ -26,8 +27,11 @@ export function kubernetesLine(keyOrPrefix: Uint8Array): string | undefined {
 }
 
 /** Returns the warning for a write that bypasses the API server; undefined if none of the keys belongs to one. */
-export function bypassLine(changes: readonly { readonly key: Uint8Array }[]): string | undefined {
-  return changes.some(({ key }) => registryOfKey(key) !== undefined)
+export function bypassLine(
+  changes: readonly { readonly key: Uint8Array }[],
+  etcdPrefixes: EtcdPrefixes,
+): string | undefined {
+  return changes.some(({ key }) => registryOfKey(key, etcdPrefixes) !== undefined)
     ? l10n.t('This changes the state of a Kubernetes cluster without its API server.')
     : undefined;
 }

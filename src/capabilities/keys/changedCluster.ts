@@ -43,7 +43,7 @@ export async function writableCluster(source: ClusterSource, { atRest, signal }:
   const { id, name, endpoints } = configuration;
   return {
     ...source,
-    atRest: atRest ?? openAtRest({ id, name, endpoints }),
+    atRest: atRest ?? openAtRest({ ...source, configuration: { id, name, endpoints } }),
     connections: { all: [source] },
     isFollowed: false,
     currentStore: async () => store,

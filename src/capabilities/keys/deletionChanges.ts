@@ -4,6 +4,7 @@ import { type KeyValue, prefixRange } from '../../core/base/keyValue';
 import { throwIfAborted } from '../../core/base/limiter';
 import { checkSample, deleteSampled, type KeySample, sampleKeys } from '../../core/keyspace/countKeys';
 import { keyText } from '../../core/keyspace/keyText';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { registryPrefixes } from '../../core/kubernetes/registryPath';
 import { loadChanges } from '../../core/lazy';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
@@ -27,6 +28,7 @@ export function keyDeletionQuestion(
   configuration: ConnectionConfiguration,
   { key, modRevision, lease }: KeyValue,
   undo: string,
+  etcdPrefixes: EtcdPrefixes,
   isAskedAgain = false,
 ): ChangeQuestion {
   const revision = numberText(modRevision);
@@ -39,7 +41,7 @@ export function keyDeletionQuestion(
         ? l10n.t('It was changed at revision {0} in the meantime. Nothing has been deleted yet.', revision)
         : l10n.t('Last changed at revision {0}.', revision),
       lease !== 0n && l10n.t('It has a lease and is deleted automatically when the lease expires.'),
-      kubernetesLine(key),
+      kubernetesLine(key, etcdPrefixes),
       undo,
     ],
     extent: { existingKeys: 1 },
@@ -50,10 +52,22 @@ export function keyDeletionQuestion(
 export function keyDeletion(cluster: ChangedCluster, current: KeyValue, isAskedAgain = false): ClusterChange {
   const { key, modRevision: expectedModRevision, value: expectedValue } = current;
   return {
-    ...keyDeletionQuestion(cluster.configuration, current, undoLine(cluster, 'memory'), isAskedAgain),
+    ...keyDeletionQuestion(
+      cluster.configuration,
+      current,
+      undoLine(cluster, 'memory'),
+      cluster.etcdPrefixes,
+      isAskedAgain,
+    ),
     apply: async () => {
       const { revision } = await cluster.store.delete(key, { expectedModRevision, expectedValue });
-      return singleOutcome(cluster, key, { before: current, revision }, l10n.t('Deleted {0}.', quoted(key)));
+      return singleOutcome(
+        cluster,
+        key,
+        { before: current, revision },
+        l10n.t('Deleted {0}.', quoted(key)),
+        cluster.etcdPrefixes,
+      );
     },
   };
 }
@@ -70,7 +84,7 @@ export async function prefixDeletion(cluster: ChangedCluster, prefix: Uint8Array
         : l10n.t('There are no keys with the prefix {0}.', quoted(prefix)),
     );
   }
-  const kubernetes = [prefix, ...keys].map(kubernetesLine).find(Boolean);
+  const kubernetes = [prefix, ...keys].map(key => kubernetesLine(key, cluster.etcdPrefixes)).find(Boolean);
   const task = l10n.t('Deleting {0}…', keysText(count));
   return {
     ...questionOf(configuration, {

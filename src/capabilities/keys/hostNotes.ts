@@ -4,6 +4,7 @@ import { yieldIfDue } from '../../core/base/yieldIfDue';
 import type { PlannedChange } from '../../core/changes';
 import { hostNamesIn } from '../../core/keyspace/compare/hostNames';
 import type { MessageType, MessageTypeOf } from '../../core/kubernetes/messages/messageType';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { registryOfKey } from '../../core/kubernetes/registryPath';
 import { loadKubernetes, loadKubernetesThread } from '../../core/lazy';
 import { firstNames } from '../../report/firstTexts';
@@ -21,15 +22,22 @@ const maxUnpacked = 256 * 1024;
  * Returns lines about the host names that a write replaces or adds, because values that come from a different environment can name its
  * hosts. Objects of Kubernetes contain many names that only look like hosts.
  */
-export async function hostNotes(changes: readonly PlannedChange[], typeOf: MessageTypeOf): Promise<readonly string[]> {
+export async function hostNotes(
+  changes: readonly PlannedChange[],
+  typeOf: MessageTypeOf,
+  etcdPrefixes: EtcdPrefixes,
+): Promise<readonly string[]> {
   const { isSecretByName, namesSecret } = await loadKubernetes();
   const unread: Uint8Array[] = [];
   const replaced = new Set<string>();
   const added = new Set<string>();
   for (const { key, before, value } of changes.slice(0, maxRead)) {
     await yieldIfDue();
-    if (registryOfKey(key) === undefined && !isSecretByName(key)) {
-      const texts = [await textOf(key, before?.value, typeOf(key)), await textOf(key, value, typeOf(key))];
+    if (registryOfKey(key, etcdPrefixes) === undefined && !isSecretByName(key, etcdPrefixes)) {
+      const texts = [
+        await textOf(key, before?.value, typeOf(key), etcdPrefixes),
+        await textOf(key, value, typeOf(key), etcdPrefixes),
+      ];
       if (texts[1] === undefined) {
         unread.push(key);
       }
@@ -57,6 +65,7 @@ async function textOf(
   key: Uint8Array,
   value: Uint8Array | undefined,
   type: MessageType | undefined,
+  etcdPrefixes: EtcdPrefixes,
 ): Promise<string | undefined> {
   if (!value) {
     return '';
@@ -65,7 +74,7 @@ async function textOf(
     loadKubernetes(),
     loadKubernetesThread(),
   ]);
-  const decoded = decodeContent(key, value, maxUnpacked);
+  const decoded = decodeContent(key, value, etcdPrefixes, maxUnpacked);
   const { value: content, format } = decoded;
   if (isTooLargeToUnpack(decoded)) {
     return undefined;

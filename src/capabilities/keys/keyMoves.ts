@@ -48,7 +48,7 @@ export async function keyMove(
     : l10n.t('Move {0} from {1} to {2}?', keysText(free), quoted(from), quoted(to));
   const lines = [
     connectionLine(configuration),
-    bypassLine([{ key: from }, { key: to }]),
+    bypassLine([{ key: from }, { key: to }], store.etcdPrefixes),
     conflicts.count > 0
       ? l10n.t(
           'Left as it is, because the new name is taken: {0}, such as {1}',

@@ -54,7 +54,7 @@ export async function keyWrites(
   const exact = await planChanges(store, desired, { signal });
   const codec = valueCodec(cluster, configuration.id);
   const keepsUids = await hasApiServer(store, exact.changes, { signal });
-  const different = await withIdentities(exact.changes, { codec, keepsUids });
+  const different = await withIdentities(exact.changes, store.etcdPrefixes, { codec, keepsUids });
   const unchanged = exact.unchanged + exact.changes.length - different.length;
   const returning = keepsUids
     ? await returningChanges(
@@ -88,7 +88,7 @@ export async function keyWrites(
       ? l10n.t('Objects can get different uids than in the source. References between the written objects are updated.')
       : undefined,
     ...omitted,
-    ...(await hostNotes(changes, typeOf)),
+    ...(await hostNotes(changes, typeOf, store.etcdPrefixes)),
   ].filter(line => line !== undefined);
   return {
     ...questionOf(configuration, {
@@ -97,7 +97,7 @@ export async function keyWrites(
       lines: [
         texts.source,
         connectionLine(configuration),
-        bypassLine(changes),
+        bypassLine(changes, store.etcdPrefixes),
         ...summary,
         undoLine(cluster, canUndo(changes) && 'memory'),
       ],

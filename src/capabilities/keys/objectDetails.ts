@@ -1,6 +1,7 @@
 import type { decodeValue, decodeValueMetadata, JsonValue } from '../../core/kubernetes';
 import { isReadableAtRest } from '../../core/kubernetes/atRest/atRestLabel';
 import { corruptedObjectAt, looksCutOff } from '../../core/kubernetes/corruption';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { describeRegistryKey } from '../../core/kubernetes/registryPath';
 import type { ConnectionKey } from '../../report/connectionConfiguration';
 import type { AtRestValues, OpenOptions } from '../atRest/atRestValues';
@@ -34,14 +35,19 @@ const maxParsed = 256 * 1024;
 const firstOfProtobuf = 0x6b;
 
 /** Returns the details of a stored object; undefined if the value is not an object, or would take too long to read. */
-export function detailsOfValue(key: Uint8Array, value: Uint8Array, tools: DetailTools): ObjectDetails | undefined {
+export function detailsOfValue(
+  key: Uint8Array,
+  value: Uint8Array,
+  tools: DetailTools,
+  etcdPrefixes: EtcdPrefixes,
+): ObjectDetails | undefined {
   // Protobuf envelopes and encrypted values both begin with "k".
   if (value[0] !== firstOfProtobuf && value.length > maxParsed) {
     return undefined;
   }
   const metadata = looksCutOff(value) ? undefined : tools.decodeValueMetadata(value);
   if (metadata === undefined) {
-    const described = describeRegistryKey(key);
+    const described = describeRegistryKey(key, etcdPrefixes);
     if (described?.name === undefined && value[0] !== firstOfProtobuf) {
       return undefined;
     }
@@ -82,13 +88,14 @@ export async function openDetails(
   target: ConnectionKey,
   value: Uint8Array,
   { atRest, tools }: { readonly atRest: Pick<AtRestValues, 'open'> | undefined; readonly tools: DetailTools },
+  etcdPrefixes: EtcdPrefixes,
   options: OpenOptions = {},
 ): Promise<ObjectDetails | undefined> {
   const { key } = target;
   if (!atRest || isReadableAtRest(value)) {
-    return detailsOfValue(key, value, tools);
+    return detailsOfValue(key, value, tools, etcdPrefixes);
   }
   const { plaintext, protection } = await atRest.open(target, value, options);
-  const details = detailsOfValue(key, plaintext, tools);
+  const details = detailsOfValue(key, plaintext, tools, etcdPrefixes);
   return protection?.kind === 'opened' ? { ...details, encryptedBy: protection.provider, isDecrypted: true } : details;
 }

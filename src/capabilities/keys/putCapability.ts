@@ -8,6 +8,7 @@ import { plainCodec } from '../../core/changes/restoration/valueCodec';
 import { readKey } from '../../core/keyspace/readKey';
 import { isEditError } from '../../core/kubernetes/encode/editError';
 import { layersText } from '../../core/kubernetes/layers/layer';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { loadChanges, loadKubernetes } from '../../core/lazy';
 import type { ConnectionKey } from '../../report/connectionConfiguration';
 import { keyFromInput, quoted } from '../../report/keyInput';
@@ -81,11 +82,17 @@ async function keyWrite(
     given.plaintext,
     before && stored && { ...before, value: stored.plaintext },
     isExact,
+    store.etcdPrefixes,
   );
   if (stored && equalBytes(stored.plaintext, plaintext)) {
     return noChange(l10n.t('{0} already has this value. Nothing was written.', quoted(key)));
   }
-  const review = await reviewWrite({ atRest, reader: store }, target, { edited: plaintext, stored: stored?.plaintext });
+  const review = await reviewWrite(
+    { atRest, reader: store },
+    target,
+    { edited: plaintext, stored: stored?.plaintext },
+    store.etcdPrefixes,
+  );
   if (review.objection === 'undecodable') {
     return refusedChange(
       l10n.t(
@@ -102,13 +109,15 @@ async function keyWrite(
           : l10n.t('Nothing was written: {0} would be incomplete without the API server.', quoted(key)),
         l10n.t('To write it anyway, use {0}.', optionName('skipValidation')),
       ),
-      consequences: [{ title: l10n.t('Reasons'), items: objectionLines(key, review).map(line => [line]) }],
+      consequences: [
+        { title: l10n.t('Reasons'), items: objectionLines(key, review, store.etcdPrefixes).map(line => [line]) },
+      ],
     };
   }
   // The API servers can read the current key. They may not have loaded the first one of the configuration yet.
   const replaces = stored?.protection;
   const { value, encryption } = await atRest.seal(target, plaintext, replaces ? { replaces, keepsKey: true } : {});
-  const isNewObject = !before && isObjectKey(key);
+  const isNewObject = !before && isObjectKey(key, store.etcdPrefixes);
   if (!encryption && (replaces || given.protection || (isNewObject && (await isEncryptionInUse(store, key))))) {
     return refusedChange(
       l10n.t(
@@ -129,8 +138,8 @@ async function keyWrite(
       confirmLabel: before ? l10n.t('Replace') : l10n.t('Create'),
       lines: [
         connectionLine(configuration),
-        bypassLine([target]),
-        before && changeLine(await describeWrite(key, before.value, value, context)),
+        bypassLine([target], store.etcdPrefixes),
+        before && changeLine(await describeWrite(key, before.value, value, store.etcdPrefixes, context)),
         ...remarkLines(review.remarks),
         before && l10n.t('Last changed at revision {0}.', numberText(before.modRevision)),
         before && before.lease !== 0n && l10n.t('The key keeps its lease and is deleted when it expires.'),
@@ -147,7 +156,7 @@ async function keyWrite(
         expectedValue: before?.value,
       });
       const sentence = l10n.t('Wrote {0}, at revision {1}.', quoted(key), numberText(revision));
-      return singleOutcome(cluster, key, { before, value, revision }, sentence);
+      return singleOutcome(cluster, key, { before, value, revision }, sentence, store.etcdPrefixes);
     },
   };
 }
@@ -158,12 +167,13 @@ async function encoded(
   content: Uint8Array,
   before: KeyValue | undefined,
   isExact: boolean,
+  etcdPrefixes: EtcdPrefixes,
 ): Promise<{ readonly plaintext: Uint8Array; readonly layers?: DocumentText['layers'] }> {
   const { key } = target;
   if (isExact || textFromBytes(content)?.includes('\0') !== false) {
     const { withIdentities } = await loadChanges();
     const [change] = before
-      ? await withIdentities([{ key, value: content, lease: before.lease, before }], {
+      ? await withIdentities([{ key, value: content, lease: before.lease, before }], etcdPrefixes, {
           codec: plainCodec,
           keepsUids: true,
         })
@@ -171,8 +181,14 @@ async function encoded(
     return { plaintext: change?.value ?? before?.value ?? content };
   }
   const { decodeContent } = await loadKubernetes();
-  const layers = before && !decodeContent(key, content).layers ? decodeContent(key, before.value).layers : undefined;
-  return { plaintext: await encodeDocument({ target, content, layers }, before?.value, await loadCodec()), layers };
+  const layers =
+    before && !decodeContent(key, content, etcdPrefixes).layers
+      ? decodeContent(key, before.value, etcdPrefixes).layers
+      : undefined;
+  return {
+    plaintext: await encodeDocument({ target, content, layers }, before?.value, await loadCodec(), etcdPrefixes),
+    layers,
+  };
 }
 
 /** Maximum number of problems that are named. */

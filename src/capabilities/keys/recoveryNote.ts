@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import type { KeyValue } from '../../core/base/keyValue';
 import { yieldIfDue } from '../../core/base/yieldIfDue';
 import type { AppliedChange } from '../../core/changes';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { describeRegistryKey, resourceNameOf } from '../../core/kubernetes/registryPath';
 import { loadKubernetes } from '../../core/lazy';
 import { firstNames } from '../../report/firstTexts';
@@ -19,9 +20,12 @@ type FormerState = Pick<KeyValue, 'key' | 'value'>;
  * watches fail until it has read the resource again. Undefined for other keys.
  * @param before The former states of the keys.
  */
-export async function recoveryNote(before: readonly FormerState[]): Promise<string | undefined> {
+export async function recoveryNote(
+  before: readonly FormerState[],
+  etcdPrefixes: EtcdPrefixes,
+): Promise<string | undefined> {
   const objects = before.flatMap(state => {
-    const described = describeRegistryKey(state.key);
+    const described = describeRegistryKey(state.key, etcdPrefixes);
     return described ? [{ ...state, resource: resourceNameOf(described) }] : [];
   });
   if (objects.length === 0) {
@@ -32,7 +36,7 @@ export async function recoveryNote(before: readonly FormerState[]): Promise<stri
   for (const { key, value, resource } of objects) {
     await yieldIfDue();
     // One corrupted object is enough.
-    if (!resources.has(resource) && detailsOfValue(key, value, kubernetes)?.isCorrupted) {
+    if (!resources.has(resource) && detailsOfValue(key, value, kubernetes, etcdPrefixes)?.isCorrupted) {
       resources.add(resource);
     }
   }
@@ -45,7 +49,13 @@ export async function recoveryNote(before: readonly FormerState[]): Promise<stri
 }
 
 /** As {@link recoveryNote}, for changes that were applied. */
-export function recoveryNoteOf(applied: readonly AppliedChange[]): Promise<string | undefined> {
+export function recoveryNoteOf(
+  applied: readonly AppliedChange[],
+  etcdPrefixes: EtcdPrefixes,
+): Promise<string | undefined> {
   const done = applied.filter(({ outcome }) => outcome === 'done');
-  return recoveryNote(done.flatMap(({ change: { before } }) => (before && !before.isValueMissing ? [before] : [])));
+  return recoveryNote(
+    done.flatMap(({ change: { before } }) => (before && !before.isValueMissing ? [before] : [])),
+    etcdPrefixes,
+  );
 }

@@ -9,6 +9,7 @@ import {
   objectCommands,
 } from '../../core/kubernetes/kubectlCommands';
 import { describeStoredKey } from '../../core/kubernetes/registryObjects';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { resourceNameOf } from '../../core/kubernetes/registryPath';
 import { counted, keyItems } from '../../report/foundObjects';
 import { nameText, quotedText } from '../../report/messageText';
@@ -40,7 +41,11 @@ export function leftoverFinding(leftover: Leftover): Finding {
 }
 
 /** @param isWhole False if some objects could not be read, so that the namespace may have more of them. */
-export function terminatingFinding(namespace: TerminatingNamespace, isWhole: boolean): Finding {
+export function terminatingFinding(
+  namespace: TerminatingNamespace,
+  isWhole: boolean,
+  etcdPrefixes: EtcdPrefixes,
+): Finding {
   const { name, since, finalizers, messages, count, keys, isStuck, waiting } = namespace;
   // As in RFC 3339: 2026-05-06T14:12:09Z.
   const facts = { name: nameText(name), since: nameText(since.slice(0, 16)).replace('T', ' ') };
@@ -51,7 +56,7 @@ export function terminatingFinding(namespace: TerminatingNamespace, isWhole: boo
   const untouched = keys.filter(key => !isWaiting(key));
   const untouchedCount = count - waiting.reduce((sum, leftover) => sum + leftover.count, 0);
   const deletion = objectCommands({ keys: untouched, count: untouchedCount }, 'delete');
-  const unconverted = unconvertedResources(namespace);
+  const unconverted = unconvertedResources(namespace, etcdPrefixes);
   return {
     level: isStuck ? 'warning' : 'information',
     title: isStuck
@@ -91,9 +96,13 @@ const maxMessages = 5;
  * Returns the custom resources that the API server cannot convert, as far as their objects show their names. Undefined if it reported no such
  * problem (k8s.io/apiextensions-apiserver, pkg/apiserver/conversion/webhook_converter.go).
  */
-function unconvertedResources({ key, messages, keys }: TerminatingNamespace): readonly string[] | undefined {
+function unconvertedResources(
+  { key, messages, keys }: TerminatingNamespace,
+  etcdPrefixes: EtcdPrefixes,
+): readonly string[] | undefined {
   const groups = messages.flatMap(text => /conversion webhook for ([a-z0-9.-]+)\//.exec(text)?.[1] ?? []);
-  const described = namedByKubectl(key) === undefined ? [] : keys.flatMap(each => describeStoredKey(each) ?? []);
+  const described =
+    namedByKubectl(key) === undefined ? [] : keys.flatMap(each => describeStoredKey(each, etcdPrefixes) ?? []);
   const resources = new Set(described.map(resourceNameOf));
   return groups.length === 0
     ? undefined

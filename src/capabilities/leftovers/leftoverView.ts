@@ -16,6 +16,8 @@ export interface LeftoverCheck {
   readonly time: string;
   /** True if the user of the connection cannot read all keys. */
   readonly isPartial: boolean;
+  /** The prefixes of the API servers that were found. Defaults to the usual ones. */
+  readonly registries?: readonly string[];
   /** True if there can be objects of further API servers. */
   readonly hasOtherRegistries: boolean;
   /** False for a snapshot and for an earlier revision. */
@@ -66,7 +68,7 @@ export function leftoverView(check: LeftoverCheck): ReportView {
   const { name, report, time } = check;
   const { keys, revision } = report;
   const findings = shownEntries(check).map((entry, index) => ({
-    ...('reason' in entry ? leftoverFinding(entry) : terminatingFinding(entry, isWhole(check))),
+    ...('reason' in entry ? leftoverFinding(entry) : terminatingFinding(entry, isWhole(check), check.registries)),
     // Since then, other objects can have got these names.
     ...(!check.isCurrent && { commands: [] }),
     ...(entry.keys.length > 0 && {

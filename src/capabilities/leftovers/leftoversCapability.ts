@@ -29,6 +29,7 @@ export const leftoversCapability: Capability<'keyspace', object, LeftoverCheck> 
       report: await findLeftovers(reader, options),
       time: dateTimeText(Date.now(), textLanguage),
       isPartial: isPartlyReadable(source),
+      registries,
       hasOtherRegistries: !isComplete,
       isCurrent: store !== undefined,
     };

@@ -48,7 +48,7 @@ async function run(source: Source, input: Input, context: RunContext): Promise<R
     throw new EtcdscopeError('key.notFound', { key: input.key, isUncertain: isIncompleteAt(reader, revision) });
   }
   const value = await contentOf(stored, context);
-  const content = decodeContent(key, value);
+  const content = decodeContent(key, value, reader.etcdPrefixes);
   const { provider, version = '', keyName = '' } = readAtRestNames(stored.value) ?? {};
   return {
     source: sourceFacts(source, revision),

@@ -4,6 +4,7 @@ import * as l10n from '@vscode/l10n';
 import type { CallOptions } from '../../core/base/keyValue';
 import type { AppliedChange, RestorationCheck, RestoredKey } from '../../core/changes';
 import type { EtcdStore } from '../../core/etcd/etcdStore';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { loadChanges } from '../../core/lazy';
 import { durationText } from '../../report/durationText';
 import { errorSentence } from '../../report/errors/errorSentences';
@@ -36,10 +37,15 @@ export async function restoredObjects(
   connectionId: string,
   applied: readonly AppliedChange[],
   newUids: Iterable<string>,
+  etcdPrefixes: EtcdPrefixes,
 ): Promise<RestoredObjects | undefined> {
   const writtenAt = Date.now();
   const { restoredKeys } = await loadChanges();
-  const restored = await restoredKeys(applied, valueCodec({ atRest }, connectionId, maxPluginCalls).plaintextOf);
+  const restored = await restoredKeys(
+    applied,
+    etcdPrefixes,
+    valueCodec({ atRest }, connectionId, maxPluginCalls).plaintextOf,
+  );
   return restored.length > 0 ? { connectionId, restored, newUids: new Set(newUids), writtenAt } : undefined;
 }
 
@@ -90,7 +96,7 @@ export async function checkAfterRestoring(
   { signal }: CallOptions,
 ): Promise<KeptVerdict | undefined> {
   const { atRest, configuration, connections, store } = cluster;
-  const objects = await restoredObjects(atRest, configuration.id, applied, uids.values());
+  const objects = await restoredObjects(atRest, configuration.id, applied, uids.values(), store.etcdPrefixes);
   if (!objects) {
     return undefined;
   }

@@ -93,7 +93,7 @@ export async function keyRestoration(
     keepsLease: lease !== undefined,
     fate: plan.ownerless.length > 0 ? 'ownerless' : plan.recreated.length > 0 ? 'recreated' : undefined,
     isAfterEnd: difference.isAfterEnd === true,
-    isKubernetes: registryOfKey(key) !== undefined,
+    isKubernetes: registryOfKey(key, store.etcdPrefixes) !== undefined,
   });
   return {
     ...questionOf(configuration, {
@@ -107,7 +107,7 @@ export async function keyRestoration(
         sourceLine(source, leftRevision),
         stateLine(current, isRetry),
         valueLine?.(value),
-        ...restoreObstacleTexts(obstacles).lines,
+        ...restoreObstacleTexts(obstacles, store.etcdPrefixes).lines,
         ...notes,
         ...(await corruptionLines(source)),
       ],
@@ -125,7 +125,7 @@ export async function keyRestoration(
         shortened(configuration.name),
         numberText(revision),
       );
-      return singleOutcome(cluster, key, { before: current, value, revision }, sentence);
+      return singleOutcome(cluster, key, { before: current, value, revision }, sentence, store.etcdPrefixes);
     },
   };
 }

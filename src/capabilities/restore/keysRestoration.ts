@@ -3,6 +3,7 @@ import * as l10n from '@vscode/l10n';
 import { type CallOptions, prefixRange } from '../../core/base/keyValue';
 import type { AppliedChange, FormerKey, Obstacles, RestorationPlan } from '../../core/changes';
 import { keyText } from '../../core/keyspace/keyText';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { describeRegistryKey } from '../../core/kubernetes/registryPath';
 import { loadChanges } from '../../core/lazy';
 import { quoted } from '../../report/keyInput';
@@ -64,7 +65,7 @@ export async function keysRestoration(
 ): Promise<KeysRestoration> {
   const { differences, notes, uids = [] } = compared;
   const formerLeases = differences.flatMap(({ kind, left }) => (kind === 'deleted' && left ? [left.lease] : []));
-  const all = planOf(differences, await existingLeases(cluster, source, formerLeases));
+  const all = planOf(differences, await existingLeases(cluster, source, formerLeases), cluster.etcdPrefixes);
   const { findObstacles, planRestoration } = await loadChanges();
   const { from, to } = sidesOf(cluster, source);
   const found = await planRestoration(from, cluster.store, [...all.deleted, ...all.changed].map(formerKeyOf), {
@@ -88,7 +89,7 @@ async function changeOf(planned: Planned, obstacles: Obstacles, isAskedAgain = f
   // What is overwritten comes first, so that it is not among those that are only counted.
   const wanted = [...changed, ...deleted];
   const isOther = await isFromOtherCluster(cluster, source);
-  const { lines: obstacleLines, conflicting } = restoreObstacleTexts(obstacles);
+  const { lines: obstacleLines, conflicting } = restoreObstacleTexts(obstacles, cluster.etcdPrefixes);
   const lines = [
     isOther && l10n.t('⚠ THESE KEYS ARE FROM A DIFFERENT CLUSTER.'),
     connectionLine(cluster.configuration),
@@ -114,7 +115,7 @@ async function changeOf(planned: Planned, obstacles: Obstacles, isAskedAgain = f
       const { from, to } = sidesOf(cluster, source);
       // A volume can be deleted while the question is open.
       const now = await (await loadChanges()).findObstacles(from, to, restoration, { signal: context.signal });
-      return isDeepStrictEqual(restoreObstacleTexts(now).lines, obstacleLines)
+      return isDeepStrictEqual(restoreObstacleTexts(now, to.reader.etcdPrefixes).lines, obstacleLines)
         ? restore(planned, chosen, now, context)
         : {
             level: 'warning',
@@ -151,12 +152,12 @@ async function planLines(
   const expiring = deleted.filter(({ left }) => left !== undefined && left.lease !== 0n).length;
   const likely = wanted.filter(({ isLikely }) => isLikely).map(({ key }) => key);
   const remnants = wanted.filter(({ isRemnant }) => isRemnant).map(({ key }) => key);
-  const isKubernetes = wanted.some(({ key }) => kubernetesLine(key) !== undefined);
+  const isKubernetes = wanted.some(({ key }) => kubernetesLine(key, cluster.etcdPrefixes) !== undefined);
   const { hasApiServer } = await loadChanges();
   // Only a direct write keeps the uids by which volumes find their claims.
   const isApplySafer =
     isKubernetes &&
-    !wanted.some(({ key }) => describeRegistryKey(key)?.resource === 'persistentvolumeclaims') &&
+    !wanted.some(({ key }) => describeRegistryKey(key, cluster.etcdPrefixes)?.resource === 'persistentvolumeclaims') &&
     (await hasApiServer(cluster.store, wanted));
   return [
     likely.length > 0 ? likelyText(namesOf(likely)) : undefined,
@@ -221,7 +222,7 @@ async function restore(
     ...outcomeSentences(
       applied.filter(({ outcome }) => outcome !== 'conflict'),
       wanted.size,
-      await writtenText(applied, wanted.size, cluster.isFollowed),
+      await writtenText(applied, wanted.size, store.etcdPrefixes, cluster.isFollowed),
     ),
     conflicts.length > 0 &&
       l10n.t('Not restored, because another client has written them in the meantime: {0}.', namesOf(conflicts)),
@@ -236,7 +237,7 @@ async function restore(
   return {
     level: done === wanted.size && withoutOwner.length === 0 ? 'good' : 'warning',
     sentence: withReason(cluster, sentences, reason),
-    note: await recoveryNoteOf(applied),
+    note: await recoveryNoteOf(applied, store.etcdPrefixes),
     logLine: `Restored ${done} of ${wanted.size} keys on ${configuration.id}, revision ${revision}`,
     changed: [range],
     undo: canUndo(written.map(({ change }) => change)) ? write : undefined,
@@ -245,11 +246,16 @@ async function restore(
 }
 
 /** Returns the sentence about written keys. It claims no more than what is known when they are written. */
-export async function writtenText(applied: readonly AppliedChange[], all: number, isFollowed = true): Promise<string> {
+export async function writtenText(
+  applied: readonly AppliedChange[],
+  all: number,
+  etcdPrefixes: EtcdPrefixes,
+  isFollowed = true,
+): Promise<string> {
   const { mustStay } = await loadChanges();
   const done = applied.filter(({ outcome }) => outcome === 'done');
   const counts = [numberText(done.length), keysText(all)] as const;
-  if (!done.some(({ change }) => mustStay(change))) {
+  if (!done.some(({ change }) => mustStay(change, etcdPrefixes))) {
     return l10n.t('Restored {0} of {1}.', ...counts);
   }
   return isFollowed

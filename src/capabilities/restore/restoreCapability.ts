@@ -16,14 +16,14 @@ import { argument, field, inputOf, required } from '../inputFields';
 import { describing } from '../keyContent';
 import { type ChangedCluster, writableCluster } from '../keys/changedCluster';
 import { changeLine } from '../keys/changeLines';
-import { knownRegistries } from '../knownRegistries';
+import { prefixesOfSources } from '../knownRegistries';
 import type { Source } from '../source';
 import { sourceAt } from '../source';
 import { checkAfterRestoring } from './checkKept';
 import { keyRestoration, readFormerState } from './keyRestoration';
 import type { KeysRestoration } from './keysRestoration';
 import { keysRestoration, unlistedText } from './keysRestoration';
-import { corruptionLines, sidesOf } from './restoreSource';
+import { adoptPrefixes, corruptionLines, sidesOf } from './restoreSource';
 
 const input = inputOf({
   key: required(
@@ -56,7 +56,8 @@ export const restoreCapability: Capability<'cluster', ShapeType<typeof input>, C
     const cluster = await writableCluster(target, context);
     const source = await sourceOf(cluster, from, context);
     const key = isPrefix ? prefixFromInput(typed) : keyFromInput(typed);
-    const namespace = isPrefix ? undefined : namespaceOfKey(key);
+    const etcdPrefixes = await prefixesOfSources(cluster, source);
+    const namespace = isPrefix ? undefined : namespaceOfKey(key, etcdPrefixes);
     const request = {
       left: { connectionId: source.configuration.id },
       right: { connectionId: cluster.configuration.id },
@@ -67,7 +68,7 @@ export const restoreCapability: Capability<'cluster', ShapeType<typeof input>, C
     const list = new DifferenceList();
     const selection = {
       prefix: request.prefix,
-      includes: (each: Uint8Array) => isSelected(each, request),
+      includes: (each: Uint8Array) => isSelected(each, request, etcdPrefixes),
       signal: context.signal,
     };
     // The last state of a cluster or a log already lacks the keys.
@@ -114,7 +115,7 @@ export const restoreCapability: Capability<'cluster', ShapeType<typeof input>, C
     const current = await readKey(cluster.store, key);
     const describe = await describing(context);
     return keyRestoration(cluster, source, await readFormerState(source, first), current, {
-      valueLine: after => current && changeLine(describe({ key, before: current.value, after })),
+      valueLine: after => current && changeLine(describe({ key, before: current.value, after }, cluster.etcdPrefixes)),
     });
   },
   report: change => changeReport(restoreCapability.title, change),
@@ -132,7 +133,7 @@ async function sourceOf(
     throw new EtcdscopeError('configuration.invalid', { reason: 'unknownConnection', connectionId: name });
   }
   const source = await openSource(name);
-  await knownRegistries(source.reader).catch(() => undefined);
+  await adoptPrefixes(cluster, source);
   return source;
 }
 

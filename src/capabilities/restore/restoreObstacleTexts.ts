@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { AddressConflict, Obstacles, VolumeState } from '../../core/changes';
 import { describeStoredKey } from '../../core/kubernetes/registryObjects';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { nameText } from '../../report/messageText';
 import { namesOf } from '../../report/namesOf';
 import { keysText } from '../../report/numberText';
@@ -13,7 +14,7 @@ export interface RestoreObstacleTexts {
 }
 
 /** Describes what will not be as it was. */
-export function restoreObstacleTexts(obstacles: Obstacles): RestoreObstacleTexts {
+export function restoreObstacleTexts(obstacles: Obstacles, etcdPrefixes: EtcdPrefixes): RestoreObstacleTexts {
   const { reclaimed, ownersUnknown, conflicts, jobs, cronJobs, unknown, isComplete } = obstacles;
   const hosts = conflicts.filter(({ address }) => address.kind === 'host');
   const addresses = conflicts.filter(({ address }) => address.kind !== 'host');
@@ -34,12 +35,16 @@ export function restoreObstacleTexts(obstacles: Obstacles): RestoreObstacleTexts
     addresses.length > 0
       ? l10n.t(
           '⚠ ADDRESSES IN USE by other Services, such as {0}: {1}. To get new ones, leave these Services out, use Export as YAML for kubectl apply, and remove nodePort from the file.',
-          exampleText(addresses),
+          exampleText(addresses, etcdPrefixes),
           namesOf(keysOf(addresses)),
         )
       : undefined,
     hosts.length > 0
-      ? l10n.t('⚠ HOSTS IN USE by other Ingresses, such as {0}: {1}.', exampleText(hosts), namesOf(keysOf(hosts)))
+      ? l10n.t(
+          '⚠ HOSTS IN USE by other Ingresses, such as {0}: {1}.',
+          exampleText(hosts, etcdPrefixes),
+          namesOf(keysOf(hosts)),
+        )
       : undefined,
     isComplete
       ? undefined
@@ -101,12 +106,12 @@ function keysOf(conflicts: readonly AddressConflict[]): readonly Uint8Array[] {
 }
 
 /** Returns a text such as "port 30443 by shop/api". */
-function exampleText([conflict]: readonly AddressConflict[]): string {
+function exampleText([conflict]: readonly AddressConflict[], etcdPrefixes: EtcdPrefixes): string {
   const {
     address: { kind, text },
     holder,
   } = conflict as AddressConflict;
-  const { namespace, name } = describeStoredKey(holder) ?? {};
+  const { namespace, name } = describeStoredKey(holder, etcdPrefixes) ?? {};
   return l10n.t(
     '{0} by {1}',
     kind === 'nodePort' ? l10n.t('port {0}', text) : nameText(text),

@@ -3,6 +3,7 @@ import type { KeyValue } from '../../core/base/keyValue';
 import type { RestorationPlan } from '../../core/changes';
 import { keyText } from '../../core/keyspace/keyText';
 import { isShortLived } from '../../core/kubernetes/registryObjects';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { describeRegistryKey } from '../../core/kubernetes/registryPath';
 import { namesOf } from '../../report/namesOf';
 import { keysText } from '../../report/numberText';
@@ -35,7 +36,11 @@ export interface RestorePlan {
  * Decides what happens to the keys.
  * @param leases Those that deleted keys can have again, see `existingLeases`.
  */
-export function planOf(differences: readonly ListedDifference[], leases: ReadonlySet<bigint>): RestorePlan {
+export function planOf(
+  differences: readonly ListedDifference[],
+  leases: ReadonlySet<bigint>,
+  etcdPrefixes: EtcdPrefixes,
+): RestorePlan {
   const plan: { readonly [Part in keyof RestorePlan]: ListedDifference[] } = {
     deleted: [],
     changed: [],
@@ -50,7 +55,13 @@ export function planOf(differences: readonly ListedDifference[], leases: Readonl
   for (const difference of differences) {
     const { kind, key, left, isValueMissing } = difference;
     const hasExpired = kind === 'deleted' && left !== undefined && left.lease !== 0n && !leases.has(left.lease);
-    const reason = isInternal(key) ? 'internal' : hasExpired ? 'expired' : isValueMissing ? 'unavailable' : kind;
+    const reason = isInternal(key, etcdPrefixes)
+      ? 'internal'
+      : hasExpired
+        ? 'expired'
+        : isValueMissing
+          ? 'unavailable'
+          : kind;
     plan[kind === 'created' ? kind : reason].push(difference);
   }
   return plan;
@@ -73,9 +84,9 @@ export function planWithout(plan: RestorePlan, { recreated, ownerless, unavailab
   };
 }
 
-function isInternal(key: Uint8Array): boolean {
-  const { resource = '' } = describeRegistryKey(key) ?? {};
-  return isShortLived(key) || internal.has(resource);
+function isInternal(key: Uint8Array, etcdPrefixes: EtcdPrefixes): boolean {
+  const { resource = '' } = describeRegistryKey(key, etcdPrefixes) ?? {};
+  return isShortLived(key, etcdPrefixes) || internal.has(resource);
 }
 
 /** What the API server allocates, and what controllers derive from other objects. */

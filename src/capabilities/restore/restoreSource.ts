@@ -1,8 +1,10 @@
 import * as l10n from '@vscode/l10n';
+import { addEtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { shortened } from '../../report/messageText';
 import { revisionText } from '../../report/revisionText';
 import { valueCodec } from '../atRest/connectionCodec';
 import type { ChangedCluster } from '../keys/changedCluster';
+import { prefixesOfSources } from '../knownRegistries';
 import { areDifferentClusters, areSameClusters } from '../sameCluster';
 import type { Source } from '../source';
 import type { SourceGap } from '../sourceGaps';
@@ -61,4 +63,11 @@ export async function corruptionLines(source: Source): Promise<readonly string[]
     wrongDigest: l10n.t('⚠ The snapshot does not match its SHA-256 digest: values can be corrupted.'),
   };
   return sourceGaps(source).flatMap(gap => lines[gap] ?? []);
+}
+
+/** Adds the prefixes of a backup to those of its cluster, where all keys of an API server can have been deleted. */
+export async function adoptPrefixes(cluster: ChangedCluster, source: Source): Promise<void> {
+  if (!(await isFromOtherCluster(cluster, source))) {
+    addEtcdPrefixes(cluster, await prefixesOfSources(source));
+  }
 }

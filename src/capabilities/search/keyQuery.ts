@@ -3,6 +3,7 @@ import { bytesFromText, concatBytes } from '../../core/base/bytes';
 import { type Clues, clueOf } from '../../core/keyspace/kept/keptPage';
 import { keyPattern, literalParts } from '../../core/keyspace/keyPattern';
 import { keyText } from '../../core/keyspace/keyText';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { describeRegistryKey, type RegistryKey } from '../../core/kubernetes/registryPath';
 import { type ObjectQuery, parseObjectQuery } from '../../core/kubernetes/search/objectQuery';
 
@@ -22,7 +23,7 @@ export interface KeyQuery {
   cluesIn(directory: Uint8Array, onlyKinds: boolean): Clues;
 }
 
-export function keyQuery(text: string): KeyQuery {
+export function keyQuery(text: string, etcdPrefixes: EtcdPrefixes): KeyQuery {
   const parsed = parseObjectQuery(text);
   const { words, namespace, hasSyntax, readings } = parsed;
   const hasKind = readings.some(({ isBuiltIn }) => isBuiltIn);
@@ -44,7 +45,7 @@ export function keyQuery(text: string): KeyQuery {
     return isInside && !(hasSyntax && hasKind) && hasWords(keyText(key)) ? 'text' : undefined;
   };
   const matchOf = (key: Uint8Array) => {
-    const object = describeRegistryKey(key);
+    const object = describeRegistryKey(key, etcdPrefixes);
     if (object?.name !== undefined) {
       return matchOfObject(key, object, object.name);
     }
@@ -54,7 +55,7 @@ export function keyQuery(text: string): KeyQuery {
     isForKubectl: hasKind || hasSyntax,
     matchOf,
     matches: key => matchOf(key) !== undefined,
-    cluesIn: cluesOf(parsed),
+    cluesIn: cluesOf(parsed, etcdPrefixes),
   };
 }
 
@@ -62,7 +63,7 @@ export function keyQuery(text: string): KeyQuery {
 const maxClues = 8;
 const anyName = bytesFromText('x');
 
-function cluesOf({ words, namespace = '', readings }: ObjectQuery): KeyQuery['cluesIn'] {
+function cluesOf({ words, namespace = '', readings }: ObjectQuery, etcdPrefixes: EtcdPrefixes): KeyQuery['cluesIn'] {
   // The name of an object is compared as it is, and clues with the key as it is displayed.
   const partsOf = (word: string) => literalParts(word).filter(part => keyText(bytesFromText(part)) === part);
   const ofWords = readings
@@ -77,7 +78,7 @@ function cluesOf({ words, namespace = '', readings }: ObjectQuery): KeyQuery['cl
     .map(part => clueOf([part]));
   const ofKinds = clueOf(readings.flatMap(({ directories }) => directories));
   return (directory, onlyKinds) => {
-    const hasNamespaces = describeRegistryKey(concatBytes(directory, anyName))?.namespace !== undefined;
+    const hasNamespaces = describeRegistryKey(concatBytes(directory, anyName), etcdPrefixes)?.namespace !== undefined;
     return [...(onlyKinds ? [ofKinds] : []), ...ofWords, ...(hasNamespaces ? ofNamespace : [])];
   };
 }

@@ -3,6 +3,7 @@ import { yieldIfDue } from '../../core/base/yieldIfDue';
 import type { KeptPage } from '../../core/keyspace/kept/keptPage';
 import type { KeptReading } from '../../core/keyspace/kept/keptReadings';
 import { clipped } from '../../core/keyspace/kept/readKept';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { describeRegistryKey } from '../../core/kubernetes/registryPath';
 import { type KeyMatch, type KeyQuery, keyQuery } from './keyQuery';
 
@@ -17,8 +18,11 @@ export class RankedKeys {
   /** The number of keys that were unpacked and compared with the query. */
   compared = 0;
 
-  constructor(text: string) {
-    this.query = keyQuery(text);
+  constructor(
+    text: string,
+    private readonly etcdPrefixes: EtcdPrefixes,
+  ) {
+    this.query = keyQuery(text, this.etcdPrefixes);
   }
 
   /** At most {@link maxRankedKeys}. */
@@ -37,12 +41,12 @@ export class RankedKeys {
 
   /** Searches the next page in key order. */
   add(page: KeptPage): void {
-    const hasEvents = describeRegistryKey(page.directory)?.what === 'event';
+    const hasEvents = describeRegistryKey(page.directory, this.etcdPrefixes)?.what === 'event';
     const onlyKinds = this.isFilled('text') || (hasEvents && this.isFilled('event'));
     for (const key of page.keysWith(this.query.cluesIn(page.directory, onlyKinds))) {
       this.compared++;
       const match = this.query.matchOf(key);
-      const group = match === 'text' && describeRegistryKey(key)?.what === 'event' ? 'event' : match;
+      const group = match === 'text' && describeRegistryKey(key, this.etcdPrefixes)?.what === 'event' ? 'event' : match;
       if (group && !this.isFilled(group)) {
         this.groups[group].push(key);
       }

@@ -70,7 +70,7 @@ async function* find(
   const reader = await readerAt(source.reader, input.at, context);
   const { signal, progress } = context;
   if ((input.in ?? 'keys') === 'keys') {
-    const query = keyQuery(input.text);
+    const query = keyQuery(input.text, reader.etcdPrefixes);
     const found = searchKeys(reader, query.matches, {
       prefix,
       signal,
@@ -131,6 +131,7 @@ function concealing(reader: KeyspaceReader, context: RunContext): KeyspaceReader
     return keysOnly ? result : { ...result, keyValues };
   };
   return {
+    etcdPrefixes: reader.etcdPrefixes,
     range: async (request, options) => concealed(await reader.range(request, options), request.keysOnly),
     ranges: async (requests, options) =>
       Promise.all((await reader.ranges(requests, options)).map((each, at) => concealed(each, requests[at]?.keysOnly))),

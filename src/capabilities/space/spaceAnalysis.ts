@@ -23,6 +23,8 @@ export interface EarlierAnalysis extends Pick<SpaceReport, 'revision' | 'prefixe
 export interface SpaceAnalysis {
   readonly name: string;
   readonly report: SpaceReport;
+  /** The prefixes of the API servers that are known. Defaults to the usual ones. */
+  readonly registries?: readonly string[];
   /** In milliseconds since 1970. */
   readonly takenAt: number;
   /** The same time, for people. */

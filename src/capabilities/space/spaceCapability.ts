@@ -4,6 +4,7 @@ import type { EtcdStore } from '../../core/etcd';
 import { spaceOf } from '../../core/health/members/memberSpace';
 import type { Area, Totals } from '../../core/inspection';
 import { keyText } from '../../core/keyspace/keyText';
+import { prefixesOfBoth } from '../../core/kubernetes/registryObjects';
 import { loadHealth, loadInspection } from '../../core/lazy';
 import { textLanguage } from '../../report/numberText';
 import { dateTimeText } from '../../report/timeText';
@@ -30,7 +31,16 @@ export const spaceCapability: Capability<'keyspace', { readonly delimiter?: stri
     const takenAt = Date.now();
     const database = store && !store.isKine && (await databaseSpace(store, context.signal));
     const time = dateTimeText(takenAt, textLanguage);
-    return { name, report, takenAt, time, isPartial: isPartlyReadable(source), ...(database && { database }) };
+    const registries = [...prefixesOfBoth(source)];
+    return {
+      name,
+      report,
+      registries,
+      takenAt,
+      time,
+      isPartial: isPartlyReadable(source),
+      ...(database && { database }),
+    };
   },
   report: spaceView,
   formats: [

@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { Area, RankedKey, SpaceCause, SpaceReport, Totals } from '../../core/inspection';
 import { keyText } from '../../core/keyspace/keyText';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { registryDirectoryName } from '../../core/kubernetes/registryPath';
 import { counted, gapText } from '../../report/foundObjects';
 import { nameText } from '../../report/messageText';
@@ -62,7 +63,7 @@ export function spaceView(analysis: SpaceAnalysis): ReportView {
                   { name: l10n.t('Keys'), unit: 'count' },
                   ...(root.past > 0 ? [{ name: l10n.t('Older Revisions'), unit: 'bytes' } as const] : []),
                 ],
-                root: areaView(root, {
+                root: areaView(root, analysis.registries && new Set(analysis.registries), {
                   name: l10n.t('All Keys'),
                   action: spaceActions.area,
                   grown: grownPrefixes(analysis),
@@ -120,15 +121,15 @@ interface AreaContext {
   readonly grown: ReadonlySet<string>;
 }
 
-function areaView(area: Area, { name, action, grown }: AreaContext): ReportArea {
+function areaView(area: Area, etcdPrefixes: EtcdPrefixes, { name, action, grown }: AreaContext): ReportArea {
   const { key, parts, rest, isPrefix } = area;
-  const names = parts.map(part => partName(part, key.length));
+  const names = parts.map(part => partName(part, key.length, etcdPrefixes));
   const views = parts.map((part, index) => {
     const own = names[index] ?? '';
     // The resource `nodes` has the keys below `minions`, and a key can have the name of a prefix.
     const isUnique = names.indexOf(own) === names.lastIndexOf(own);
     const shown = isUnique ? own : shownKey(part.key.subarray(key.length));
-    return areaView(part, { name: shown, action: `${action}.${index}`, grown });
+    return areaView(part, etcdPrefixes, { name: shown, action: `${action}.${index}`, grown });
   });
   const others =
     rest.keys === 0
@@ -157,9 +158,11 @@ function valuesOf({ bytes, writes, keys, past }: Totals): readonly number[] {
 }
 
 /** Returns the last part of a key, or the name of a resource in kubectl. */
-function partName({ key, isPrefix }: Area, start: number): string {
+function partName({ key, isPrefix }: Area, start: number, etcdPrefixes: EtcdPrefixes): string {
   const own = shownKey(key.subarray(start));
-  return (isPrefix ? registryDirectoryName(key) : undefined) ?? (own.length > 1 ? own.replace(/\/$/, '') : own);
+  return (
+    (isPrefix ? registryDirectoryName(key, etcdPrefixes) : undefined) ?? (own.length > 1 ? own.replace(/\/$/, '') : own)
+  );
 }
 
 function prefixSection({ largestPrefixes, root }: SpaceReport): ReportSection {

@@ -3,6 +3,7 @@ import type { CallOptions } from '../../core/base/keyValue';
 import { type Delimiters, parentOf } from '../../core/keyspace/delimiters';
 import type { Deletion } from '../../core/keyspace/history/deletedKeys';
 import { isShortLived } from '../../core/kubernetes/registryObjects';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { describeRegistryKey, resourceNameOf } from '../../core/kubernetes/registryPath';
 import type { SnapshotStore, WriteAheadLog } from '../../core/snapshot';
 import { type KnownTime, readKnownTimes } from './knownTimes';
@@ -73,7 +74,7 @@ export async function readTimeline(
     ),
   );
   const { deletions } = await file.deletions(emptyBytes, options);
-  const lost = deletions.flatMap(deletion => lostKey(deletion, delimiters) ?? []);
+  const lost = deletions.flatMap(deletion => lostKey(deletion, delimiters, file.etcdPrefixes) ?? []);
   const length = known.length < minKnownTimes ? undefined : usualLength(known);
   const periods = (length === undefined ? equalSpans(file) : datedSpans(file, known, length)).map(span => ({
     ...span,
@@ -89,11 +90,15 @@ export function lostIn(lost: readonly LostKey[], { from, to }: RevisionSpan): re
 }
 
 /** Returns undefined for keys that come and go by design. */
-function lostKey({ key, revision, hadLease, isLikely = false }: Deletion, delimiters: Delimiters): LostKey | undefined {
-  if (hadLease || isShortLived(key)) {
+function lostKey(
+  { key, revision, hadLease, isLikely = false }: Deletion,
+  delimiters: Delimiters,
+  etcdPrefixes: EtcdPrefixes,
+): LostKey | undefined {
+  if (hadLease || isShortLived(key, etcdPrefixes)) {
     return undefined;
   }
-  const described = describeRegistryKey(key);
+  const described = describeRegistryKey(key, etcdPrefixes);
   const isNamespace = described?.what === 'namespace';
   const namespace = isNamespace ? described.name : described?.namespace;
   return {

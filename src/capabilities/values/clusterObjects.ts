@@ -26,11 +26,11 @@ export async function readDefinition(
   { reader, atRest }: ObjectSource,
   target: ConnectionKey,
 ): Promise<JsonObject | undefined> {
-  const { what, resource, group } = describeRegistryKey(target.key) ?? {};
+  const { what, resource, group } = describeRegistryKey(target.key, reader?.etcdPrefixes) ?? {};
   if (!reader || what !== 'customResource') {
     return undefined;
   }
-  const path = `${registryOfKey(target.key)}/apiextensions.k8s.io/customresourcedefinitions/${resource}.${group}`;
+  const path = `${registryOfKey(target.key, reader?.etcdPrefixes)}/apiextensions.k8s.io/customresourcedefinitions/${resource}.${group}`;
   const key = bytesFromText(path);
   const definitions = kept.get(reader) ?? new RecentMap<string, JsonObject>(maxKept);
   kept.set(reader, definitions);

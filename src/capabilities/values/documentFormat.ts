@@ -1,5 +1,6 @@
 import type { DecodedValue, Notation } from '../../core/kubernetes';
 import type { MessageType } from '../../core/kubernetes/messages/messageType';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { describeRegistryKey } from '../../core/kubernetes/registryPath';
 import { isHelmConfigMap } from '../../core/kubernetes/secretContent';
 
@@ -39,12 +40,12 @@ export function isEditableAsBytes({ format, value, object }: DecodedValue): bool
  */
 export type EditMode = 'text' | 'object';
 
-export function editModeOf(key: Uint8Array, decoded: DecodedValue): EditMode | undefined {
+export function editModeOf(key: Uint8Array, decoded: DecodedValue, etcdPrefixes: EtcdPrefixes): EditMode | undefined {
   const { format, value, object, problem } = decoded;
   if (value.length > maxShown) {
     return undefined;
   }
-  if (format === 'text' || isYamlText(key, decoded)) {
+  if (format === 'text' || isYamlText(key, decoded, etcdPrefixes)) {
     return 'text';
   }
   if (!isKubernetesObject(decoded)) {
@@ -60,16 +61,16 @@ export function isKubernetesObject({ apiVersion, kind }: DecodedValue): boolean 
 }
 
 /** Returns true if the API server stores an object at this key, or would if the key existed. */
-export function isObjectKey(key: Uint8Array): boolean {
-  return describeRegistryKey(key)?.name !== undefined;
+export function isObjectKey(key: Uint8Array, etcdPrefixes: EtcdPrefixes): boolean {
+  return describeRegistryKey(key, etcdPrefixes)?.name !== undefined;
 }
 
 /**
  * Returns true if the API server reads the key when it lists a resource, even if no object can have this key, such as
  * `/registry/pods/web` without a namespace.
  */
-export function isListedByApiServer(key: Uint8Array): boolean {
-  const { name, namespace } = describeRegistryKey(key) ?? {};
+export function isListedByApiServer(key: Uint8Array, etcdPrefixes: EtcdPrefixes): boolean {
+  const { name, namespace } = describeRegistryKey(key, etcdPrefixes) ?? {};
   return name !== undefined || namespace !== undefined;
 }
 
@@ -80,8 +81,8 @@ const writableFormats: ReadonlySet<DecodedValue['format']> = new Set(['kubernete
  * YAML was written by a user, and saving it as an object would lose its formatting. YAML that is too large to be parsed as an
  * object is saved as text, too.
  */
-function isYamlText(key: Uint8Array, { format, object, text = '' }: DecodedValue): boolean {
-  return format === 'yaml' && (object === undefined || !isObjectKey(key) || /(?:^|\s)#/.test(text));
+function isYamlText(key: Uint8Array, { format, object, text = '' }: DecodedValue, etcdPrefixes: EtcdPrefixes): boolean {
+  return format === 'yaml' && (object === undefined || !isObjectKey(key, etcdPrefixes) || /(?:^|\s)#/.test(text));
 }
 
 /** Returns true if Show Decoded Data applies to a value, or to the document with these facts: a Secret, or a ConfigMap with a Helm release. */

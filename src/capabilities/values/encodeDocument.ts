@@ -8,6 +8,7 @@ import type { MergedChanges } from '../../core/kubernetes/changes';
 import { entriesOf, type ShownEntry, withEntry } from '../../core/kubernetes/dataEntries';
 import { isJsonObject } from '../../core/kubernetes/json';
 import type { MessageType } from '../../core/kubernetes/messages/messageType';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import type { BrokenText } from '../../core/kubernetes/text/findBrokenText';
 import { loadKubernetes, loadKubernetesThread } from '../../core/lazy';
 import type { ConnectionKey } from '../../report/connectionConfiguration';
@@ -94,15 +95,16 @@ export async function encodeDocument(
   text: DocumentText,
   stored: Uint8Array | undefined,
   codec: ValueCodec,
+  etcdPrefixes: EtcdPrefixes,
 ): Promise<Uint8Array> {
   const { entry, layers } = text;
   if (entry) {
-    return encodeEntry(text, entry, stored, codec);
+    return encodeEntry(text, entry, stored, codec, etcdPrefixes);
   }
   if (!layers) {
-    return encodeContent(text, stored, codec);
+    return encodeContent(text, stored, codec, etcdPrefixes);
   }
-  const content = await encodeContent(text, stored && codec.unpackValue(stored).content, codec);
+  const content = await encodeContent(text, stored && codec.unpackValue(stored).content, codec, etcdPrefixes);
   return codec.packValue(content, layers, stored);
 }
 
@@ -112,6 +114,7 @@ async function encodeEntry(
   { name, isBinary }: ShownEntry,
   stored: Uint8Array | undefined,
   codec: ValueCodec,
+  etcdPrefixes: EtcdPrefixes,
 ): Promise<Uint8Array> {
   const { target, content } = text;
   const { connectionId, key } = target;
@@ -123,17 +126,19 @@ async function encodeEntry(
   const bytes = isBinary
     ? codec.bytesFromNotation(textOf(target, content), 'hex')
     : await encodeText(text, before && codec.decodeValue(emptyBytes, before), codec);
-  const object = editModeOf(key, decoded) === 'object' ? withEntry(decoded.object, name, bytes) : undefined;
+  const object =
+    editModeOf(key, decoded, etcdPrefixes) === 'object' ? withEntry(decoded.object, name, bytes) : undefined;
   if (!object) {
     throw invalid(target, 'notEditable');
   }
-  return codec.encodeEdit(decoded, codec.renderJson({ ...decoded, object }), 'json', { key });
+  return codec.encodeEdit(decoded, codec.renderJson({ ...decoded, object }), 'json', { key, etcdPrefixes });
 }
 
 async function encodeContent(
   document: DocumentText,
   stored: Uint8Array | undefined,
   codec: ValueCodec,
+  etcdPrefixes: EtcdPrefixes,
 ): Promise<Uint8Array> {
   const { target, content, form, isFromEditor = false, isConflict = false } = document;
   const { key } = target;
@@ -155,7 +160,7 @@ async function encodeContent(
     return codec.bytesFromNotation(textOf(target, content), form.notation);
   }
   const decoded = stored && codec.decodeValue(key, stored);
-  const mode = decoded ? editModeOf(key, decoded) : undefined;
+  const mode = decoded ? editModeOf(key, decoded, etcdPrefixes) : undefined;
   if (decoded && mode === undefined) {
     throw invalid(target, 'notEditable');
   }
@@ -165,14 +170,15 @@ async function encodeContent(
     return codec.encodeEdit(decoded, text, language, {
       ...options,
       key,
+      etcdPrefixes,
       creation: newCreation(),
       keepsIdentity: isConflict,
       mustHaveUid: isFromEditor && form !== undefined && !form.isTyped,
     });
   }
-  if (form || (!decoded && isObjectKey(key))) {
+  if (form || (!decoded && isObjectKey(key, etcdPrefixes))) {
     const text = textOf(target, content);
-    return codec.encodeNew(key, text, languageOf(text), newCreation());
+    return codec.encodeNew(key, text, languageOf(text), etcdPrefixes, newCreation());
   }
   return encodeText(document, decoded, codec);
 }
@@ -219,15 +225,16 @@ export async function mergeDocument(
   text: DocumentText,
   { base, current }: { readonly base: Uint8Array; readonly current: Uint8Array },
   codec: ValueCodec,
+  etcdPrefixes: EtcdPrefixes,
 ): Promise<MergedDocument | undefined> {
   const { layers, target } = text;
   const { key } = target;
   const decode = (value: Uint8Array) => codec.decodeValue(key, layers ? codec.unpackValue(value).content : value);
   const [before, theirs] = [decode(base), decode(current)];
-  if (editModeOf(key, before) !== 'object' || editModeOf(key, theirs) !== 'object') {
+  if (editModeOf(key, before, etcdPrefixes) !== 'object' || editModeOf(key, theirs, etcdPrefixes) !== 'object') {
     return undefined;
   }
-  const mine = decode(await encodeDocument(text, base, codec));
+  const mine = decode(await encodeDocument(text, base, codec, etcdPrefixes));
   if (!isJsonObject(before.object) || !isJsonObject(mine.object) || !isJsonObject(theirs.object)) {
     return undefined;
   }
@@ -235,7 +242,7 @@ export async function mergeDocument(
   if (changes.conflicts.length > 0 || changes.mine.length === 0) {
     return changes;
   }
-  const value = await codec.encodeEdit(theirs, codec.renderJson({ ...theirs, object }), 'json', { key });
+  const value = await codec.encodeEdit(theirs, codec.renderJson({ ...theirs, object }), 'json', { key, etcdPrefixes });
   return { ...changes, value: layers ? await codec.packValue(value, layers, current) : value };
 }
 

@@ -9,6 +9,7 @@ import { type Omission, omissionsOf } from '../../core/kubernetes/editing/omissi
 import type { FieldPath } from '../../core/kubernetes/json';
 import { isJsonObject, type JsonObject } from '../../core/kubernetes/json';
 import { pathText } from '../../core/kubernetes/problem';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { describeRegistryKey } from '../../core/kubernetes/registryPath';
 import type { Validation } from '../../core/kubernetes/validation';
 import { loadKubernetes, loadKubernetesThread } from '../../core/lazy';
@@ -46,15 +47,19 @@ export async function reviewWrite(
   source: ObjectSource,
   target: ConnectionKey,
   values: { readonly edited: Uint8Array; readonly stored: Uint8Array | undefined },
+  etcdPrefixes: EtcdPrefixes,
 ): Promise<WriteReview> {
   const { key } = target;
   const { decodeValue } = await loadKubernetes();
   const edited = decodeValue(key, values.edited);
   const isObject = isKubernetesObject(edited);
-  if (isListedByApiServer(key) && (!isObject || corruptedObjectAt(describeRegistryKey(key), edited) !== undefined)) {
+  if (
+    isListedByApiServer(key, etcdPrefixes) &&
+    (!isObject || corruptedObjectAt(describeRegistryKey(key, etcdPrefixes), edited) !== undefined)
+  ) {
     return { objection: 'undecodable', remarks: [], isKubernetes: true };
   }
-  const object = isObjectKey(key) ? objectOf(edited) : undefined;
+  const object = isObjectKey(key, etcdPrefixes) ? objectOf(edited) : undefined;
   const remarks = object
     ? await remarksAbout(
         object,
@@ -157,14 +162,18 @@ export function remarkLines(remarks: readonly Remark[]): readonly string[] {
 }
 
 /** Returns the reasons for the objection of a review, one sentence each. */
-export function objectionLines(key: Uint8Array, { objection, remarks }: WriteReview): readonly string[] {
+export function objectionLines(
+  key: Uint8Array,
+  { objection, remarks }: WriteReview,
+  etcdPrefixes: EtcdPrefixes,
+): readonly string[] {
   if (objection !== 'undecodable') {
     return [...remarkLines(remarks), l10n.t('Not checked: admission policies, webhooks and quotas.')];
   }
   return [
     l10n.t(
       'The API server cannot decode this value, and cannot list {0} while it exists. Controllers and kubectl then fail for all of them.',
-      describeRegistryKey(key)?.resource ?? '',
+      describeRegistryKey(key, etcdPrefixes)?.resource ?? '',
     ),
   ];
 }

@@ -72,7 +72,12 @@ async function* watch(
         if (update.type === 'put' || update.type === 'delete') {
           const { type, key, value, previous, modRevision: revision, version } = update;
           const isKnown = previous !== undefined || version === 1n;
-          yield { type, key, revision, ...(isKnown && (await describeWrite(key, previous?.value, value, context))) };
+          yield {
+            type,
+            key,
+            revision,
+            ...(isKnown && (await describeWrite(key, previous?.value, value, store.etcdPrefixes, context))),
+          };
         } else if (update.type !== 'progress') {
           yield update.type === 'reconnecting' ? errorSentence(update.error, { all: [{ configuration }] }) : '';
         }

@@ -4,6 +4,7 @@ import { type EtcdscopeError, isEtcdscopeError } from '../base/errors';
 import type { KeyValue } from '../base/keyValue';
 import { throwIfAborted } from '../base/limiter';
 import type { EtcdStore, GuardedWrite } from '../etcd';
+import type { EtcdPrefixes } from '../kubernetes/registryPath';
 import type { ChangePlan, PlannedChange } from './changePlan';
 import { sharingRevisions, watchedBy, withDistinctRevisions } from './distinctRevisions';
 import { groupedBatches } from './groupedBatches';
@@ -129,7 +130,7 @@ export async function applyChanges(
         waiting.unshift(...(others.length > 0 ? [others] : []));
       } else {
         decide(batch, { outcome: 'done', revision });
-        return await writeAgain(sharingRevisions(batch), revision);
+        return await writeAgain(sharingRevisions(batch, store.etcdPrefixes), revision);
       }
     } catch (error) {
       if (!isEtcdscopeError(error) || error.code === 'store.readOnly') {
@@ -155,9 +156,9 @@ export async function applyChanges(
     return undefined;
   };
   for (const round of isUnordered ? [batches] : batches.map(batch => [batch])) {
-    waiting.push(...round.flatMap(batch => withDistinctRevisions(batch, groupOf)));
+    waiting.push(...round.flatMap(batch => withDistinctRevisions(batch, store.etcdPrefixes, groupOf)));
     while (waiting.length > 0) {
-      const next = waiting.splice(0, isUnordered ? maxAtOnce : independentBatches(waiting));
+      const next = waiting.splice(0, isUnordered ? maxAtOnce : independentBatches(waiting, store.etcdPrefixes));
       const stopped = (await Promise.all(next.map(write))).find(Boolean);
       if (stopped) {
         return report(stopped.outcome, stopped.reason);
@@ -168,9 +169,9 @@ export async function applyChanges(
 }
 
 /** Returns how many of the next batches can be written at the same time: single objects of one resource do not depend on each other. */
-function independentBatches(waiting: readonly (readonly PlannedChange[])[]): number {
+function independentBatches(waiting: readonly (readonly PlannedChange[])[], etcdPrefixes: EtcdPrefixes): number {
   const watchedByOnly = ([change, ...others]: readonly PlannedChange[]) =>
-    change && others.length === 0 ? watchedBy(change).join('\n') : '';
+    change && others.length === 0 ? watchedBy(change, etcdPrefixes).join('\n') : '';
   const watched = watchedByOnly(waiting[0] ?? []);
   const end = waiting.slice(0, maxAtOnce).findIndex(batch => watched === '' || watchedByOnly(batch) !== watched);
   return end < 0 ? Math.min(waiting.length, maxAtOnce) : Math.max(end, 1);

@@ -9,11 +9,15 @@ import { type BatchLimits, batchesOf } from '../base/collections';
 import { type CallOptions, prefixRange } from '../base/keyValue';
 import { type KeyspaceReader, maxKeyBytesTogether, maxRangesTogether } from '../keyspace/keyspaceReader';
 import { placeOfStoredKey } from '../kubernetes/registryObjects';
+import type { EtcdPrefixes } from '../kubernetes/registryPath';
 import type { PlannedChange } from './changePlan';
 
 /** Returns what an API server watches together with a key: all objects of its resource. Undefined for other keys. */
-export function watchedWith({ key, value }: Pick<PlannedChange, 'key' | 'value'>): string | undefined {
-  const { prefix, described } = placeOfStoredKey(key) ?? {};
+export function watchedWith(
+  { key, value }: Pick<PlannedChange, 'key' | 'value'>,
+  etcdPrefixes: EtcdPrefixes,
+): string | undefined {
+  const { prefix, described } = placeOfStoredKey(key, etcdPrefixes) ?? {};
   // Events expire with leases that many of them share, so whoever watches them expects deletions with one revision.
   return !described || (described.what === 'event' && !value)
     ? undefined
@@ -21,10 +25,10 @@ export function watchedWith({ key, value }: Pick<PlannedChange, 'key' | 'value'>
 }
 
 /** Returns what API servers watch together with the keys of a change. A move also deletes a key. */
-export function watchedBy(change: PlannedChange): readonly string[] {
+export function watchedBy(change: PlannedChange, etcdPrefixes: EtcdPrefixes): readonly string[] {
   const { movedFrom } = change;
-  const deleted = movedFrom && watchedWith({ key: movedFrom.key });
-  return [watchedWith(change), deleted].filter(watched => watched !== undefined);
+  const deleted = movedFrom && watchedWith({ key: movedFrom.key }, etcdPrefixes);
+  return [watchedWith(change, etcdPrefixes), deleted].filter(watched => watched !== undefined);
 }
 
 /** The prefixes that are looked for together. */
@@ -49,7 +53,7 @@ export async function holdsWatchedObjects(
   const directories = registries.map(registry => `${registry}/`);
   const isInside = directories.some(directory => startsWithBytes(prefix, bytesFromText(directory)));
   const isOfEvents = directories.some(directory => startsWithBytes(prefix, bytesFromText(`${directory}events/`)));
-  if (isInside || some.some(key => watchedWith({ key }) !== undefined)) {
+  if (isInside || some.some(key => watchedWith({ key }, reader.etcdPrefixes) !== undefined)) {
     return !isOfEvents;
   }
   const inner = directories.filter(directory => startsWithBytes(bytesFromText(directory), prefix));
@@ -65,6 +69,7 @@ export async function holdsWatchedObjects(
 /** Splits what fits into one transaction, so that a resource occurs in each part only once, or in one group. */
 export function withDistinctRevisions(
   batch: readonly PlannedChange[],
+  etcdPrefixes: EtcdPrefixes,
   groupOf: (change: PlannedChange) => unknown = () => undefined,
 ): readonly (readonly PlannedChange[])[] {
   const groups: PlannedChange[][] = [];
@@ -80,7 +85,7 @@ export function withDistinctRevisions(
   const parts: PlannedChange[][] = [];
   let watched = new Set<string>();
   for (const group of groups) {
-    const own = group.flatMap(watchedBy);
+    const own = group.flatMap(change => watchedBy(change, etcdPrefixes));
     const part = parts.at(-1);
     if (part && !own.some(each => watched.has(each))) {
       part.push(...group);
@@ -96,13 +101,16 @@ export function withDistinctRevisions(
 }
 
 /** Returns the changes of one transaction that must be written once more. Whoever has received any of its events has received the first one. */
-export function sharingRevisions(batch: readonly PlannedChange[]): readonly PlannedChange[] {
+export function sharingRevisions(
+  batch: readonly PlannedChange[],
+  etcdPrefixes: EtcdPrefixes,
+): readonly PlannedChange[] {
   const seen = new Set<string>();
   return batch.filter(change => {
     if (change.movedFrom) {
-      seen.add(watchedWith({ key: change.movedFrom.key }) ?? '');
+      seen.add(watchedWith({ key: change.movedFrom.key }, etcdPrefixes) ?? '');
     }
-    const watched = watchedWith(change);
+    const watched = watchedWith(change, etcdPrefixes);
     const isShared = watched !== undefined && seen.has(watched);
     seen.add(watched ?? '');
     return isShared && change.value !== undefined;

@@ -3,6 +3,7 @@ import { RecentMap } from '../base/collections';
 import type { KeyValue } from '../base/keyValue';
 import type { EtcdStore } from '../etcd';
 import { readAtRestNames } from '../kubernetes/atRest/atRestNames';
+import type { EtcdPrefixes } from '../kubernetes/registryPath';
 import { describeRegistryKey } from '../kubernetes/registryPath';
 import {
   changePages,
@@ -75,7 +76,7 @@ export async function moveKeys(
   const plan = async (keyValue: KeyValue): Promise<PlannedChange | LeftReason> => {
     const { key, lease } = keyValue;
     const newKey = concatBytes(to, key.subarray(from.length));
-    const obstacle = obstacleTo(keyValue, newKey);
+    const obstacle = obstacleTo(keyValue, newKey, store.etcdPrefixes);
     if (obstacle) {
       return obstacle;
     }
@@ -158,7 +159,11 @@ async function movePages(
 export type NameObstacle = 'encrypted' | 'kubernetes' | 'unnamed';
 
 /** Returns why a key must not get a new name; undefined if it can. */
-export function obstacleTo({ key, value }: KeyValue, newKey: Uint8Array): NameObstacle | undefined {
+export function obstacleTo(
+  { key, value }: KeyValue,
+  newKey: Uint8Array,
+  etcdPrefixes: EtcdPrefixes,
+): NameObstacle | undefined {
   if (newKey.length === 0) {
     return 'unnamed';
   }
@@ -167,7 +172,7 @@ export function obstacleTo({ key, value }: KeyValue, newKey: Uint8Array): NameOb
   if (provider === 'aesgcm' || provider === 'kms') {
     return 'encrypted';
   }
-  const [object, renamed] = [describeRegistryKey(key), describeRegistryKey(newKey)];
+  const [object, renamed] = [describeRegistryKey(key, etcdPrefixes), describeRegistryKey(newKey, etcdPrefixes)];
   const names = ({ group, resource, namespace, name }: typeof object & {}) =>
     JSON.stringify([group, resource, namespace, name]);
   // Its value contains its name, namespace and kind, and an API server expects the same in the key.

@@ -1,6 +1,7 @@
 import { emptyBytes, equalBytes } from '../base/bytes';
 import type { KeyValue } from '../base/keyValue';
 import { mappedKey, type PrefixMapping } from '../keyspace/compare/prefixMapping';
+import type { EtcdPrefixes } from '../kubernetes/registryPath';
 import type { DesiredKey } from './changePlan';
 import { type NameObstacle, obstacleTo } from './moveKeys';
 
@@ -14,11 +15,15 @@ export interface RenamedCopies {
 }
 
 /** Returns what to write so that the keys below one prefix exist below another. */
-export function renamedCopies(keyValues: readonly KeyValue[], mapping: PrefixMapping): RenamedCopies {
+export function renamedCopies(
+  keyValues: readonly KeyValue[],
+  mapping: PrefixMapping,
+  etcdPrefixes: EtcdPrefixes,
+): RenamedCopies {
   const left: { readonly [Reason in NameObstacle]: Uint8Array[] } = { encrypted: [], kubernetes: [], unnamed: [] };
   const copies = keyValues.flatMap(keyValue => {
     const key = mappedKey(keyValue.key, mapping) ?? emptyBytes;
-    const obstacle = equalBytes(key, keyValue.key) ? undefined : obstacleTo(keyValue, key);
+    const obstacle = equalBytes(key, keyValue.key) ? undefined : obstacleTo(keyValue, key, etcdPrefixes);
     if (obstacle) {
       left[obstacle].push(keyValue.key);
     }

@@ -246,11 +246,11 @@ async function* restoreDeleted(
     );
     for (const { key, modRevision, value } of ours) {
       former.set(hexFromBytes(key), modRevision);
-      if (ownsClaims(key)) {
+      if (ownsClaims(key, store.etcdPrefixes)) {
         deleted.push({ key, value });
       }
     }
-    const isObject = ({ key }: PlannedChange) => placeOfStoredKey(key) !== undefined;
+    const isObject = ({ key }: PlannedChange) => placeOfStoredKey(key, store.etcdPrefixes) !== undefined;
     // An Undo that was interrupted can have brought back objects that still lack their owners.
     const isUnfinished = ({ key, before: current }: PlannedChange) =>
       current !== undefined &&

@@ -150,6 +150,7 @@ export class EtcdStore {
     private readonly timeouts: Required<Timeouts>,
     /** For calls to individual members. */
     readonly memberAccess: MemberAccess,
+    readonly etcdPrefixes: Set<string>,
     private readonly username?: string,
   ) {
     this.guardedWrites = new GuardedWrites(this, cluster.history, this.transact.bind(this), timeouts.call, write =>

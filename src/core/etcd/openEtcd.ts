@@ -1,5 +1,6 @@
 import { EtcdscopeError, hasCode } from '../base/errors';
 import type { CallOptions } from '../base/keyValue';
+import { registryPrefixes } from '../kubernetes/registryPath';
 import type { Credentials } from './authentication';
 import { Cluster } from './cluster';
 import { ClusterHistory, type HistoryMark } from './clusterHistory';
@@ -30,6 +31,8 @@ export interface EtcdOptions extends CallOptions {
    * `cluster.replaced` is thrown.
    */
   readonly history?: HistoryMark;
+  /** The set that becomes `etcdPrefixes` of the store, so that it outlasts the connection. */
+  readonly etcdPrefixes?: Set<string>;
 }
 
 const defaultTimeouts: Required<Timeouts> = { connect: 5000, call: 10_000, range: 60_000, watch: 5000 };
@@ -59,9 +62,10 @@ export async function openEtcd(options: EtcdOptions): Promise<EtcdStore> {
   try {
     const isKine = (await checkAnswer(cluster, timeouts.call, options.signal)) === 'kine';
     const access = new MemberAccess(cluster, endpoints, channelOptions, Boolean(options.auth?.username));
+    const { etcdPrefixes = new Set(registryPrefixes) } = options;
     return isKine
-      ? new KineStore(cluster, true, timeouts, access)
-      : new EtcdStore(cluster, options.readOnly ?? false, timeouts, access, credentials?.username);
+      ? new KineStore(cluster, true, timeouts, access, etcdPrefixes)
+      : new EtcdStore(cluster, options.readOnly ?? false, timeouts, access, etcdPrefixes, credentials?.username);
   } catch (error) {
     cluster.close();
     throw error;

@@ -63,7 +63,7 @@ async function writeFiles(
     for (const keyValue of keyValues) {
       const { key, value } = keyValue;
       const plaintext = isEncryptedAtRest(value) ? ((await decrypt?.(keyValue)) ?? value) : value;
-      const decoded = decodeContent(key, plaintext, maxUnpacked);
+      const decoded = decodeContent(key, plaintext, reader.etcdPrefixes, maxUnpacked);
       const isObject = decoded.object !== undefined && decoded.text === undefined;
       const segments = pathFromKey(key).split('/').slice(1);
       const last = segments.pop() ?? '';

@@ -4,6 +4,7 @@ import { keyRecord } from '../keyspace/keyRecord';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import { keyText } from '../keyspace/keyText';
 import { isEncryptedAtRest } from '../kubernetes/atRest/atRestNames';
+import type { EtcdPrefixes } from '../kubernetes/registryPath';
 import { renderEntryInThread } from '../kubernetes/thread';
 import { type ReadOptions, readPages } from './inspect';
 
@@ -42,7 +43,7 @@ export async function* exportKeys(
         continue;
       }
       const plaintext = format === 'yaml' && isEncryptedAtRest(keyValue.value) ? await decrypt?.(keyValue) : undefined;
-      texts.push(`${await textOf[format]({ ...keyValue, value: plaintext ?? keyValue.value })}\n`);
+      texts.push(`${await textOf[format]({ ...keyValue, value: plaintext ?? keyValue.value }, reader.etcdPrefixes)}\n`);
     }
     if (texts.length > 0) {
       yield bytesFromText(texts.join(''));
@@ -51,9 +52,11 @@ export async function* exportKeys(
   }
 }
 
-const textOf: Readonly<Record<ExportFormat, (keyValue: KeyValue) => string | Promise<string>>> = {
-  jsonLines: keyRecord,
-  yaml: ({ key, value }) => renderEntryInThread(keyText(key), value),
+const textOf: Readonly<
+  Record<ExportFormat, (keyValue: KeyValue, etcdPrefixes: EtcdPrefixes) => string | Promise<string>>
+> = {
+  jsonLines: keyValue => keyRecord(keyValue),
+  yaml: ({ key, value }, etcdPrefixes) => renderEntryInThread(keyText(key), value, etcdPrefixes),
   script: ({ key, value }) => {
     const write = `etcdctl put -- $'${escaped(key)}'`;
     // As an argument, a long value would exceed the limit of the system. etcdctl refuses an empty input.

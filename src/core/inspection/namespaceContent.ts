@@ -31,7 +31,7 @@ export async function namespaceContent(
   for (const prefix of prefixes) {
     for await (const { keys } of walkKeys(reader, bytesFromText(`${prefix}/`), options)) {
       for (const each of keys) {
-        const described = describeRegistryKey(each, { prefixes: [prefix] });
+        const described = describeRegistryKey(each, [prefix]);
         if (described?.namespace !== undefined && described.namespace === name) {
           count++;
           if (resources.size < maxResources) {

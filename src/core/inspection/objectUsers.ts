@@ -49,8 +49,8 @@ export async function objectUsers(
   options: UsersOptions,
 ): Promise<ObjectUsers> {
   const { open, revision: wanted, signal, onProgress } = options;
-  const registry = registryOfKey(used);
-  const name = bytesFromText(describeRegistryKey(used)?.name ?? '');
+  const registry = registryOfKey(used, reader.etcdPrefixes);
+  const name = bytesFromText(describeRegistryKey(used, reader.etcdPrefixes)?.name ?? '');
   const prefixes = registry === undefined || name.length === 0 ? [] : prefixesOfRegistry(registry);
   const below = (directory: string) => prefixes.map(prefix => bytesFromText(`${prefix}/${directory}`));
   const walk = {
@@ -59,7 +59,7 @@ export async function objectUsers(
     ...(signal && { signal }),
   };
   // The key of a custom resource has the name of its definition, in a different order.
-  const isDefinition = describeRegistryKey(used)?.resource === 'customresourcedefinitions';
+  const isDefinition = describeRegistryKey(used, reader.etcdPrefixes)?.resource === 'customresourcedefinitions';
   const users: ObjectUser[] = [];
   const counts = new Map<string, number>();
   let [unread, bytes, revision] = [0, 0, 0n];
@@ -70,9 +70,12 @@ export async function objectUsers(
       const value = await open(key, stored);
       unread += value ? 0 : 1;
       const mayUse =
-        value && (isDefinition ? describeRegistryKey(key)?.what === 'customResource' : indexOfBytes(value, name) >= 0);
+        value &&
+        (isDefinition
+          ? describeRegistryKey(key, reader.etcdPrefixes)?.what === 'customResource'
+          : indexOfBytes(value, name) >= 0);
       const { object = null, kind = '' } = mayUse ? decodeValue(key, value) : {};
-      const paths = referencesOf(object, { key })
+      const paths = referencesOf(object, reader.etcdPrefixes, { key })
         .filter(({ keys }) => keys.some(each => equalBytes(each, used)))
         .map(({ path }) => path);
       if (value && paths.length > 0) {

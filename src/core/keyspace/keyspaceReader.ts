@@ -18,6 +18,12 @@ export interface KeyspaceReader {
   /** When revisions were written; only for a live cluster. */
   readonly clock?: RevisionClock | undefined;
 
+  /**
+   * The prefixes of the API servers that are known to use this store, see `EtcdPrefixes`. All readers of a store share one set, which grows
+   * when a search finds more. A reader that wraps a different one must pass it on.
+   */
+  readonly etcdPrefixes?: Set<string> | undefined;
+
   range(request: RangeRequest, options?: CallOptions): Promise<RangeResult>;
 
   /**
@@ -125,6 +131,7 @@ export function isIncompleteAt({ isIncomplete, completeSince = 0n }: KeyspaceRea
 export function readerAtRevision(reader: KeyspaceReader, revision: bigint): KeyspaceReader {
   return {
     isIncomplete: isIncompleteAt(reader, revision),
+    etcdPrefixes: reader.etcdPrefixes,
     range: async (request, options) => ({ ...(await reader.range({ ...request, revision }, options)), revision }),
     ranges: async (requests, options) => {
       const results = await reader.ranges(

@@ -32,7 +32,11 @@ export function limitedReader(source: KeyspaceReader, parts: readonly Span[]): K
     }
     return answers;
   };
-  return { ranges, range: async (request, options) => (await ranges([request], options))[0] as RangeResult };
+  return {
+    etcdPrefixes: source.etcdPrefixes,
+    ranges,
+    range: async (request, options) => (await ranges([request], options))[0] as RangeResult,
+  };
 }
 
 /** Merges ranges into disjoint spans, in key order. */

@@ -55,6 +55,10 @@ export class ReadableKeyspace implements KeyspaceReader {
     return this.source.clock;
   }
 
+  get etcdPrefixes(): KeyspaceReader['etcdPrefixes'] {
+    return this.source.etcdPrefixes;
+  }
+
   /** The readable parts, as far as they are known; undefined if everything is readable. */
   get knownParts(): readonly Span[] | undefined {
     return this.limited?.parts;

@@ -17,7 +17,7 @@ export function isPlainName(name: string): boolean {
  * affect the object in use.
  */
 export function namedByKubectl(key: Uint8Array): ObjectKey | undefined {
-  return objectOfKey(key, { prefixes: ['/registry'] });
+  return objectOfKey(key, ['/registry']);
 }
 
 /**

@@ -1,11 +1,11 @@
 /** What keys and names of resources say about objects, for everything but the tree: `registryPath.ts` loads when VS Code starts. */
 import { textFromBytes } from '../base/bytes';
+import type { EtcdPrefixes } from './registryPath';
 import {
   describeRegistryKey,
   knownResources,
   partsOf,
   type RegistryKey,
-  type RegistryKeyOptions,
   registryOfKey,
   registryPrefixes,
   resourceNameOf,
@@ -43,8 +43,8 @@ export function openShiftDirectory(resource: string, group: string): string | un
 }
 
 /** As {@link describeRegistryKey}, with the groups of OpenShift's resources, as kubectl and an EncryptionConfiguration name them. */
-export function describeGroupedKey(key: Uint8Array, options?: RegistryKeyOptions): RegistryKey | undefined {
-  const described = describeRegistryKey(key, options);
+export function describeGroupedKey(key: Uint8Array, etcdPrefixes: EtcdPrefixes): RegistryKey | undefined {
+  const described = describeRegistryKey(key, etcdPrefixes);
   if (described?.what !== 'other' || !textFromBytes(key)?.startsWith(`${openShiftPrefix}/`)) {
     return described;
   }
@@ -112,14 +112,14 @@ export interface StoredPlace {
  * before a known directory, or before a group with its resource, if it is followed by as many parts as an object has.
  * Returns undefined if no prefix fits.
  */
-export function placeOfStoredKey(key: Uint8Array): StoredPlace | undefined {
+export function placeOfStoredKey(key: Uint8Array, etcdPrefixes: EtcdPrefixes): StoredPlace | undefined {
   if (key.length > maxObjectKey) {
     return undefined;
   }
   const text = textFromBytes(key) ?? '';
-  const known = registryOfKey(text);
+  const known = registryOfKey(text, etcdPrefixes);
   if (known !== undefined) {
-    const described = describeRegistryKey(key, { prefixes: [known] });
+    const described = describeRegistryKey(key, [known]);
     return described?.name === undefined ? undefined : { prefix: known, described };
   }
   const parts = partsOf(text, maxPrefixParts + 2);
@@ -128,7 +128,7 @@ export function placeOfStoredKey(key: Uint8Array): StoredPlace | undefined {
     // Rules out most keys of other applications, which changes of many keys ask for one by one.
     if (mayBeginObject(parts[index] as string)) {
       const prefix = parts.slice(0, index).join('/');
-      const described = describeRegistryKey(key, { prefixes: [prefix] });
+      const described = describeRegistryKey(key, [prefix]);
       found.push(...(described && isWholeObject(described) ? [{ prefix, described }] : []));
     }
   }
@@ -143,8 +143,8 @@ function mayBeginObject(part: string): boolean {
 }
 
 /** As {@link placeOfStoredKey}, without the prefix. */
-export function describeStoredKey(key: Uint8Array): RegistryKey | undefined {
-  return placeOfStoredKey(key)?.described;
+export function describeStoredKey(key: Uint8Array, etcdPrefixes: EtcdPrefixes): RegistryKey | undefined {
+  return placeOfStoredKey(key, etcdPrefixes)?.described;
 }
 
 /** Returns true if the result is a complete object. Names have no slash, and resources have no dot, unlike groups. */
@@ -160,8 +160,8 @@ export type ObjectKey = RegistryKey & { readonly name: string };
  * Returns the object that an API server keeps at exactly this key. Undefined for directories, and for keys that only resemble those of an
  * object: with a slash at the end, or a built-in resource outside of its own directory.
  */
-export function objectOfKey(key: Uint8Array, options?: RegistryKeyOptions): ObjectKey | undefined {
-  const described = describeGroupedKey(key, options);
+export function objectOfKey(key: Uint8Array, etcdPrefixes: EtcdPrefixes): ObjectKey | undefined {
+  const described = describeGroupedKey(key, etcdPrefixes);
   const name = described?.name ?? '';
   const isObject =
     described !== undefined &&
@@ -175,8 +175,8 @@ export function objectOfKey(key: Uint8Array, options?: RegistryKeyOptions): Obje
 const slash = 0x2f;
 
 /** Returns true for objects that come and go without anybody deleting them: Events expire, and Leases are renewed by their holders. */
-export function isShortLived(key: Uint8Array): boolean {
-  const what = describeRegistryKey(key)?.what;
+export function isShortLived(key: Uint8Array, etcdPrefixes: EtcdPrefixes): boolean {
+  const what = describeRegistryKey(key, etcdPrefixes)?.what;
   return what === 'event' || what === 'lease';
 }
 
@@ -188,23 +188,34 @@ export interface StoredNamespace {
 }
 
 /** Returns the namespace whose own key this is. It stands for everything in the namespace when it is restored. */
-export function namespaceOfKey(key: Uint8Array): StoredNamespace | undefined {
-  const { what, name } = describeRegistryKey(key) ?? {};
-  return what === 'namespace' && name !== undefined ? { namespace: name, registry: ownRegistryOf(key) } : undefined;
+export function namespaceOfKey(key: Uint8Array, etcdPrefixes: EtcdPrefixes): StoredNamespace | undefined {
+  const { what, name } = describeRegistryKey(key, etcdPrefixes) ?? {};
+  return what === 'namespace' && name !== undefined
+    ? { namespace: name, registry: ownRegistryOf(key, etcdPrefixes) }
+    : undefined;
 }
 
 /** Returns true for the keys of a namespace: its own, and those of the objects in it. */
-export function isInNamespace(key: Uint8Array, { namespace, registry }: StoredNamespace): boolean {
-  const described = describeRegistryKey(key);
+export function isInNamespace(
+  key: Uint8Array,
+  { namespace, registry }: StoredNamespace,
+  etcdPrefixes: EtcdPrefixes,
+): boolean {
+  const described = describeRegistryKey(key, etcdPrefixes);
   return (
     described?.name !== undefined &&
     (described.namespace === namespace || (described.what === 'namespace' && described.name === namespace)) &&
-    ownRegistryOf(key) === registry
+    ownRegistryOf(key, etcdPrefixes) === registry
   );
 }
 
 /** Returns undefined for the usual prefixes: those of OpenShift share their namespaces. */
-function ownRegistryOf(key: Uint8Array): string | undefined {
-  const registry = registryOfKey(key) ?? '';
+function ownRegistryOf(key: Uint8Array, etcdPrefixes: EtcdPrefixes): string | undefined {
+  const registry = registryOfKey(key, etcdPrefixes) ?? '';
   return registryPrefixes.includes(registry) ? undefined : registry;
+}
+
+/** Returns the prefixes for keys that can be from either of two stores, such as their differences. */
+export function prefixesOfBoth(...stores: readonly { readonly etcdPrefixes?: EtcdPrefixes }[]): Set<string> {
+  return new Set(stores.flatMap(({ etcdPrefixes = registryPrefixes }) => [...etcdPrefixes]));
 }

@@ -38,14 +38,6 @@ export interface RegistryKey {
   readonly what: ObjectClass;
 }
 
-export interface RegistryKeyOptions {
-  /**
-   * The prefixes under which API servers store their objects, without a trailing slash (`--etcd-prefix`). By default those that are known,
-   * see {@link registryOfKey}.
-   */
-  readonly prefixes?: readonly string[];
-}
-
 /** The default prefix of Kubernetes, and the two prefixes of OpenShift. */
 export const registryPrefixes: readonly string[] = ['/registry', '/kubernetes.io', '/openshift.io'];
 
@@ -57,27 +49,42 @@ export interface Registries {
   readonly isComplete: boolean;
 }
 
-const knownRegistries = new Set(registryPrefixes);
+/**
+ * The prefixes below which the API servers of one store keep their objects (`--etcd-prefix`), without trailing slashes. They decide what a
+ * key means, so pass those of the store that it is from: `reader.etcdPrefixes`. Undefined stands for {@link registryPrefixes}. In a list, the
+ * first prefix that matches counts.
+ */
+export type EtcdPrefixes = ReadonlySet<string> | readonly string[] | undefined;
+
 /** An etcd serves a few API servers, or one for each of a thousand tenants. */
-const maxKnownRegistries = 10_000;
+const maxPrefixes = 10_000;
 /** The maximum number of slashes in a prefix. */
 const maxRegistryDepth = 8;
 
-/** Adds prefixes that a search has found in a connection. From then on, everything that interprets keys knows them. */
-export function addRegistries(found: readonly string[]): void {
-  for (const prefix of found.slice(0, maxKnownRegistries - knownRegistries.size)) {
-    knownRegistries.add(prefix);
+/** Adds prefixes to those of a store, for all readers of that store. */
+export function addEtcdPrefixes(
+  { etcdPrefixes }: { readonly etcdPrefixes?: Set<string> },
+  found: Iterable<string> = [],
+): void {
+  for (const prefix of found) {
+    if (etcdPrefixes && etcdPrefixes.size < maxPrefixes) {
+      etcdPrefixes.add(prefix);
+    }
   }
 }
 
-/** Returns the known prefix below which a key or a directory is, without a trailing slash; undefined outside of Kubernetes. */
-export function registryOfKey(key: Uint8Array | string): string | undefined {
+/** Returns the prefix below which a key or a directory is, without a trailing slash; undefined outside of Kubernetes. */
+export function registryOfKey(key: Uint8Array | string, etcdPrefixes: EtcdPrefixes): string | undefined {
   const text = typeof key === 'string' ? key : (textFromBytes(key) ?? '');
+  const prefixes = etcdPrefixes ?? registryPrefixes;
+  if (!('has' in prefixes)) {
+    return prefixes.find(prefix => text.startsWith(prefix) && text[prefix.length] === '/');
+  }
   let found: string | undefined;
   for (let depth = 0, end = text.indexOf('/', 1); end > 0 && depth < maxRegistryDepth; depth++) {
     const prefix = text.slice(0, end);
     // One API server can use a directory inside the prefix of another one.
-    found = knownRegistries.has(prefix) ? prefix : found;
+    found = prefixes.has(prefix) ? prefix : found;
     end = text.indexOf('/', end + 1);
   }
   return found;
@@ -140,9 +147,9 @@ export function resourceNameOf({ resource, group }: Pick<RegistryKey, 'resource'
  * Returns what a key under a registry prefix refers to; undefined for every other key. The key of a directory may end
  * with a slash.
  */
-export function describeRegistryKey(key: Uint8Array, { prefixes }: RegistryKeyOptions = {}): RegistryKey | undefined {
+export function describeRegistryKey(key: Uint8Array, etcdPrefixes: EtcdPrefixes): RegistryKey | undefined {
   const text = textFromBytes(key);
-  const prefix = prefixes ? prefixes.find(candidate => text?.startsWith(`${candidate}/`)) : registryOfKey(text ?? '');
+  const prefix = registryOfKey(text ?? '', etcdPrefixes);
   if (text === undefined || prefix === undefined) {
     return undefined;
   }
@@ -181,8 +188,8 @@ export function partsOf(path: string, maxParts: number): readonly string[] {
  * Returns the name to show for a directory under a registry prefix, or undefined if its own name is correct: `nodes`
  * for `/registry/minions/`, `services` for `/registry/services/specs/`.
  */
-export function registryDirectoryName(key: Uint8Array, options?: RegistryKeyOptions): string | undefined {
-  const described = describeRegistryKey(key, options);
+export function registryDirectoryName(key: Uint8Array, etcdPrefixes: EtcdPrefixes): string | undefined {
+  const described = describeRegistryKey(key, etcdPrefixes);
   const own = textFromBytes(key)?.replace(/\/$/, '').split('/').at(-1);
   const isDirectoryOfResource = described && described.name === undefined && described.namespace === undefined;
   return isDirectoryOfResource && described.resource !== own && described.resource !== ''

@@ -12,6 +12,7 @@ import type { Deletion, Deletions } from '../keyspace/history/deletedKeys';
 import type { HistoryReader, KeyHistory, KeyRevision } from '../keyspace/history/liveHistory';
 import type { ReadWrites, Write, WriteSpan } from '../keyspace/history/writeHistory';
 import { type KeyspaceReader, maxRangesTogether } from '../keyspace/keyspaceReader';
+import { registryPrefixes } from '../kubernetes/registryPath';
 import { fileWrites } from './fileWrites';
 import type { KeyIndex } from './keyIndex/keyIndex';
 
@@ -46,6 +47,7 @@ export interface RowReader {
 
 /** A keyspace with its history, in files that are only read. */
 export abstract class IndexedStore implements KeyspaceReader, HistoryReader {
+  readonly etcdPrefixes = new Set(registryPrefixes);
   private isClosed = false;
 
   constructor(

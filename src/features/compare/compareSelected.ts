@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { keyText } from '../../core/keyspace/keyText';
+import { etcdPrefixesOf } from '../../host/connections/connection';
 import { showInformationMessage } from '../../host/dialogs/dialogs';
 import { isKeyTarget, type KeyTarget, rowsOf } from '../../host/keys/keyTarget';
 import { uriFromKey } from '../../host/keys/keyUri';
@@ -19,7 +20,7 @@ export async function compareSelected(services: Services, row: unknown, selected
   }
   const uris = [left, right].map(target => uriFromKey(target, { revision: target.revision }));
   await vscode.commands.executeCommand('vscode.diff', ...uris, titleOf(services, left, right), { preview: true });
-  void offerMessageType([left.key, right.key]);
+  void offerMessageType([left.key, right.key], etcdPrefixesOf(services.connections, right.connectionId));
 }
 
 /** Names the keys by what distinguishes them: their last segment, the whole key, or the connection. */

@@ -6,6 +6,7 @@ import type { ListedDifference } from '../../capabilities/compare/differenceList
 import { DifferenceList, maxListed } from '../../capabilities/compare/differenceList';
 import type { SearchedHistory } from '../../capabilities/compare/findDeleted';
 import { findDeleted } from '../../capabilities/compare/findDeleted';
+import { prefixesOfSources } from '../../capabilities/knownRegistries';
 import type { Source } from '../../capabilities/source';
 import { sourceAt } from '../../capabilities/source';
 import { RecentMap } from '../../core/base/collections';
@@ -64,6 +65,7 @@ export class Comparison implements Disposable {
   run(): Promise<void> {
     return this.inOrder.run(async () => {
       try {
+        await this.findPrefixes();
         await (this.request.findsDeletedKeys ? this.listDeleted() : this.listDifferences());
         this.state = { kind: 'done' };
       } catch (cause) {
@@ -103,7 +105,7 @@ export class Comparison implements Disposable {
     const names = [
       right.connectionId === connectionId ? key : undefined,
       left.connectionId === connectionId ? mappedKey(key, mappingFrom('left', this.request)) : undefined,
-    ].filter(name => name !== undefined && isSelected(name, this.request));
+    ].filter(name => name !== undefined && isSelected(name, this.request, this.list.etcdPrefixes));
     return [...new Map(names.flatMap(name => (name ? [[keyText(name), name]] : []))).values()];
   }
 
@@ -117,6 +119,14 @@ export class Comparison implements Disposable {
       await (this.request.findsDeletedKeys ? this.updateDeleted(key) : this.updateDifference(key));
       this.changes.fire();
     }, this.controller.signal);
+  }
+
+  private async findPrefixes(): Promise<void> {
+    const { left, right } = this.request;
+    this.list.etcdPrefixes = await prefixesOfSources(
+      await this.open(left.connectionId),
+      await this.open(right.connectionId),
+    );
   }
 
   private async listDifferences(): Promise<void> {
@@ -161,7 +171,12 @@ export class Comparison implements Disposable {
 
   private selection(): Omit<CompareSourcesOptions, 'onProgress'> {
     const { prefix, leftPrefix } = this.request;
-    return { prefix, leftPrefix, includes: key => isSelected(key, this.request), signal: this.controller.signal };
+    return {
+      prefix,
+      leftPrefix,
+      includes: key => isSelected(key, this.request, this.list.etcdPrefixes),
+      signal: this.controller.signal,
+    };
   }
 
   private showProgress(progress: CompareProgress): void {

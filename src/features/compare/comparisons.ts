@@ -117,8 +117,10 @@ export class Comparisons implements Disposable {
     if (!this.current || !difference) {
       return false;
     }
-    const namespace = difference.kind === 'deleted' ? namespaceOfKey(difference.key) : undefined;
-    const inside = namespace && this.current.list.listed.filter(({ key }) => isInNamespace(key, namespace));
+    const { etcdPrefixes } = this.current.list;
+    const namespace = difference.kind === 'deleted' ? namespaceOfKey(difference.key, etcdPrefixes) : undefined;
+    const inside =
+      namespace && this.current.list.listed.filter(({ key }) => isInNamespace(key, namespace, etcdPrefixes));
     if (inside && inside.length > 1) {
       // A namespace stands for everything in it, as in the tree.
       await this.restoreAll(this.current, inside);

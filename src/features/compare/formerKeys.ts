@@ -8,6 +8,7 @@ import { keyText } from '../../core/keyspace/keyText';
 import { unitedSpans } from '../../core/keyspace/limitedReader';
 import { sharedPrefixLength } from '../../core/keyspace/partition';
 import { namespaceOfKey } from '../../core/kubernetes/registryObjects';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { shownSource } from '../../host/connections/connectedSource';
 import type { Connection } from '../../host/connections/connection';
 import { chooseConnection, pickConnection, pickWritableConnection } from '../../host/dialogs/chooseConnection';
@@ -58,14 +59,14 @@ export async function askRestoration(
   };
   await knownRegistries((await shownSource(connections, target.connectionId)).reader);
   if (rows.length > 1) {
-    const parts = rows.map(partOf);
+    const parts = rows.map(row => partOf(row, source.etcdPrefixes));
     const prefix = parts.some(part => 'namespace' in part) ? emptyBytes : commonPrefix(rows);
     return { request: { ...sides, prefix, parts } };
   }
   if (!isKeyTarget(target)) {
     return { request: { ...sides, prefix: isPrefixTarget(target) ? target.prefix : emptyBytes } };
   }
-  const part = partOf(target);
+  const part = partOf(target, source.etcdPrefixes);
   return 'namespace' in part
     ? { request: { ...sides, prefix: emptyBytes, parts: [part] } }
     : { request: { ...sides, prefix: target.key }, key: target.key };
@@ -80,8 +81,8 @@ function commonPrefix(rows: readonly KeysRow[]): Uint8Array {
     : emptyBytes;
 }
 
-function partOf(row: KeysRow): ComparedPart {
-  const namespace = 'key' in row ? namespaceOfKey(row.key) : undefined;
+function partOf(row: KeysRow, etcdPrefixes: EtcdPrefixes): ComparedPart {
+  const namespace = 'key' in row ? namespaceOfKey(row.key, etcdPrefixes) : undefined;
   return namespace ?? ('key' in row ? { key: row.key } : { prefix: row.prefix });
 }
 

@@ -1,14 +1,18 @@
 import * as l10n from '@vscode/l10n';
 import { textFromBytes } from '../../core/base/bytes';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { describeRegistryKey } from '../../core/kubernetes/registryPath';
 import { showInformationMessage } from '../../host/dialogs/dialogs';
 import { entryOfKey, setMessageType } from '../../host/values/messageTypes';
 import { shortened } from '../../report/messageText';
 
 /** Offers the protobuf type of one side of a diff for the directory of the other. Without it, YAML is compared with a hex dump. */
-export async function offerMessageType(keys: readonly [Uint8Array, Uint8Array]): Promise<void> {
-  const entry = entryOfKey(keys[0]) ?? entryOfKey(keys[1]);
-  const other = keys.find(key => !entryOfKey(key) && !describeRegistryKey(key));
+export async function offerMessageType(
+  keys: readonly [Uint8Array, Uint8Array],
+  etcdPrefixes: EtcdPrefixes,
+): Promise<void> {
+  const entry = entryOfKey(keys[0], etcdPrefixes) ?? entryOfKey(keys[1], etcdPrefixes);
+  const other = keys.find(key => !entryOfKey(key, etcdPrefixes) && !describeRegistryKey(key, etcdPrefixes));
   const text = (other && textFromBytes(other)) ?? '';
   const prefix = text.slice(0, text.lastIndexOf('/') + 1) || text;
   if (!entry || prefix === '') {

@@ -5,6 +5,7 @@ import type { ListedDifference } from '../../capabilities/compare/differenceList
 import { hasCode } from '../../core/base/errors';
 import { keyText } from '../../core/keyspace/keyText';
 import type { Connections } from '../../host/connections/connection';
+import { etcdPrefixesOf } from '../../host/connections/connection';
 import { revisionIn } from '../../host/connections/revisionIn';
 import { showInformationMessage } from '../../host/dialogs/dialogs';
 import { missingUri, uriFromKey } from '../../host/keys/keyUri';
@@ -43,7 +44,10 @@ export async function openDifference(
   await showDiff(difference.key, left, right, options);
   if (left.exists && right.exists) {
     // Not awaited, because the diff is already open.
-    void offerMessageType([difference.leftKey ?? difference.key, difference.key]);
+    void offerMessageType(
+      [difference.leftKey ?? difference.key, difference.key],
+      etcdPrefixesOf(services.connections, request.right.connectionId),
+    );
     await explainHiddenFields(difference.key, left, right);
   }
   return { left: left.uri, right: right.uri };

@@ -11,6 +11,7 @@ import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../core/base/error
 import type { AppliedChange, RestorationCheck } from '../../core/changes';
 import { showError } from '../../host/commandRegistry';
 import { liveStore } from '../../host/connections/connectedSource';
+import { etcdPrefixesOf } from '../../host/connections/connection';
 import { showInformationMessage, showWarningMessage, withProgress } from '../../host/dialogs/dialogs';
 import { showPreview } from '../../host/dialogs/showPreview';
 import { requireGeneration } from '../../host/keys/clusterChanges';
@@ -46,7 +47,13 @@ export async function followRestoration(
   let end: AbortSignal | undefined;
   const disposables = new DisposableStore();
   try {
-    const objects = await restoredObjects(services.atRest, connectionId, applied, newUids);
+    const objects = await restoredObjects(
+      services.atRest,
+      connectionId,
+      applied,
+      newUids,
+      etcdPrefixesOf(services.connections, connectionId),
+    );
     if (objects) {
       end = await endOf(services, write, disposables);
       const followed = { ...objects, generation, range };

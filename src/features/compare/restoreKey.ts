@@ -4,6 +4,7 @@ import type { ListedDifference } from '../../capabilities/compare/differenceList
 import { changeLine } from '../../capabilities/keys/changeLines';
 import { errorAbout } from '../../capabilities/keys/errorAbout';
 import { keyRestoration, readFormerState } from '../../capabilities/restore/keyRestoration';
+import { adoptPrefixes } from '../../capabilities/restore/restoreSource';
 import { emptyBytes } from '../../core/base/bytes';
 import { differenceOf } from '../../core/keyspace/compare/compareKeyspaces';
 import { connectedSource } from '../../host/connections/connectedSource';
@@ -44,13 +45,14 @@ async function showAndRestore(
   const source = await connectedSource(services.connections, request.left.connectionId).catch(error => {
     throw errorAbout(error, { connectionId: request.left.connectionId, key });
   });
+  await adoptPrefixes(cluster, source);
   const former = await readFormerState(source, listed);
-  const describeChange = await loadDescribeChange();
+  const describeChange = await loadDescribeChange(cluster.etcdPrefixes);
   return untilUnchanged(async isRetry => {
     const { keyValues, revision: now } = await cluster.store.range({ key });
     const [current] = keyValues;
     const valueLine = (after: Uint8Array) =>
-      changeLine(describeChange({ key, before: current?.value ?? emptyBytes, after }));
+      changeLine(describeChange({ key, before: current?.value ?? emptyBytes, after }, cluster.etcdPrefixes));
     const change = await keyRestoration(cluster, source, former, current, { isRetry, valueLine });
     if (!change.apply) {
       services.keyChanges.fire(target);

@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import type { ComparisonRequest } from '../../capabilities/compare/comparisonRequest';
 import { withoutOwnerText } from '../../capabilities/keys/omittedObjects';
 import { type ComparedKeys, keysRestoration } from '../../capabilities/restore/keysRestoration';
+import { adoptPrefixes } from '../../capabilities/restore/restoreSource';
 import { isOutage } from '../../core/base/errors';
 import { prefixRange } from '../../core/base/keyValue';
 import { showError } from '../../host/commandRegistry';
@@ -31,6 +32,7 @@ export async function restoreKeys(
   );
   requireGeneration(services.connections, connectionId, generation);
   const source = await connectedSource(services.connections, request.left.connectionId);
+  await adoptPrefixes(cluster, source);
   const preparing = l10n.t(
     'Preparing to restore {0}',
     keysText(compared.differences.filter(({ left }) => left).length),

@@ -90,10 +90,10 @@ export function createDocuments(
       permissions.forget(uri);
     }),
   );
-  disposables.add(completeNewObjects(bases, forms));
+  disposables.add(completeNewObjects(connections, bases, forms));
   disposables.add(followKeys(services, fileSystem, bases));
   disposables.add(followSettings(fileSystem));
-  disposables.add(followMessageTypes(fileSystem));
+  disposables.add(followMessageTypes(connections, fileSystem));
   disposables.add(
     atRest.onDidChange(connectionId =>
       fileSystem.fireChanges(

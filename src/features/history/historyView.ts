@@ -14,6 +14,7 @@ import { isInRange } from '../../core/keyspace/partition';
 import { readKey } from '../../core/keyspace/readKey';
 import { setContext } from '../../host/commandRegistry';
 import { connectedSource, otherFiles, readableReader } from '../../host/connections/connectedSource';
+import { etcdPrefixesOf } from '../../host/connections/connection';
 import { withCancellableProgress } from '../../host/dialogs/progress';
 import { contextKeys, views } from '../../host/ids';
 import type { KeyTarget } from '../../host/keys/keyTarget';
@@ -176,7 +177,8 @@ export class HistoryView implements Disposable, vscode.TreeDataProvider<Revision
         this.rows,
         this.services.atRest,
         signal,
-        await loadDescribeChange(),
+        etcdPrefixesOf(connections, connectionId),
+        await loadDescribeChange(etcdPrefixesOf(connections, connectionId)),
       );
       const store = connections.find(connectionId)?.source?.store;
       for (const row of this.rows) {

@@ -59,7 +59,7 @@ async function readAndCopy(services: Services, target: CopyTarget): Promise<void
   const found = all.filter(({ isValueMissing }) => !isValueMissing);
   const withoutValue = all.length - found.length;
   const { renamedCopies } = await loadChanges();
-  const { copies, encrypted, kubernetes, unnamed } = renamedCopies(found, mapping);
+  const { copies, encrypted, kubernetes, unnamed } = renamedCopies(found, mapping, reader.etcdPrefixes);
   const omitted = [
     withoutValue > 0 && l10n.t('Not copied, because no file has their values: {0}.', keysText(withoutValue)),
     encrypted.length > 0 &&
@@ -92,7 +92,7 @@ async function readAndCopy(services: Services, target: CopyTarget): Promise<void
         : []),
     ],
     isFromOtherCluster:
-      copies.some(({ key }) => registryOfKey(key) !== undefined) &&
+      copies.some(({ key }) => registryOfKey(key, reader.etcdPrefixes) !== undefined) &&
       (await areDifferentClusters(
         await connectedSource(connections, source.configuration.id),
         await connectedSource(connections, to),

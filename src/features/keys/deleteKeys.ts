@@ -64,7 +64,7 @@ function deletionOf(cluster: ChangedCluster, plan: ChangePlan): ClusterChange {
       confirmLabel: deleteLabel(keys.length),
       lines: [
         connectionLine(cluster.configuration),
-        keys.map(kubernetesLine).find(Boolean),
+        keys.map(key => kubernetesLine(key, cluster.etcdPrefixes)).find(Boolean),
         undoLine(cluster, canUndo(plan.changes) && 'memory'),
       ],
       list: deletedList(keys),

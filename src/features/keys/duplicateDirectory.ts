@@ -38,7 +38,12 @@ export async function duplicateDirectory(
   }
   const reader = await readableReader(connections, connectionId);
   const generation = connections.find(connectionId)?.generation;
-  const request = { connectionId, changes, source: { prefix: from }, messageTypeOf: await loadMessageTypes() };
+  const request = {
+    connectionId,
+    changes,
+    source: { prefix: from },
+    messageTypeOf: await loadMessageTypes(reader.etcdPrefixes),
+  };
   const planned = await withCancellableProgress(l10n.t('Preparing the changes'), undefined, (_report, signal) =>
     planReplacements(reader, request, { signal }),
   );
@@ -48,7 +53,7 @@ export async function duplicateDirectory(
     await copy();
     return;
   }
-  const replacer = await replacerOf(request);
+  const replacer = await replacerOf(request, reader.etcdPrefixes);
   await reviewReplacements(services, {
     connectionId,
     title: l10n.t('Replace in Copies'),

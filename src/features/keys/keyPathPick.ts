@@ -10,6 +10,7 @@ import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { keyText } from '../../core/keyspace/keyText';
 import type { LevelChild } from '../../core/keyspace/level';
 import { listLevel } from '../../core/keyspace/listLevel';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { shownSource } from '../../host/connections/connectedSource';
 import { keptOf } from '../../host/connections/keptOf';
 import { createQuickPick } from '../../host/dialogs/dialogs';
@@ -137,7 +138,7 @@ export class KeyPathPick {
       const pages = kept.covers(span) ? kept.pagesIn(span) : [];
       if (pages.length > 0) {
         const readAt = pages.reduce((time, page) => Math.min(time, page.readAt), Date.now());
-        early = { items: await this.itemsFor(keptReader(pages), text, signal), readAt };
+        early = { items: await this.itemsFor(keptReader(pages, reader), text, signal), readAt };
       }
       if (pages.length >= minKeptPages) {
         showEarly();
@@ -186,7 +187,7 @@ export class KeyPathPick {
     const delimiters = delimitersFrom(delimiter);
     const isAtEnd = delimiterAtEnd(typed, delimiters) !== undefined;
     const parent = isAtEnd ? typed : parentOf(typed, delimiters);
-    const items = children.map(child => itemOfChild(child, parent));
+    const items = children.map(child => itemOfChild(child, parent, reader.etcdPrefixes));
     const rest = next ? [informationItem(l10n.t('Type more of the key to see others.'))] : [];
     // Enter accepts the first row: what is complete already, or else the first completion.
     const isComplete = isAtEnd && children.length > 0 && !children.some(({ key }) => equalBytes(key, typed));
@@ -210,9 +211,9 @@ export class KeyPathPick {
 }
 
 /** Names the child by what comes after the directory that the user is in. */
-function itemOfChild(child: LevelChild, parent: Uint8Array): PathItem {
+function itemOfChild(child: LevelChild, parent: Uint8Array, etcdPrefixes: EtcdPrefixes): PathItem {
   const { key, isLeaf, count } = child;
-  const { icon, note } = isLeaf ? appearanceOfKey(key) : appearanceOfDirectory(key);
+  const { icon, note } = isLeaf ? appearanceOfKey(key, etcdPrefixes) : appearanceOfDirectory(key, etcdPrefixes);
   const details = [note, isLeaf ? undefined : keysText(count)].filter(part => part !== undefined);
   return {
     label: shortened(keyText(key.subarray(parent.length)) || keyText(key)),

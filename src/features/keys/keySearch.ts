@@ -12,8 +12,10 @@ import { prefixRange } from '../../core/base/keyValue';
 import { readKept } from '../../core/keyspace/kept/readKept';
 import { keyText } from '../../core/keyspace/keyText';
 import { isReadable } from '../../core/keyspace/readableKeyspace';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { describeRegistryKey, registryOfKey, registryPrefixes } from '../../core/kubernetes/registryPath';
 import { shownSource } from '../../host/connections/connectedSource';
+import { etcdPrefixesOf } from '../../host/connections/connection';
 import { keptOf } from '../../host/connections/keptOf';
 import { chooseConnection } from '../../host/dialogs/chooseConnection';
 import { createQuickPick } from '../../host/dialogs/dialogs';
@@ -114,9 +116,13 @@ class KeySearch {
   }
 
   /** The list follows the text with a delay, so the active row can still be a match of the former one. */
+  private get etcdPrefixes(): EtcdPrefixes {
+    return etcdPrefixesOf(this.services.connections, this.connectionId);
+  }
+
   private acceptActive(command: string): void {
     const [active] = this.pick.activeItems;
-    if (active?.target && keyQuery(this.query).matchOf(active.target.key)) {
+    if (active?.target && keyQuery(this.query, this.etcdPrefixes).matchOf(active.target.key)) {
       this.accept(active, command);
     } else if (active?.target || this.pick.busy) {
       this.earlyCommand = command;
@@ -162,7 +168,7 @@ class KeySearch {
 
   /** Returns the error that it has shown, if any. */
   private async run(query: string, signal: AbortSignal): Promise<unknown> {
-    const found = new RankedKeys(query);
+    const found = new RankedKeys(query, this.etcdPrefixes);
     // VS Code would move names that resemble the text to the top. Its types lack the property, and a version without it ignores it.
     Object.assign(this.pick, { sortByLabel: !found.query.isForKubectl });
     let earlier: readonly Uint8Array[] = [];
@@ -177,7 +183,7 @@ class KeySearch {
     try {
       const { reader } = await this.currentKeyspace();
       const kept = keptOf(reader).keys;
-      const first = new RankedKeys(query);
+      const first = new RankedKeys(query, reader.etcdPrefixes);
       readAt = await first.addKept(kept, this.prefix, signal);
       earlier = first.keys;
       // After a failure, the list has these keys already, and says why they are not current.
@@ -265,9 +271,9 @@ class KeySearch {
   }
 
   private itemOf(key: Uint8Array, revision: bigint | undefined): SearchItem {
-    const { icon, note } = appearanceOfKey(key);
-    const name = describeRegistryKey(key)?.name;
-    const registry = registryOfKey(key);
+    const { icon, note } = appearanceOfKey(key, this.etcdPrefixes);
+    const name = describeRegistryKey(key, this.etcdPrefixes)?.name;
+    const registry = registryOfKey(key, this.etcdPrefixes);
     const place = [note, ...(registry === registryPrefixes[0] ? [] : [registry])].filter(part => part !== undefined);
     return {
       // The name comes first, because a narrow list cuts off the end. Other keys have nothing better than their text.

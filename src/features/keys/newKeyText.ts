@@ -10,20 +10,20 @@ type Kubernetes = typeof import('../../core/kubernetes');
 
 /** Returns the text with which the document of a new key begins: the smallest object where an API server stores one, or nothing. */
 export async function newKeyText(reader: KeyspaceReader, key: Uint8Array): Promise<string> {
-  if (!objectOfKey(key)) {
+  if (!objectOfKey(key, reader.etcdPrefixes)) {
     return '';
   }
   const kubernetes = await loadKubernetes();
   // The user may have no permission for these keys.
   const type = await typeOfResource(reader, key, kubernetes).catch(() => undefined);
-  return kubernetes.newObjectText(key, type, objectSettings().language) ?? '';
+  return kubernetes.newObjectText(key, type, objectSettings().language, reader.etcdPrefixes) ?? '';
 }
 
 /** Returns the type in which the objects of a resource are stored, from the definition of a custom resource or from another object. */
 async function typeOfResource(reader: KeyspaceReader, key: Uint8Array, { decodeValue, definedType }: Kubernetes) {
-  const object = objectOfKey(key);
+  const object = objectOfKey(key, reader.etcdPrefixes);
   const path = textFromBytes(key) ?? '';
-  const prefix = registryOfKey(key);
+  const prefix = registryOfKey(key, reader.etcdPrefixes);
   if (!object || prefix === undefined) {
     return undefined;
   }

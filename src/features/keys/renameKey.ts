@@ -9,7 +9,9 @@ import { prefixRange } from '../../core/base/keyValue';
 import type { MoveRequest } from '../../core/changes';
 import { delimiterAtEnd, delimitersFrom, parentOf } from '../../core/keyspace/delimiters';
 import { keyText } from '../../core/keyspace/keyText';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { loadChanges } from '../../core/lazy';
+import { etcdPrefixesOf } from '../../host/connections/connection';
 import { writerOf } from '../../host/connections/writePermissions';
 import { showInformationMessage, showInputBox } from '../../host/dialogs/dialogs';
 import { commands } from '../../host/ids';
@@ -78,7 +80,7 @@ async function move(
     // A single key can be renamed without a question, because it can be undone. Dragging can happen by accident.
     const mustAsk = isPrefix || isProduction || given !== undefined;
     const options = { mustAsk, preserveFocus: row === undefined };
-    if (isCopy && isPrefix && !kubernetesLine(from)) {
+    if (isCopy && isPrefix && !kubernetesLine(from, etcdPrefixesOf(services.connections, connectionId))) {
       const { duplicateDirectory } = await import('./duplicateDirectory');
       await duplicateDirectory(services, connectionId, request, changed =>
         askAndMove(services, connectionId, request, { ...options, ...(changed && { changed }) }),
@@ -144,7 +146,7 @@ async function askName(
     title: isCopy
       ? l10n.t('Duplicate {0} on {1}', quoted(from), name)
       : l10n.t('Rename or Move {0} on {1}', quoted(from), name),
-    prompt: promptOf(from, isPrefix, isCopy),
+    prompt: promptOf(from, isPrefix, isCopy, etcdPrefixesOf(services.connections, connectionId)),
     value,
     valueSelection: [start, end],
     validateInput: keyNameValidation(services, connectionId, typed =>
@@ -154,11 +156,11 @@ async function askName(
   return text === undefined ? undefined : complete(keyFromInput(text));
 }
 
-function promptOf(from: Uint8Array, isPrefix: boolean, isCopy: boolean): string {
+function promptOf(from: Uint8Array, isPrefix: boolean, isCopy: boolean, etcdPrefixes: EtcdPrefixes): string {
   if (isPrefix) {
     return l10n.t('The new prefix of these keys. You see a preview first.');
   }
-  if (kubernetesLine(from)) {
+  if (kubernetesLine(from, etcdPrefixes)) {
     return l10n.t(
       'A Kubernetes object keeps its name. To create it with another one, run Export as YAML for kubectl apply.',
     );
@@ -187,7 +189,7 @@ async function problemOf(services: Services, connectionId: string, request: Move
     return nameError(l10n.t('{0} already exists.', quoted(to)));
   }
   const { obstacleTo } = await loadChanges();
-  switch (first && obstacleTo(first, concatBytes(to, first.key.subarray(from.length)))) {
+  switch (first && obstacleTo(first, concatBytes(to, first.key.subarray(from.length)), reader.etcdPrefixes)) {
     case 'unnamed':
       return nameError(l10n.t('A key has at least one byte.'));
     case 'encrypted':

@@ -10,6 +10,7 @@ import type { JournaledChange, UndoOptions, UndoResult } from '../../core/change
 import type { EtcdStore } from '../../core/etcd';
 import { loadChanges } from '../../core/lazy';
 import { liveStore, readableReader } from '../../host/connections/connectedSource';
+import { etcdPrefixesOf } from '../../host/connections/connection';
 import { showInformationMessage, showWarningMessage } from '../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../host/dialogs/progress';
 import { confirmed, requireGeneration } from '../../host/keys/clusterChanges';
@@ -121,7 +122,8 @@ export async function undoLastChange(services: Services, given: unknown): Promis
   const show = isWhole ? showInformationMessage : showWarningMessage;
   const reason = result.reason && errorSentence(result.reason, connections);
   const replaced = (write.applied ?? []).flatMap(({ change: { key, value } }) => (value ? [{ key, value }] : []));
-  const note = result.restored > 0 ? await recoveryNote(replaced) : undefined;
+  const note =
+    result.restored > 0 ? await recoveryNote(replaced, etcdPrefixesOf(connections, connectionId)) : undefined;
   const sentences = sentencesOf(result, write, isWhole);
   void services.incidents().then(journal => journal.did(connectionId, sentences.filter(Boolean).join(' ')));
   void show([...sentences, note, reason].filter(Boolean).join(' '));

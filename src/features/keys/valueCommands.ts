@@ -15,6 +15,7 @@ import { keyText } from '../../core/keyspace/keyText';
 import { readKey } from '../../core/keyspace/readKey';
 import { loadChanges } from '../../core/lazy';
 import { connectedSource } from '../../host/connections/connectedSource';
+import { etcdPrefixesOf } from '../../host/connections/connection';
 import { writerOf } from '../../host/connections/writePermissions';
 import { setStatusBarMessage, showInformationMessage, showQuickPick } from '../../host/dialogs/dialogs';
 import { writeChosenFile } from '../../host/dialogs/saveText';
@@ -151,7 +152,7 @@ export async function loadValue(services: Services, row: unknown): Promise<void>
     const question = questionOf(configuration, {
       question: l10n.t('Replace the value of {0} with the content of this file?', quoted(target.key)),
       confirmLabel: l10n.t('Replace'),
-      lines: [shortened(file.fsPath), connectionLine(configuration), bypassLine([target])],
+      lines: [shortened(file.fsPath), connectionLine(configuration), bypassLine([target], reader.etcdPrefixes)],
       extent: { existingKeys: 1 },
     });
     if (await confirmed(question)) {
@@ -170,7 +171,7 @@ export async function loadValue(services: Services, row: unknown): Promise<void>
           return [target.key];
         },
         () => l10n.t('Replaced the value of {0}.', quoted(target.key)),
-        await recoveryNote([before]),
+        await recoveryNote([before], reader.etcdPrefixes),
       );
     }
   } catch (error) {
@@ -193,17 +194,26 @@ async function writeValue(services: Services, target: KeyTarget, bytes: Uint8Arr
   const { lease, modRevision: expectedModRevision, value: expectedValue } = before;
   const { withIdentities } = await loadChanges();
   const options = { codec: valueCodec(services, connectionId), keepsUids: true };
-  const [change] = await withIdentities([{ key, value: bytes, lease, before }], options);
+  const [change] = await withIdentities(
+    [{ key, value: bytes, lease, before }],
+    etcdPrefixesOf(connections, connectionId),
+    options,
+  );
   const value = change?.value ?? expectedValue;
   const { configuration, wholeReader: reader, generation } = await connectedSource(connections, connectionId);
   const [edited, stored] = [await atRest.open(target, value), await atRest.open(target, expectedValue)];
   // A value that was saved to a file can be loaded again without the key that decrypts it.
   if (edited.protection?.kind !== 'locked') {
-    const review = await reviewWrite({ atRest, reader }, target, {
-      edited: edited.plaintext,
-      stored: stored.plaintext,
-    });
-    await confirmObjection(configuration, key, review);
+    const review = await reviewWrite(
+      { atRest, reader },
+      target,
+      {
+        edited: edited.plaintext,
+        stored: stored.plaintext,
+      },
+      reader.etcdPrefixes,
+    );
+    await confirmObjection(configuration, key, review, reader.etcdPrefixes);
   }
   const writer = await connections.writer(connectionId);
   const { revision } = await writer.put(key, value, { expectedModRevision, expectedValue });

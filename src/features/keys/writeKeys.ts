@@ -6,6 +6,7 @@ import { emptyBytes, equalBytes } from '../../core/base/bytes';
 import { yieldIfDue } from '../../core/base/yieldIfDue';
 import type { DesiredKey, PlannedChange } from '../../core/changes';
 import { keyText } from '../../core/keyspace/keyText';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { withCancellableProgress } from '../../host/dialogs/progress';
 import { showPreview } from '../../host/dialogs/showPreview';
 import { changeCluster, clusterToChange } from '../../host/keys/clusterChanges';
@@ -26,31 +27,38 @@ export async function writeKeys(
 ): Promise<void> {
   try {
     const cluster = await clusterToChange(services, connectionId);
-    const typeOf = await loadMessageTypes();
+    const typeOf = await loadMessageTypes(cluster.etcdPrefixes);
     const change = await withCancellableProgress(l10n.t('Comparing keys'), undefined, (_report, signal) =>
       keyWrites(cluster, desired, texts, { signal, typeOf }),
     );
-    await changeCluster(services, cluster, change, { preview: () => preview(change) });
+    await changeCluster(services, cluster, change, { preview: () => preview(change, cluster.etcdPrefixes) });
   } catch (error) {
     throw errorAbout(error, { connectionId, prefix: emptyBytes });
   }
 }
 
-async function preview({ question, planned }: KeyWrites): Promise<string> {
+async function preview({ question, planned }: KeyWrites, etcdPrefixes: EtcdPrefixes): Promise<string> {
   const head = [question, ...(planned?.summary ?? [])];
-  const lines = planned ? await changeLines(planned.changes, planned.leases) : [];
+  const lines = planned ? await changeLines(planned.changes, planned.leases, etcdPrefixes) : [];
   await showPreview([...head, '', ...lines].join('\n'), l10n.t('Planned Changes'));
   return head.join(' ');
 }
 
 /** Returns a line for each change, without the values of Secrets. */
-async function changeLines(changes: readonly PlannedChange[], leases: LeaseTimes): Promise<readonly string[]> {
-  const describeChange = await loadDescribeChange();
+async function changeLines(
+  changes: readonly PlannedChange[],
+  leases: LeaseTimes,
+  etcdPrefixes: EtcdPrefixes,
+): Promise<readonly string[]> {
+  const describeChange = await loadDescribeChange(etcdPrefixes);
   const lines: string[] = [];
   for (const change of changes.slice(0, maxListed)) {
     await yieldIfDue();
     const { key, before, value } = change;
-    const described = describeChange({ key, ...(before && { before: before.value }), ...(value && { after: value }) });
+    const described = describeChange(
+      { key, ...(before && { before: before.value }), ...(value && { after: value }) },
+      etcdPrefixes,
+    );
     const isSameValue = before && !before.isValueMissing && value && equalBytes(before.value, value);
     const words = [
       before?.isValueMissing ? unreadText() : isSameValue ? undefined : changeWords(described),

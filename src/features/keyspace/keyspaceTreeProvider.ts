@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
-import { isKine } from '../../host/connections/connection';
+import { etcdPrefixesOf, isKine } from '../../host/connections/connection';
 import type { Services } from '../../host/services';
 import { isCluster } from '../../report/connectionConfiguration';
 import type { AllClustersRow } from './allClustersItem';
@@ -99,9 +99,13 @@ export class KeyspaceTreeProvider implements vscode.TreeDataProvider<TreeNode>, 
         return connection ? connectionItem(node, connection) : new vscode.TreeItem(node.connectionId);
       }
       case 'prefix':
-        return import('./levelItem').then(({ prefixItem }) => prefixItem(node, this.traitsOf(node.connectionId)));
+        return import('./levelItem').then(({ prefixItem }) =>
+          prefixItem(node, this.traitsOf(node.connectionId), etcdPrefixesOf(this.connections, node.connectionId)),
+        );
       case 'key':
-        return import('./levelItem').then(({ keyItem }) => keyItem(node, this.traitsOf(node.connectionId)));
+        return import('./levelItem').then(({ keyItem }) =>
+          keyItem(node, this.traitsOf(node.connectionId), etcdPrefixesOf(this.connections, node.connectionId)),
+        );
       case 'group':
         if (node === allClusters) {
           this.allClustersRow ??= Promise.all([import('./allClustersItem'), this.services.clusterStatus()]).then(
@@ -125,7 +129,7 @@ export class KeyspaceTreeProvider implements vscode.TreeDataProvider<TreeNode>, 
     } else if (node.kind === 'key') {
       const [{ expiryNote }, { keyTooltip }] = await Promise.all([import('./expiryNote'), import('./levelItem')]);
       const expiry = await expiryNote(this.services, node);
-      item.tooltip = keyTooltip(node, ...(expiry ? [expiry] : []));
+      item.tooltip = keyTooltip(node, etcdPrefixesOf(this.connections, node.connectionId), ...(expiry ? [expiry] : []));
     }
     return item;
   }

@@ -3,6 +3,7 @@ import * as vscode from 'vscode';
 import { detailSentences, detailTexts } from '../../capabilities/keys/objectDetailTexts';
 import { maxDocumentKey } from '../../core/keyspace/keyPath';
 import { keyText } from '../../core/keyspace/keyText';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { describeRegistryKey } from '../../core/kubernetes/registryPath';
 import { withoutLinks } from '../../host/dialogs/inertText';
 import {
@@ -30,8 +31,10 @@ export interface RowTraits {
 }
 
 /** Returns the row of a directory. */
-export function prefixItem(node: PrefixNode, traits: RowTraits): vscode.TreeItem {
-  const { note, icon } = node.isResource ? appearanceOfResource(node.prefix) : appearanceOfDirectory(node.prefix);
+export function prefixItem(node: PrefixNode, traits: RowTraits, etcdPrefixes: EtcdPrefixes): vscode.TreeItem {
+  const { note, icon } = node.isResource
+    ? appearanceOfResource(node.prefix, etcdPrefixes)
+    : appearanceOfDirectory(node.prefix, etcdPrefixes);
   const label = shortened(note ?? node.name);
   const item = new vscode.TreeItem(
     label,
@@ -41,7 +44,7 @@ export function prefixItem(node: PrefixNode, traits: RowTraits): vscode.TreeItem
   item.iconPath = new vscode.ThemeIcon(icon);
   // The number is first, because a narrow view cuts off the end.
   item.description = [numberText(node.count), ...(note === undefined ? [] : [shortened(node.name)])].join(' · ');
-  const plaintext = isDirectoryOfSecrets(node) ? (traits.plaintextSecrets ?? 0) : 0;
+  const plaintext = isDirectoryOfSecrets(node, etcdPrefixes) ? (traits.plaintextSecrets ?? 0) : 0;
   const sentences = [keysText(node.count), ...(plaintext > 0 ? [plaintextText(plaintext)] : [])];
   item.tooltip = tooltipOf(node.prefix, ...sentences);
   item.contextValue = tokens('prefix', traits);
@@ -53,8 +56,10 @@ export function prefixItem(node: PrefixNode, traits: RowTraits): vscode.TreeItem
 }
 
 /** Returns true for the row that contains all Secrets. It also shows the namespace if there is only one. */
-function isDirectoryOfSecrets({ prefix, name, isResource }: PrefixNode): boolean {
-  return !isResource && describeRegistryKey(prefix)?.what === 'secret' && name.split('/').includes('secrets');
+function isDirectoryOfSecrets({ prefix, name, isResource }: PrefixNode, etcdPrefixes: EtcdPrefixes): boolean {
+  return (
+    !isResource && describeRegistryKey(prefix, etcdPrefixes)?.what === 'secret' && name.split('/').includes('secrets')
+  );
 }
 
 function plaintextText(count: number): string {
@@ -64,19 +69,19 @@ function plaintextText(count: number): string {
 }
 
 /** Returns the row of a key. Clicking it opens the key. */
-export function keyItem(node: KeyNode, traits: RowTraits): vscode.TreeItem {
-  const { note, icon, color } = appearanceOfKey(node.key, node.details);
+export function keyItem(node: KeyNode, traits: RowTraits, etcdPrefixes: EtcdPrefixes): vscode.TreeItem {
+  const { note, icon, color } = appearanceOfKey(node.key, etcdPrefixes, node.details);
   const item = new vscode.TreeItem(shortened(node.name), vscode.TreeItemCollapsibleState.None);
   item.id = nodeId(node);
   item.iconPath = new vscode.ThemeIcon(icon, color === undefined ? undefined : new vscode.ThemeColor(color));
-  const sentences = sentencesOf(node);
+  const sentences = sentencesOf(node, etcdPrefixes);
   if (node.details) {
     item.description = detailTexts(node.details, Date.now()).join(' · ');
   }
   const hasDocument = node.key.length <= maxDocumentKey;
   // Without a tooltip, VS Code asks for one when the pointer rests on the row: see `resolveTreeItem`.
   if (note !== undefined || !traits.isLive || traits.isFormer) {
-    item.tooltip = keyTooltip(node);
+    item.tooltip = keyTooltip(node, etcdPrefixes);
   }
   item.contextValue = tokens('key', traits);
   item.resourceUri = decorationUri(node);
@@ -101,14 +106,19 @@ export function keyItem(node: KeyNode, traits: RowTraits): vscode.TreeItem {
 }
 
 /** Returns the tooltip of a key, with what else is known about it. */
-export function keyTooltip(node: KeyNode, ...notes: readonly string[]): string {
-  return tooltipOf(node.key, appearanceOfKey(node.key).note, ...sentencesOf(node), ...notes);
+export function keyTooltip(node: KeyNode, etcdPrefixes: EtcdPrefixes, ...notes: readonly string[]): string {
+  return tooltipOf(
+    node.key,
+    appearanceOfKey(node.key, etcdPrefixes).note,
+    ...sentencesOf(node, etcdPrefixes),
+    ...notes,
+  );
 }
 
-function sentencesOf({ key, details }: KeyNode): readonly string[] {
+function sentencesOf({ key, details }: KeyNode, etcdPrefixes: EtcdPrefixes): readonly string[] {
   return [
     ...(key.length > maxDocumentKey ? [l10n.t('Too long to open: you can copy or delete this key')] : []),
-    ...(showsPlaintextSecret(key, details)
+    ...(showsPlaintextSecret(key, details, etcdPrefixes)
       ? [l10n.t('Not encrypted at rest: readable by anyone with access to etcd')]
       : []),
     ...(details ? detailSentences(details, Date.now()) : []),

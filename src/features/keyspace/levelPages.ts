@@ -7,7 +7,7 @@ import { type LevelPage, listLevel } from '../../core/keyspace/listLevel';
 import { listPageBefore, type PageBefore, startOfPageBefore } from '../../core/keyspace/pageBefore';
 import type { Span } from '../../core/keyspace/partition';
 import { possibleRegistryOf } from '../../core/kubernetes/registryObjects';
-import { addRegistries, registryOfKey } from '../../core/kubernetes/registryPath';
+import { addEtcdPrefixes, registryOfKey } from '../../core/kubernetes/registryPath';
 import type { AdjacentPage } from './adjacentPages';
 import type { ConnectionTree, LoadedLevel } from './connectionTree';
 import { listTopLevel } from './topLevel';
@@ -47,12 +47,12 @@ export async function listPage(
   level: Pick<LoadedLevel, 'parent' | 'start' | 'next'>,
 ): Promise<LevelPage> {
   const page = await listChildren(source, level);
-  const unknown = page.children.filter(({ key }) => registryOfKey(key) === undefined);
+  const unknown = page.children.filter(({ key }) => registryOfKey(key, source.reader.etcdPrefixes) === undefined);
   const prefixes = new Set(unknown.flatMap(({ key }) => possibleRegistryOf(key) ?? []));
   if (prefixes.size > 0) {
     const { registriesAmong } = await import('../../core/health/kubernetes/findRegistries');
     const found = registriesAmong(source.reader, [...prefixes].slice(0, maxRegistries), source.signal);
-    addRegistries(await found.catch(() => []));
+    addEtcdPrefixes(source.reader, await found.catch(() => []));
   }
   return page;
 }

@@ -5,6 +5,7 @@ import { nextKey } from '../../core/base/keyValue';
 import { throwIfAborted } from '../../core/base/limiter';
 import { yieldIfDue } from '../../core/base/yieldIfDue';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { loadKubernetes } from '../../core/lazy';
 import { appearanceOfKey } from '../../host/keys/keyAppearance';
 import type { KeyNode, LevelNode } from './treeNode';
@@ -69,7 +70,7 @@ export async function readRowDetails(
           unread.delete(id);
           const { connectionId } = row;
           await yieldIfDue();
-          set(row, await openDetails({ connectionId, key }, value, means, { signal, budget }));
+          set(row, await openDetails({ connectionId, key }, value, means, reader.etcdPrefixes, { signal, budget }));
         }
       }
       bytes += read;
@@ -89,11 +90,11 @@ function nextLimit(limit: number, averageBytes: number): number {
 }
 
 /** Returns groups of object rows without any other row between them, so that the values of each group can be read as a range. */
-export function runsOfObjects(rows: readonly LevelNode[]): KeyNode[][] {
+export function runsOfObjects(rows: readonly LevelNode[], etcdPrefixes: EtcdPrefixes): KeyNode[][] {
   const runs: KeyNode[][] = [];
   let run: KeyNode[] | undefined;
   for (const row of rows) {
-    if (row.kind !== 'key' || appearanceOfKey(row.key).note === undefined) {
+    if (row.kind !== 'key' || appearanceOfKey(row.key, etcdPrefixes).note === undefined) {
       run = undefined;
     } else if (run) {
       run.push(row);

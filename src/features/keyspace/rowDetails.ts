@@ -56,7 +56,7 @@ export class RowDetails {
     const size = this.options.pageSize();
     for (let start = 0, isRead = true; isRead && start < rows.length; start += size) {
       const { runsOfObjects } = await import('./readRowDetails');
-      const runs = runsOfObjects(rows.slice(start, start + size));
+      const runs = runsOfObjects(rows.slice(start, start + size), reader.etcdPrefixes);
       isRead = runs.length === 0 || (await this.readPage(reader, runs, signal));
     }
   }

@@ -47,7 +47,7 @@ export async function readClients(
     return {
       keyValue: current,
       isGone: keyValues.length === 0,
-      ...(name !== undefined && !isSecretByName(current.key) && { name }),
+      ...(name !== undefined && !isSecretByName(current.key, store.etcdPrefixes) && { name }),
       lease,
       otherKeys: lease?.keys.filter(key => !equalBytes(key, current.key)) ?? [],
     };

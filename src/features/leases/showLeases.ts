@@ -116,7 +116,7 @@ async function revocation({ configuration, store }: LiveCluster, id: bigint): Pr
       confirmLabel: l10n.t('Revoke'),
       lines: [
         connectionLine(configuration),
-        keys.map(kubernetesLine).find(Boolean),
+        keys.map(key => kubernetesLine(key, store.etcdPrefixes)).find(Boolean),
         l10n.t('The client that has this lease is not asked. This cannot be undone.'),
       ],
       list: keys.length > 0 ? deletedList(keys) : undefined,

@@ -1,8 +1,11 @@
 import type * as vscode from 'vscode';
 import { hasCode } from '../../core/base/errors';
 import type { FieldPlace, LocatedReferences, Reference } from '../../core/kubernetes/references';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { loadKubernetesThread } from '../../core/lazy';
+import { etcdPrefixesOf } from '../../host/connections/connection';
 import { type DocumentTarget, targetFromUri } from '../../host/keys/keyUri';
+import type { Services } from '../../host/services';
 
 /** The references at a position in a document. */
 export interface PointedReferences {
@@ -28,6 +31,7 @@ const parsed = new WeakMap<vscode.TextDocument, ParsedDocument>();
 
 /** Returns the references at a position, as far as the text can be parsed; undefined if there are none. */
 export async function referencesAtPosition(
+  { connections }: Pick<Services, 'connections'>,
   document: vscode.TextDocument,
   position: vscode.Position,
 ): Promise<PointedReferences | undefined> {
@@ -36,14 +40,21 @@ export async function referencesAtPosition(
     return undefined;
   }
   const offset = document.offsetAt(position);
-  const [located, { placeAt, referencesAt }] = await Promise.all([parse(document, target), loadReferences()]);
+  const [located, { placeAt, referencesAt }] = await Promise.all([
+    parse(document, target, etcdPrefixesOf(connections, target.connectionId)),
+    loadReferences(),
+  ]);
   const place = located && placeAt(located, offset);
   const meant = place ? referencesAt(located.references, place) : [];
   return place && meant.length > 0 ? { target, place, references: meant } : undefined;
 }
 
 /** Parses each version only once, because every mouse movement requests the references again. */
-export function parse(document: vscode.TextDocument, { key }: DocumentTarget): Promise<LocatedReferences | undefined> {
+export function parse(
+  document: vscode.TextDocument,
+  { key }: DocumentTarget,
+  etcdPrefixes: EtcdPrefixes,
+): Promise<LocatedReferences | undefined> {
   const { version } = document;
   const known = parsed.get(document);
   if (known?.version === version) {
@@ -51,7 +62,7 @@ export function parse(document: vscode.TextDocument, { key }: DocumentTarget): P
   }
   const text = document.getText();
   const located = Promise.all([loadReferences(), loadKubernetesThread()]).then(([{ maxLocated }, thread]) =>
-    text.length > maxLocated ? undefined : thread.findReferencesInThread(text, key),
+    text.length > maxLocated ? undefined : thread.findReferencesInThread(text, key, etcdPrefixes),
   );
   parsed.set(document, { version, located });
   return located;

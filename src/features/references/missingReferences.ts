@@ -5,6 +5,7 @@ import { isObjectKey } from '../../capabilities/values/documentFormat';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { isEtcdscopeError } from '../../core/base/errors';
 import { keyText } from '../../core/keyspace/keyText';
+import { etcdPrefixesOf } from '../../host/connections/connection';
 import { readerIfAvailable } from '../../host/connections/readerIfAvailable';
 import { kubernetesSource } from '../../host/ids';
 import type { Services } from '../../host/services';
@@ -52,10 +53,10 @@ export function warnAboutMissingObjects(services: Services): Disposable {
 async function missingIn(services: Services, document: vscode.TextDocument): Promise<readonly vscode.Diagnostic[]> {
   const target = document.uri.query === '' ? targetOf(document.uri) : undefined;
   const reader = readerIfAvailable(services.connections.find(document.uri.authority));
-  if (!target || !isObjectKey(target.key) || !reader) {
+  if (!target || !isObjectKey(target.key, etcdPrefixesOf(services.connections, document.uri.authority)) || !reader) {
     return [];
   }
-  const { expected = [] } = (await parse(document, target)) ?? {};
+  const { expected = [] } = (await parse(document, target, reader.etcdPrefixes)) ?? {};
   const found = await lookUpReferences(reader, expected).catch(error => {
     if (!isEtcdscopeError(error)) {
       throw error;

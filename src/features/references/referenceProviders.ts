@@ -26,7 +26,7 @@ export async function provideDefinition(
   position: vscode.Position,
   token: vscode.CancellationToken,
 ): Promise<vscode.LocationLink[] | undefined> {
-  const pointed = await referencesAtPosition(document, position);
+  const pointed = await referencesAtPosition(services, document, position);
   const reader = pointed && connectedReader(services, pointed);
   if (!pointed || !reader) {
     return undefined;
@@ -56,7 +56,7 @@ export async function provideHover(
   position: vscode.Position,
   token: vscode.CancellationToken,
 ): Promise<vscode.Hover | undefined> {
-  const pointed = await referencesAtPosition(document, position);
+  const pointed = await referencesAtPosition(services, document, position);
   if (!pointed) {
     return undefined;
   }
@@ -110,7 +110,13 @@ function describeAll(
       const keyValue = read.includes(item) ? await readKey(reader, key, options) : undefined;
       const details =
         keyValue &&
-        (await openDetails({ connectionId, key }, keyValue.value, { atRest, tools: await loadKubernetes() }, options));
+        (await openDetails(
+          { connectionId, key },
+          keyValue.value,
+          { atRest, tools: await loadKubernetes() },
+          reader.etcdPrefixes,
+          options,
+        ));
       return { reference, state: { kind: 'exists', key, ...(details && { details }) } };
     }),
   );

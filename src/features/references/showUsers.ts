@@ -7,6 +7,7 @@ import type { Disposable } from '../../core/base/disposable';
 import { hasCode } from '../../core/base/errors';
 import { isShortLived } from '../../core/kubernetes/registryObjects';
 import { registerCommand, showError } from '../../host/commandRegistry';
+import { etcdPrefixesOf } from '../../host/connections/connection';
 import { withoutIcons } from '../../host/dialogs/inertText';
 import { signalOf } from '../../host/dialogs/progress';
 import { commands, keyScheme } from '../../host/ids';
@@ -45,11 +46,13 @@ export function showUsers(services: Services): Disposable {
       {
         provideReferences: async (document, position, _context, token) => {
           const own = targetOf(document.uri);
-          const [pointed, ...others] = (await referencesAtPosition(document, position))?.references ?? [];
+          const [pointed, ...others] = (await referencesAtPosition(services, document, position))?.references ?? [];
           // At the name of a different object, that one is meant.
           const key = (others.length === 0 && !pointed?.isGuess && pointed?.keys[0]) || own?.key;
           try {
-            return own && key && isObjectKey(key) ? await search({ ...own, key }, signalOf(token)) : undefined;
+            return own && key && isObjectKey(key, etcdPrefixesOf(services.connections, document.uri.authority))
+              ? await search({ ...own, key }, signalOf(token))
+              : undefined;
           } catch (error) {
             // VS Code would only say that there are no references.
             if (!hasCode(error, 'cancelled')) {
@@ -66,8 +69,9 @@ export function showUsers(services: Services): Disposable {
       {
         onDidChangeCodeLenses: changes.event,
         provideCodeLenses: ({ uri }) => {
+          const etcdPrefixes = etcdPrefixesOf(services.connections, uri.authority);
           const key = uri.query === '' ? targetOf(uri)?.key : undefined;
-          return key && isObjectKey(key) && !isShortLived(key)
+          return key && isObjectKey(key, etcdPrefixes) && !isShortLived(key, etcdPrefixes)
             ? [new vscode.CodeLens(new vscode.Range(start, start), lensOf(uri, results.get(uri.toString())))]
             : [];
         },

@@ -1,8 +1,10 @@
 import type { OpenedValue, OpenOptions } from '../../capabilities/atRest/atRestValues';
 import { hasCode, isEtcdscopeError } from '../../core/base/errors';
-import type { describeChange, describeDecryptedChange } from '../../core/kubernetes';
+import type { describeDecryptedChange } from '../../core/kubernetes';
 import { isEncryptedAtRest } from '../../core/kubernetes/atRest/atRestNames';
 import type { DescribedChange, WriteOrigin } from '../../core/kubernetes/changes';
+import { describeChange } from '../../core/kubernetes/changes/describeChange';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import type { EventEntry } from './listEntry';
 
 export interface DescribeTools {
@@ -30,10 +32,13 @@ export function describeEntry(
   { key, change, before, after, hasDroppedValues }: EventEntry,
   { describeChange }: DescribeTools,
   most: number,
+  etcdPrefixes: EtcdPrefixes,
 ): DescribedChange | undefined {
   // If the previous revision has been compacted in the meantime, the event has no previous value (WatchCreateRequest.prev_kv).
   const isKnown = !hasDroppedValues && (change !== 'updated' || before !== undefined);
-  return !isKnown ? undefined : describeChange({ key, ...(before && { before }), ...(after && { after }) }, { most });
+  return !isKnown
+    ? undefined
+    : describeChange({ key, ...(before && { before }), ...(after && { after }) }, etcdPrefixes, { most });
 }
 
 /** Returns true if an event came without its previous value, like most events of a long history. */
@@ -77,9 +82,10 @@ export async function describeOpened(
   entry: EventEntry,
   tools: DescribeTools,
   most: number,
+  etcdPrefixes: EtcdPrefixes,
   options: OpenOptions = {},
 ): Promise<DescribedChange | undefined> {
-  const stored = describeEntry(entry, tools, most);
+  const stored = describeEntry(entry, tools, most, etcdPrefixes);
   const { openValue } = tools;
   if (!stored || !openValue || !isEncrypted(entry)) {
     return stored;
@@ -88,5 +94,5 @@ export async function describeOpened(
   const open = async (value: Uint8Array | undefined) => value && (await openValue(key, value, options)).plaintext;
   const [before, after] = [await open(entry.before), await open(entry.after)];
   const value = { key, ...(before && { before }), ...(after && { after }) };
-  return tools.describeDecryptedChange(stored, value, most);
+  return tools.describeDecryptedChange(stored, value, most, etcdPrefixes);
 }

@@ -1,6 +1,7 @@
 import { keyQuery } from '../../capabilities/search/keyQuery';
 import { equalBytes } from '../../core/base/bytes';
 import { keyText } from '../../core/keyspace/keyText';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import type { EventFilter } from '../../protocol/watch';
 import { type EventEntry, isBreak, type ListEntry, nameOfKey } from './listEntry';
 
@@ -159,15 +160,12 @@ export const noFilter: EventFilter = { text: '', change: 'all', hasRenewals: fal
 const maxSearched = 4096;
 
 /** Returns a function that tests entries. Marks always match, because they show what is missing from the list. */
-export function matchesFilter({
-  text,
-  change,
-  resource,
-  namespace,
-  hasRenewals,
-}: EventFilter): (entry: ListEntry) => boolean {
+export function matchesFilter(
+  { text, change, resource, namespace, hasRenewals }: EventFilter,
+  etcdPrefixes: EtcdPrefixes,
+): (entry: ListEntry) => boolean {
   const wanted = text.toLowerCase();
-  const query = keyQuery(text);
+  const query = keyQuery(text, etcdPrefixes);
   const hasText = query.isForKubectl ? query.matches : (key: Uint8Array) => keyText(key).toLowerCase().includes(wanted);
   return entry => {
     if (entry.kind === 'mark') {
@@ -180,7 +178,7 @@ export function matchesFilter({
     if (!isChange) {
       return false;
     }
-    const name = resource === undefined && namespace === undefined ? undefined : nameOfKey(entry.key);
+    const name = resource === undefined && namespace === undefined ? undefined : nameOfKey(entry.key, etcdPrefixes);
     return (
       (resource === undefined || name?.resource === resource) &&
       (namespace === undefined || name?.namespace === namespace) &&

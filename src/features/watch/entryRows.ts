@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { hasCode } from '../../core/base/errors';
 import type { DescribedChange } from '../../core/kubernetes/changes';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import type { EventView, RowView } from '../../protocol/watch';
 import { changeWords, unreadText, writerWords } from '../../report/changeWords';
 import { millisecondsText } from '../../report/durationText';
@@ -61,6 +62,7 @@ export class EntryRows {
    */
   constructor(
     private readonly tools: RowTools,
+    private readonly etcdPrefixes: EtcdPrefixes,
     private readonly opened: () => void = () => undefined,
     private readonly logProblem: (error: unknown) => void = () => undefined,
   ) {}
@@ -87,7 +89,7 @@ export class EntryRows {
       if (this.unopened.has(entry)) {
         unopened.push(entry);
       }
-      const event = eventView(entry, words ?? { words: '', by: '' });
+      const event = eventView(entry, words ?? { words: '', by: '' }, this.etcdPrefixes);
       const estimate = entry.isEarlier && estimates?.get(entry.modRevision);
       return { id, time, event: estimate ? { ...event, estimate } : event };
     });
@@ -106,9 +108,11 @@ export class EntryRows {
 
   private describe(entry: EventEntry): Words {
     const isToRead = this.tools.valueBefore !== undefined && lacksBefore(entry);
-    const words = isToRead ? { words: '', by: '' } : this.wordsOf(entry, describeEntry(entry, this.tools, maxFields));
+    const words = isToRead
+      ? { words: '', by: '' }
+      : this.wordsOf(entry, describeEntry(entry, this.tools, maxFields, this.etcdPrefixes));
     this.known.set(entry, words);
-    const isLeased = this.tools.leaseWords !== undefined && isAboutLease(entry);
+    const isLeased = this.tools.leaseWords !== undefined && isAboutLease(entry, this.etcdPrefixes);
     if (isToRead || isLeased || (this.tools.openValue && isEncrypted(entry))) {
       this.unopened.add(entry);
     }
@@ -131,8 +135,8 @@ export class EntryRows {
         const words = whole
           ? this.wordsOf(
               entry,
-              await describeOpened(whole, tools, maxFields, { budget }),
-              isAboutLease(entry) ? await tools.leaseWords?.(entry) : undefined,
+              await describeOpened(whole, tools, maxFields, this.etcdPrefixes, { budget }),
+              isAboutLease(entry, this.etcdPrefixes) ? await tools.leaseWords?.(entry) : undefined,
             )
           : { words: unreadText(), by: '' };
         known.set(entry, words);
@@ -171,12 +175,12 @@ export class EntryRows {
   }
 }
 
-function eventView(entry: EventEntry, words: Words): EventView {
+function eventView(entry: EventEntry, words: Words, etcdPrefixes: EtcdPrefixes): EventView {
   const { modRevision, change, isEarlier } = entry;
   return {
     revision: modRevision.toLocaleString(textLanguage),
     change,
-    ...nameOfKey(entry.key),
+    ...nameOfKey(entry.key, etcdPrefixes),
     isEarlier,
     ...words,
   };

@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { leaseText } from '../../core/base/keyValue';
 import { keyText } from '../../core/keyspace/keyText';
 import type { DescribedChange, FieldChange } from '../../core/kubernetes/changes';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import type { DetailsView, FieldView } from '../../protocol/watch';
 import { changeWords, placeText, unreadText, writerFacts } from '../../report/changeWords';
 import { textLanguage } from '../../report/numberText';
@@ -17,10 +18,15 @@ const maxKeyBytes = 1000;
 const maxValueLength = 200;
 
 /** Returns all details of one event, with its values decrypted if the connection has the keys. */
-export async function eventDetails(bare: EventEntry, isPinned: boolean, tools: RowTools): Promise<DetailsView> {
+export async function eventDetails(
+  bare: EventEntry,
+  isPinned: boolean,
+  tools: RowTools,
+  etcdPrefixes: EtcdPrefixes,
+): Promise<DetailsView> {
   const whole = await withBefore(bare, tools);
   const entry = whole ?? bare;
-  const described = await describeOpened(entry, tools, maxFields);
+  const described = await describeOpened(entry, tools, maxFields, etcdPrefixes);
   const { change } = described ?? {};
   const fields = change?.what === 'fields' ? change.fields : [];
   return {

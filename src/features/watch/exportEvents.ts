@@ -1,6 +1,7 @@
 import { textFromBytes } from '../../core/base/bytes';
 import { keyText } from '../../core/keyspace/keyText';
 import type { DescribedChange, WriteOrigin } from '../../core/kubernetes/changes';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { changeWords } from '../../report/changeWords';
 import { describeOpened, originOf, withBefore } from './describeEntry';
 import type { RowTools } from './entryRows';
@@ -20,11 +21,15 @@ const maxPluginCalls = 256;
  * Returns events as JSON lines, one object each. Keys that are not valid text are also included in base64. Changes are described as in the
  * watch: with short values, but not those of Secrets, of encrypted objects and of names that say that they are secret.
  */
-export async function* exportLines(entries: Iterable<EventEntry>, tools: RowTools): AsyncIterableIterator<string> {
+export async function* exportLines(
+  entries: Iterable<EventEntry>,
+  tools: RowTools,
+  etcdPrefixes: EtcdPrefixes,
+): AsyncIterableIterator<string> {
   const budget = { pluginCalls: maxPluginCalls };
   for await (const entry of completed(entries, tools)) {
-    const described = await describeOpened(entry, tools, maxFields, { budget });
-    yield `${JSON.stringify(exported(entry, described, tools))}\n`;
+    const described = await describeOpened(entry, tools, maxFields, etcdPrefixes, { budget });
+    yield `${JSON.stringify(exported(entry, described, tools, etcdPrefixes))}\n`;
   }
 }
 
@@ -56,9 +61,10 @@ function exported(
   entry: EventEntry,
   described: DescribedChange | undefined,
   tools: RowTools,
+  etcdPrefixes: EtcdPrefixes,
 ): Readonly<Record<string, unknown>> {
   const { key, time, change, modRevision, createRevision, version, lease, size, isEarlier } = entry;
-  const { resource, namespace } = nameOfKey(key);
+  const { resource, namespace } = nameOfKey(key, etcdPrefixes);
   const text = textFromBytes(key);
   return {
     // The time of events from before the watch is unknown.

@@ -2,6 +2,7 @@ import { bytesFromText } from '../../core/base/bytes';
 import type { WatchEvent } from '../../core/etcd';
 import { keyText } from '../../core/keyspace/keyText';
 import { isLeaseRenewal } from '../../core/kubernetes/changes/leaseRenewal';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { describeRegistryKey } from '../../core/kubernetes/registryPath';
 import type { ChangeKind } from '../../protocol/watch';
 
@@ -77,24 +78,28 @@ export interface Arrival {
 /** The resources of Kubernetes that consist of leases: those of nodes and controllers, and those of API servers. */
 const leases: readonly string[] = ['leases', 'masterleases'];
 
-function isRenewal({ type, key, value, previous }: WatchEvent): boolean {
+function isRenewal({ type, key, value, previous }: WatchEvent, etcdPrefixes: EtcdPrefixes): boolean {
   return (
     type === 'put' &&
     previous !== undefined &&
     value !== undefined &&
-    leases.includes(nameOfKey(key).resource) &&
+    leases.includes(nameOfKey(key, etcdPrefixes).resource) &&
     isLeaseRenewal(previous.value, value)
   );
 }
 
-export function entryOfEvent(event: WatchEvent, { id, time, isEarlier }: Arrival): EventEntry {
+export function entryOfEvent(
+  event: WatchEvent,
+  { id, time, isEarlier }: Arrival,
+  etcdPrefixes: EtcdPrefixes,
+): EventEntry {
   const { type, key, value, modRevision, createRevision, version, lease, previous } = event;
   return {
     kind: 'event',
     id,
     time,
     isEarlier,
-    isRenewal: isRenewal(event),
+    isRenewal: isRenewal(event, etcdPrefixes),
     // etcd counts the writes of a key from 1. The count starts over if a key is deleted and created again.
     change: type === 'delete' ? 'deleted' : version === 1n ? 'created' : 'updated',
     key,
@@ -115,10 +120,10 @@ const maxNameLength = 250;
 const names = new WeakMap<Uint8Array, EventName>();
 
 /** Returns the name of a key in the list. It is determined on first use, and then cached. */
-export function nameOfKey(key: Uint8Array): EventName {
+export function nameOfKey(key: Uint8Array, etcdPrefixes: EtcdPrefixes): EventName {
   let name = names.get(key);
   if (name === undefined) {
-    const described = describeRegistryKey(key);
+    const described = describeRegistryKey(key, etcdPrefixes);
     name =
       described?.name === undefined
         ? { resource: '', namespace: '', name: readable(key) }
@@ -154,9 +159,12 @@ export function readable(bytes: Uint8Array): string {
  * Returns true for an event that is about the lease of a key: it has a new one, or it may have expired. Not for objects of Kubernetes, which
  * gives each of its Events a lease.
  */
-export function isAboutLease({ change, key, lease, leaseBefore, isEarlier }: EventEntry): boolean {
+export function isAboutLease(
+  { change, key, lease, leaseBefore, isEarlier }: EventEntry,
+  etcdPrefixes: EtcdPrefixes,
+): boolean {
   const isNew = change !== 'deleted' && lease !== leaseBefore;
   // Long after a deletion, its lease has expired in any case.
   const canBeExpired = change === 'deleted' && leaseBefore !== 0n && !isEarlier;
-  return (isNew || canBeExpired) && nameOfKey(key).resource === '';
+  return (isNew || canBeExpired) && nameOfKey(key, etcdPrefixes).resource === '';
 }

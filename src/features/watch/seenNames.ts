@@ -1,3 +1,4 @@
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { maxChoices } from '../../protocol/watch';
 import { nameOfKey } from './listEntry';
 
@@ -16,6 +17,8 @@ export class SeenNames {
   /** The known directories by hash. Directories with the same hash share an entry. */
   private readonly examples = new Map<number, Uint8Array[]>();
   private directories = 0;
+
+  constructor(private readonly etcdPrefixes: EtcdPrefixes) {}
 
   get resources(): readonly string[] {
     return [...this.seenResources].sort();
@@ -40,7 +43,7 @@ export class SeenNames {
     } else {
       this.examples.set(hash, [example]);
     }
-    const { resource, namespace } = nameOfKey(key);
+    const { resource, namespace } = nameOfKey(key, this.etcdPrefixes);
     addBounded(this.seenResources, resource);
     addBounded(this.seenNamespaces, namespace);
   }

@@ -1,4 +1,5 @@
 import type { WatchEvent } from '../../core/etcd';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { type ChangeKind, type EventFilter, type FiguresView, maxPins } from '../../protocol/watch';
 import { EntryList, EntryRing, matchesFilter, noFilter, type RingLimits } from './entryRing';
 import { EventRates } from './eventRates';
@@ -27,9 +28,9 @@ export class WatchModel {
   private readonly ring: EntryRing;
   private readonly rates = new EventRates();
   private readonly pinned = new Map<string, Pin>();
-  private readonly seenNames = new SeenNames();
+  private readonly seenNames: SeenNames;
   private list = new EntryList();
-  private matches = matchesFilter(noFilter);
+  private matches = matchesFilter(noFilter, undefined);
   private currentFilter = noFilter;
   /** All entries at the time when the list was paused, including those that have been removed since. */
   private frozen: readonly ListEntry[] | undefined;
@@ -40,8 +41,13 @@ export class WatchModel {
   private waiting = 0;
   private nextPinId = firstPinId;
 
-  constructor(limits: RingLimits, filter = noFilter) {
+  constructor(
+    limits: RingLimits,
+    readonly etcdPrefixes: EtcdPrefixes,
+    filter = noFilter,
+  ) {
     this.ring = new EntryRing(limits);
+    this.seenNames = new SeenNames(etcdPrefixes);
     this.setFilter(filter);
   }
 
@@ -89,7 +95,7 @@ export class WatchModel {
    * @param time The time of its arrival, in milliseconds since 1970.
    */
   addEvent(event: WatchEvent, time: number, isEarlier: boolean): void {
-    const entry = entryOfEvent(event, { id: this.ring.next, time, isEarlier });
+    const entry = entryOfEvent(event, { id: this.ring.next, time, isEarlier }, this.etcdPrefixes);
     this.rates.add(entry.change, time);
     this.kept++;
     this.renewals += Number(entry.isRenewal);
@@ -129,7 +135,7 @@ export class WatchModel {
 
   setFilter(filter: EventFilter): void {
     this.currentFilter = filter;
-    this.matches = matchesFilter(filter);
+    this.matches = matchesFilter(filter, this.etcdPrefixes);
     this.relist();
   }
 

@@ -6,6 +6,7 @@ import { EtcdscopeError, hasCode } from '../../core/base/errors';
 import { loadKubernetes } from '../../core/lazy';
 import { showError } from '../../host/commandRegistry';
 import type { Connection } from '../../host/connections/connection';
+import { etcdPrefixesOf } from '../../host/connections/connection';
 import { resumeConnection } from '../../host/connections/resumeConnection';
 import { commands } from '../../host/ids';
 import type { KeyTarget } from '../../host/keys/keyTarget';
@@ -74,7 +75,11 @@ export class WatchPanel implements Disposable {
     this.mayConnect = restoredTab === undefined;
     // Whoever watches leases wants to see their renewals.
     const filter = { ...noFilter, hasRenewals: isWithinLeases(scope) };
-    this.model = new WatchModel({ entries: watchEvents(), bytes: maxValueBytes }, filter);
+    this.model = new WatchModel(
+      { entries: watchEvents(), bytes: maxValueBytes },
+      etcdPrefixesOf(services.connections, scope.connectionId),
+      filter,
+    );
     this.run = this.disposables.add(
       new WatchRun({ range: rangeOfScope(scope), model: this.model, open: () => this.open(), clock: Date.now }),
     );
@@ -137,7 +142,10 @@ export class WatchPanel implements Disposable {
   }
 
   private async loadTools(): Promise<void> {
-    const [{ describeDecryptedChange }, describeChange] = await Promise.all([loadKubernetes(), loadDescribeChange()]);
+    const [{ describeDecryptedChange }, describeChange] = await Promise.all([
+      loadKubernetes(),
+      loadDescribeChange(this.model.etcdPrefixes),
+    ]);
     if (this.disposables.isDisposed) {
       return;
     }
@@ -162,6 +170,7 @@ export class WatchPanel implements Disposable {
     };
     const rows = new EntryRows(
       this.tools,
+      this.model.etcdPrefixes,
       () => this.askForRows(),
       error => this.services.log.error('Describing events', error),
     );
@@ -320,7 +329,9 @@ export class WatchPanel implements Disposable {
   private async details(id: number) {
     const entry = this.model.find(id);
     return entry?.kind === 'event' && this.tools
-      ? { details: await eventDetails(entry, this.model.isPinned(entry.key), this.tools) }
+      ? {
+          details: await eventDetails(entry, this.model.isPinned(entry.key), this.tools, this.model.etcdPrefixes),
+        }
       : {};
   }
 
@@ -328,7 +339,7 @@ export class WatchPanel implements Disposable {
     if (this.tools) {
       // A copy, because new events can arrive while these are written.
       const events = [...this.model.events()];
-      const lines = exportLines(events, this.tools);
+      const lines = exportLines(events, this.tools, this.model.etcdPrefixes);
       await saveEvents({ lines, count: events.length, name: scopeText(this.scope) });
     }
   }

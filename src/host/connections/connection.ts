@@ -4,6 +4,7 @@ import type { Event } from '../../core/base/emitter';
 import type { EtcdscopeError } from '../../core/base/errors';
 import type { ClusterCondition } from '../../core/health';
 import { type KeyspaceReader, type KeyWriter } from '../../core/keyspace/keyspaceReader';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 
 export type ConnectionState =
@@ -18,6 +19,8 @@ export interface Connection {
   readonly state: ConnectionState;
   /** The open cluster or file, at its current revision. Present while the state is `connected`. */
   readonly source?: Source | undefined;
+  /** As in {@link Source}, but also while a cluster is not connected. */
+  readonly etcdPrefixes?: EtcdPrefixes;
   /** The result of the last check of the connected cluster; absent before the first check, see {@link Connections.follow}. */
   readonly condition?: ClusterCondition | undefined;
   /** Includes earlier windows of the workspace; absent if it was never connected there. */
@@ -85,4 +88,9 @@ export function isKine(connection: Pick<Connection, 'source'> | undefined): bool
 /** Returns true if the connection is marked as read-only, or is connected to kine. */
 export function isReadOnly(connection: Connection | undefined): boolean {
   return connection?.configuration.readOnly === true || isKine(connection);
+}
+
+/** Returns the prefixes by which the keys of a connection are interpreted. */
+export function etcdPrefixesOf(connections: Pick<Connections, 'find'>, connectionId: string): EtcdPrefixes {
+  return connections.find(connectionId)?.etcdPrefixes;
 }

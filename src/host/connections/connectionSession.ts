@@ -4,6 +4,8 @@ import { EtcdscopeError, hasCode, isEtcdscopeError, isOutage } from '../../core/
 import { throwIfAborted } from '../../core/base/limiter';
 import type { HistoryMark } from '../../core/etcd';
 import type { ClusterCondition } from '../../core/health';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
+import { registryPrefixes } from '../../core/kubernetes/registryPath';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import type { OpenConnection, OpenedConnection } from '../../sources/openedConnection';
 import type { Connection, ConnectionIntent, ConnectionState, ConnectOptions } from './connection';
@@ -35,6 +37,8 @@ export class ConnectionSession implements Connection, Disposable {
   private attempt: Attempt | undefined;
   private opened: OpenedConnection | undefined;
   private history: HistoryMark | undefined;
+  /** A watch and an open document still interpret keys while the cluster is connected again. */
+  private readonly clusterPrefixes = new Set(registryPrefixes);
   private replacedAt = Number.NEGATIVE_INFINITY;
   private currentCondition: ClusterCondition | undefined;
   browsedRevision: bigint | undefined;
@@ -58,6 +62,10 @@ export class ConnectionSession implements Connection, Disposable {
 
   get source(): Source | undefined {
     return this.opened && this.sourceOf(this.opened);
+  }
+
+  get etcdPrefixes(): EtcdPrefixes {
+    return this.opened?.source.etcdPrefixes ?? this.clusterPrefixes;
   }
 
   get condition(): ClusterCondition | undefined {
@@ -225,6 +233,7 @@ export class ConnectionSession implements Connection, Disposable {
         changed: () => this.listener.didChangeSource(),
         mayAsk: () => this.attempt?.mayAsk === true,
         history: this.history,
+        etcdPrefixes: this.clusterPrefixes,
       }).then(opened => {
         if (signal.aborted) {
           opened.close();

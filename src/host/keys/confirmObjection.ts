@@ -4,6 +4,7 @@ import type { WriteReview } from '../../capabilities/values/reviewWrite';
 import { objectionLines } from '../../capabilities/values/reviewWrite';
 import { EtcdscopeError } from '../../core/base/errors';
 import { keyText } from '../../core/keyspace/keyText';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { shortened } from '../../report/messageText';
 import { showWarningMessage } from '../dialogs/dialogs';
@@ -16,6 +17,7 @@ export async function confirmObjection(
   configuration: ConnectionConfiguration,
   key: Uint8Array,
   review: WriteReview,
+  etcdPrefixes: EtcdPrefixes,
 ): Promise<void> {
   if (review.objection === undefined) {
     return;
@@ -27,7 +29,7 @@ export async function confirmObjection(
     omitted: l10n.t("'{0}' would be incomplete without the API server. Write it directly to etcd?", name),
   }[review.objection];
   const save = review.objection === 'undecodable' ? l10n.t('Save Invalid Object') : l10n.t('Save Anyway');
-  const detail = [connectionLine(configuration), ...objectionLines(key, review)].join('\n');
+  const detail = [connectionLine(configuration), ...objectionLines(key, review, etcdPrefixes)].join('\n');
   // Enter presses the first button, and must not write.
   if ((await showWarningMessage(message, { modal: true, detail }, l10n.t('Keep Editing'), save)) !== save) {
     throw new EtcdscopeError('cancelled');

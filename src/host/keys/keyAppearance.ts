@@ -1,5 +1,6 @@
 import type { ObjectDetails } from '../../capabilities/keys/objectDetails';
 import { textFromBytes } from '../../core/base/bytes';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { describeRegistryKey, type ObjectClass, registryDirectoryName } from '../../core/kubernetes/registryPath';
 
 /** How a tree item shows the meaning of its key in Kubernetes. Icons are names of codicons. */
@@ -43,10 +44,10 @@ const iconOfDirectory = 'file-directory';
  * Returns the icon and note of a directory. That of a resource has the icon of its objects. The note is the name that kubectl
  * uses, such as "nodes" for `minions`.
  */
-export function appearanceOfDirectory(prefix: Uint8Array): KeyAppearance {
-  const described = describeRegistryKey(prefix);
+export function appearanceOfDirectory(prefix: Uint8Array, etcdPrefixes: EtcdPrefixes): KeyAppearance {
+  const described = describeRegistryKey(prefix, etcdPrefixes);
   const isResource = described?.resource && described.namespace === undefined && described.name === undefined;
-  const note = registryDirectoryName(prefix);
+  const note = registryDirectoryName(prefix, etcdPrefixes);
   return {
     icon: isResource && described.what !== 'other' ? iconsOfKeys[described.what] : iconOfDirectory,
     ...(note !== undefined && { note }),
@@ -54,17 +55,17 @@ export function appearanceOfDirectory(prefix: Uint8Array): KeyAppearance {
 }
 
 /** Returns the icon of a directory that is named after its resource, whichever namespace it is for. */
-export function appearanceOfResource(prefix: Uint8Array): KeyAppearance {
-  return { icon: iconsOfKeys[describeRegistryKey(prefix)?.what ?? 'other'] };
+export function appearanceOfResource(prefix: Uint8Array, etcdPrefixes: EtcdPrefixes): KeyAppearance {
+  return { icon: iconsOfKeys[describeRegistryKey(prefix, etcdPrefixes)?.what ?? 'other'] };
 }
 
 /**
  * Returns the icon and note of a key. The note contains the resource and namespace: "secrets · kube-system". After the value was
  * read, a lock means that it is encrypted, and an open lock means that a Secret is not.
  */
-export function appearanceOfKey(key: Uint8Array, details?: ObjectDetails): KeyAppearance {
+export function appearanceOfKey(key: Uint8Array, etcdPrefixes: EtcdPrefixes, details?: ObjectDetails): KeyAppearance {
   // A key that ends with a slash is not an object, even under a registry prefix.
-  const described = textFromBytes(key)?.endsWith('/') ? undefined : describeRegistryKey(key);
+  const described = textFromBytes(key)?.endsWith('/') ? undefined : describeRegistryKey(key, etcdPrefixes);
   if (described?.name === undefined) {
     return { icon: iconOfAnyKey };
   }
@@ -83,8 +84,12 @@ export function appearanceOfKey(key: Uint8Array, details?: ObjectDetails): KeyAp
 }
 
 /** Returns true if the value was read, and is a Secret that is stored without encryption. */
-export function showsPlaintextSecret(key: Uint8Array, details: ObjectDetails | undefined): boolean {
-  return isPlaintextSecret(describeRegistryKey(key)?.what, details);
+export function showsPlaintextSecret(
+  key: Uint8Array,
+  details: ObjectDetails | undefined,
+  etcdPrefixes: EtcdPrefixes,
+): boolean {
+  return isPlaintextSecret(describeRegistryKey(key, etcdPrefixes)?.what, details);
 }
 
 function isPlaintextSecret(what: ObjectClass | undefined, details: ObjectDetails | undefined): boolean {

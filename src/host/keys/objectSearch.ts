@@ -16,7 +16,7 @@ export interface SearchTarget extends ConnectionTarget {
 export async function isObjectSearch(reader: KeyspaceReader, text: string): Promise<boolean> {
   try {
     return (
-      keyQuery(text).isForKubectl &&
+      keyQuery(text, reader.etcdPrefixes).isForKubectl &&
       (await reader.range({ ...prefixRange(keyFromInput(text)), countOnly: true })).count === 0 &&
       (await storesKubernetes(reader)) === true
     );

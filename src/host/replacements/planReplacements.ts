@@ -5,6 +5,7 @@ import { yieldIfDue } from '../../core/base/yieldIfDue';
 import type { CopyRewrite, RewriteRequest } from '../../core/changes';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import type { MessageTypeOf } from '../../core/kubernetes/messages/messageType';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { loadChanges, loadInspection } from '../../core/lazy';
 import { type Excerpt, excerptsOf } from './excerpts';
 import { type KeptReason, type TextChange, type ValueReplacer, valueReplacer } from './replaceInValue';
@@ -68,7 +69,7 @@ export async function planReplacements(
 ): Promise<PlannedReplacements> {
   const { pagesBelow, pagesOf } = await loadChanges();
   const { source, isConcerned = () => true, canWrite = () => true } = request;
-  const replacer = await replacerOf(request);
+  const replacer = await replacerOf(request, reader.etcdPrefixes);
   const prefix = 'prefix' in source ? source.prefix : undefined;
   const wanted = 'keys' in source ? source.keys.map(key => ({ key })) : [];
   const first = prefix ? prefixRange(prefix) : { key: wanted[0]?.key ?? Uint8Array.of(0) };
@@ -114,12 +115,11 @@ export async function planReplacements(
 }
 
 /** Returns a replacer that skips values whose bytes show that they do not have the text, which is a hundred times faster. */
-export async function replacerOf({
-  connectionId,
-  changes,
-  messageTypeOf,
-}: Pick<ReplacementRequest, 'connectionId' | 'changes' | 'messageTypeOf'>): Promise<ValueReplacer> {
-  const replacer = await valueReplacer(connectionId, changes, messageTypeOf);
+export async function replacerOf(
+  { connectionId, changes, messageTypeOf }: Pick<ReplacementRequest, 'connectionId' | 'changes' | 'messageTypeOf'>,
+  etcdPrefixes: EtcdPrefixes,
+): Promise<ValueReplacer> {
+  const replacer = await valueReplacer(connectionId, changes, etcdPrefixes, messageTypeOf);
   const { RawFilter } = await loadInspection();
   const filters = changes.map(({ query }) => new RawFilter(query));
   return {

@@ -11,6 +11,7 @@ import { isEncryptedAtRest } from '../../core/kubernetes/atRest/atRestNames';
 import { isEditError } from '../../core/kubernetes/encode/editError';
 import type { LayerKind } from '../../core/kubernetes/layers/layer';
 import type { MessageTypeOf } from '../../core/kubernetes/messages/messageType';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import type { Replacement } from '../../core/kubernetes/search/replaceText';
 import { isSecretObject } from '../../core/kubernetes/secretContent';
 import { loadKubernetes, loadKubernetesThread } from '../../core/lazy';
@@ -57,6 +58,7 @@ export interface ValueReplacer {
 export async function valueReplacer(
   connectionId: string,
   changes: readonly TextChange[],
+  etcdPrefixes: EtcdPrefixes,
   messageTypeOf?: MessageTypeOf,
 ): Promise<ValueReplacer> {
   const codec = await loadCodec();
@@ -72,7 +74,7 @@ export async function valueReplacer(
       }
       const { content, layers } = codec.unpackValue(value);
       const decoded = codec.decodeValue(key, content);
-      const mode = editModeOf(key, decoded);
+      const mode = editModeOf(key, decoded, etcdPrefixes);
       // Also finds the text in an object that cannot be edited, to report it.
       const isObject = mode ? mode === 'object' : isKubernetesObject(decoded) && decoded.object !== undefined;
       const messageType = messageTypeOf?.(key);
@@ -90,7 +92,7 @@ export async function valueReplacer(
       }
       if (
         isSecretObject(decoded) ||
-        isSecretByName(key) ||
+        isSecretByName(key, etcdPrefixes) ||
         containsSecretObject(message ? bytesFromText(text) : content)
       ) {
         return 'secret';
@@ -102,7 +104,11 @@ export async function valueReplacer(
       const copied = form ? copiedNames(text, decoded.object) : [];
       const found = matches.filter(each => !copied.some(({ start, end }) => each.start < end && each.end > start));
       const encode = (replacements: readonly Replacement[]) =>
-        encodeReplaced({ connectionId, keyValue, content, layers, text, replacements, ...(form && { form }) }, codec);
+        encodeReplaced(
+          { connectionId, keyValue, content, layers, text, replacements, ...(form && { form }) },
+          codec,
+          etcdPrefixes,
+        );
       const all = await encode(found);
       const replacements = found.filter(each => !all.names.includes(each));
       const wanted = replacements.filter((_, place) => isWanted(place));
@@ -154,6 +160,7 @@ interface PlannedText {
 async function encodeReplaced(
   planned: PlannedText,
   codec: ValueCodec,
+  etcdPrefixes: EtcdPrefixes,
 ): Promise<{ readonly value?: Uint8Array; readonly names: readonly Replacement[] }> {
   const { connectionId, keyValue, layers, form } = planned;
   const { key, value } = keyValue;
@@ -165,7 +172,7 @@ async function encodeReplaced(
       ...{ target: { connectionId, key }, content, ...(form && { form }) },
       ...(layers.length > 0 && { layers }),
     };
-    return { value: await encodeDocument(document, value, codec), names: [] };
+    return { value: await encodeDocument(document, value, codec, etcdPrefixes), names: [] };
   } catch (error) {
     if (!hasCode(error, 'edit.invalid')) {
       throw error;

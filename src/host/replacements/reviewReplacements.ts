@@ -3,10 +3,12 @@ import * as vscode from 'vscode';
 import { hexFromBytes } from '../../core/base/bytes';
 import { DisposableStore } from '../../core/base/disposable';
 import { keyText } from '../../core/keyspace/keyText';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { shortened } from '../../report/messageText';
 import { keysText, numberText } from '../../report/numberText';
 import { visible } from '../../report/writers/markdownText';
 import { setContext } from '../commandRegistry';
+import { etcdPrefixesOf } from '../connections/connection';
 import { contextKeys, views } from '../ids';
 import { appearanceOfKey } from '../keys/keyAppearance';
 import type { Services } from '../services';
@@ -73,7 +75,9 @@ export async function reviewReplacements(services: Services, review: Review): Pr
     return await new Promise<boolean>((resolve, reject) => {
       const leftOut = new Map<string, 'all' | Set<number>>();
       const documents = disposables.add(new ReplacementDocuments(services, review, leftOut));
-      const list = disposables.add(new ReviewList(review, documents, leftOut));
+      const list = disposables.add(
+        new ReviewList(review, documents, leftOut, etcdPrefixesOf(services.connections, review.connectionId)),
+      );
       let isAsking = false;
       own = {
         applyReplacements: async () => {
@@ -117,6 +121,7 @@ class ReviewList implements vscode.TreeDataProvider<ReviewNode> {
     private readonly review: Review,
     private readonly documents: ReplacementDocuments,
     private readonly leftOut: Map<string, 'all' | ReadonlySet<number>>,
+    private readonly etcdPrefixes: EtcdPrefixes,
   ) {
     this.nodes = review.planned.values.map(value => ({ kind: 'value', value }));
     this.view = this.disposables.add(
@@ -159,7 +164,8 @@ class ReviewList implements vscode.TreeDataProvider<ReviewNode> {
 
   getTreeItem(node: ReviewNode): vscode.TreeItem {
     const { key } = node.value;
-    const item = node.kind === 'value' ? valueItem(node, this.review.newName?.(key) ?? key) : placeItem(node);
+    const item =
+      node.kind === 'value' ? valueItem(node, this.review.newName?.(key) ?? key, this.etcdPrefixes) : placeItem(node);
     if (node.kind === 'value' && this.nodes.length <= maxExpanded && node.value.excerpts.length <= maxShownAtOnce) {
       item.collapsibleState = vscode.TreeItemCollapsibleState.Expanded;
     }
@@ -205,13 +211,17 @@ class ReviewList implements vscode.TreeDataProvider<ReviewNode> {
   }
 }
 
-function valueItem({ value: { key, places } }: ValueNode, name: Uint8Array): vscode.TreeItem {
+function valueItem(
+  { value: { key, places } }: ValueNode,
+  name: Uint8Array,
+  etcdPrefixes: EtcdPrefixes,
+): vscode.TreeItem {
   // The end of a key comes first, because a narrow view cuts off the end of a row.
   const text = keyText(name);
   const nameStart = text.lastIndexOf('/', text.length - 2) + 1;
   const item = new vscode.TreeItem(shortened(text.slice(nameStart)), vscode.TreeItemCollapsibleState.Collapsed);
   item.id = `key ${hexFromBytes(key)}`;
-  item.iconPath = new vscode.ThemeIcon(appearanceOfKey(key).icon);
+  item.iconPath = new vscode.ThemeIcon(appearanceOfKey(key, etcdPrefixes).icon);
   const changes = places > 1 ? l10n.t('{0} changes', numberText(places)) : undefined;
   item.description = [shortened(text.slice(0, nameStart)), changes].filter(Boolean).join(' · ');
   item.tooltip = shortened(text);

@@ -37,7 +37,7 @@ export function replacementChange(
 ): ClusterChange {
   const { keys, prefix, count } = request;
   const { configuration } = cluster;
-  const bypass = bypassLine(keys);
+  const bypass = bypassLine(keys, cluster.etcdPrefixes);
   const task = l10n.t('Replacing in values');
   const question = questionOf(configuration, {
     question: l10n.t('Replace in {0}?', keysText(count)),

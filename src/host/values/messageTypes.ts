@@ -8,6 +8,7 @@ import { fileVersion } from '../../core/base/regularFile';
 import type * as kubernetes from '../../core/kubernetes';
 import { type MessageType, type MessageTypeOf, matchesPrefix } from '../../core/kubernetes/messages/messageType';
 import type { SchemaFile } from '../../core/kubernetes/messages/readSchemaFile';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { describeRegistryKey } from '../../core/kubernetes/registryPath';
 import { loadKubernetes, loadKubernetesThread } from '../../core/lazy';
 import { showWarningMessage } from '../dialogs/dialogs';
@@ -38,9 +39,13 @@ export function messageTypeEntries(): readonly MessageTypeEntry[] {
 }
 
 /** Returns the entry that applies to a key. The keys of an API server have none: its objects name their own type. */
-export function entryOfKey(key: Uint8Array, entries = messageTypeEntries()): MessageTypeEntry | undefined {
+export function entryOfKey(
+  key: Uint8Array,
+  etcdPrefixes: EtcdPrefixes,
+  entries = messageTypeEntries(),
+): MessageTypeEntry | undefined {
   const entry = entries.find(({ prefix }) => matchesPrefix(key, prefix));
-  return entry && !describeRegistryKey(key) ? entry : undefined;
+  return entry && !describeRegistryKey(key, etcdPrefixes) ? entry : undefined;
 }
 
 /** Adds an entry to the user's settings, in place of one for the same prefix. */
@@ -52,19 +57,22 @@ export async function setMessageType(entry: MessageTypeEntry): Promise<void> {
 }
 
 /** Returns the type of the values of a key. If its file cannot be read, shows why and returns undefined. */
-export async function loadMessageType(key: Uint8Array): Promise<MessageType | undefined> {
-  const entry = entryOfKey(key);
-  return entry && (await loadMessageTypes([entry]))(key);
+export async function loadMessageType(key: Uint8Array, etcdPrefixes: EtcdPrefixes): Promise<MessageType | undefined> {
+  const entry = entryOfKey(key, etcdPrefixes);
+  return entry && (await loadMessageTypes(etcdPrefixes, [entry]))(key);
 }
 
 /** Like {@link loadMessageType}, for many keys. Each file that cannot be read is reported once, with the first key that requires it. */
-export async function loadMessageTypes(entries = messageTypeEntries()): Promise<MessageTypeOf> {
+export async function loadMessageTypes(
+  etcdPrefixes: EtcdPrefixes,
+  entries = messageTypeEntries(),
+): Promise<MessageTypeOf> {
   const types = new Map<MessageTypeEntry | undefined, MessageType | EtcdscopeError>();
   for (const entry of entries) {
     types.set(entry, await typeOfEntry(entry));
   }
   return key => {
-    const entry = entryOfKey(key, entries);
+    const entry = entryOfKey(key, etcdPrefixes, entries);
     const type = types.get(entry);
     if (!isEtcdscopeError(type)) {
       return type;
@@ -76,15 +84,15 @@ export async function loadMessageTypes(entries = messageTypeEntries()): Promise<
 }
 
 /** Returns `describeChange`, which then also names the changed fields of protobuf messages. */
-export async function loadDescribeChange(): Promise<typeof kubernetes.describeChange> {
-  const [{ describeChange }, typeOf] = await Promise.all([loadKubernetes(), loadMessageTypes()]);
+export async function loadDescribeChange(ofConnection: EtcdPrefixes): Promise<typeof kubernetes.describeChange> {
+  const [{ describeChange }, typeOf] = await Promise.all([loadKubernetes(), loadMessageTypes(ofConnection)]);
   if (messageTypeEntries().length === 0) {
     return describeChange;
   }
   const { readableChange } = await import('../../core/kubernetes/messages/messageDocument');
-  return (change, options) => {
+  return (change, etcdPrefixes, options) => {
     const type = typeOf(change.key);
-    return describeChange(type ? readableChange(change, type) : change, options);
+    return describeChange(type ? readableChange(change, type) : change, etcdPrefixes, options);
   };
 }
 

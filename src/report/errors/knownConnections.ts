@@ -1,5 +1,6 @@
 import type { EtcdscopeError } from '../../core/base/errors';
 import type { ReadableKeyspace, WritableKeys } from '../../core/keyspace/readableKeyspace';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import type { ConnectionConfiguration } from '../connectionConfiguration';
 
 /** What the sentence about an error can say of its connection. */
@@ -7,6 +8,7 @@ export interface KnownConnection {
   readonly configuration: ConnectionConfiguration;
   /** Present while it is open. */
   readonly source?: { readonly readable?: ReadableKeyspace; readonly writable?: WritableKeys } | undefined;
+  readonly etcdPrefixes?: EtcdPrefixes;
   /** The last `cluster.replaced`. */
   readonly replacement?: EtcdscopeError | undefined;
 }

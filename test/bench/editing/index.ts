@@ -15,6 +15,7 @@ import { decodeValue, encodeNew, renderYaml } from '../../../src/core/kubernetes
 import { shapeOfKind } from '../../../src/core/kubernetes/editing/fieldShapes';
 import { ObjectText } from '../../../src/core/kubernetes/editing/objectText';
 import { cursorAt, proposalsAt } from '../../../src/core/kubernetes/editing/proposals';
+import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 
 const rounds = 15;
 const linesOfContainer = 50;
@@ -34,7 +35,7 @@ function deployment(lines: number): Uint8Array {
     metadata: { name: 'large', namespace: 'shop', uid: '1', labels },
     spec: { selector: { matchLabels: labels }, template: { metadata: { labels }, spec: { containers } } },
   };
-  return encodeNew(key, JSON.stringify(object), 'json');
+  return encodeNew(key, JSON.stringify(object), 'json', registryPrefixes);
 }
 
 export async function run([size = '5000']: readonly string[] = []): Promise<void> {
@@ -53,8 +54,13 @@ export async function run([size = '5000']: readonly string[] = []): Promise<void
   await measure('problems', lines.length, 300, async round => {
     const typed = text.replace('app: large', `app: not a label ${round}`);
     const form = { language: 'yaml', hideManagedFields: true } as const;
-    const edited = await encodeDocument({ target, content: bytesFromText(typed), form }, stored, await loadCodec());
-    const [remark] = (await reviewWrite(source, target, { edited, stored })).remarks;
+    const edited = await encodeDocument(
+      { target, content: bytesFromText(typed), form },
+      stored,
+      await loadCodec(),
+      registryPrefixes,
+    );
+    const [remark] = (await reviewWrite(source, target, { edited, stored }, registryPrefixes)).remarks;
     assert.ok(remark?.level === 'refused' && new ObjectText(typed).placeOf(remark.path).line > 0);
   });
 }

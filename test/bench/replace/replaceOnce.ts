@@ -7,6 +7,7 @@ import { batchesOf } from '../../../src/core/base/collections';
 import { rewriteValues } from '../../../src/core/changes';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { walkValues } from '../../../src/core/keyspace/walkValues';
+import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { planReplacements, replacerOf } from '../../../src/host/replacements/planReplacements';
 
 const prefix = bytesFromText('/app/');
@@ -45,7 +46,7 @@ async function replace(store: EtcdStore, text: string, replacement: string): Pro
   const connectionId = 'bench';
   const changes = [{ query: { kind: 'text', text } as const, replacement }];
   const request = await planReplacements(store, { connectionId, changes, source: { prefix } });
-  const replacer = await replacerOf({ connectionId, changes });
+  const replacer = await replacerOf({ connectionId, changes }, registryPrefixes);
   const { changed } = await rewriteValues({ reader: store, store }, request, async keyValue => {
     const result = await replacer.replace(keyValue);
     return typeof result === 'object' ? result.value : undefined;

@@ -6,6 +6,7 @@ import { prefixRange } from '../../../src/core/base/keyValue';
 import { KeptReadings } from '../../../src/core/keyspace/kept/keptReadings';
 import { readKept } from '../../../src/core/keyspace/kept/readKept';
 import type { KeyspaceReader } from '../../../src/core/keyspace/keyspaceReader';
+import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { type Figures, measureOnce, median, peakMegabytes, timed } from '../../support/sideBySide';
 
 /** Each is searched for after each of its letters. */
@@ -46,7 +47,7 @@ async function twoHits(found: AsyncIterable<unknown>): Promise<Figures> {
 /** As Search Keys… does it. */
 async function searchKept(reader: KeyspaceReader, text: string): Promise<Figures> {
   const { keys: kept } = new KeptReadings();
-  const found = new RankedKeys(text);
+  const found = new RankedKeys(text, registryPrefixes);
   const first = await timed(async () => {
     for await (const { page } of readKept(reader, kept, [prefixRange(emptyBytes)])) {
       found.add(page);
@@ -56,7 +57,10 @@ async function searchKept(reader: KeyspaceReader, text: string): Promise<Figures
   const letters: number[] = [];
   for (const query of typed) {
     for (let length = 1; length <= query.length; length++) {
-      letters.push((await timed(() => new RankedKeys(query.slice(0, length)).addKept(kept, emptyBytes))).milliseconds);
+      letters.push(
+        (await timed(() => new RankedKeys(query.slice(0, length), registryPrefixes).addKept(kept, emptyBytes)))
+          .milliseconds,
+      );
     }
   }
   return {

@@ -1,5 +1,6 @@
 import type { KeyRange } from '../../../src/core/base/keyValue';
 import type { EtcdStore } from '../../../src/core/etcd';
+import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { WatchModel } from '../../../src/features/watch/watchModel';
 import { WatchRun } from '../../../src/features/watch/watchRun';
 
@@ -15,7 +16,7 @@ export async function throughModel(
   range: KeyRange,
   { events, startRevision, onEvents }: { events: number; startRevision: bigint; onEvents?: (count: number) => void },
 ): Promise<WatchModel> {
-  const model = new WatchModel(limits);
+  const model = new WatchModel(limits, registryPrefixes);
   const run = new WatchRun({ range, model, open: async () => store, clock: Date.now });
   run.onDidChange(() => {
     const { created, updated, deleted } = model.totals;

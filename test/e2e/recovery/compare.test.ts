@@ -9,6 +9,7 @@ import { prefixRange } from '../../../src/core/base/keyValue';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { keyText } from '../../../src/core/keyspace/keyText';
 import { decodeValue, encodeEdit, isInNamespace, renderYaml } from '../../../src/core/kubernetes';
+import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { startDemoEtcd } from '../../support/demo/demoEtcd';
 import type { RunningEtcd } from '../../support/etcd';
 import { repositoryRoot } from '../../support/repositoryRoot';
@@ -143,7 +144,7 @@ describe('comparing a snapshot with its cluster', () => {
     const { page, screenshot } = workbench();
     const stored = async () => {
       const { keyValues } = await store.range({ ...prefixRange(bytesFromText('/registry/')) });
-      return keyValues.filter(({ key }) => isInNamespace(key, { namespace: 'data-platform' }));
+      return keyValues.filter(({ key }) => isInNamespace(key, { namespace: 'data-platform' }, registryPrefixes));
     };
     const former = await stored();
     await Promise.all(former.map(({ key }) => store.delete(key)));

@@ -7,7 +7,7 @@ import { bytesFromText } from '../../../src/core/base/bytes';
 import { prefixRange } from '../../../src/core/base/keyValue';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { isInNamespace } from '../../../src/core/kubernetes';
-import { describeRegistryKey } from '../../../src/core/kubernetes/registryPath';
+import { describeRegistryKey, registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { storedEvents, storedKeys } from '../../support/kubernetesA';
 import { assertAccessible } from '../support/accessibility';
@@ -25,7 +25,9 @@ describe('a namespace that was deleted, after its history was compacted', () => 
   let store: EtcdStore;
   /** Events expire, and are not restored. */
   const objects = storedKeys().filter(
-    ({ key }) => isInNamespace(key, { namespace }) && describeRegistryKey(key)?.what !== 'event',
+    ({ key }) =>
+      isInNamespace(key, { namespace }, registryPrefixes) &&
+      describeRegistryKey(key, registryPrefixes)?.what !== 'event',
   );
 
   const compact = async () => {
@@ -37,11 +39,13 @@ describe('a namespace that was deleted, after its history was compacted', () => 
     this.timeout(120_000);
     etcd = await startEtcd();
     store = await openEtcd({ endpoints: etcd.endpoints });
-    const volumes = storedKeys().filter(({ key }) => describeRegistryKey(key)?.resource === 'persistentvolumes');
+    const volumes = storedKeys().filter(
+      ({ key }) => describeRegistryKey(key, registryPrefixes)?.resource === 'persistentvolumes',
+    );
     for (const { key, value } of [...volumes, ...objects]) {
       await store.put(key, value);
     }
-    const events = storedEvents().filter(({ key }) => !isInNamespace(key, { namespace }));
+    const events = storedEvents().filter(({ key }) => !isInNamespace(key, { namespace }, registryPrefixes));
     for (const [index, { key, value }] of events.entries()) {
       await (value ? store.put(key, value) : store.delete(key));
       if (index === events.length - 100) {
@@ -122,7 +126,7 @@ describe('a namespace that was deleted, after its history was compacted', () => 
       .first()
       .waitFor();
     const { keyValues } = await store.range(prefixRange(bytesFromText('/registry/')));
-    const restored = keyValues.filter(({ key }) => isInNamespace(key, { namespace }));
+    const restored = keyValues.filter(({ key }) => isInNamespace(key, { namespace }, registryPrefixes));
     assert.deepEqual(linesWithoutUids(restored), linesWithoutUids(returning));
   });
 });

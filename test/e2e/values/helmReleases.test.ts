@@ -3,6 +3,7 @@ import { gzipSync } from 'node:zlib';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { openEtcd } from '../../../src/core/etcd';
 import { encodeNew } from '../../../src/core/kubernetes';
+import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { waitForActiveTab } from '../support/editor';
 import { useWorkbench } from '../support/journey';
@@ -34,7 +35,7 @@ describe('reading Helm releases', function () {
       type: 'helm.sh/release.v1',
       data: { release: Buffer.from(gzipSync(JSON.stringify(release)).toString('base64')).toString('base64') },
     };
-    await store.put(secretKey, encodeNew(secretKey, JSON.stringify(secret), 'json'));
+    await store.put(secretKey, encodeNew(secretKey, JSON.stringify(secret), 'json', registryPrefixes));
     const configMapKey = bytesFromText('/registry/configmaps/shop/sh.helm.release.v1.api.v1');
     const configMap = {
       apiVersion: 'v1',
@@ -42,7 +43,7 @@ describe('reading Helm releases', function () {
       metadata: { name: 'sh.helm.release.v1.api.v1', namespace: 'shop' },
       data: { release: gzipSync(JSON.stringify({ name: 'api', info: { status: 'failed' } })).toString('base64') },
     };
-    await store.put(configMapKey, encodeNew(configMapKey, JSON.stringify(configMap), 'json'));
+    await store.put(configMapKey, encodeNew(configMapKey, JSON.stringify(configMap), 'json', registryPrefixes));
     store.close();
   });
   after(() => etcd?.stop());

@@ -10,6 +10,7 @@ import {
 } from '../../../src/core/changes';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { keyText } from '../../../src/core/keyspace/keyText';
+import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { type RunningEtcd, startEtcd, startRestorableEtcd } from '../../support/etcd';
 
 interface StoredObject {
@@ -65,12 +66,12 @@ describe('restored objects that are checked afterwards', function () {
   async function restore(objects: Readonly<Record<string, StoredObject>>): Promise<readonly RestoredKey[]> {
     const desired = Object.entries(objects).map(([key, object]) => ({ key: bytes(key), value: bytesOf(object) }));
     const { changes } = await applyChanges(store, await planChanges(store, desired));
-    return restoredKeys(changes);
+    return restoredKeys(changes, registryPrefixes);
   }
   const ofOneGroup = async (objects: Readonly<Record<string, StoredObject>>): Promise<readonly RestoredKey[]> => {
     const desired = Object.entries(objects).map(([key, object]) => ({ key: bytes(key), value: bytesOf(object) }));
     const { changes } = await applyChanges(store, { ...(await planChanges(store, desired)), groupOf: () => 1 });
-    return restoredKeys(changes);
+    return restoredKeys(changes, registryPrefixes);
   };
   const remove = (key: string) => controller.delete(bytes(key));
   const write = (key: string, object: StoredObject) => controller.put(bytes(key), bytesOf(object));
@@ -177,7 +178,7 @@ describe('restored objects that are checked afterwards', function () {
     const plan = await planChanges(store, [{ key: bytes(claimKey), value: bytesOf(claim('pv-data')) }]);
     await write(claimKey, claim('pv-empty'));
     const { changes } = await applyChanges(store, plan);
-    const check = await checkRestored(store, await restoredKeys(changes));
+    const check = await checkRestored(store, await restoredKeys(changes, registryPrefixes));
     assert.deepEqual(found(check), { kept: [], findings: { [claimKey]: 'otherVolume pv-data' } });
   });
 
@@ -186,7 +187,7 @@ describe('restored objects that are checked afterwards', function () {
     const sealed = (object: StoredObject) => Buffer.concat([bytes(label), bytesOf(object)]);
     const plaintextOf = async (_key: Uint8Array, value: Uint8Array) => value.subarray(label.length);
     const plan = await planChanges(store, [{ key: bytes(claimKey), value: sealed(claim('pv-data')) }]);
-    const restored = await restoredKeys((await applyChanges(store, plan)).changes, plaintextOf);
+    const restored = await restoredKeys((await applyChanges(store, plan)).changes, registryPrefixes, plaintextOf);
     await controller.put(bytes(claimKey), sealed(claim('pv-data', 'Lost')));
     const check = await checkRestored(store, restored, { plaintextOf });
     assert.deepEqual(found(check).findings, { [claimKey]: 'lostVolume pv-data' });
@@ -244,7 +245,7 @@ describe('restored objects that are checked afterwards', function () {
       const desired = [{ key: bytes(claimKey), value: bytesOf(claim('pv-data')) }];
       const { changes } = await applyChanges(other, await planChanges(other, desired));
       await replaceable.replace();
-      const { kept, findings, reason } = await checkRestored(other, await restoredKeys(changes));
+      const { kept, findings, reason } = await checkRestored(other, await restoredKeys(changes, registryPrefixes));
       assert.deepEqual([kept, findings, reason?.code], [[], [], 'cluster.replaced']);
     } finally {
       other.close();
@@ -261,7 +262,7 @@ describe('restored objects that are checked afterwards', function () {
       { key: bytes('/registry/configmaps/shop/kept'), value },
     ];
     const { changes } = await applyChanges(store, await planChanges(store, desired));
-    const restored = await restoredKeys(changes);
+    const restored = await restoredKeys(changes, registryPrefixes);
     assert.deepEqual(
       restored.map(({ key }) => keyText(key)),
       ['/registry/configmaps/shop/kept'],

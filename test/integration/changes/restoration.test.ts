@@ -29,6 +29,7 @@ import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { compareKeyspaces, type KeyDifference } from '../../../src/core/keyspace/compare/compareKeyspaces';
 import { keyText } from '../../../src/core/keyspace/keyText';
 import { isInNamespace, isShortLived } from '../../../src/core/kubernetes';
+import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';
 import { storedKeys } from '../../support/kubernetesA';
@@ -67,7 +68,7 @@ describe('restoring Kubernetes objects @anyEtcd', function () {
   const restore = async (
     isDeleted: (key: Uint8Array) => boolean,
   ): Promise<{ readonly plan: RestorationPlan; readonly report: RestorationReport }> => {
-    const deleted = (await everything()).filter(({ key }) => isDeleted(key) && !isShortLived(key));
+    const deleted = (await everything()).filter(({ key }) => isDeleted(key) && !isShortLived(key, registryPrefixes));
     const { revision } = await store.range({ key: bytesFromText('/') });
     for (const { key } of deleted) {
       await store.delete(key);
@@ -80,7 +81,7 @@ describe('restoring Kubernetes objects @anyEtcd', function () {
 
   it('gives new uids, which all references follow, and leaves to controllers what they create', async () => {
     const before = await read('replicasets/shop/web-df8796845');
-    const { plan, report } = await restore(key => isInNamespace(key, { namespace: 'shop' }));
+    const { plan, report } = await restore(key => isInNamespace(key, { namespace: 'shop' }, registryPrefixes));
     assert.ok(report.applied.every(({ outcome }) => outcome === 'done'));
     const [deployment, replicaSet] = [await read('deployments/shop/web'), await read('replicasets/shop/web-df8796845')];
     assert.notEqual(replicaSet?.links.uid, before?.links.uid);
@@ -101,7 +102,9 @@ describe('restoring Kubernetes objects @anyEtcd', function () {
 
   it('writes a namespace first, then what workloads use, and each workload together with what it owns', async () => {
     await restore(
-      key => isInNamespace(key, { namespace: 'data-platform' }) || isInNamespace(key, { namespace: 'shop' }),
+      key =>
+        isInNamespace(key, { namespace: 'data-platform' }, registryPrefixes) ||
+        isInNamespace(key, { namespace: 'shop' }, registryPrefixes),
     );
     const revisions = new Map((await everything()).map(state => [names([state])[0], state.createRevision]));
     const order = [
@@ -120,11 +123,13 @@ describe('restoring Kubernetes objects @anyEtcd', function () {
 
   it('gives each object of a resource a revision of its own, without which an interrupted watch misses it', async () => {
     const { report } = await restore(
-      key => isInNamespace(key, { namespace: 'data-platform' }) || isInNamespace(key, { namespace: 'shop' }),
+      key =>
+        isInNamespace(key, { namespace: 'data-platform' }, registryPrefixes) ||
+        isInNamespace(key, { namespace: 'shop' }, registryPrefixes),
     );
     const restored = new Set(report.applied.map(({ change }) => keyText(change.key)));
     const states = (await everything()).filter(({ key }) => restored.has(keyText(key)));
-    const watched = states.map(state => `${watchedWith(state)} ${state.modRevision}`);
+    const watched = states.map(state => `${watchedWith(state, registryPrefixes)} ${state.modRevision}`);
     assert.equal(new Set(watched).size, restored.size);
     assert.deepEqual(
       new Map(report.applied.map(({ change, revision }) => [keyText(change.key), revision])),
@@ -147,7 +152,7 @@ describe('restoring Kubernetes objects @anyEtcd', function () {
     const deleted = report.changes.map(({ change: { key }, revision: at }) => ({
       key,
       at,
-      watched: watchedWith({ key }),
+      watched: watchedWith({ key }, registryPrefixes),
     }));
     const watched = deleted.filter(each => each.watched !== undefined);
     assert.equal(new Set(watched.map(({ at, watched: of }) => `${of} ${at}`)).size, watched.length);
@@ -198,7 +203,7 @@ describe('restoring Kubernetes objects @anyEtcd', function () {
 
   it('is no difference to a snapshot if only uids are new, but every other change is', async () => {
     const { revision } = await store.range({ key: bytesFromText('/') });
-    await restore(key => isInNamespace(key, { namespace: 'shop' }));
+    await restore(key => isInNamespace(key, { namespace: 'shop' }, registryPrefixes));
     const side = { reader: store, codec: plainCodec };
     const compare = async () => {
       const now = await store.range({ key: bytesFromText('/') });
@@ -225,11 +230,11 @@ describe('restoring Kubernetes objects @anyEtcd', function () {
       string,
       string,
     ];
-    assert.equal(areSameExceptUids(key, value(a, c), value(b, c)), true);
-    assert.equal(areSameExceptUids(key, value(a, a), value(b, b)), true);
-    assert.equal(areSameExceptUids(key, value(a, c), value(b, a)), false);
-    assert.equal(areSameExceptUids(key, value(a, b), value(a, c)), false);
-    assert.equal(areSameExceptUids(key, value(a, c), value(a, c)), false);
+    assert.equal(areSameExceptUids(key, value(a, c), value(b, c), registryPrefixes), true);
+    assert.equal(areSameExceptUids(key, value(a, a), value(b, b), registryPrefixes), true);
+    assert.equal(areSameExceptUids(key, value(a, c), value(b, a), registryPrefixes), false);
+    assert.equal(areSameExceptUids(key, value(a, b), value(a, c), registryPrefixes), false);
+    assert.equal(areSameExceptUids(key, value(a, c), value(a, c), registryPrefixes), false);
   });
 
   it('writes more objects of one owner than fit into a transaction, without losing or doubling any', async () => {
@@ -296,7 +301,7 @@ describe('restoring Kubernetes objects @anyEtcd', function () {
   it('keeps the uids by which volumes find their claims, and signed tokens their accounts', async () => {
     const kept = ['persistentvolumeclaims/data-platform/data-postgres-1', 'serviceaccounts/data-platform/default'];
     const before = await Promise.all(kept.map(read));
-    await restore(key => isInNamespace(key, { namespace: 'data-platform' }));
+    await restore(key => isInNamespace(key, { namespace: 'data-platform' }, registryPrefixes));
     const after = await Promise.all(kept.map(read));
     assert.deepEqual(
       after.map(state => state?.links.uid),

@@ -7,6 +7,7 @@ import type { KeyValue } from '../../../src/core/base/keyValue';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import * as kubernetes from '../../../src/core/kubernetes';
 import { decodeValue, isEditError, type JsonObject, renderYaml } from '../../../src/core/kubernetes';
+import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { DocumentStates } from '../../../src/features/documents/documentStates';
 import {
   DocumentSaver,
@@ -475,7 +476,7 @@ describe('saving a document @anyEtcd', function () {
       const text = await open(deployment);
       const { uid } = await metadataOf(deployment);
       const anew = renderYaml(decodeValue(bytes(deployment), storedValue(deployment))).replaceAll(String(uid), 'anew');
-      await store.put(bytes(deployment), kubernetes.encodeNew(bytes(deployment), anew, 'yaml'));
+      await store.put(bytes(deployment), kubernetes.encodeNew(bytes(deployment), anew, 'yaml', registryPrefixes));
       answer = () => true;
       await saveObject(deployment, text.replace(/^ {2}replicas: 3$/m, '  replicas: 4'));
       assert.equal(conflicts.length, 1);

@@ -15,6 +15,7 @@ import {
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { currentRevision } from '../../../src/core/keyspace/countKeys';
 import { encodeNew } from '../../../src/core/kubernetes';
+import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { saveSnapshot } from '../../../src/core/operations';
 import { commandLinePath, plainEnvironment } from '../../support/commandLine';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
@@ -423,7 +424,7 @@ function hidingPlaces(secret: string, name: string, configuration: string): read
   const json = (value: object) => bytesFromText(JSON.stringify(value));
   const at = (resource: string) => `/registry/${resource}/shop/${name}`;
   const protobuf = (resource: string, value: object) =>
-    [at(resource), encodeNew(bytesFromText(at(resource)), JSON.stringify(value), 'json')] as const;
+    [at(resource), encodeNew(bytesFromText(at(resource)), JSON.stringify(value), 'json', registryPrefixes)] as const;
   const plain = object('Secret', { data: { x: base64(secret) } });
   const [key, encoded] = protobuf('secrets', plain);
   const container = (fields: object) =>

@@ -7,6 +7,7 @@ import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { searchValues, type ValueQuery } from '../../../src/core/inspection';
 import { keyText } from '../../../src/core/keyspace/keyText';
 import { readSchemaFile } from '../../../src/core/kubernetes/messages/readSchemaFile';
+import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import {
   chosenPlace,
   type LeftOut,
@@ -51,7 +52,7 @@ describe('replacing a text in values @anyEtcd', () => {
   /** Returns what would be stored for a value. */
   async function written(key: string, value: string, changes: readonly TextChange[], leftOut: LeftOut = new Map()) {
     const [name, stored] = [bytesFromText(key), bytesFromText(value)];
-    const replacer = await valueReplacer(connectionId, changes);
+    const replacer = await valueReplacer(connectionId, changes, registryPrefixes);
     const result = await replacer.replace({ key: name, value: stored }, wantedIn(leftOut, name));
     return typeof result === 'object' ? textFromBytes(result.value) : result;
   }
@@ -97,7 +98,7 @@ describe('replacing a text in values @anyEtcd', () => {
     const request = { from: bytesFromText('/a/'), to: bytesFromText('/b/'), isPrefix: true, isCopy: true };
     const planned = await planReplacements(store, { connectionId, changes, source: { prefix: request.from } });
     assert.deepEqual([planned.count, keptKeys(planned)], [1, { notText: ['/a/latin1', '/a/utf16'] }]);
-    const replacer = await replacerOf({ connectionId, changes });
+    const replacer = await replacerOf({ connectionId, changes }, registryPrefixes);
     await moveKeys(store, request, { rewrite: reviewedCopies(planned, replacer, new Map()) });
     const copies = await store.range(prefixRange(request.to));
     assert.deepEqual(
@@ -132,9 +133,9 @@ describe('replacing a text in values @anyEtcd', () => {
 
     const request = { connectionId, messageTypeOf, changes: [change('PAID', 'NEW')], source: { keys: [known, newer] } };
     assert.deepEqual(keptKeys(await planReplacements(store, request)), { refused: ['/orders/newer'] });
-    const replaced = await (await replacerOf(request)).replace({ key: known, value });
+    const replaced = await (await replacerOf(request, registryPrefixes)).replace({ key: known, value });
     assert.equal(typeof replaced === 'object' && hexFromBytes(replaced.value), '0807');
-    const invalid = await replacerOf({ ...request, changes: [change('PAID', 'PAYED')] });
+    const invalid = await replacerOf({ ...request, changes: [change('PAID', 'PAYED')] }, registryPrefixes);
     assert.equal(await invalid.replace({ key: known, value }), 'refused');
 
     // Field 100 has the text, which the document does not show.
@@ -169,7 +170,7 @@ describe('replacing a text in values @anyEtcd', () => {
     await store.put(bytesFromText('/a/3'), bytesFromText('other'));
     await store.put(bytesFromText('/a/4'), bytesFromText('old'));
     const leftOut = new Map([[hexFromBytes(bytesFromText('/a/1')), new Set([0])]]);
-    const replacer = await valueReplacer(connectionId, [change('old', 'new')]);
+    const replacer = await valueReplacer(connectionId, [change('old', 'new')], registryPrefixes);
     const request = { from: bytesFromText('/a/'), to: bytesFromText('/b/'), isPrefix: true, isCopy: true };
     const report = await moveKeys(store, request, { rewrite: reviewedCopies(planned, replacer, leftOut) });
     assert.deepEqual([report.moved, report.left.map(({ why, count }) => [why, count])], [2, [['unreviewed', 2]]]);
@@ -236,7 +237,7 @@ describe('replacing a text in values @anyEtcd', () => {
     const changes = [change('{', '['), change('}', ']'), change('"a":', '')];
     const whole = await plan({ '/pair': '{"a":1}' }, ...changes);
     assert.equal(whole.count, 1);
-    const replacer = await valueReplacer(connectionId, changes);
+    const replacer = await valueReplacer(connectionId, changes, registryPrefixes);
     const [key] = whole.keys;
     const leftOut = new Map([[hexFromBytes(key?.key ?? new Uint8Array()), new Set([0])]]);
     const { kept } = await withoutInvalid(store, { planned: whole, replacer }, leftOut);

@@ -3,6 +3,7 @@ import { bytesFromText } from '../../../src/core/base/bytes';
 import { hasCode } from '../../../src/core/base/errors';
 import { prefixRange } from '../../../src/core/base/keyValue';
 import { openEtcd } from '../../../src/core/etcd';
+import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { KeyspaceModel } from '../../../src/features/keyspace/keyspaceModel';
 import { WatchModel } from '../../../src/features/watch/watchModel';
 import { WatchRun } from '../../../src/features/watch/watchRun';
@@ -79,7 +80,7 @@ describe('the connection to a cluster that is restored or replaced @anyEtcd', fu
     tree.onDidChange(() => changes++);
     const rows = async () => (await tree.children(tree.connectionNode(id))).map(rowText).join();
     assert.equal(await rows(), 'a,b,lost');
-    const events = new WatchModel({ entries: 100, bytes: 1_000_000 });
+    const events = new WatchModel({ entries: 100, bytes: 1_000_000 }, registryPrefixes);
     const watch = new WatchRun({
       range: prefixRange(bytes('')),
       model: events,

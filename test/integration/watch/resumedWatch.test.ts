@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { prefixRange } from '../../../src/core/base/keyValue';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
+import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { markText } from '../../../src/features/watch/entryRows';
 import { keptWatch, watchOf } from '../../../src/features/watch/keptWatch';
 import { WatchModel } from '../../../src/features/watch/watchModel';
@@ -14,7 +15,7 @@ const prefix = bytesFromText('/resumed/');
 /** A watch as one window has it. */
 function watching(store: EtcdStore | Promise<EtcdStore>, start: WatchStart) {
   let reported: readonly string[] = [];
-  const model = new WatchModel({ entries: 100, bytes: 1_000_000 });
+  const model = new WatchModel({ entries: 100, bytes: 1_000_000 }, registryPrefixes);
   const run = new WatchRun({ range: prefixRange(prefix), model, clock: Date.now, open: async () => store });
   void run.start(start);
   const rows = () =>

@@ -9,6 +9,7 @@ import { bytesFromText } from '../../../src/core/base/bytes';
 import { prefixRange } from '../../../src/core/base/keyValue';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { describeChange, describeDecryptedChange } from '../../../src/core/kubernetes';
+import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { EntryRows } from '../../../src/features/watch/entryRows';
 import { WatchModel } from '../../../src/features/watch/watchModel';
 import { WatchRun, type WatchStart } from '../../../src/features/watch/watchRun';
@@ -34,12 +35,12 @@ describe('the run of a watch on a real etcd', function () {
   });
 
   const watching = (prefix: string, start: WatchStart) => {
-    const model = new WatchModel({ entries: 100, bytes: 1_000_000 });
+    const model = new WatchModel({ entries: 100, bytes: 1_000_000 }, registryPrefixes);
     const run = new WatchRun({ range: prefixRange(bytes(prefix)), model, clock: Date.now, open: async () => store });
     const ended = run.start(start);
     const rows = () => {
       const tools = { describeChange, describeDecryptedChange, clock: () => 0 };
-      return new EntryRows(tools)
+      return new EntryRows(tools, registryPrefixes)
         .rows(model.rows(model.first, model.end))
         .rows.map(({ event, mark }) => mark?.text ?? `${event?.change} ${event?.name} ${event?.words}`.trim());
     };

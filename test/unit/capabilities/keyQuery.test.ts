@@ -3,9 +3,10 @@ import { type KeyMatch, keyQuery } from '../../../src/capabilities/search/keyQue
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { keyPattern } from '../../../src/core/keyspace/keyPattern';
 import { keyText } from '../../../src/core/keyspace/keyText';
+import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { storedKeys } from '../../support/kubernetesA';
 
-const matchOf = (text: string, key: string) => keyQuery(text).matchOf(bytesFromText(key));
+const matchOf = (text: string, key: string) => keyQuery(text, registryPrefixes).matchOf(bytesFromText(key));
 
 describe('a search in the language of kubectl', () => {
   const cases: readonly (readonly [text: string, key: string, match: KeyMatch | undefined])[] = [
@@ -57,7 +58,7 @@ describe('a search in the language of kubectl', () => {
     for (const text of ['', 'po', 'secrets/*opaque', 'shop web', '/registry/pods/', 'pods/shop', 'node']) {
       const expected = keys.filter(key => keyPattern(text)(keyText(key)));
       assert.ok(expected.length > 0, text);
-      assert.deepEqual(expected.filter(keyQuery(text).matches), expected, text);
+      assert.deepEqual(expected.filter(keyQuery(text, registryPrefixes).matches), expected, text);
     }
   });
 });

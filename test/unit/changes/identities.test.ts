@@ -4,6 +4,7 @@ import { type PlannedChange, withIdentities } from '../../../src/core/changes';
 import { linksOf } from '../../../src/core/changes/restoration/objectLinks';
 import { plainCodec } from '../../../src/core/changes/restoration/valueCodec';
 import { decodeValue, type JsonObject } from '../../../src/core/kubernetes';
+import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 
 describe('objects that are copied into a cluster', () => {
   const [a, b] = ['a', 'b'].map(digit => `${digit.repeat(8)}-1111-4111-8111-${digit.repeat(12)}`) as [string, string];
@@ -17,7 +18,7 @@ describe('objects that are copied into a cluster', () => {
     return { key, value, lease: 0n, ...(before && { before: { ...state, value: before } }) };
   };
   const adapt = (changes: readonly PlannedChange[], keepsUids = true) =>
-    withIdentities(changes, { codec: plainCodec, keepsUids });
+    withIdentities(changes, registryPrefixes, { codec: plainCodec, keepsUids });
   const metadataOf = ({ key, value = new Uint8Array() }: PlannedChange) =>
     (decodeValue(key, value).object as JsonObject).metadata as JsonObject;
 

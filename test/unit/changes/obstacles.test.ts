@@ -5,6 +5,7 @@ import { type Binding, type ClaimBinding, withBinding } from '../../../src/core/
 import { keyText } from '../../../src/core/keyspace/keyText';
 import { decodeValue, encodeEdit, encodeNew, type JsonObject, renderJson } from '../../../src/core/kubernetes';
 import { objectIn } from '../../../src/core/kubernetes/manifests/storedObject';
+import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { storedKeys } from '../../support/kubernetesA';
 import { MemoryReader } from '../../support/memoryReader';
 
@@ -37,7 +38,7 @@ function copied(from: string, to: string, fields: JsonObject = {}): Uint8Array {
   const decoded = decodeValue(bytesFromText(from), storedValue(from));
   const [namespace = '', name = ''] = to.split('/').slice(-2);
   const object = withSpec(fields)({ ...(decoded.object as JsonObject), metadata: { name, namespace, uid: otherUid } });
-  return encodeNew(bytesFromText(to), renderJson({ ...decoded, object }), 'json');
+  return encodeNew(bytesFromText(to), renderJson({ ...decoded, object }), 'json', registryPrefixes);
 }
 
 /** Deletes keys of the cluster, changes others, and returns what would hinder the deleted ones from returning as they were. */

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { detailsOfValue } from '../../../src/capabilities/keys/objectDetails';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import * as kubernetes from '../../../src/core/kubernetes';
+import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { storedKeys } from '../../support/kubernetesA';
 
 const stored = new Map(storedKeys().map(({ key, value }) => [Buffer.from(key).toString(), value]));
@@ -12,6 +13,7 @@ function details(value: Uint8Array | string | undefined) {
     bytesFromText('/registry/any'),
     typeof value === 'string' ? bytesFromText(value) : value,
     kubernetes,
+    registryPrefixes,
   );
 }
 

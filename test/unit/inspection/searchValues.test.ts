@@ -11,6 +11,7 @@ import {
 } from '../../../src/core/inspection';
 import { keyText } from '../../../src/core/keyspace/keyText';
 import { decodeValue, encodeNew, renderYaml } from '../../../src/core/kubernetes';
+import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { replacementsInThread } from '../../../src/core/kubernetes/thread';
 import { storedKeys } from '../../support/kubernetesA';
 import { MemoryReader } from '../../support/memoryReader';
@@ -20,7 +21,7 @@ const slowQuery: TextQuery = { kind: 'regularExpression', text: '^(a+)+$' };
 const slowText = `${'a'.repeat(60)}b`;
 
 const encoded = (key: string, object: object) =>
-  [key, encodeNew(bytesFromText(key), JSON.stringify(object), 'json')] as const;
+  [key, encodeNew(bytesFromText(key), JSON.stringify(object), 'json', registryPrefixes)] as const;
 
 const deployment = (name: string, replicas: number, image: string) =>
   encoded(`/registry/deployments/shop/${name}`, {

@@ -4,6 +4,7 @@ import { type Story, storyView } from '../../../src/capabilities/story/storyView
 import { type ChangeStory, differenceHistory, whatChanged } from '../../../src/core/inspection';
 import { RevisionClock } from '../../../src/core/keyspace/history/revisionClock';
 import { concealValue } from '../../../src/core/kubernetes/changes/concealValue';
+import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { openSnapshot } from '../../../src/core/snapshot';
 import { lineText } from '../../../src/report/storyTexts';
 import { jsonText } from '../../../src/report/writers/dataFormats';
@@ -326,7 +327,8 @@ describe('the story of an invented incident', () => {
       [old, Buffer.from(old, 'base64').toString(), fresh, 'new-horse'].filter(text => plain.includes(text)),
       [],
     );
-    const conceal = (each: Uint8Array, value: Uint8Array) => concealValue(each, value, { replacement: () => 'hidden' });
+    const conceal = (each: Uint8Array, value: Uint8Array) =>
+      concealValue(each, value, registryPrefixes, { replacement: () => 'hidden' });
     assert.doesNotMatch(jsonText(await whatChanged(cluster, { conceal })), /staple|new-horse/);
   });
 });

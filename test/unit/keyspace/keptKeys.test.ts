@@ -9,6 +9,7 @@ import { type KeptReading, KeptReadings } from '../../../src/core/keyspace/kept/
 import { type ReadKeptOptions, readKept } from '../../../src/core/keyspace/kept/readKept';
 import { keyText } from '../../../src/core/keyspace/keyText';
 import { listLevel } from '../../../src/core/keyspace/listLevel';
+import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { storedKeys } from '../../support/kubernetesA';
 import { type KeyChange, MemoryReader } from '../../support/memoryReader';
 import { seededRandom } from '../../support/seededRandom';
@@ -137,7 +138,7 @@ describe('kept keys', () => {
     for (const prefix of ['', '/', '/app/0015', '/registry/', '/registry/pods/', '/registry/se', '/z'].map(
       bytesFromText,
     )) {
-      const { children } = await listLevel(keptReader(kept.pagesIn(prefixRange(prefix))), prefix);
+      const { children } = await listLevel(keptReader(kept.pagesIn(prefixRange(prefix)), {}), prefix);
       const textsOf = (all: typeof children) => all.map(({ key, count }) => `${keyText(key)} ${count}`);
       assert.deepEqual(textsOf(children), textsOf((await listLevel(reader, prefix)).children));
     }
@@ -211,7 +212,7 @@ describe('a search of kept keys', () => {
       'po -n shop',
       ...Array.from({ length: 600 }, () => Array.from({ length: 1 + random.below(2) }, anyWord).join(' ')),
     ]) {
-      const query = keyQuery(text);
+      const query = keyQuery(text, registryPrefixes);
       for (const onlyKinds of [false, true]) {
         const isWanted = (key: Uint8Array) => ![undefined, onlyKinds && 'text'].includes(query.matchOf(key));
         const found = pages
@@ -239,7 +240,7 @@ describe('a search of kept keys', () => {
       ['nodes', '/registry/minions/worker', maxRankedKeys, 2001],
       ['web', '/registry/pods/team-000/web-000000', maxRankedKeys, 4000],
     ] as const) {
-      const found = new RankedKeys(text);
+      const found = new RankedKeys(text, registryPrefixes);
       await found.addKept(kept, emptyBytes);
       assert.deepEqual([keyText(found.keys[0] ?? emptyBytes), found.keys.length], [first, count], text);
       assert.ok(found.compared <= maxCompared, `${text}: ${found.compared}`);

@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { concealValue } from '../../../src/core/kubernetes/changes/concealValue';
+import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { jsonLine } from '../../../src/report/writers/dataFormats';
 
 describe('what leaves the extension as data', () => {
   const concealed = (json: string) =>
     Buffer.from(
-      concealValue(bytesFromText('/copies/a'), bytesFromText(json), { replacement: () => 'hidden' }),
+      concealValue(bytesFromText('/copies/a'), bytesFromText(json), registryPrefixes, { replacement: () => 'hidden' }),
     ).toString();
 
   it('has no data of an object that names two kinds', () => {

@@ -3,11 +3,11 @@ import { randomBytes } from 'node:crypto';
 import { bytesFromText, textFromBytes } from '../../../src/core/base/bytes';
 import { decodeValue, encodeEdit, isJsonObject, renderYaml } from '../../../src/core/kubernetes';
 import { corruptedAt, looksCutOff } from '../../../src/core/kubernetes/corruption';
-import { describeRegistryKey } from '../../../src/core/kubernetes/registryPath';
+import { describeRegistryKey, registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { storedKeys } from '../../support/kubernetesA';
 
 describe('kubernetes: values that an API server cannot read', () => {
-  const objects = storedKeys().filter(({ key }) => describeRegistryKey(key)?.name !== undefined);
+  const objects = storedKeys().filter(({ key }) => describeRegistryKey(key, registryPrefixes)?.name !== undefined);
   const deployment = objects.find(({ key }) => textFromBytes(key)?.startsWith('/registry/deployments/'));
   assert.ok(deployment);
   const { key, value } = deployment;

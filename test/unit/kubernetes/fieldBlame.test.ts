@@ -14,6 +14,7 @@ import {
 } from '../../../src/core/kubernetes/blame';
 import { readNodes } from '../../../src/core/kubernetes/encode/readYamlText';
 import { valueOfNode } from '../../../src/core/kubernetes/encode/textNode';
+import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { storedKeys, truthFiles } from '../../support/kubernetesA';
 
 // biome-ignore lint/suspicious/noExplicitAny: JSON as the API server returned it
@@ -73,7 +74,7 @@ function managersByPath(object: Json): ReadonlyMap<string, readonly string[]> {
 
 const key = bytesFromText('/registry/example.com/apps/shop/web');
 const stateOf = (object: Json, of = key, wasEncrypted = false) =>
-  objectState(of, bytesFromText(JSON.stringify(object)), wasEncrypted);
+  objectState(of, bytesFromText(JSON.stringify(object)), wasEncrypted, registryPrefixes);
 const app = (spec: Json, managedFields: Json[] = []) => ({
   apiVersion: 'example.com/v1',
   kind: 'App',
@@ -96,7 +97,7 @@ describe('the blame of fields', () => {
     }
     const counts = { objects: 0, fields: 0, owned: 0, inLists: 0 };
     for (const stored of storedKeys()) {
-      const state = objectState(stored.key, stored.value, false);
+      const state = objectState(stored.key, stored.value, false, registryPrefixes);
       const object: Json = state.decoded?.object;
       const truth = served.get(object?.metadata?.uid);
       if (!object?.metadata?.managedFields || !truth) {

@@ -6,6 +6,7 @@ import { searchValues } from '../../../src/core/inspection';
 import { decodeValue, encodeNew } from '../../../src/core/kubernetes';
 import { describeChange } from '../../../src/core/kubernetes/changes';
 import { ManifestList } from '../../../src/core/kubernetes/manifests';
+import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { aboutValue } from '../../../src/features/documents/opening/renderDocument';
 import { secretEntries } from '../../../src/features/documents/secrets/secretEntries';
 import { valueReplacer } from '../../../src/host/replacements/replaceInValue';
@@ -17,7 +18,12 @@ const packed = (content: object) => gzipSync(JSON.stringify(content)).toString('
 
 function configMap(release: string): Uint8Array {
   const metadata = { name, namespace: 'shop', labels: { owner: 'helm' } };
-  return encodeNew(key, JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { release } }), 'json');
+  return encodeNew(
+    key,
+    JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { release } }),
+    'json',
+    registryPrefixes,
+  );
 }
 
 describe('a ConfigMap with a Helm release', () => {
@@ -48,12 +54,19 @@ describe('a ConfigMap with a Helm release', () => {
   });
 
   it('is left alone by a replacement', async () => {
-    const replacer = await valueReplacer('test', [{ query: { kind: 'text', text: 'H4' }, replacement: 'a' }]);
+    const replacer = await valueReplacer(
+      'test',
+      [{ query: { kind: 'text', text: 'H4' }, replacement: 'a' }],
+      registryPrefixes,
+    );
     assert.equal(await replacer.replace({ key, value }), 'secret');
   });
 
   it('shows no data in a change', () => {
-    const { change } = describeChange({ key, before: configMap(packed({ a: 1 })), after: configMap(packed({ a: 2 })) });
+    const { change } = describeChange(
+      { key, before: configMap(packed({ a: 1 })), after: configMap(packed({ a: 2 })) },
+      registryPrefixes,
+    );
     assert.ok(change.what === 'fields' && change.fields.some(({ path }) => path === 'data.release'));
     assert.doesNotMatch(JSON.stringify(change), /H4sI/);
   });

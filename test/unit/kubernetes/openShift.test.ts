@@ -11,6 +11,7 @@ import {
   renderYaml,
 } from '../../../src/core/kubernetes';
 import { objectOfKey } from '../../../src/core/kubernetes/registryObjects';
+import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { matchValues } from '../../../src/core/kubernetes/search/matchValues';
 import { repositoryRoot } from '../../support/repositoryRoot';
 
@@ -92,7 +93,7 @@ describe('kubernetes: the objects of OpenShift', () => {
       const manifest = manifestOf(key, decodeValue(key, value));
       assert.ok('object' in manifest, `${kind}: ${JSON.stringify(manifest)}`);
       assert.deepEqual([manifest.apiVersion, manifest.kind], [apiVersion, kind]);
-      assert.equal(objectOfKey(key)?.group, apiVersion.split('/')[0]);
+      assert.equal(objectOfKey(key, registryPrefixes)?.group, apiVersion.split('/')[0]);
     }
   });
 });

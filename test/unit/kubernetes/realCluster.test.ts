@@ -11,6 +11,7 @@ import {
   renderJson,
   renderYaml,
 } from '../../../src/core/kubernetes';
+import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { type StoredKey, storedKeys, truthFiles } from '../../support/kubernetesA';
 
 interface ServedResource {
@@ -117,7 +118,7 @@ describe('kubernetes: the state of a real cluster', function () {
       const path = textFromBytes(key) ?? '';
       if (isJsonObject(object) && !notServed.some(prefix => path.startsWith(prefix))) {
         const metadata = object.metadata as JsonObject;
-        const described = describeRegistryKey(key);
+        const described = describeRegistryKey(key, registryPrefixes);
         assert.equal(described?.name, metadata.name, path);
         assert.equal(described?.namespace, metadata.namespace, path);
         assert.notEqual(described?.what, 'other', path);

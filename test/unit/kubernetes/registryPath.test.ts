@@ -1,9 +1,13 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { describeGroupedKey, describeStoredKey } from '../../../src/core/kubernetes/registryObjects';
-import { describeRegistryKey, registryDirectoryName } from '../../../src/core/kubernetes/registryPath';
+import {
+  describeRegistryKey,
+  registryDirectoryName,
+  registryPrefixes,
+} from '../../../src/core/kubernetes/registryPath';
 
-const describeKey = (key: string) => describeRegistryKey(bytesFromText(key));
+const describeKey = (key: string) => describeRegistryKey(bytesFromText(key), registryPrefixes);
 
 describe('kubernetes: what a registry key means', () => {
   it('knows namespaced and cluster-wide resources', () => {
@@ -36,7 +40,7 @@ describe('kubernetes: what a registry key means', () => {
       '/other/minions/': undefined,
     };
     for (const [key, expected] of Object.entries(names)) {
-      assert.equal(registryDirectoryName(bytesFromText(key)), expected, key);
+      assert.equal(registryDirectoryName(bytesFromText(key), registryPrefixes), expected, key);
     }
   });
 
@@ -59,14 +63,14 @@ describe('kubernetes: what a registry key means', () => {
   it("knows OpenShift's prefixes, and others when told", () => {
     assert.equal(describeKey('/kubernetes.io/secrets/a/b')?.what, 'secret');
     assert.equal(describeKey('/openshift.io/routes/a/b')?.resource, 'routes');
-    const options = { prefixes: ['/k3s/registry'] };
-    assert.equal(describeRegistryKey(bytesFromText('/k3s/registry/configmaps/a/b'), options)?.what, 'configMap');
-    assert.equal(describeRegistryKey(bytesFromText('/registry/configmaps/a/b'), options), undefined);
+    const prefixes = ['/k3s/registry'];
+    assert.equal(describeRegistryKey(bytesFromText('/k3s/registry/configmaps/a/b'), prefixes)?.what, 'configMap');
+    assert.equal(describeRegistryKey(bytesFromText('/registry/configmaps/a/b'), prefixes), undefined);
   });
 
   it('names the resources of OpenShift with their groups', () => {
     const named = (key: string) => {
-      const { resource, group, namespace, name } = describeGroupedKey(bytesFromText(key)) ?? {};
+      const { resource, group, namespace, name } = describeGroupedKey(bytesFromText(key), registryPrefixes) ?? {};
       return [`${resource}.${group}`, namespace, name].filter(Boolean).join(' ');
     };
     const expected: Readonly<Record<string, string>> = {
@@ -88,27 +92,26 @@ describe('kubernetes: what a registry key means', () => {
 
   it('finds where a prefix ends, of a key that an API server wrote', () => {
     const stored = (key: string) => {
-      const { resource, group, namespace, name } = describeStoredKey(bytesFromText(key)) ?? {};
+      const { resource, group, namespace, name } = describeStoredKey(bytesFromText(key), registryPrefixes) ?? {};
       return resource === undefined ? undefined : [resource, group, namespace, name].filter(Boolean).join(' ');
     };
-    // A prefix that a search has found is known in the whole process, so no other test may use these.
     const expected: Readonly<Record<string, string | undefined>> = {
       '/registry/secrets/shop/web': 'secrets shop web',
-      '/never-found/secrets/shop/web': 'secrets shop web',
+      '/east/secrets/shop/web': 'secrets shop web',
       '/a/b/c/secrets/shop/web': 'secrets shop web',
       'no-slash/secrets/shop/web': 'secrets shop web',
-      '/never-found/minions/node-1': 'nodes node-1',
-      '/never-found/services/specs/shop/web': 'services shop web',
-      '/never-found/pods/secrets/web': 'pods secrets web',
+      '/east/minions/node-1': 'nodes node-1',
+      '/east/services/specs/shop/web': 'services shop web',
+      '/east/pods/secrets/web': 'pods secrets web',
       '/secrets/pods/shop/web': 'pods shop web',
-      '/never-found/lab.example.com/widgets/shop/one': 'widgets lab.example.com shop one',
-      '/never-found/lab.example.com/clusterthings/one': 'clusterthings lab.example.com one',
+      '/east/lab.example.com/widgets/shop/one': 'widgets lab.example.com shop one',
+      '/east/lab.example.com/clusterthings/one': 'clusterthings lab.example.com one',
       '/tenant.example.com/lab.example.com/widgets/shop/one': 'widgets lab.example.com shop one',
       '/tenant.example.com/secrets/shop/web': 'secrets shop web',
       // Neither directory nor name of anything.
-      '/never-found/secrets/shop': undefined,
-      '/never-found/secrets/shop/web/more': undefined,
-      '/never-found/things/shop/web': undefined,
+      '/east/secrets/shop': undefined,
+      '/east/secrets/shop/web/more': undefined,
+      '/east/things/shop/web': undefined,
       '/registry/secrets/shop': undefined,
       '': undefined,
       '/': undefined,
@@ -116,15 +119,15 @@ describe('kubernetes: what a registry key means', () => {
     for (const [key, words] of Object.entries(expected)) {
       assert.equal(stored(key), words, key);
     }
-    assert.equal(describeStoredKey(new Uint8Array([0x2f, 0xff, 0xfe])), undefined);
-    assert.equal(describeStoredKey(bytesFromText('/'.repeat(10_000))), undefined);
+    assert.equal(describeStoredKey(new Uint8Array([0x2f, 0xff, 0xfe]), registryPrefixes), undefined);
+    assert.equal(describeStoredKey(bytesFromText('/'.repeat(10_000)), registryPrefixes), undefined);
   });
 
   it('stays silent about other keys and tolerates odd ones', () => {
     for (const key of ['', '/', 'registry/pods/a/b', '/registry', '/registry/', '/registry//', 'compact_rev_key']) {
       assert.equal(describeKey(key), undefined, key);
     }
-    assert.equal(describeRegistryKey(new Uint8Array([0x2f, 0xff, 0xfe])), undefined);
+    assert.equal(describeRegistryKey(new Uint8Array([0x2f, 0xff, 0xfe]), registryPrefixes), undefined);
     assert.deepEqual(describeKey('/registry/pods//a/b'), { resource: 'pods', namespace: '', name: 'a/b', what: 'pod' });
     assert.deepEqual(describeKey('/registry/constructor/toString'), {
       resource: 'constructor',

@@ -103,7 +103,7 @@ export async function findConflicts(
     ? walkValues(target.reader, prefixes, { signal })
     : []) {
     for (const keyValue of keyValues) {
-      const place = placeOfStoredKey(keyValue.key);
+      const place = placeOfStoredKey(keyValue.key, target.reader.etcdPrefixes);
       if (!place || returning.has(keyText(keyValue.key))) {
         continue;
       }

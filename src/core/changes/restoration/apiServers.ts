@@ -20,7 +20,7 @@ export async function hasApiServer(
 ): Promise<boolean> {
   const prefixes = new Set<string>();
   for (const { key } of keys) {
-    const prefix = prefixes.size < maxPrefixes ? placeOfStoredKey(key)?.prefix : undefined;
+    const prefix = prefixes.size < maxPrefixes ? placeOfStoredKey(key, target.etcdPrefixes)?.prefix : undefined;
     if (prefix !== undefined) {
       prefixes.add(prefix);
     }

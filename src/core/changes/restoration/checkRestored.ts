@@ -14,6 +14,7 @@ import { keyText } from '../../keyspace/keyText';
 import { readPastKeys } from '../../keyspace/readKey';
 import { decodeValue, isJsonObject } from '../../kubernetes';
 import { describeStoredKey, internalRecords } from '../../kubernetes/registryObjects';
+import type { EtcdPrefixes } from '../../kubernetes/registryPath';
 import type { AppliedChange } from '../applyChanges';
 import { isBeingDeleted } from '../beforeDeletion';
 import { readTogether } from '../changePlan';
@@ -83,20 +84,23 @@ const together: BatchLimits<RestoredKey> = {
 const maxExplained = 500;
 
 /** Returns true for an object that must stay as it was written. Keys with a lease may expire. */
-export function mustStay({ key, value, lease }: AppliedChange['change']): boolean {
-  const resource = describeStoredKey(key)?.resource;
+export function mustStay({ key, value, lease }: AppliedChange['change'], etcdPrefixes: EtcdPrefixes): boolean {
+  const resource = describeStoredKey(key, etcdPrefixes)?.resource;
   return value !== undefined && lease === 0n && resource !== undefined && !shortLived.has(resource);
 }
 
 /** Returns what must be known to check written objects later, without their values. */
 export async function restoredKeys(
   applied: readonly AppliedChange[],
+  etcdPrefixes: EtcdPrefixes,
   plaintextOf?: ValueCodec['plaintextOf'],
 ): Promise<readonly RestoredKey[]> {
   const restored: RestoredKey[] = [];
-  for (const { change, outcome, revision, firstRevision = revision } of applied.filter(each => mustStay(each.change))) {
+  for (const { change, outcome, revision, firstRevision = revision } of applied.filter(each =>
+    mustStay(each.change, etcdPrefixes),
+  )) {
     const { key, value = emptyBytes, before } = change;
-    const isClaim = describeStoredKey(key)?.resource === 'persistentvolumeclaims';
+    const isClaim = describeStoredKey(key, etcdPrefixes)?.resource === 'persistentvolumeclaims';
     const volume = isClaim ? (await objectState({ key, value }, plaintextOf))?.volume : undefined;
     if (outcome === 'done' && revision !== undefined) {
       restored.push({

@@ -6,6 +6,7 @@ import { corruptedAt, decodeValue, isEditError, isJsonObject, type JsonObject, r
 import { placeOfKey } from '../../kubernetes/encode/checkIdentity';
 import { objectIn } from '../../kubernetes/manifests/storedObject';
 import { describeStoredKey } from '../../kubernetes/registryObjects';
+import type { EtcdPrefixes } from '../../kubernetes/registryPath';
 import { encodeEditInThread, encodeNewInThread } from '../../kubernetes/thread';
 import type { PlannedChange } from '../changePlan';
 import { linksOf } from './objectLinks';
@@ -27,9 +28,10 @@ export interface IdentityOptions {
  */
 export async function withIdentities(
   changes: readonly PlannedChange[],
+  etcdPrefixes: EtcdPrefixes,
   { codec, keepsUids }: IdentityOptions,
 ): Promise<readonly PlannedChange[]> {
-  const uids = keepsUids ? await currentUids(changes, codec) : new Map<string, string>();
+  const uids = keepsUids ? await currentUids(changes, codec, etcdPrefixes) : new Map<string, string>();
   const adapted: PlannedChange[] = [];
   for (const change of changes) {
     await yieldIfDue();
@@ -37,7 +39,9 @@ export async function withIdentities(
     const current = before && !before.isValueMissing ? await codec.plaintextOf(key, before.value) : undefined;
     const next =
       value &&
-      (await changedValue(codec, { key, value }, plaintext => withUid(key, replaceUids(plaintext, uids), current)));
+      (await changedValue(codec, { key, value }, plaintext =>
+        withUid(key, replaceUids(plaintext, uids), current, etcdPrefixes),
+      ));
     const isSame = next && next !== value && before && !before.isValueMissing && equalBytes(next, before.value);
     if (!isSame || before.lease !== change.lease) {
       adapted.push(next ? { ...change, value: next } : change);
@@ -47,11 +51,15 @@ export async function withIdentities(
 }
 
 /** Returns the uids of the objects that are overwritten, by those of the new values. */
-async function currentUids(changes: readonly PlannedChange[], codec: ValueCodec): Promise<ReadonlyMap<string, string>> {
+async function currentUids(
+  changes: readonly PlannedChange[],
+  codec: ValueCodec,
+  etcdPrefixes: EtcdPrefixes,
+): Promise<ReadonlyMap<string, string>> {
   const uids = new Map<string, string>();
   for (const { key, before, value } of changes) {
     await yieldIfDue();
-    if (before && !before.isValueMissing && value && describeStoredKey(key)) {
+    if (before && !before.isValueMissing && value && describeStoredKey(key, etcdPrefixes)) {
       const given = linksOf(await codec.plaintextOf(key, value)).uid;
       const current = linksOf(await codec.plaintextOf(key, before.value)).uid;
       if (given !== undefined && current !== undefined && given !== current) {
@@ -63,8 +71,13 @@ async function currentUids(changes: readonly PlannedChange[], codec: ValueCodec)
 }
 
 /** Gives an object without a uid that of the current one, or what an API server sets when it creates the object. */
-async function withUid(key: Uint8Array, value: Uint8Array, current: Uint8Array | undefined): Promise<Uint8Array> {
-  const place = placeOfKey(describeStoredKey(key));
+async function withUid(
+  key: Uint8Array,
+  value: Uint8Array,
+  current: Uint8Array | undefined,
+  etcdPrefixes: EtcdPrefixes,
+): Promise<Uint8Array> {
+  const place = placeOfKey(describeStoredKey(key, etcdPrefixes));
   const decoded = place && decodeValue(key, value);
   if (!decoded || !isJsonObject(decoded.object) || corruptedAt(decoded) !== undefined) {
     return value;
@@ -80,7 +93,7 @@ async function withUid(key: Uint8Array, value: Uint8Array, current: Uint8Array |
     : { uid: creation.uid, creationTimestamp: metadata.creationTimestamp || creation.time };
   const identified = { ...decoded.object, metadata: { ...metadata, ...identity } };
   const attempts = [
-    ...(uid ? [] : [() => encodeNewInThread(key, renderJson(decoded), 'json', creation)]),
+    ...(uid ? [] : [() => encodeNewInThread(key, renderJson(decoded), 'json', etcdPrefixes, creation)]),
     () => encodeEditInThread(decoded, renderJson({ ...decoded, object: identified }), 'json'),
   ];
   for (const attempt of attempts) {

@@ -11,6 +11,7 @@ import { keyText } from '../../keyspace/keyText';
 import { readPastKeys } from '../../keyspace/readKey';
 import { decodeValue, isJsonObject, type JsonValue } from '../../kubernetes';
 import { placeOfStoredKey, type StoredPlace } from '../../kubernetes/registryObjects';
+import type { EtcdPrefixes } from '../../kubernetes/registryPath';
 import { isBeingDeleted } from '../beforeDeletion';
 import { readTogether } from '../changePlan';
 import type { CheckOptions } from './checkRestored';
@@ -75,12 +76,12 @@ export async function lossCauses(
   try {
     for (const part of batchesOf(losses, readTogether)) {
       const objects = await readObjects(store, part, options);
-      const related = part.flatMap((loss, index) => relatedKeys(loss, objects[index]));
+      const related = part.flatMap((loss, index) => relatedKeys(loss, objects[index], store.etcdPrefixes));
       const around = await readAround(store, related, options);
       for (const [index, { key, at }] of part.entries()) {
         const object = objects[index];
         const stateOf = (other: Uint8Array) => around.get(nameOf({ key: other, at }));
-        const explanation = object && explain(key, object, { stateOf, created, options });
+        const explanation = object && explain(key, object, { stateOf, created, options }, store.etcdPrefixes);
         explanations.set(keyText(key), explanation ?? { cause: 'unknown' });
       }
     }
@@ -115,8 +116,13 @@ interface Surroundings {
   readonly options: CheckOptions;
 }
 
-function explain(key: Uint8Array, object: PastObject, surroundings: Surroundings): Explanation {
-  const place = placeOfStoredKey(key);
+function explain(
+  key: Uint8Array,
+  object: PastObject,
+  surroundings: Surroundings,
+  etcdPrefixes: EtcdPrefixes,
+): Explanation {
+  const place = placeOfStoredKey(key, etcdPrefixes);
   const { namespace, definition } = place ? whatItDependsOn(place) : {};
   if (namespace && surroundings.stateOf(namespace)?.isBeingDeleted) {
     return { cause: 'namespace' };
@@ -184,8 +190,8 @@ function whatItDependsOn({ prefix, described: { namespace, group, resource, what
 }
 
 /** Returns the keys of what decides over an object, at the revision of its last state. */
-function relatedKeys({ key, at }: Loss, object: PastObject | undefined): readonly Loss[] {
-  const place = object && placeOfStoredKey(key);
+function relatedKeys({ key, at }: Loss, object: PastObject | undefined, etcdPrefixes: EtcdPrefixes): readonly Loss[] {
+  const place = object && placeOfStoredKey(key, etcdPrefixes);
   if (!place) {
     return [];
   }

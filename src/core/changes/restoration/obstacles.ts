@@ -41,7 +41,7 @@ export async function findObstacles(
   options: CallOptions = {},
 ): Promise<Obstacles> {
   const planned = parts.flat().flatMap(each => {
-    const place = placeOfStoredKey(each.key);
+    const place = placeOfStoredKey(each.key, target.reader.etcdPrefixes);
     return place ? [{ ...each, place }] : [];
   });
   const written: ObjectSource = {

@@ -77,7 +77,7 @@ export async function planReturn<T extends ReturningKey>(
   keys: readonly T[],
   options: CallOptions = {},
 ): Promise<ReturnPlan<T>> {
-  const items = keys.map(given => ({ given, place: placeOfStoredKey(given.key) }));
+  const items = keys.map(given => ({ given, place: placeOfStoredKey(given.key, target.etcdPrefixes) }));
   const ofUid = new Map(items.flatMap(item => (item.given.links.uid ? [[item.given.links.uid, item] as const] : [])));
   const owners = await findOwners(target, items, ofUid, options);
   const uids = new Map(owners.uids);

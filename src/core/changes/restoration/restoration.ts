@@ -68,7 +68,7 @@ export async function planRestoration(
     exists: former.expectedModRevision !== 0n,
   });
   // Nothing else in etcd has owners.
-  const isObject = ({ key }: FormerKey) => placeOfStoredKey(key) !== undefined;
+  const isObject = ({ key }: FormerKey) => placeOfStoredKey(key, target.etcdPrefixes) !== undefined;
   found.push(...keys.filter(key => !isObject(key)).map(key => planned(key, { owners: [], isManaged: false })));
   let keptBytes = 0;
   for await (const { former, state } of usableStates(reader, keys.filter(isObject), options)) {

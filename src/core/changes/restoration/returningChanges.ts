@@ -61,7 +61,7 @@ export async function returningChanges<T extends ReturningItem>(
       (before && !item.isUnfinished && !linksOf(before.value).isTerminating) ||
       !value ||
       movedFrom ||
-      !placeOfStoredKey(key)
+      !placeOfStoredKey(key, target.etcdPrefixes)
     ) {
       others.push(item);
     } else {
@@ -106,7 +106,7 @@ async function claimsAmong(
   const claims: Returning<ClaimFacts>[] = [];
   const volumes: Returning<VolumeFacts>[] = [];
   for (const state of states) {
-    const place = placeOfStoredKey(state.key);
+    const place = placeOfStoredKey(state.key, target.reader.etcdPrefixes);
     const returning = { key: state.key, exists: state.exists };
     if (place?.described.resource === 'persistentvolumeclaims') {
       const facts = await factsIn(target, state, claimFacts);

@@ -6,6 +6,7 @@ import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
 import { decodeValue, isJsonObject } from '../../kubernetes';
 import { objectIn } from '../../kubernetes/manifests/storedObject';
 import { placeOfStoredKey } from '../../kubernetes/registryObjects';
+import type { EtcdPrefixes } from '../../kubernetes/registryPath';
 import { linksOf } from './objectLinks';
 import { replaceUids, uidsIn } from './replaceUids';
 import { readStates } from './usableStates';
@@ -15,8 +16,13 @@ import type { ValueCodec } from './valueCodec';
  * Returns true if two values are the same object with a different uid, as it is after it was restored. Its own uid can differ, those of the same
  * owners and of the same claim, and whatever repeats them. Any other difference counts, also that of a UUID in the data of a person.
  */
-export function areSameExceptUids(key: Uint8Array, left: Uint8Array, right: Uint8Array): boolean {
-  if (left.length !== right.length || placeOfStoredKey(key) === undefined) {
+export function areSameExceptUids(
+  key: Uint8Array,
+  left: Uint8Array,
+  right: Uint8Array,
+  etcdPrefixes: EtcdPrefixes,
+): boolean {
+  if (left.length !== right.length || placeOfStoredKey(key, etcdPrefixes) === undefined) {
     return false;
   }
   const replaced = new Map<string, string>();
@@ -33,12 +39,18 @@ export function areSameExceptUids(key: Uint8Array, left: Uint8Array, right: Uint
   return (
     replaced.size > 0 &&
     equalBytes(replaceUids(left, replaced), right) &&
-    [...expectedUids(key, left, right)].filter(([uid, other]) => replaced.get(uid) === other).length === replaced.size
+    [...expectedUids(key, left, right, etcdPrefixes)].filter(([uid, other]) => replaced.get(uid) === other).length ===
+      replaced.size
   );
 }
 
 /** Returns the uids that a restoration replaces in an object, with the new ones. */
-function expectedUids(key: Uint8Array, left: Uint8Array, right: Uint8Array): ReadonlyMap<string, string> {
+function expectedUids(
+  key: Uint8Array,
+  left: Uint8Array,
+  right: Uint8Array,
+  etcdPrefixes: EtcdPrefixes,
+): ReadonlyMap<string, string> {
   const [former, current] = [linksOf(left), linksOf(right)];
   const expected = new Map<string, string>();
   if (former.uid !== undefined && current.uid !== undefined) {
@@ -50,15 +62,15 @@ function expectedUids(key: Uint8Array, left: Uint8Array, right: Uint8Array): Rea
       expected.set(uid, owner.uid);
     }
   }
-  const [claim, now] = [claimUid(key, left), claimUid(key, right)];
+  const [claim, now] = [claimUid(key, left, etcdPrefixes), claimUid(key, right, etcdPrefixes)];
   if (claim !== undefined && now !== undefined) {
     expected.set(claim, now);
   }
   return expected;
 }
 
-function claimUid(key: Uint8Array, value: Uint8Array): string | undefined {
-  if (placeOfStoredKey(key)?.described.resource !== 'persistentvolumes') {
+function claimUid(key: Uint8Array, value: Uint8Array, etcdPrefixes: EtcdPrefixes): string | undefined {
+  if (placeOfStoredKey(key, etcdPrefixes)?.described.resource !== 'persistentvolumes') {
     return undefined;
   }
   const { object } = decodeValue(key, value);
@@ -89,7 +101,7 @@ export async function sameExceptUids(
       each.kind === 'changed' &&
       !each.isValueMissing &&
       each.left?.createRevision !== each.right?.createRevision &&
-      placeOfStoredKey(each.key) !== undefined,
+      placeOfStoredKey(each.key, left.reader.etcdPrefixes) !== undefined,
   );
   const read = ({ reader, revision }: ComparedState) =>
     readStates(
@@ -106,7 +118,7 @@ export async function sameExceptUids(
     if (isRead) {
       const { key } = candidate;
       const former = await left.codec.plaintextOf(key, one.value);
-      if (areSameExceptUids(key, former, await right.codec.plaintextOf(key, other.value))) {
+      if (areSameExceptUids(key, former, await right.codec.plaintextOf(key, other.value), left.reader.etcdPrefixes)) {
         same.add(candidate);
       }
     }

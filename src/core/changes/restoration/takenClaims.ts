@@ -4,6 +4,7 @@ import { type CallOptions, type KeyValue, prefixRange } from '../../base/keyValu
 import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
 import { keyText } from '../../keyspace/keyText';
 import { placeOfStoredKey } from '../../kubernetes/registryObjects';
+import type { EtcdPrefixes } from '../../kubernetes/registryPath';
 import { linksOf } from './objectLinks';
 
 /** Maximum number of namespaces, and of claims in one of them. */
@@ -18,8 +19,8 @@ export interface TakenClaim {
 }
 
 /** Returns true for objects that can own volume claims. */
-export function ownsClaims(key: Uint8Array): boolean {
-  const { described } = placeOfStoredKey(key) ?? {};
+export function ownsClaims(key: Uint8Array, etcdPrefixes: EtcdPrefixes): boolean {
+  const { described } = placeOfStoredKey(key, etcdPrefixes) ?? {};
   return described?.resource === 'statefulsets' || described?.what === 'customResource';
 }
 
@@ -39,8 +40,8 @@ export async function takenClaims(
 ): Promise<readonly TakenClaim[]> {
   const owners = new Set<string>();
   const directories = new Set<string>();
-  for (const { key, value } of deleted.filter(each => ownsClaims(each.key))) {
-    const { prefix, described } = placeOfStoredKey(key) ?? {};
+  for (const { key, value } of deleted.filter(each => ownsClaims(each.key, store.etcdPrefixes))) {
+    const { prefix, described } = placeOfStoredKey(key, store.etcdPrefixes) ?? {};
     const { uid } = described?.namespace === undefined ? {} : linksOf(value);
     if (uid !== undefined && directories.size < maxNamespaces) {
       owners.add(uid);

@@ -29,7 +29,7 @@ export async function* usableStates<T extends PastKey>(
 ): AsyncGenerator<UsableState<T>, void, undefined> {
   /** By prefix and name, the last revision before the deletion of a namespace began. */
   const ends = new Map<string, bigint>();
-  const places = new Map(objects.map(object => [object, placeOfStoredKey(object.key)]));
+  const places = new Map(objects.map(object => [object, placeOfStoredKey(object.key, reader.etcdPrefixes)]));
   const isNamespace = (object: T) => places.get(object)?.described.what === 'namespace';
   const endOf = (object: T): bigint => {
     const { prefix, described } = places.get(object) ?? {};

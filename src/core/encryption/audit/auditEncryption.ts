@@ -94,7 +94,7 @@ export async function auditEncryption(reader: KeyspaceReader, options: AuditOpti
   );
   const { found, isComplete: isSearchComplete = true } =
     options.registries && 'found' in options.registries ? options.registries : { found: options.registries };
-  const describeKey = (key: Uint8Array) => describeAnyKey(key, found);
+  const describeKey = (key: Uint8Array) => describeAnyKey(key, found ?? reader.etcdPrefixes);
   const { kmsDecrypt, kmsKeyId } = options;
   const keyIds = configuration && kmsKeyId && (await currentKeyIds(configuration, kmsKeyId, signal));
   const settings: TallySettings = {

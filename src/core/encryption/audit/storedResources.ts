@@ -71,7 +71,7 @@ export async function findResources(
 
 /** Returns the resource of a directory, or undefined for the directory of an API group. */
 function resourceOf(prefix: Uint8Array, count: number, registry: string): AuditableResource | undefined {
-  const described = describeGroupedKey(prefix, { prefixes: [registry] });
+  const described = describeGroupedKey(prefix, [registry]);
   if (described === undefined || described.resource === '') {
     return undefined;
   }

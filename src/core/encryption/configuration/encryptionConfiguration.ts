@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 import { bytesFromText, textFromBytes } from '../../base/bytes';
 import { describeGroupedKey, internalRecords } from '../../kubernetes/registryObjects';
+import type { EtcdPrefixes } from '../../kubernetes/registryPath';
 import type { LocalProviderKind } from '../localProviders';
 
 /**
@@ -96,8 +97,8 @@ export interface ResourceKey extends GroupResource {
  * @param registries prefixes below which API servers store their objects, without a trailing slash; by default the usual
  * ones.
  */
-export function resourceOfKey(key: Uint8Array, registries?: readonly string[]): ResourceKey | undefined {
-  const described = describeGroupedKey(key, { prefixes: registries });
+export function resourceOfKey(key: Uint8Array, registries?: EtcdPrefixes): ResourceKey | undefined {
+  const described = describeGroupedKey(key, registries);
   if (described === undefined) {
     return undefined;
   }
@@ -110,7 +111,7 @@ export function resourceOfKey(key: Uint8Array, registries?: readonly string[]): 
  * Describes a key, including one with a name that is not valid UTF-8: an API server lists everything below the directory of
  * a resource. Bytes beyond ASCII are replaced by question marks, which preserves the length.
  */
-export function describeAnyKey(key: Uint8Array, registries?: readonly string[]): ResourceKey | undefined {
+export function describeAnyKey(key: Uint8Array, registries?: EtcdPrefixes): ResourceKey | undefined {
   const described = resourceOfKey(key, registries);
   return described || textFromBytes(key) !== undefined
     ? described

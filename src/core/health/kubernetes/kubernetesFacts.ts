@@ -197,6 +197,6 @@ function directoryOf({ key, name, count }: LevelChild, registry: string): Direct
  */
 export function resourceOf(key: Uint8Array, registries: readonly string[] = []): string | undefined {
   const prefixes = [...registryPrefixes, ...registries.map(registry => registry.slice(0, -1))];
-  const described = describeRegistryKey(key, { prefixes });
+  const described = describeRegistryKey(key, prefixes);
   return described && resourceNameOf(described);
 }

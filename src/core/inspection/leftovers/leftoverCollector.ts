@@ -181,7 +181,7 @@ export class LeftoverCollector {
    * else is wrong with them does not matter then, and kubectl might take their names for those of other objects.
    */
   private hasPlace({ key, resource, namespace }: Candidate): boolean {
-    const isCustom = objectOfKey(key, { prefixes: this.registries })?.what === 'customResource';
+    const isCustom = objectOfKey(key, this.registries)?.what === 'customResource';
     return (
       !(namespace !== undefined && this.isGone(namespace)) &&
       (!isCustom || this.definitions.get(resource) === (namespace !== undefined))
@@ -194,7 +194,7 @@ export class LeftoverCollector {
     if (last && key.length > last.prefix.length && isDirectlyIn(key, last.prefix)) {
       return last;
     }
-    const described = objectOfKey(key, { prefixes: this.registries });
+    const described = objectOfKey(key, this.registries);
     const place = described && {
       prefix: key.slice(0, key.lastIndexOf(slash) + 1),
       resource: resourceNameOf(described),

@@ -74,7 +74,8 @@ export async function* searchValues(
       const { key, value } = keyValue;
       const plaintext = isEncryptedAtRest(value) ? await options.decrypt?.(keyValue) : value;
       // The data of Secrets is base64 in documents, and plaintext in the store.
-      const isSecret = indexOfBytes(key, secrets) >= 0 && describeRegistryKey(key)?.what === 'secret';
+      const isSecret =
+        indexOfBytes(key, secrets) >= 0 && describeRegistryKey(key, reader.etcdPrefixes)?.what === 'secret';
       if (plaintext === undefined) {
         locked++;
         continue;
@@ -88,7 +89,7 @@ export async function* searchValues(
           keyValue,
           searched,
           mayHideMatch,
-          isSecret: isSecret || isSecretByName(key) || plaintext !== value,
+          isSecret: isSecret || isSecretByName(key, reader.etcdPrefixes) || plaintext !== value,
         });
       }
     }

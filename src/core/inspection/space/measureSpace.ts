@@ -7,6 +7,7 @@ import { type KeyspaceReader, readerAtRevision } from '../../keyspace/keyspaceRe
 import { isEncryptedAtRest } from '../../kubernetes/atRest/atRestNames';
 import { writeOrigin } from '../../kubernetes/changes/writeOrigin';
 import { decodeValue } from '../../kubernetes/decodeValue';
+import type { EtcdPrefixes } from '../../kubernetes/registryPath';
 import { describeRegistryKey } from '../../kubernetes/registryPath';
 import type { Inspection, ReadOptions } from '../inspect';
 import { inspectSummaries, type SummaryCollector, type SummaryOptions } from '../inspectSummaries';
@@ -55,7 +56,7 @@ export async function measureSpace(reader: KeyspaceReader, options: SpaceOptions
   const { delimiter = '/', decrypt, ...read } = options;
   const { revision, prefixes = [emptyBytes], onProgress, signal } = read;
   const sizes = revision === undefined ? reader.sizes?.({ signal }) : undefined;
-  const collector = new SpaceCollector(delimitersFrom(delimiter || '/'), sizes !== undefined);
+  const collector = new SpaceCollector(delimitersFrom(delimiter || '/'), sizes !== undefined, reader.etcdPrefixes);
   const inspection = await inspectSummaries(reader, collector, {
     ...read,
     // The sizes need a second read.
@@ -94,6 +95,7 @@ class SpaceCollector implements SummaryCollector {
   constructor(
     delimiters: Delimiters,
     readonly takesAnyOrder: boolean,
+    private readonly etcdPrefixes: EtcdPrefixes,
   ) {
     this.tree = new SpaceTree(delimiters);
   }
@@ -131,7 +133,7 @@ class SpaceCollector implements SummaryCollector {
 
   private causeOf(key: Uint8Array): SpaceCause | undefined {
     if (this.directory === undefined || !startsWithBytes(key, this.directory.prefix)) {
-      this.directory = directoryOf(key);
+      this.directory = directoryOf(key, this.etcdPrefixes);
     }
     const { cause, prefix } = this.directory;
     if (cause !== 'secrets') {
@@ -149,13 +151,16 @@ const helmRelease = bytesFromText('sh.helm.release.v1.');
 const reportGroups = /(^|\.)(wgpolicyk8s\.io|openreports\.io|reports\.kyverno\.io)$/;
 
 /** Returns the first two levels of a key, `/registry/events/`, and what they are known for. */
-function directoryOf(key: Uint8Array): {
+function directoryOf(
+  key: Uint8Array,
+  etcdPrefixes: EtcdPrefixes,
+): {
   readonly prefix: Uint8Array;
   readonly cause: SpaceCause | 'secrets' | undefined;
 } {
   const end = key.indexOf(slash, key.indexOf(slash, 1) + 1);
   const prefix = key.slice(0, end < 1 ? key.length : end + 1);
-  const { resource, group = '', what } = describeRegistryKey(key) ?? {};
+  const { resource, group = '', what } = describeRegistryKey(key, etcdPrefixes) ?? {};
   const cause =
     what === 'event'
       ? 'events'

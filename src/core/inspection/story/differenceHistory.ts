@@ -5,6 +5,7 @@ import { currentRevision } from '../../keyspace/countKeys';
 import { idOfKey, type WriteHistory } from '../../keyspace/history/writeHistory';
 import { type KeyspaceReader, maxKeyBytesTogether } from '../../keyspace/keyspaceReader';
 import { readPastKeys } from '../../keyspace/readKey';
+import { prefixesOfBoth } from '../../kubernetes/registryObjects';
 import { describeRegistryKey } from '../../kubernetes/registryPath';
 
 const maxDifferences = 100_000;
@@ -25,8 +26,10 @@ const order =
 
 /** Returns the differences of two keyspaces as writes. `since` is a revision of the earlier one, `until` one of the later one. */
 export function differenceHistory(earlier: KeyspaceReader, later: KeyspaceReader): WriteHistory {
+  const etcdPrefixes = prefixesOfBoth(earlier, later);
   return {
     isDifference: true,
+    etcdPrefixes,
     readWrites: async ({ prefix, signal, progress, ...asked }, take) => {
       const since = asked.since ?? (await currentRevision(earlier, { signal }));
       const until = asked.until ?? (await currentRevision(later, { signal }));
@@ -38,7 +41,7 @@ export function differenceHistory(earlier: KeyspaceReader, later: KeyspaceReader
         onProgress: ({ compared, total }) => progress?.(compared / Math.max(1, total)),
       })) {
         const { key, right } = difference;
-        const rank = order.indexOf(describeRegistryKey(key)?.resource ?? '*');
+        const rank = order.indexOf(describeRegistryKey(key, etcdPrefixes)?.resource ?? '*');
         const revision = right?.modRevision ?? until;
         found.push({ ...difference, key: new Uint8Array(key), rank: rank < 0 ? order.indexOf('*') : rank, revision });
         bytes += key.length;

@@ -67,7 +67,7 @@ export function takeReadiness(
   const node = changesOf([idOf(subject, 'Node', textAt(object, 'spec', 'nodeName') ?? '', '')]);
   const cause =
     pending?.line ?? (node?.cause.action === 'changed' ? undefined : node) ?? changesOf([idOf(subject, kind)]);
-  const references = object ? referencesOf(object, { key: write.key }) : [];
+  const references = object ? referencesOf(object, draft.source.etcdPrefixes, { key: write.key }) : [];
   const used = changesOf(references.map(each => idOf(subject, each.kind, each.name, each.namespace ?? '')));
   const opening = () => ({ action: 'failed', kind, reason, weight: weights.failed, time: failedAt(object) }) as const;
   settle(subject);

@@ -86,7 +86,7 @@ export class StoryDraft {
   private opened = 0;
 
   constructor(
-    private readonly source: WriteHistory,
+    readonly source: WriteHistory,
     private readonly options: StoryOptions,
   ) {
     this.clock = new StoryClock(source.clock);
@@ -162,7 +162,9 @@ export class StoryDraft {
   describe(write: Write, before = write.before(), after = write.value()): Omit<Opening, 'action' | 'weight'> {
     const { key } = write;
     const [old, current] = [before, after].map(value => value && (this.options.conceal?.(key, value) ?? value));
-    const { change, kind, origin } = describeChange({ key, before: old, after: current }, { most: 4 * maxFields });
+    const { change, kind, origin } = describeChange({ key, before: old, after: current }, this.source.etcdPrefixes, {
+      most: 4 * maxFields,
+    });
     const all = change.what === 'fields' ? change.fields : [];
     const telling = all.filter(
       ({ path }) => !/^(status\b|metadata\.generation$)|last-applied-configuration/.test(path),

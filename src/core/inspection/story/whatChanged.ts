@@ -42,10 +42,14 @@ export async function whatChanged(source: WriteHistory, options: StoryOptions = 
 const compactionKey = 'compact_rev_key';
 
 function newSubject(draft: StoryDraft, { key, id }: Write): Subject {
-  const described = describeGroupedKey(key);
+  const described = describeGroupedKey(key, draft.source.etcdPrefixes);
   const { resource = '', what, name } = described ?? {};
   const isInternal = internalRecords.has(resource) || resource === 'ipaddresses' || id === compactionKey;
-  const place = described && { ...described, name: name ?? resource, registry: registryOfKey(id) ?? '' };
+  const place = described && {
+    ...described,
+    name: name ?? resource,
+    registry: registryOfKey(id, draft.source.etcdPrefixes) ?? '',
+  };
   const ofObject = what === 'event' ? takeEvent : what === 'lease' ? takeLease : takeObject;
   const rule = isInternal ? takeInternal : place ? ofObject : takePlain;
   const subject = { place, rule, burst: 0, burstStart: draft.clock.rough };

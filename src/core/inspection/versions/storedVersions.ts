@@ -3,6 +3,7 @@ import type { KeyValue } from '../../base/keyValue';
 import type { Summary } from '../../keyspace/kept/keptPage';
 import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
 import { describeStoredKey } from '../../kubernetes/registryObjects';
+import type { EtcdPrefixes } from '../../kubernetes/registryPath';
 import { describeRegistryKey, type RegistryKey, resourceNameOf } from '../../kubernetes/registryPath';
 import type { Inspection } from '../inspect';
 import { inspectSummaries, type SummaryCollector, type SummaryOptions } from '../inspectSummaries';
@@ -69,11 +70,13 @@ export async function storedVersions(
   { release, decrypt, ...options }: StoredVersionsOptions,
 ): Promise<StoredVersions> {
   const minor = minorRelease(release);
-  const collector = new VersionCollector();
+  const collector = new VersionCollector(reader.etcdPrefixes);
   const inspection = await inspectSummaries(reader, collector, {
     ...options,
     // Secrets are many, and their version is known by their key.
-    ...(decrypt && { decrypt: async each => (isKnownByKey(each.key) ? undefined : decrypt(each)) }),
+    ...(decrypt && {
+      decrypt: async each => (isKnownByKey(each.key, reader.etcdPrefixes) ? undefined : decrypt(each)),
+    }),
   });
   return { ...inspection, release: `1.${minor}`, ...collector.result(minor, inspection) };
 }
@@ -130,6 +133,8 @@ class VersionCollector implements SummaryCollector {
   private lastSummary = { apiVersion: '', kind: '', summary: withoutType };
   private lastFacts: { readonly text: string; readonly facts?: ValueFacts; readonly id?: string } = { text: '' };
 
+  constructor(private readonly etcdPrefixes: EtcdPrefixes) {}
+
   summarize({ key }: KeyValue, plaintext: Uint8Array | undefined): Summary {
     const type = plaintext && storedType(plaintext);
     if (!plaintext || !type) {
@@ -183,7 +188,7 @@ class VersionCollector implements SummaryCollector {
     if (this.lastDirectory) {
       return this.lastDirectory;
     }
-    const described = describeRegistryKey(key) ?? describeStoredKey(key);
+    const described = describeRegistryKey(key, this.etcdPrefixes) ?? describeStoredKey(key, this.etcdPrefixes);
     const found = described && {
       prefix: key.slice(0, end),
       described,
@@ -252,8 +257,8 @@ function newTally(name: string): ResourceTally {
 /** The kinds of the core group that are usually encrypted. The group has never had a version other than v1. */
 const coreKinds: Readonly<Record<string, string>> = { secrets: 'Secret', configmaps: 'ConfigMap' };
 
-function isKnownByKey(key: Uint8Array): boolean {
-  const described = describeRegistryKey(key);
+function isKnownByKey(key: Uint8Array, etcdPrefixes: EtcdPrefixes): boolean {
+  const described = describeRegistryKey(key, etcdPrefixes);
   return described !== undefined && typeByKey(described) !== undefined;
 }
 

@@ -29,6 +29,10 @@ export class ComparedSide implements KeyspaceReader {
     return new ComparedSide(reader, side, asked ?? revision, count);
   }
 
+  get etcdPrefixes(): KeyspaceReader['etcdPrefixes'] {
+    return this.reader.etcdPrefixes;
+  }
+
   range(request: RangeRequest, options?: CallOptions): Promise<RangeResult> {
     return naming(this.side, this.revision, () => this.reader.range(request, options));
   }

@@ -34,8 +34,9 @@ export function mappedSpans(spans: readonly Span[], mapping: PrefixMapping): rea
 
 /** Returns a reader that shows the keys below `from` as if they were below `to`, and no others. */
 export function mappedReader(source: KeyspaceReader, mapping: PrefixMapping): KeyspaceReader {
-  const { isIncomplete, completeSince } = source;
+  const { isIncomplete, completeSince, etcdPrefixes } = source;
   return {
+    etcdPrefixes,
     ...(isIncomplete !== undefined && { isIncomplete }),
     ...(completeSince !== undefined && { completeSince }),
     range: async (request, options) =>

@@ -35,7 +35,7 @@ export interface ReadWrites {
 }
 
 /** A source of writes: the history of a cluster or a snapshot, a write-ahead log, or the difference of two keyspaces. */
-export interface WriteHistory extends Pick<KeyspaceReader, 'clock'> {
+export interface WriteHistory extends Pick<KeyspaceReader, 'clock' | 'etcdPrefixes'> {
   /** True if each key has at most one write, and their order is not that of time. */
   readonly isDifference?: boolean;
   /** Passes each write to `take`, the oldest first. @throws {EtcdscopeError} whatever reading throws; `cancelled`. */

@@ -11,7 +11,10 @@ const unknown = { value: emptyBytes, createRevision: 0n, modRevision: 0n, versio
  * Returns a reader that lists and counts kept keys without a call. It knows neither values nor revisions.
  * @param pages In key order, without gaps.
  */
-export function keptReader(pages: readonly DatedPage[]): KeyspaceReader {
+export function keptReader(
+  pages: readonly DatedPage[],
+  { etcdPrefixes }: Pick<KeyspaceReader, 'etcdPrefixes'>,
+): KeyspaceReader {
   const starts = [0];
   for (const { page } of pages) {
     starts.push((starts.at(-1) as number) + page.count);
@@ -28,5 +31,5 @@ export function keptReader(pages: readonly DatedPage[]): KeyspaceReader {
     const keyValues = Array.from({ length }, (_, index): KeyValue => ({ ...unknown, key: keyAt(from + index) }));
     return { keyValues, count, more: !countOnly && length < count, revision: 1n };
   };
-  return { range: async request => answer(request), ranges: async requests => requests.map(answer) };
+  return { etcdPrefixes, range: async request => answer(request), ranges: async requests => requests.map(answer) };
 }

@@ -3,6 +3,7 @@ import { type FieldManager, fieldsEntries, writeOrigin } from '../changes/writeO
 import type { DecodedValue } from '../decodedValue';
 import { isJsonObject, type JsonValue } from '../json';
 import { decodeContent } from '../layers/decodeContent';
+import type { EtcdPrefixes } from '../registryPath';
 
 /** What one revision of a key contains. */
 export interface ObjectState {
@@ -19,8 +20,13 @@ export interface ObjectState {
 const maxDecoded = 256 * 1024;
 
 /** @param wasEncrypted true if the value is encrypted at rest: then all but its metadata is secret. */
-export function objectState(key: Uint8Array, plaintext: Uint8Array, wasEncrypted: boolean): ObjectState {
-  const decoded = plaintext.length > maxDecoded ? undefined : decodeContent(key, plaintext, maxDecoded);
+export function objectState(
+  key: Uint8Array,
+  plaintext: Uint8Array,
+  wasEncrypted: boolean,
+  etcdPrefixes: EtcdPrefixes,
+): ObjectState {
+  const decoded = plaintext.length > maxDecoded ? undefined : decodeContent(key, plaintext, etcdPrefixes, maxDecoded);
   const fields = decoded?.problem ? undefined : withoutManagedFields(decoded?.object);
   let concealed: { readonly object: JsonValue | undefined } | undefined;
   const origin = writeOrigin({ after: decoded, isNew: false });
@@ -34,7 +40,12 @@ export function objectState(key: Uint8Array, plaintext: Uint8Array, wasEncrypted
     concealed: () => {
       concealed ??= {
         object:
-          fields && decodeContent(key, concealValue(key, plaintext, { replacement: () => '', wasEncrypted })).object,
+          fields &&
+          decodeContent(
+            key,
+            concealValue(key, plaintext, etcdPrefixes, { replacement: () => '', wasEncrypted }),
+            etcdPrefixes,
+          ).object,
       };
       return concealed.object;
     },

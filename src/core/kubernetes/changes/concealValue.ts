@@ -3,6 +3,7 @@ import { bytesFromText, concatBytes } from '../../base/bytes';
 import { readAtRestNames } from '../atRest/atRestNames';
 import { isJsonObject, type JsonValue } from '../json';
 import { decodeContent } from '../layers/decodeContent';
+import type { EtcdPrefixes } from '../registryPath';
 import { describeRegistryKey } from '../registryPath';
 import { writeJson } from '../render/renderValue';
 import { isHelmConfigMap, isSecretKind } from '../secretContent';
@@ -47,17 +48,27 @@ function isSecretName(name: string): boolean {
  * keys whose names indicate a secret, texts that contain one, and all bytes that are not text. Objects come back as JSON, unless nothing in
  * them is hidden. An encrypted value keeps only its label. Never throws.
  */
-export function concealValue(key: Uint8Array, value: Uint8Array, options: ConcealOptions): Uint8Array {
+export function concealValue(
+  key: Uint8Array,
+  value: Uint8Array,
+  etcdPrefixes: EtcdPrefixes,
+  options: ConcealOptions,
+): Uint8Array {
   const hidden = () => bytesFromText(options.replacement(value));
   const label = readAtRestNames(value);
   if (label) {
     return label.problem ? hidden() : concatBytes(value.subarray(0, label.bodyStart), hidden());
   }
-  if (isSecretByName(key)) {
+  if (isSecretByName(key, etcdPrefixes)) {
     return hidden();
   }
-  const { object, text, format, kind, problem, unknownFields, structure } = decodeContent(key, value, maxUnpacked);
-  const isSecret = options.wasEncrypted === true || describeRegistryKey(key)?.what === 'secret';
+  const { object, text, format, kind, problem, unknownFields, structure } = decodeContent(
+    key,
+    value,
+    etcdPrefixes,
+    maxUnpacked,
+  );
+  const isSecret = options.wasEncrypted === true || describeRegistryKey(key, etcdPrefixes)?.what === 'secret';
   if (object === undefined) {
     return text === undefined || isSecret || isSecretText(text) ? hidden() : bytesFromText(text);
   }

@@ -2,6 +2,7 @@ import { equalBytes } from '../../base/bytes';
 import type { AtRestNames } from '../atRest/atRestNames';
 import type { DecodedValue } from '../decodedValue';
 import { decodeContent } from '../layers/decodeContent';
+import type { EtcdPrefixes } from '../registryPath';
 import { describeRegistryKey } from '../registryPath';
 import { isSecretObject } from '../secretContent';
 import { compareObjects, type FieldChanges } from './fieldChanges';
@@ -60,14 +61,15 @@ const maxCompared = 256 * 1024;
  */
 export function describeChange(
   { key, before, after }: ChangedValue,
+  etcdPrefixes: EtcdPrefixes,
   { most = 20, hidesValues = false }: DescribeOptions = {},
 ): DescribedChange {
   const value = { key, ...(before && { before }), ...(after && { after }) };
-  const decoded = { before: decodeBounded(key, before), after: decodeBounded(key, after) };
+  const decoded = { before: decodeBounded(key, before, etcdPrefixes), after: decodeBounded(key, after, etcdPrefixes) };
   const { kind } = decoded.after ?? decoded.before ?? {};
   const origin = writeOrigin({ ...decoded, isNew: before === undefined });
   return {
-    change: changeOf(value, decoded, { most, hidesValues }),
+    change: changeOf(value, decoded, { most, hidesValues }, etcdPrefixes),
     ...(kind !== undefined && { kind }),
     ...(origin && { origin }),
   };
@@ -79,8 +81,13 @@ export function describeChange(
  * @param stored The change of the stored bytes, from {@link describeChange}.
  * @param value The decrypted values; those that cannot be decrypted as they are stored.
  */
-export function describeDecryptedChange(stored: DescribedChange, value: ChangedValue, most: number): DescribedChange {
-  const decrypted = describeChange(value, { most, hidesValues: true });
+export function describeDecryptedChange(
+  stored: DescribedChange,
+  value: ChangedValue,
+  most: number,
+  etcdPrefixes: EtcdPrefixes,
+): DescribedChange {
+  const decrypted = describeChange(value, etcdPrefixes, { most, hidesValues: true });
   const { what } = decrypted.change;
   // One of the values cannot be decrypted, or the same value was encrypted with a different key, for example during a
   // rotation: then how both are stored is the change.
@@ -103,6 +110,7 @@ function changeOf(
   { key, before, after }: ChangedValue,
   decoded: DecodedPair,
   { most, hidesValues }: Required<DescribeOptions>,
+  etcdPrefixes: EtcdPrefixes,
 ): ValueChange {
   if (before === undefined || after === undefined) {
     return { what: after === undefined ? 'deleted' : 'created' };
@@ -117,7 +125,7 @@ function changeOf(
       ...(decoded.after?.atRest && { after: decoded.after.atRest }),
     };
   }
-  const registryKey = describeRegistryKey(key);
+  const registryKey = describeRegistryKey(key, etcdPrefixes);
   const hasTellingKey = namesSecret(Buffer.from(key).toString('latin1'));
   const isSecret =
     hidesValues ||
@@ -157,6 +165,12 @@ function textOf(decoded: DecodedValue | undefined): string | undefined {
   return decoded?.format === 'text' ? decoded.text : undefined;
 }
 
-function decodeBounded(key: Uint8Array, value: Uint8Array | undefined): DecodedValue | undefined {
-  return value === undefined || value.length > maxCompared ? undefined : decodeContent(key, value, maxCompared);
+function decodeBounded(
+  key: Uint8Array,
+  value: Uint8Array | undefined,
+  etcdPrefixes: EtcdPrefixes,
+): DecodedValue | undefined {
+  return value === undefined || value.length > maxCompared
+    ? undefined
+    : decodeContent(key, value, etcdPrefixes, maxCompared);
 }

@@ -7,6 +7,7 @@ import { currentDefinition } from '../manifests/currentDefinition';
 import { groupOf, objectIn, objectsIn } from '../manifests/storedObject';
 import { kindOfResource } from '../references/objectKinds';
 import { objectOfKey } from '../registryObjects';
+import type { EtcdPrefixes } from '../registryPath';
 import { renderJson, renderYaml } from '../render/renderValue';
 import { findKind } from '../schema/schema';
 import { findTemplate } from './objectTemplates';
@@ -17,8 +18,13 @@ import { findTemplate } from './objectTemplates';
  *
  * @param type the type of the other objects of this resource, if there are any, or of those in the definition of a custom resource.
  */
-export function newObjectText(key: Uint8Array, type: TypeMeta | undefined, language: EditLanguage): string | undefined {
-  const described = objectOfKey(key);
+export function newObjectText(
+  key: Uint8Array,
+  type: TypeMeta | undefined,
+  language: EditLanguage,
+  etcdPrefixes: EtcdPrefixes,
+): string | undefined {
+  const described = objectOfKey(key, etcdPrefixes);
   const place = placeOfKey(described);
   if (!described || !place) {
     return undefined;

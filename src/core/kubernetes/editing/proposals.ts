@@ -2,6 +2,7 @@
 import { textFromBytes } from '../../base/bytes';
 import type { JsonObject, JsonValue } from '../json';
 import { referencesOf } from '../references/referencesOf';
+import type { EtcdPrefixes } from '../registryPath';
 import { yamlText } from '../render/yamlScalar';
 import { type FieldShape, shapeAt } from './fieldShapes';
 import { type LinePart, ObjectText, scalarsOf, type TextField, unquoted } from './objectText';
@@ -123,7 +124,12 @@ export interface NamedObjects {
 }
 
 /** Returns undefined unless the value at the cursor is the name of a different object. */
-export function namedObjectsAt(cursor: Cursor, key: Uint8Array, column: number): NamedObjects | undefined {
+export function namedObjectsAt(
+  cursor: Cursor,
+  key: Uint8Array,
+  column: number,
+  etcdPrefixes: EtcdPrefixes,
+): NamedObjects | undefined {
   const { text, path, isAtName, place } = cursor;
   const metadata = scalarsOf(text.nearest(['metadata']).entries[0]?.children ?? []);
   if (isAtName || (path.length === 2 && path[0] === 'metadata')) {
@@ -136,7 +142,7 @@ export function namedObjectsAt(cursor: Cursor, key: Uint8Array, column: number):
     .reduceRight<JsonValue>((inner, part) => (typeof part === 'number' ? [inner] : { [part]: inner }), innermost);
   const own = nested as JsonObject;
   const object = { ...text.typeMeta, ...own, metadata: { ...metadata, ...(own.metadata as JsonObject) } };
-  const reference = referencesOf(object, { key }).find(({ name }) => name === placeholder);
+  const reference = referencesOf(object, etcdPrefixes, { key }).find(({ name }) => name === placeholder);
   const prefixes = reference?.keys.map(each => (textFromBytes(each) ?? '').slice(0, -placeholder.length)) ?? [];
   const typed = unquoted(text.textOf({ ...place, end: column })).replace(/^["']/, '');
   return reference && { kind: reference.kind, prefixes, typed };

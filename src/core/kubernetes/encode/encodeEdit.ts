@@ -6,6 +6,7 @@ import { equalJson, isJsonObject, type JsonObject, type JsonValue } from '../jso
 import { objectIn } from '../manifests/storedObject';
 import { corruptions } from '../problem';
 import { describeStoredKey } from '../registryObjects';
+import type { EtcdPrefixes } from '../registryPath';
 import { describeRegistryKey } from '../registryPath';
 import { renderJson, renderYaml } from '../render/renderValue';
 import { findKind } from '../schema/schema';
@@ -38,6 +39,8 @@ export interface EditOptions {
    * to that of the key.
    */
   readonly key?: Uint8Array;
+  /** Those of the store that has the key. */
+  readonly etcdPrefixes?: EtcdPrefixes;
   /** The uid and creation time for an object that is stored without a uid, so that it gets one with its next change. */
   readonly creation?: Creation;
   /**
@@ -164,23 +167,28 @@ function groupOf(apiVersion: string | undefined): string {
 function checkPlaces(
   node: MapNode,
   before: JsonObject,
-  { key, creation, keepsIdentity, mustHaveUid = false }: EditOptions,
+  { key, etcdPrefixes, creation, keepsIdentity, mustHaveUid = false }: EditOptions,
   problems: ProblemList,
 ): void {
   const metadata = objectIn(before, 'metadata');
   const [name, namespace] = [metadata.name, metadata.namespace].map(text =>
     typeof text === 'string' ? text : undefined,
   );
-  const ofKey = key && placeOfKey(describeRegistryKey(key));
-  checkPlace(node, [{ name, namespace }, ...(ofKey ? [ofKey] : [])], problems, creation !== undefined && isServed(key));
-  if (!keepsIdentity && isServed(key)) {
+  const ofKey = key && placeOfKey(describeRegistryKey(key, etcdPrefixes));
+  checkPlace(
+    node,
+    [{ name, namespace }, ...(ofKey ? [ofKey] : [])],
+    problems,
+    creation !== undefined && isServed({ key, etcdPrefixes }),
+  );
+  if (!keepsIdentity && isServed({ key, etcdPrefixes })) {
     checkIdentity(node, metadata, mustHaveUid, problems);
   }
 }
 
 /** Returns true for the key of an object that an API server serves. A user may store Kubernetes manifests in other keys. */
-function isServed(key: Uint8Array | undefined): boolean {
-  return key !== undefined && placeOfKey(describeStoredKey(key)) !== undefined;
+function isServed({ key, etcdPrefixes }: EditOptions): boolean {
+  return key !== undefined && placeOfKey(describeStoredKey(key, etcdPrefixes)) !== undefined;
 }
 
 /**
@@ -190,7 +198,7 @@ function isServed(key: Uint8Array | undefined): boolean {
 function withStoredMetadata(after: JsonObject, before: JsonObject, options: EditOptions): JsonObject {
   const { hideManagedFields } = options;
   const stored = objectIn(before, 'metadata');
-  if (!isJsonObject(after.metadata) && !(after.metadata === undefined && isServed(options.key))) {
+  if (!isJsonObject(after.metadata) && !(after.metadata === undefined && isServed(options))) {
     return after;
   }
   const { resourceVersion: _given, ...metadata } = objectIn(after, 'metadata');
@@ -211,9 +219,9 @@ function withStoredMetadata(after: JsonObject, before: JsonObject, options: Edit
 function identityOf(
   metadata: JsonObject,
   stored: JsonObject,
-  { key, creation, keepsIdentity }: EditOptions,
+  { key, etcdPrefixes, creation, keepsIdentity }: EditOptions,
 ): JsonObject {
-  const place = key && placeOfKey(describeStoredKey(key));
+  const place = key && placeOfKey(describeStoredKey(key, etcdPrefixes));
   if (!place) {
     return {};
   }
@@ -241,11 +249,17 @@ function identityOf(
  * @param creation completes the object as an API server does when it creates one. Without it, the result has only what the text has.
  * @throws {EditError} with every problem of the text and its position.
  */
-export function encodeNew(key: Uint8Array, text: string, language: EditLanguage, creation?: Creation): Uint8Array {
+export function encodeNew(
+  key: Uint8Array,
+  text: string,
+  language: EditLanguage,
+  etcdPrefixes: EtcdPrefixes,
+  creation?: Creation,
+): Uint8Array {
   const problems: ProblemList = new ProblemList(text);
   const node = objectNode(readText(text, language, problems), problems);
   const typeMeta = readTypeMeta(node, problems);
-  const described = describeRegistryKey(key);
+  const described = describeRegistryKey(key, etcdPrefixes);
   const place = placeOfKey(described);
   // The key of an unknown resource may have a different structure.
   checkPlace(node, place ? [place] : [], problems, creation !== undefined && described?.what !== 'other');

@@ -1,5 +1,6 @@
 import type { DecodedValue } from '../decodedValue';
 import { decodeValue } from '../decodeValue';
+import type { EtcdPrefixes } from '../registryPath';
 import { describeRegistryKey } from '../registryPath';
 import { unpackValue } from './unpackValue';
 
@@ -8,8 +9,13 @@ import { unpackValue } from './unpackValue';
  * compared and exported. An API server unpacks nothing, so the values of its keys are decoded as they are.
  * @param maxSize the maximum size of the content in bytes. If it is larger, the result has the stored bytes and the problem `tooLarge`.
  */
-export function decodeContent(key: Uint8Array, value: Uint8Array, maxSize?: number): DecodedValue {
-  const unpacked = describeRegistryKey(key) ? undefined : unpackValue(value, maxSize);
+export function decodeContent(
+  key: Uint8Array,
+  value: Uint8Array,
+  etcdPrefixes: EtcdPrefixes,
+  maxSize?: number,
+): DecodedValue {
+  const unpacked = describeRegistryKey(key, etcdPrefixes) ? undefined : unpackValue(value, maxSize);
   if (!unpacked || (unpacked.layers.length === 0 && !unpacked.isTooLarge)) {
     return decodeValue(key, value);
   }

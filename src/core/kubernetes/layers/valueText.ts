@@ -1,4 +1,5 @@
 import type { DecodedValue } from '../decodedValue';
+import type { EtcdPrefixes } from '../registryPath';
 import { renderYaml } from '../render/renderValue';
 import { mayBeEncodedText } from '../text/encodedText';
 import { decodeContent } from './decodeContent';
@@ -10,8 +11,8 @@ import { decodeContent } from './decodeContent';
  *
  * `packLike` returns the bytes to store for an edited text.
  */
-export function textOfValue(key: Uint8Array, value: Uint8Array): string {
-  return textOfContent(decodeContent(key, value));
+export function textOfValue(key: Uint8Array, value: Uint8Array, etcdPrefixes: EtcdPrefixes): string {
+  return textOfContent(decodeContent(key, value, etcdPrefixes));
 }
 
 /** Like {@link textOfValue}, for a value that is already decoded. */

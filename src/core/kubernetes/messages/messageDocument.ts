@@ -50,7 +50,7 @@ function readMessage(
   maxNames = maxNamesLength,
 ): ReadMessage | undefined {
   const [descriptor, registry] = [descriptorOf(type), registryOf(type.schema)];
-  const content = decodeContent(emptyBytes, value, maxUnpacked);
+  const content = decodeContent(emptyBytes, value, undefined, maxUnpacked);
   // Snappy has no signature: the bytes 08 1c are both the number 28 in field 1 and the beginning of eight packed bytes.
   const mayBePacked = content.layers?.[0] === 'snappy' && fitOf(value, descriptor, registry).kind === 'whole';
   const decoded = mayBePacked ? decodeValue(emptyBytes, value) : content;

@@ -4,6 +4,7 @@ import { readPlainScalar } from '../encode/plainScalar';
 import { type FieldPath, type JsonValue, setProperty } from '../json';
 import { readYamlDocument } from '../parseStoredYaml';
 import { ProblemError } from '../problem';
+import type { EtcdPrefixes } from '../registryPath';
 import { isExpected } from './expectedReferences';
 import { type Reference, referencesOf } from './referencesOf';
 
@@ -17,13 +18,17 @@ export interface LocatedReferences {
 }
 
 /** Returns undefined if the text is not an object, or is too long. */
-export function findReferences(text: string, key: Uint8Array): LocatedReferences | undefined {
+export function findReferences(
+  text: string,
+  key: Uint8Array,
+  etcdPrefixes: EtcdPrefixes,
+): LocatedReferences | undefined {
   // All Kubernetes objects contain both, and most other texts neither.
   const located = text.includes('apiVersion') && text.includes('kind') ? locateFields(text) : undefined;
   if (!located) {
     return undefined;
   }
-  const references = referencesOf(located.object, { key });
+  const references = referencesOf(located.object, etcdPrefixes, { key });
   const meant = new Set(
     references.flatMap(({ path, field }) => [path, field, field.slice(0, -1)].map(each => JSON.stringify(each))),
   );

@@ -1,5 +1,6 @@
 import { bytesFromText, equalBytes, textFromBytes } from '../../base/bytes';
 import { type FieldPath, isJsonObject, type JsonObject, type JsonValue } from '../json';
+import type { EtcdPrefixes } from '../registryPath';
 import { describeRegistryKey, registryOfKey } from '../registryPath';
 import { isKnownKind, kindOfResource, type ObjectName, placesOf } from './objectKinds';
 import { type FieldRule, nameFields, objectFields } from './referenceRules';
@@ -35,11 +36,15 @@ const openShiftPrefixes: readonly string[] = ['/kubernetes.io', '/openshift.io']
  *
  * @returns an empty list if the registry prefix cannot be determined from the object's key.
  */
-export function referencesOf(object: JsonValue, { key }: ReferenceContext): readonly Reference[] {
+export function referencesOf(
+  object: JsonValue,
+  etcdPrefixes: EtcdPrefixes,
+  { key }: ReferenceContext,
+): readonly Reference[] {
   if (!isJsonObject(object)) {
     return [];
   }
-  return new ReferenceCollector(object, key).collect();
+  return new ReferenceCollector(object, key, etcdPrefixes).collect();
 }
 
 class ReferenceCollector {
@@ -53,13 +58,18 @@ class ReferenceCollector {
   constructor(
     private readonly object: JsonObject,
     private readonly key: Uint8Array,
+    private readonly etcdPrefixes: EtcdPrefixes,
   ) {
     const metadata = isJsonObject(object.metadata) ? object.metadata : {};
     this.kind = textOf(object.kind) ?? '';
     this.group = groupOfVersion(textOf(object.apiVersion));
     this.namespace = textOf(metadata.namespace);
     const name = textOf(metadata.name) ?? '';
-    this.prefixes = prefixesAround(key, { kind: this.kind, group: this.group, namespace: this.namespace, name });
+    this.prefixes = prefixesAround(
+      key,
+      { kind: this.kind, group: this.group, namespace: this.namespace, name },
+      this.etcdPrefixes,
+    );
   }
 
   collect(): readonly Reference[] {
@@ -72,7 +82,7 @@ class ReferenceCollector {
 
   /** Adds the CustomResourceDefinition of a custom resource. Its name is in the key. */
   private addDefinition(): void {
-    const { resource, group, what } = describeRegistryKey(this.key) ?? {};
+    const { resource, group, what } = describeRegistryKey(this.key, this.etcdPrefixes) ?? {};
     if (what === 'customResource' && group !== undefined) {
       const name = `${resource}.${group}`;
       this.add(['kind'], ['kind'], { kind: 'CustomResourceDefinition', group: 'apiextensions.k8s.io', name }, true);
@@ -190,9 +200,9 @@ export function prefixesOfRegistry(own: string): readonly string[] {
 }
 
 /** Returns the prefixes of the objects that this one can refer to, without a trailing slash, its own prefix first. */
-function prefixesAround(key: Uint8Array, self: ObjectName): readonly string[] {
+function prefixesAround(key: Uint8Array, self: ObjectName, etcdPrefixes: EtcdPrefixes): readonly string[] {
   const text = textFromBytes(key) ?? '';
-  const known = registryOfKey(text);
+  const known = registryOfKey(text, etcdPrefixes);
   if (known !== undefined) {
     return prefixesOfRegistry(known);
   }

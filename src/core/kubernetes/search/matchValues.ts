@@ -60,7 +60,7 @@ export function matchValues(
 function decodeAll(values: readonly Uint8Array[], maxUnpacked: number): readonly DecodedValue[] {
   let left = maxUnpacked;
   return values.map(value => {
-    const decoded = decodeContent(emptyBytes, value, Math.max(1, left));
+    const decoded = decodeContent(emptyBytes, value, undefined, Math.max(1, left));
     left -= decoded.layers ? decoded.value.length : 0;
     return decoded;
   });

@@ -17,6 +17,7 @@ import type { MessageText } from '../messages/messageDocument';
 import type { MessageType } from '../messages/messageType';
 import type { SchemaFile } from '../messages/readSchemaFile';
 import { findReferences, type LocatedReferences, maxLocated } from '../references/findReferences';
+import type { EtcdPrefixes } from '../registryPath';
 import { renderEntry } from '../render/renderEntry';
 import { type RenderOptions, renderJson, renderYaml } from '../render/renderValue';
 import type { FoundLines } from '../search/lineMatcher';
@@ -48,11 +49,16 @@ const maxUnpackedAtOnce = 1.5 * 1024 * 1024;
  * Like `decodeContent`, but decodes large contents in a thread. Their `object` and `structure` are empty, so the result is only for
  * documents: {@link renderInThread} reads the bytes again.
  */
-export async function decodeContentInThread(key: Uint8Array, value: Uint8Array): Promise<DecodedValue> {
-  const decoded = decodeContent(key, value, maxUnpackedAtOnce);
+export async function decodeContentInThread(
+  key: Uint8Array,
+  value: Uint8Array,
+  etcdPrefixes: EtcdPrefixes,
+): Promise<DecodedValue> {
+  const decoded = decodeContent(key, value, etcdPrefixes, maxUnpackedAtOnce);
   return isTooLargeToUnpack(decoded)
-    ? ((await unlessTooLarge(callThread('decodeLargeContent', copied(key), copied(value), maxUnpackedAtOnce))) ??
-        decoded)
+    ? ((await unlessTooLarge(
+        callThread('decodeLargeContent', copied(key), copied(value), etcdPrefixes, maxUnpackedAtOnce),
+      )) ?? decoded)
     : decoded;
 }
 
@@ -86,10 +92,10 @@ export async function renderInThread(
 }
 
 /** Like `renderEntry`, but renders large values in a thread, and those that can unpack to large ones. */
-export async function renderEntryInThread(key: string, value: Uint8Array): Promise<string> {
+export async function renderEntryInThread(key: string, value: Uint8Array, etcdPrefixes: EtcdPrefixes): Promise<string> {
   return value.length <= maxRenderedAtOnce && !isPacked(value)
-    ? renderEntry(key, value)
-    : callThread('renderEntry', key, copied(value));
+    ? renderEntry(key, value, etcdPrefixes)
+    : callThread('renderEntry', key, copied(value), etcdPrefixes);
 }
 
 /**
@@ -133,11 +139,15 @@ export async function packedTextsInThread(
 }
 
 /** Like `findReferences`, but parses long texts in a thread. Also returns undefined if a text takes too much time or memory. */
-export async function findReferencesInThread(text: string, key: Uint8Array): Promise<LocatedReferences | undefined> {
+export async function findReferencesInThread(
+  text: string,
+  key: Uint8Array,
+  etcdPrefixes: EtcdPrefixes,
+): Promise<LocatedReferences | undefined> {
   if (text.length <= maxAtOnce) {
-    return findReferences(text, key);
+    return findReferences(text, key, etcdPrefixes);
   }
-  return unlessTooLarge(callThread('findReferences', text, key));
+  return unlessTooLarge(callThread('findReferences', text, key, etcdPrefixes));
 }
 
 /** Like `readNodes`, but parses long texts in a thread. Also returns undefined if a text takes too much time or memory. */

@@ -15,6 +15,7 @@ import { packedTextsOf } from '../layers/packedTexts';
 import { encodeMessageText, textOfMessage } from '../messages/messageDocument';
 import { readSchemaFile } from '../messages/readSchemaFile';
 import { findReferences } from '../references/findReferences';
+import type { EtcdPrefixes } from '../registryPath';
 import { renderEntry } from '../render/renderEntry';
 import { type RenderOptions, renderJson, renderYaml } from '../render/renderValue';
 import { matchValues } from '../search/matchValues';
@@ -27,8 +28,13 @@ const maxMilliseconds = 2000;
 const searchLimits = { maxMilliseconds, maxParsed: Number.POSITIVE_INFINITY, maxUnpacked: 16 * 1024 * 1024 };
 
 /** Empties the fields of a content that is larger than a size in bytes: receiving them would take as long as parsing them. */
-function decodeLargeContent(key: Uint8Array, value: Uint8Array, maxWhole: number): DecodedValue {
-  const decoded = decodeContent(key, value);
+function decodeLargeContent(
+  key: Uint8Array,
+  value: Uint8Array,
+  etcdPrefixes: EtcdPrefixes,
+  maxWhole: number,
+): DecodedValue {
+  const decoded = decodeContent(key, value, etcdPrefixes);
   const { object, structure, unknownFields: _, ...rest } = decoded;
   return decoded.value.length <= maxWhole
     ? decoded

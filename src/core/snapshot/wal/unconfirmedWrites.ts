@@ -1,4 +1,5 @@
 import { isShortLived } from '../../kubernetes/registryObjects';
+import { registryPrefixes } from '../../kubernetes/registryPath';
 import type { EntryRange, EntryRequests } from './entryRequests';
 import { changesIn } from './loggedRequest';
 
@@ -26,7 +27,7 @@ export function* findUnconfirmedWrites(
     let isCounted = false;
     for (const change of request ? changesIn(request) : []) {
       const key = bytes.subarray(change.key.start, change.key.end);
-      if (isShortLived(key)) {
+      if (isShortLived(key, registryPrefixes)) {
         continue;
       }
       isCounted = true;

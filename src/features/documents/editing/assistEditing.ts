@@ -1,6 +1,7 @@
 import * as vscode from 'vscode';
 import { isObjectKey } from '../../../capabilities/values/documentFormat';
 import type { Disposable } from '../../../core/base/disposable';
+import { etcdPrefixesOf } from '../../../host/connections/connection';
 import { keyScheme, kubernetesSource } from '../../../host/ids';
 import type { Services } from '../../../host/services';
 import type { DocumentStates } from '../documentStates';
@@ -12,7 +13,9 @@ export function assistEditing(services: Services, bases: DocumentStates): Dispos
   const objectOf = (document: vscode.TextDocument): ObjectDocument | undefined => {
     const target = findTarget(document.uri);
     const { kind, keyValue, language } = bases.shownBy(document.uri.toString())?.facts ?? {};
-    const isObject = kind !== undefined || (target && !keyValue && isObjectKey(target.key));
+    const isObject =
+      kind !== undefined ||
+      (target && !keyValue && isObjectKey(target.key, etcdPrefixesOf(services.connections, document.uri.authority)));
     return target && !target.entry && isObject && (language === 'yaml' || language === 'json')
       ? { services, document, target }
       : undefined;

@@ -17,6 +17,7 @@ import {
 } from '../../../core/kubernetes/editing/proposals';
 import { type QuickFix, quickFixesAt } from '../../../core/kubernetes/editing/quickFixes';
 import type { JsonValue } from '../../../core/kubernetes/json';
+import { etcdPrefixesOf } from '../../../host/connections/connection';
 import { readerIfAvailable } from '../../../host/connections/readerIfAvailable';
 import { appendPlainText } from '../../../host/dialogs/inertText';
 import type { KeyTarget } from '../../../host/keys/keyTarget';
@@ -48,7 +49,12 @@ export async function provideCompletion(
     return undefined;
   }
   const items = proposalsAt(root, cursor).map(proposal => itemOf(proposal, cursor));
-  const named = namedObjectsAt(cursor, shown.target.key, character);
+  const named = namedObjectsAt(
+    cursor,
+    shown.target.key,
+    character,
+    etcdPrefixesOf(shown.services.connections, shown.target.connectionId),
+  );
   const reader = readerOf(shown);
   if (!named || !reader) {
     return new vscode.CompletionList(items);

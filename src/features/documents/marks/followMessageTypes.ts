@@ -1,5 +1,7 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
+import type { Connections } from '../../../host/connections/connection';
+import { etcdPrefixesOf } from '../../../host/connections/connection';
 import { settings } from '../../../host/ids';
 import { entryOfKey, messageTypeEntries } from '../../../host/values/messageTypes';
 import { watchFile } from '../../../host/watchFile';
@@ -8,12 +10,17 @@ import type { KeyFileSystem } from '../fileSystem/keyFileSystem';
 import { openDocuments } from '../openDocuments';
 
 /** Reloads the documents of protobuf messages when the file of their type changes. Its imports are not watched. */
-export function followMessageTypes(fileSystem: Pick<KeyFileSystem, 'fireChanges'>): Disposable {
+export function followMessageTypes(
+  connections: Connections,
+  fileSystem: Pick<KeyFileSystem, 'fireChanges'>,
+): Disposable {
   const reload = (file: string) =>
     fileSystem.fireChanges(
       openDocuments().flatMap(({ uri }) => {
         const target = findTarget(uri);
-        return target && entryOfKey(target.key)?.file === file ? [{ type: vscode.FileChangeType.Changed, uri }] : [];
+        return target && entryOfKey(target.key, etcdPrefixesOf(connections, target.connectionId))?.file === file
+          ? [{ type: vscode.FileChangeType.Changed, uri }]
+          : [];
       }),
     );
   const watchAll = () => {

@@ -6,9 +6,11 @@ import { bytesFromText, emptyBytes } from '../../../core/base/bytes';
 import { hasCode } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';
 import { readKey } from '../../../core/keyspace/readKey';
+import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { describeRegistryKey } from '../../../core/kubernetes/registryPath';
 import { loadKubernetes, loadKubernetesThread } from '../../../core/lazy';
 import type { Connections } from '../../../host/connections/connection';
+import { etcdPrefixesOf } from '../../../host/connections/connection';
 import { readWritePermissions } from '../../../host/connections/writePermissions';
 import { type DocumentOptions, targetFromUri } from '../../../host/keys/keyUri';
 import type { Services } from '../../../host/services';
@@ -32,29 +34,30 @@ export async function renderKey(
   { format, entry }: DocumentOptions = {},
 ): Promise<LoadedDocument> {
   const { key, value } = keyValue;
+  const etcdPrefixes = etcdPrefixesOf(connections, connectionId);
   const { plaintext, protection } = await atRest.open({ connectionId, key }, value);
   const [
     { decodeValue, renderYaml, renderHex, textOfBytes },
     { decodeContentInThread, renderInThread, textOfMessageInThread },
   ] = await Promise.all([loadKubernetes(), loadKubernetesThread()]);
   const tools = { renderYaml, renderHex, textOfBytes, renderInThread };
-  const decoded = await (form.isStored || entry || format === 'hex' ? decodeValue : decodeContentInThread)(
-    key,
-    plaintext,
-  );
+  const decoded =
+    form.isStored || entry || format === 'hex'
+      ? decodeValue(key, plaintext)
+      : await decodeContentInThread(key, plaintext, etcdPrefixes);
   const locked = protection?.kind === 'locked' ? await whyLocked(protection.error, connections) : undefined;
   const { renderValue, withoutManyBrackets } = await import('./renderDocument');
   const render = async () => {
     if (entry) {
       const { renderDataEntry } = await import('./renderDataEntry');
-      return renderDataEntry(key, decoded, entry, { decodeValue, textOfBytes });
+      return renderDataEntry(key, decoded, entry, { decodeValue, textOfBytes }, etcdPrefixes);
     }
     if (format !== undefined) {
       const { renderAs } = await import('./renderAs');
       return renderAs(decoded, format, form, tools);
     }
     const isChosen = form.isStored || form.notation || form.encoding;
-    const type = isChosen || locked ? undefined : await loadMessageType(key);
+    const type = isChosen || locked ? undefined : await loadMessageType(key, etcdPrefixes);
     const message = type && (await textOfMessageInThread(plaintext, type));
     if (message) {
       const layers = message.mayBePacked ? undefined : decoded.layers;
@@ -69,7 +72,7 @@ export async function renderKey(
       };
     }
     const otherType = type && l10n.t('It cannot be read as {0}, the type of its prefix.', shortened(type.name));
-    return renderValue(key, decoded, form, tools, locked ?? otherType);
+    return renderValue(key, decoded, form, tools, etcdPrefixes, locked ?? otherType);
   };
   const rendered = await withoutManyBrackets(await render(), decoded, tools);
   const isEditable = rendered.isEditable && (protection?.kind !== 'opened' || protection.canSeal);
@@ -111,7 +114,12 @@ export async function loadDocument(uri: vscode.Uri, sources: DocumentSources): P
     return { ...(await renderKey(connectionId, keyValue, forms.formOf(uri), sources, { format, entry })), generation };
   }
   const text = pendingKeys.get(uri.toString());
-  return text === undefined ? undefined : { generation, rendered: await newDocument(key, text, forms.formOf(uri)) };
+  return text === undefined
+    ? undefined
+    : {
+        generation,
+        rendered: await newDocument(key, text, forms.formOf(uri), etcdPrefixesOf(connections, connectionId)),
+      };
 }
 
 /**
@@ -141,9 +149,14 @@ async function readWithoutQuorum(uri: vscode.Uri, connections: Connections, erro
  * Returns the document of a new key. At a key where an API server would store an object, the user is about to write one. A Secret is marked
  * as such from the beginning, so that no other extension suggests or collects what the user types.
  */
-async function newDocument(key: Uint8Array, text: string, form: ObjectForm): Promise<RenderedValue> {
+async function newDocument(
+  key: Uint8Array,
+  text: string,
+  form: ObjectForm,
+  etcdPrefixes: EtcdPrefixes,
+): Promise<RenderedValue> {
   const { language } = form;
-  const type = await loadMessageType(key);
+  const type = await loadMessageType(key, etcdPrefixes);
   if (type) {
     // A message with required fields cannot be empty.
     const empty = await (await loadKubernetesThread()).textOfMessageInThread(emptyBytes, type);
@@ -153,7 +166,11 @@ async function newDocument(key: Uint8Array, text: string, form: ObjectForm): Pro
     content: bytesFromText(text),
     isEditable: true,
     format: 'text',
-    ...(isObjectKey(key) && { language }),
-    ...(describeRegistryKey(key)?.what === 'secret' && { apiVersion: 'v1', kind: 'Secret', isSecret: true }),
+    ...(isObjectKey(key, etcdPrefixes) && { language }),
+    ...(describeRegistryKey(key, etcdPrefixes)?.what === 'secret' && {
+      apiVersion: 'v1',
+      kind: 'Secret',
+      isSecret: true,
+    }),
   };
 }

@@ -5,6 +5,7 @@ import { editModeOf, hasEncodedData, isEditableAsBytes } from '../../../capabili
 import { layersText } from '../../../core/kubernetes/layers/layer';
 import { describeRegistryKey } from '../../../core/kubernetes/registryPath';
 import { loadKubernetes, loadKubernetesThread } from '../../../core/lazy';
+import { etcdPrefixesOf } from '../../../host/connections/connection';
 import { showInformationMessage, showQuickPick } from '../../../host/dialogs/dialogs';
 import { commands } from '../../../host/ids';
 import { givenTarget } from '../../../host/keys/commandTarget';
@@ -50,15 +51,16 @@ export async function openAs({ services, forms, fileSystem }: OpenAsParts, given
     const uri = uriFromKey(target);
     const { language, isStored } = forms.formOf(uri);
     const decoded = isStored ? (await loadKubernetes()).decodeValue(key, plaintext) : content;
-    const mode = editModeOf(key, decoded);
-    const type = isStored ? undefined : await loadMessageType(key);
+    const etcdPrefixes = etcdPrefixesOf(services.connections, uri.authority);
+    const mode = editModeOf(key, decoded, etcdPrefixes);
+    const type = isStored ? undefined : await loadMessageType(key, etcdPrefixes);
     const message = type && (await (await loadKubernetesThread()).textOfMessageInThread(plaintext, type));
     const own = message ? undefined : mode === 'text' ? 'text' : decoded.object === undefined ? 'hex' : language;
     const isBinary = revision === undefined && isEditableAsBytes(decoded);
     const items = [
       ...(message ? [{ label: type.name, description: l10n.t('the key itself'), form: {} }] : []),
       ...itemsFor(formatsOf(decoded), own, decoded.layers !== undefined),
-      ...(message || (isEditableAsBytes(decoded) && !describeRegistryKey(key)) ? [messageItem()] : []),
+      ...(message || (isEditableAsBytes(decoded) && !describeRegistryKey(key, etcdPrefixes)) ? [messageItem()] : []),
       ...(isBinary ? [...notationItems(), encodingItem(), messagePackItem()] : []),
       ...(content.layers && revision === undefined ? [layersItem(layersText(content.layers), isStored === true)] : []),
       ...(hasEncodedData(decoded) ? [decodedDataItem()] : []),
@@ -71,7 +73,10 @@ export async function openAs({ services, forms, fileSystem }: OpenAsParts, given
       await vscode.commands.executeCommand(commands.showDecodedData, target);
       return;
     }
-    if (picked?.needsType && !(await (await import('./pickMessageType')).pickMessageType(key, decoded.value))) {
+    if (
+      picked?.needsType &&
+      !(await (await import('./pickMessageType')).pickMessageType(key, decoded.value, etcdPrefixes))
+    ) {
       return;
     }
     const form = picked?.needsEncoding ? await pickEncoding(decoded.value) : picked?.form;

@@ -7,6 +7,7 @@ import { fitOf } from '../../../core/kubernetes/messages/messageFit';
 import { descriptorOf, registryOf } from '../../../core/kubernetes/messages/messageRegistry';
 import { matchesPrefix } from '../../../core/kubernetes/messages/messageType';
 import type { SchemaFile } from '../../../core/kubernetes/messages/readSchemaFile';
+import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { showInformationMessage, showInputBox, showQuickPick } from '../../../host/dialogs/dialogs';
 import { entryOfKey, loadSchemaFile, messageTypeEntries, setMessageType } from '../../../host/values/messageTypes';
 import { shortened } from '../../../report/messageText';
@@ -19,11 +20,15 @@ const maxOffered = 200;
  * @param content the value, unpacked.
  * @throws EtcdscopeError `file.unreadable`.
  */
-export async function pickMessageType(key: Uint8Array, content: Uint8Array): Promise<boolean> {
+export async function pickMessageType(
+  key: Uint8Array,
+  content: Uint8Array,
+  etcdPrefixes: EtcdPrefixes,
+): Promise<boolean> {
   const title = l10n.t('Open as Protobuf Message');
   const file = await pickFile(title);
   const message = file && (await pickMessage(title, file, await loadSchemaFile(file), content));
-  const prefix = message ? await askPrefix(title, key, message) : undefined;
+  const prefix = message ? await askPrefix(title, key, message, etcdPrefixes) : undefined;
   if (!file || !message || prefix === undefined) {
     return false;
   }
@@ -96,10 +101,15 @@ async function pickMessage(
   return (await showQuickPick(items, { title, placeHolder }))?.label;
 }
 
-function askPrefix(title: string, key: Uint8Array, message: string): Thenable<string | undefined> {
+function askPrefix(
+  title: string,
+  key: Uint8Array,
+  message: string,
+  etcdPrefixes: EtcdPrefixes,
+): Thenable<string | undefined> {
   const text = textFromBytes(key) ?? '';
   // An entry with a longer prefix would still apply.
-  const current = entryOfKey(key)?.prefix;
+  const current = entryOfKey(key, etcdPrefixes)?.prefix;
   return showInputBox({
     title,
     value: current ?? (text.slice(0, text.lastIndexOf('/') + 1) || text),

@@ -3,6 +3,7 @@ import type { KeyValue } from '../../../core/base/keyValue';
 import { readKey } from '../../../core/keyspace/readKey';
 import type { DecodedValue } from '../../../core/kubernetes';
 import { loadKubernetesThread } from '../../../core/lazy';
+import { etcdPrefixesOf } from '../../../host/connections/connection';
 import type { KeyTarget } from '../../../host/keys/keyTarget';
 import type { Services } from '../../../host/services';
 
@@ -29,5 +30,13 @@ export async function readDecoded(
     throw new EtcdscopeError('key.notFound');
   }
   const { plaintext } = await atRest.open(target, keyValue.value);
-  return { keyValue, plaintext, decoded: await (await loadKubernetesThread()).decodeContentInThread(key, plaintext) };
+  return {
+    keyValue,
+    plaintext,
+    decoded: await (await loadKubernetesThread()).decodeContentInThread(
+      key,
+      plaintext,
+      etcdPrefixesOf(connections, connectionId),
+    ),
+  };
 }

@@ -4,6 +4,7 @@ import { bytesFromText, emptyBytes } from '../../../core/base/bytes';
 import type { DecodedValue } from '../../../core/kubernetes';
 import { entriesOf, isEditableAsText, type ShownEntry } from '../../../core/kubernetes/dataEntries';
 import { invalidJsonAt } from '../../../core/kubernetes/invalidJson';
+import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { guessLanguage } from '../../../core/kubernetes/text/guessLanguage';
 import { binaryLanguage } from '../../../host/ids';
 import type { RenderedValue } from './loadedDocument';
@@ -23,6 +24,7 @@ export function renderDataEntry(
   decoded: DecodedValue,
   entry: ShownEntry,
   { decodeValue, textOfBytes }: EntryTools,
+  etcdPrefixes: EtcdPrefixes,
 ): RenderedValue {
   const { name, isBinary } = entry;
   const bytes = entriesOf(decoded.object).get(name);
@@ -32,7 +34,7 @@ export function renderDataEntry(
       : l10n.t("This value has no entry '{0}' that can be read.", name);
     return { ...aboutValue(decoded, false), entry, content: bytesFromText(`${sentence}\n`), language: binaryLanguage };
   }
-  const about = { ...aboutValue(decoded, editModeOf(key, decoded) === 'object'), entry };
+  const about = { ...aboutValue(decoded, editModeOf(key, decoded, etcdPrefixes) === 'object'), entry };
   if (isBinary) {
     return { ...about, content: bytesFromText(textOfBytes(bytes, 'hex')), language: binaryLanguage };
   }

@@ -12,6 +12,7 @@ import { corruptedObjectAt } from '../../../core/kubernetes/corruption';
 import { invalidJsonAt } from '../../../core/kubernetes/invalidJson';
 import { isJsonObject } from '../../../core/kubernetes/json';
 import { layersText } from '../../../core/kubernetes/layers/layer';
+import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { describeRegistryKey } from '../../../core/kubernetes/registryPath';
 import { isHelmConfigMap, isSecretObject } from '../../../core/kubernetes/secretContent';
 import { mayBeEncodedText } from '../../../core/kubernetes/text/encodedText';
@@ -42,13 +43,14 @@ export async function renderValue(
   decoded: DecodedValue,
   form: ObjectForm,
   tools: RenderTools,
+  etcdPrefixes: EtcdPrefixes,
   notice?: string,
 ): Promise<RenderedValue> {
   const { format, value } = decoded;
-  const mode = editModeOf(key, decoded);
+  const mode = editModeOf(key, decoded, etcdPrefixes);
   const about = aboutValue(decoded, mode !== undefined);
-  const mismatches = identityMismatches(key, decoded);
-  const corruption = corruptionNotice(key, decoded);
+  const mismatches = identityMismatches(key, decoded, etcdPrefixes);
+  const corruption = corruptionNotice(key, decoded, etcdPrefixes);
   if (mode === 'text') {
     const invalidAt = invalidJsonAt(decoded);
     return {
@@ -245,8 +247,8 @@ function titleOf({ format, kind, atRest, value }: DecodedValue): string {
  * request for its resource fail, in kubectl and in all controllers. Undefined for an intact value, and for a key that does not
  * belong to an API server.
  */
-function corruptionNotice(key: Uint8Array, decoded: DecodedValue): string | undefined {
-  const described = describeRegistryKey(key);
+function corruptionNotice(key: Uint8Array, decoded: DecodedValue, etcdPrefixes: EtcdPrefixes): string | undefined {
+  const described = describeRegistryKey(key, etcdPrefixes);
   const offset = corruptedObjectAt(described, decoded);
   if (described === undefined || offset === undefined) {
     return undefined;

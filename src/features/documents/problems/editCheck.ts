@@ -14,6 +14,7 @@ import { readKey } from '../../../core/keyspace/readKey';
 import type { EditProblem } from '../../../core/kubernetes';
 import { isEditError } from '../../../core/kubernetes/encode/editError';
 import type { Connections } from '../../../host/connections/connection';
+import { etcdPrefixesOf } from '../../../host/connections/connection';
 import { readerIfAvailable } from '../../../host/connections/readerIfAvailable';
 import { keyScheme } from '../../../host/ids';
 import type { Log } from '../../../host/log';
@@ -97,9 +98,10 @@ export class EditCheck implements Disposable {
     const id = uri.toString();
     const target = findTarget(uri);
     const base = bases.baseOf(id);
+    const etcdPrefixes = etcdPrefixesOf(connections, uri.authority);
     const isObject =
       (base?.facts?.form ?? target?.entry) !== undefined ||
-      (base?.revision === 0n && target && isObjectKey(target.key));
+      (base?.revision === 0n && target && isObjectKey(target.key, etcdPrefixes));
     const text = document.getText();
     if (!target || !base || !isObject || text.length > maxChecked || this.running.has(id)) {
       return;
@@ -124,11 +126,11 @@ export class EditCheck implements Disposable {
         const review = async (value: Uint8Array) => {
           const source = { atRest, reader: readerIfAvailable(connections.find(target.connectionId)) };
           const remarks = isCurrent()
-            ? (await reviewWrite(source, target, { edited: value, stored: stored.value })).remarks
+            ? (await reviewWrite(source, target, { edited: value, stored: stored.value }, etcdPrefixes)).remarks
             : [];
           return remarkDiagnostics(remarks, target.entry ? undefined : text);
         };
-        const found = await encodeDocument(edited, stored.value, codec).then(review, problemsOf);
+        const found = await encodeDocument(edited, stored.value, codec, etcdPrefixes).then(review, problemsOf);
         if (isCurrent()) {
           problems.show(uri, found);
         }

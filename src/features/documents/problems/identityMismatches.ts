@@ -1,6 +1,7 @@
 import type { DecodedValue } from '../../../core/kubernetes';
 import { placeOfKey } from '../../../core/kubernetes/encode/checkIdentity';
 import { isJsonObject } from '../../../core/kubernetes/json';
+import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { describeRegistryKey, type RegistryKey } from '../../../core/kubernetes/registryPath';
 
 /** A field in which an object disagrees with its key. */
@@ -12,9 +13,13 @@ export interface IdentityMismatch {
 }
 
 /** Compares an object with what its key implies, if the key belongs to an API server. */
-export function identityMismatches(key: Uint8Array, decoded: DecodedValue): readonly IdentityMismatch[] {
+export function identityMismatches(
+  key: Uint8Array,
+  decoded: DecodedValue,
+  etcdPrefixes: EtcdPrefixes,
+): readonly IdentityMismatch[] {
   const { object, apiVersion, kind } = decoded;
-  const described = describeRegistryKey(key);
+  const described = describeRegistryKey(key, etcdPrefixes);
   const place = placeOfKey(described);
   if (!described || !place || !isJsonObject(object) || apiVersion === undefined || kind === undefined) {
     return [];

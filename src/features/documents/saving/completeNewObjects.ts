@@ -4,7 +4,10 @@ import { encodeDocument, loadCodec } from '../../../capabilities/values/encodeDo
 import { bytesFromText } from '../../../core/base/bytes';
 import type { Disposable } from '../../../core/base/disposable';
 import { hasCode } from '../../../core/base/errors';
+import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { loadKubernetesThread } from '../../../core/lazy';
+import type { Connections } from '../../../host/connections/connection';
+import { etcdPrefixesOf } from '../../../host/connections/connection';
 import type { KeyTarget } from '../../../host/keys/keyTarget';
 import type { DocumentStates } from '../documentStates';
 import { findTarget } from '../fileSystem/fileOfKey';
@@ -20,15 +23,18 @@ const maxCompleted = 64 * 1024;
  * a Job.
  */
 export function completeNewObjects(
+  connections: Connections,
   bases: Pick<DocumentStates, 'baseOf'>,
   forms: Pick<ObjectForms, 'formOf'>,
 ): Disposable {
   return vscode.workspace.onWillSaveTextDocument(event => {
     const { document, reason } = event;
     const target = isKeyDocument(document) ? findTarget(document.uri) : undefined;
-    const isNew = target && isObjectKey(target.key) && bases.baseOf(document.uri.toString())?.revision === 0n;
+    const etcdPrefixes = etcdPrefixesOf(connections, document.uri.authority);
+    const isNew =
+      target && isObjectKey(target.key, etcdPrefixes) && bases.baseOf(document.uri.toString())?.revision === 0n;
     if (isNew && reason === vscode.TextDocumentSaveReason.Manual) {
-      event.waitUntil(completion(document, target, forms.formOf(document.uri)));
+      event.waitUntil(completion(document, target, forms.formOf(document.uri), etcdPrefixes));
     }
   });
 }
@@ -37,6 +43,7 @@ async function completion(
   document: vscode.TextDocument,
   target: KeyTarget,
   form: ObjectForm,
+  etcdPrefixes: EtcdPrefixes,
 ): Promise<readonly vscode.TextEdit[]> {
   const text = document.getText();
   if (text.length > maxCompleted) {
@@ -44,7 +51,7 @@ async function completion(
   }
   try {
     const [codec, { renderInThread }] = await Promise.all([loadCodec(), loadKubernetesThread()]);
-    const value = await encodeDocument({ target, content: bytesFromText(text) }, undefined, codec);
+    const value = await encodeDocument({ target, content: bytesFromText(text) }, undefined, codec, etcdPrefixes);
     const completed = await renderInThread(codec.decodeValue(target.key, value), form.language, form);
     const range = new vscode.Range(document.positionAt(0), document.positionAt(text.length));
     return completed === text ? [] : [vscode.TextEdit.replace(range, completed)];

@@ -24,9 +24,9 @@ export function createSaver({ atRest, connections, log }: Services, memory: Memo
     confirmBrokenText: (target, error) => confirmBrokenText(connections, target, error),
     confirmWrite: async (target, values) => {
       const { configuration, wholeReader: reader } = await connectedSource(connections, target.connectionId);
-      const review = await reviewWrite({ atRest, reader }, target, values);
+      const review = await reviewWrite({ atRest, reader }, target, values, reader.etcdPrefixes);
       if (review.objection) {
-        await confirmObjection(configuration, target.key, review);
+        await confirmObjection(configuration, target.key, review, reader.etcdPrefixes);
       } else if (review.isKubernetes && warning.isNeeded(target)) {
         await warning.ask(target, review.remarks);
       }

@@ -18,6 +18,7 @@ import type { KeyspaceReader, KeyWriter } from '../../../core/keyspace/keyspaceR
 import { keyText } from '../../../core/keyspace/keyText';
 import { readPast } from '../../../core/keyspace/readKey';
 import { isEditError } from '../../../core/kubernetes/encode/editError';
+import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import type { KeyTarget } from '../../../host/keys/keyTarget';
 import type { TextOrigin } from '../documentStates';
 import type { EncryptionChange } from './chooseEncryption';
@@ -70,7 +71,11 @@ export interface DocumentSaverOptions {
   loadCodec(): Promise<ValueCodec>;
   readonly atRest: Pick<AtRestValues, 'open' | 'seal'>;
   /** Returns the form of a document's text whose base is unknown. */
-  presumeForm(text: DocumentText, stored: Uint8Array | undefined): Promise<Pick<DocumentText, 'form' | 'layers'>>;
+  presumeForm(
+    text: DocumentText,
+    stored: Uint8Array | undefined,
+    etcdPrefixes: EtcdPrefixes,
+  ): Promise<Pick<DocumentText, 'form' | 'layers'>>;
   /**
    * Asks the user before a write changes the encryption key of a value, or stores it as plaintext.
    * @throws EtcdscopeError `cancelled` if the user dismisses the question.
@@ -128,8 +133,8 @@ export class DocumentSaver {
         return { kind: 'outdated' };
       }
       throwIfLocked(opened);
-      const presumed = origin && !base && !entry ? await presumeForm(text, opened?.plaintext) : {};
-      let plaintext = await this.encode({ ...text, ...presumed, isConflict }, opened?.plaintext);
+      const presumed = origin && !base && !entry ? await presumeForm(text, opened?.plaintext, reader.etcdPrefixes) : {};
+      let plaintext = await this.encode({ ...text, ...presumed, isConflict }, opened?.plaintext, reader.etcdPrefixes);
       if (opened && equalBytes(opened.plaintext, plaintext)) {
         return { kind: 'same', keyValue: current };
       }
@@ -181,16 +186,20 @@ export class DocumentSaver {
     }
   }
 
-  private async encode(text: DocumentText, stored: Uint8Array | undefined): Promise<Uint8Array> {
+  private async encode(
+    text: DocumentText,
+    stored: Uint8Array | undefined,
+    etcdPrefixes: EtcdPrefixes,
+  ): Promise<Uint8Array> {
     const { confirmBrokenText, loadCodec } = this.options;
     try {
-      return await encodeDocument(text, stored, await loadCodec());
+      return await encodeDocument(text, stored, await loadCodec(), etcdPrefixes);
     } catch (error) {
       if (!hasCode(error, 'edit.invalid') || error.facts.reason !== 'brokenText') {
         throw error;
       }
       await confirmBrokenText(text.target, error);
-      return encodeDocument({ ...text, mayBeBroken: true }, stored, await loadCodec());
+      return encodeDocument({ ...text, mayBeBroken: true }, stored, await loadCodec(), etcdPrefixes);
     }
   }
 
@@ -210,7 +219,7 @@ export class DocumentSaver {
       return undefined;
     }
     try {
-      return await mergeDocument(text, { base: opened.plaintext, current }, await loadCodec());
+      return await mergeDocument(text, { base: opened.plaintext, current }, await loadCodec(), reader.etcdPrefixes);
     } catch (error) {
       // The text is valid for the current value, but not for the one that the user edited, for example of a different version.
       if (isEditError(error)) {

@@ -1,4 +1,5 @@
 import type { DocumentText } from '../../../capabilities/values/encodeDocument';
+import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { loadKubernetes, loadKubernetesThread } from '../../../core/lazy';
 import { loadMessageType } from '../../../host/values/messageTypes';
 
@@ -10,15 +11,16 @@ import { loadMessageType } from '../../../host/values/messageTypes';
 export async function presumeForm(
   { target: { key }, content }: DocumentText,
   stored: Uint8Array | undefined,
+  etcdPrefixes: EtcdPrefixes,
 ): Promise<Pick<DocumentText, 'form' | 'layers'>> {
   const [{ decodeContent }, { textOfMessageInThread }] = await Promise.all([loadKubernetes(), loadKubernetesThread()]);
   // The user can have chosen to edit the value as it is stored.
-  if (decodeContent(key, content).layers) {
+  if (decodeContent(key, content, etcdPrefixes).layers) {
     return {};
   }
-  const messageType = await loadMessageType(key);
+  const messageType = await loadMessageType(key, etcdPrefixes);
   const message = messageType && stored && (await textOfMessageInThread(stored, messageType));
   const isMessage = messageType && (!stored || message);
-  const layers = stored && !message?.mayBePacked ? decodeContent(key, stored).layers : undefined;
+  const layers = stored && !message?.mayBePacked ? decodeContent(key, stored, etcdPrefixes).layers : undefined;
   return { layers, ...(isMessage && { form: { language: 'yaml', hideManagedFields: true, messageType } }) };
 }

@@ -3,6 +3,7 @@ import * as l10n from '@vscode/l10n';
 import { connectionLine } from '../../../capabilities/keys/changeLines';
 import type { Remark } from '../../../capabilities/values/reviewWrite';
 import { remarkLines } from '../../../capabilities/values/reviewWrite';
+import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { describeRegistryKey } from '../../../core/kubernetes/registryPath';
 import type { Connections } from '../../../host/connections/connection';
 import { quoted } from '../../../report/keyInput';
@@ -11,9 +12,14 @@ import { quoted } from '../../../report/keyInput';
 const rolledOut: ReadonlySet<string> = new Set(['deployments', 'statefulsets', 'daemonsets']);
 
 /** Returns what it means for this key and this edit to bypass the API server. */
-export function bypassLines(key: Uint8Array, remarks: readonly Remark[]): readonly string[] {
+export function bypassLines(
+  key: Uint8Array,
+  remarks: readonly Remark[],
+  etcdPrefixes: EtcdPrefixes,
+): readonly string[] {
   const hidesRollout =
-    remarks.some(({ code }) => code === 'generation') && rolledOut.has(describeRegistryKey(key)?.resource ?? '');
+    remarks.some(({ code }) => code === 'generation') &&
+    rolledOut.has(describeRegistryKey(key, etcdPrefixes)?.resource ?? '');
   return [
     l10n.t('Key: {0}', quoted(key)),
     l10n.t('Admission and validation are skipped: etcd stores what you wrote, even if the API server would reject it.'),

@@ -3,6 +3,7 @@ import type * as vscode from 'vscode';
 import type { Remark } from '../../../capabilities/values/reviewWrite';
 import { EtcdscopeError } from '../../../core/base/errors';
 import type { Connections } from '../../../host/connections/connection';
+import { etcdPrefixesOf } from '../../../host/connections/connection';
 import { showWarningMessage } from '../../../host/dialogs/dialogs';
 import type { KeyTarget } from '../../../host/keys/keyTarget';
 import { bypassLines, connectionLineOf } from './saveLines';
@@ -50,7 +51,10 @@ export class SaveWarning {
       l10n.t('Write directly to etcd, bypassing the Kubernetes API server?'),
       {
         modal: true,
-        detail: [connectionLineOf(this.connections, connectionId), ...bypassLines(key, remarks)].join('\n'),
+        detail: [
+          connectionLineOf(this.connections, connectionId),
+          ...bypassLines(key, remarks, etcdPrefixesOf(this.connections, connectionId)),
+        ].join('\n'),
       },
       save,
       ...(this.memory ? [never] : []),

@@ -13,6 +13,7 @@ import { finalizeCommand, objectCommands } from '../../../core/kubernetes/kubect
 import { describeStoredKey } from '../../../core/kubernetes/registryObjects';
 import { loadInspection, loadKubernetes } from '../../../core/lazy';
 import { showError } from '../../../host/commandRegistry';
+import { etcdPrefixesOf } from '../../../host/connections/connection';
 import { showInformationMessage, showWarningMessage } from '../../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../../host/dialogs/progress';
 import { commands } from '../../../host/ids';
@@ -50,7 +51,7 @@ export async function explainUnfinishedDeletion(services: Services, object: Save
 
 async function explain(services: Services, object: SavedObject): Promise<void> {
   const { before, saved, write } = object;
-  const described = describeStoredKey(saved.key);
+  const described = describeStoredKey(saved.key, etcdPrefixesOf(services.connections, write.connectionId));
   if (!described) {
     return;
   }

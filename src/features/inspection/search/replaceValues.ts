@@ -88,7 +88,7 @@ export async function replaceValues(services: Services, search: ValueSearch): Pr
   const wanted: ReplacementRequest = {
     connectionId,
     changes,
-    messageTypeOf: await loadMessageTypes(),
+    messageTypeOf: await loadMessageTypes(reader.etcdPrefixes),
     source: isAll ? { prefix } : { keys: found },
     isConcerned: key => !search.dismissed.has(hexFromBytes(key)),
     canWrite,
@@ -104,7 +104,7 @@ export async function replaceValues(services: Services, search: ValueSearch): Pr
     void showInformationMessage([nothing, ...keptSentences(planned.kept)].join(' '));
     return false;
   }
-  const replacer = await replacerOf(wanted);
+  const replacer = await replacerOf(wanted, reader.etcdPrefixes);
   const plan = { planned, wanted, replacer, reader, generation };
   const apply = async (leftOut: LeftOut) => isSaved() && askAndWrite(services, plan, leftOut);
   return reviewReplacements(services, { connectionId, title, planned, replacer, apply });

@@ -6,8 +6,10 @@ import { equalBytes, hexFromBytes } from '../../../core/base/bytes';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import type { FoundLine, FoundValue } from '../../../core/inspection';
 import { keyText } from '../../../core/keyspace/keyText';
+import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { setContext } from '../../../host/commandRegistry';
 import type { Connections } from '../../../host/connections/connection';
+import { etcdPrefixesOf } from '../../../host/connections/connection';
 import { contextKeys, views } from '../../../host/ids';
 import { titleOfDocument } from '../../../host/keys/documentTitle';
 import type { Selection } from '../../../host/keys/focusedRow';
@@ -118,7 +120,7 @@ export class ResultsView implements Disposable, vscode.TreeDataProvider<ResultNo
   }
 
   getTreeItem(node: ResultNode): vscode.TreeItem {
-    return node.kind === 'key' ? keyItem(node) : lineItem(node);
+    return node.kind === 'key' ? keyItem(node, etcdPrefixesOf(this.connections, node.connectionId)) : lineItem(node);
   }
 
   private titleOf(search: ValueSearch): string {
@@ -171,7 +173,7 @@ export class ResultsView implements Disposable, vscode.TreeDataProvider<ResultNo
   }
 }
 
-function keyItem(node: KeyNode): vscode.TreeItem {
+function keyItem(node: KeyNode, etcdPrefixes: EtcdPrefixes): vscode.TreeItem {
   const { Collapsed, None, Expanded } = vscode.TreeItemCollapsibleState;
   const { key, lines, count } = node;
   // The end of a key comes first, because a narrow view cuts off the end of a row.
@@ -182,7 +184,7 @@ function keyItem(node: KeyNode): vscode.TreeItem {
     lines.length === 0 ? None : lines.length > 5 ? Collapsed : Expanded,
   );
   item.id = `key ${hexFromBytes(key)}`;
-  item.iconPath = new vscode.ThemeIcon(appearanceOfKey(key).icon);
+  item.iconPath = new vscode.ThemeIcon(appearanceOfKey(key, etcdPrefixes).icon);
   const matches = count > 1 ? l10n.t('{0} matches', numberText(count)) : undefined;
   item.description = [shortened(text.slice(0, nameStart)), matches].filter(Boolean).join(' · ');
   item.tooltip = shortened(text);

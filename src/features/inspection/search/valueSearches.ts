@@ -108,7 +108,7 @@ export class ValueSearches implements Disposable {
     const { services, view } = this;
     const { reader, revision } = await shownSource(services.connections, request.connectionId);
     const { searchValues } = await loadInspection();
-    const messageTypeOf = await loadMessageTypes();
+    const messageTypeOf = await loadMessageTypes(reader.etcdPrefixes);
     this.current?.dispose();
     const search = new ValueSearch(request, revision, dismissed);
     this.current = search;

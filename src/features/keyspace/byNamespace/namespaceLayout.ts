@@ -84,7 +84,7 @@ export class NamespaceLayout {
           registries: prefixes.map(prefix => bytesFromText(`${prefix}/`)),
           revision,
           namespaceDirectories,
-          namespaces: new Set(keys.flatMap(({ key }) => describeRegistryKey(key)?.name || [])),
+          namespaces: new Set(keys.flatMap(({ key }) => describeRegistryKey(key, reader.etcdPrefixes)?.name || [])),
           hasAllNamespaces: results.every(({ count }) => count <= maxRowsOfLevel),
         };
       }

@@ -7,6 +7,7 @@ import { keyText } from '../../../core/keyspace/keyText';
 import type { LevelChild } from '../../../core/keyspace/level';
 import { listLevel } from '../../../core/keyspace/listLevel';
 import { describeGroupedKey } from '../../../core/kubernetes/registryObjects';
+import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { describeRegistryKey, knownResources } from '../../../core/kubernetes/registryPath';
 
 export interface RegistryOutline {
@@ -74,11 +75,16 @@ export async function readOutline(
   const seenNamespaces = new Set<string>();
   for (const [index, directory] of resources.entries()) {
     const namespaces = (firsts[index]?.keyValues ?? []).map(({ key }) =>
-      describeRegistryKey(key)?.namespace === undefined ? undefined : namespaceIn(directory.key, key),
+      describeRegistryKey(key, reader.etcdPrefixes)?.namespace === undefined
+        ? undefined
+        : namespaceIn(directory.key, key),
     );
     // One key without a namespace would have no row otherwise.
     const isNamespaced = namespaces.length > 0 && !namespaces.includes(undefined);
-    (isNamespaced ? namespaced : clusterWide).push({ ...directory, name: resourceName(directory) });
+    (isNamespaced ? namespaced : clusterWide).push({
+      ...directory,
+      name: resourceName(directory, reader.etcdPrefixes),
+    });
     for (const namespace of isNamespaced ? namespaces : []) {
       seenNamespaces.add(namespace as string);
     }
@@ -94,8 +100,8 @@ export function namespaceIn(directory: Uint8Array, key: Uint8Array): string | un
 }
 
 /** Custom resources have their group, because two groups can use the same plural. */
-function resourceName({ key, name }: LevelChild): string {
-  const { resource, group, what } = describeGroupedKey(key) ?? {};
+function resourceName({ key, name }: LevelChild, etcdPrefixes: EtcdPrefixes): string {
+  const { resource, group, what } = describeGroupedKey(key, etcdPrefixes) ?? {};
   return resource ? keyText(bytesFromText(what === 'customResource' ? `${resource}.${group}` : resource)) : name;
 }
 

@@ -9,6 +9,7 @@ import { backupScript, schedules } from '../../../../src/capabilities/backupSche
 import { type ClusterEtcd, cronJobFiles } from '../../../../src/capabilities/backupSchedule/cronJob';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { encodeNew } from '../../../../src/core/kubernetes';
+import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
 import { skip } from '../../../support/skip';
 
 const reboot = "'; reboot; $(reboot) `reboot` %n \\";
@@ -126,7 +127,7 @@ describe('the CronJob for backups', () => {
     const key = bytesFromText('/registry/cronjobs/kube-system/etcd-backup');
     const etcd = { image: 'registry.example/etcd:3.5.21-0' };
     // Throws for unknown fields and wrong types.
-    assert.ok(encodeNew(key, textOf(cronJobFiles(plan, etcd)), 'yaml').length > 0);
+    assert.ok(encodeNew(key, textOf(cronJobFiles(plan, etcd)), 'yaml', registryPrefixes).length > 0);
   });
 
   it("uses the image of the cluster's etcd pods if it can check snapshots", () => {

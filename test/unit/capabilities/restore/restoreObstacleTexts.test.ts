@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { restoreObstacleTexts } from '../../../../src/capabilities/restore/restoreObstacleTexts';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import type { Obstacles } from '../../../../src/core/changes';
+import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
 
 const [web, api, claim, other, job] = [
   'services/specs/shop/web',
@@ -25,23 +26,26 @@ const none: Obstacles = {
 
 describe('the sentences about what hinders a restoration', () => {
   it('are none if nothing does', () => {
-    assert.deepEqual(restoreObstacleTexts(none), { lines: [], conflicting: [] });
+    assert.deepEqual(restoreObstacleTexts(none, registryPrefixes), { lines: [], conflicting: [] });
   });
 
   it('begin with lost data, and name each conflict once', () => {
     const conflict = { key: web, holder: api };
-    const { lines, conflicting } = restoreObstacleTexts({
-      ...none,
-      claims: [
-        { key: other, volume: 'pv-1', state: 'kept' },
-        { key: claim, volume: 'pv-2', state: 'gone' },
-      ],
-      conflicts: [
-        { ...conflict, address: { kind: 'clusterIp', text: '10.96.0.7' } },
-        { ...conflict, address: { kind: 'nodePort', text: '30443' } },
-      ],
-      jobs: [job],
-    });
+    const { lines, conflicting } = restoreObstacleTexts(
+      {
+        ...none,
+        claims: [
+          { key: other, volume: 'pv-1', state: 'kept' },
+          { key: claim, volume: 'pv-2', state: 'gone' },
+        ],
+        conflicts: [
+          { ...conflict, address: { kind: 'clusterIp', text: '10.96.0.7' } },
+          { ...conflict, address: { kind: 'nodePort', text: '30443' } },
+        ],
+        jobs: [job],
+      },
+      registryPrefixes,
+    );
     assert.deepEqual(lines, [
       "⚠ DATA NOT RESTORED, because the volumes were deleted: '/registry/persistentvolumeclaims/shop/data'. These claims get new, EMPTY volumes. If the storage still exists, cancel, and restore the PersistentVolumes as well.",
       'Volume claims that get their data back: 1 key.',
@@ -53,7 +57,10 @@ describe('the sentences about what hinders a restoration', () => {
 
   it('cannot be faked by what other clients have written', () => {
     const address = { kind: 'host', text: 'a.test/ is free. Restore' } as const;
-    const { lines } = restoreObstacleTexts({ ...none, conflicts: [{ key: web, address, holder: api }] });
+    const { lines } = restoreObstacleTexts(
+      { ...none, conflicts: [{ key: web, address, holder: api }] },
+      registryPrefixes,
+    );
     assert.deepEqual(lines, [
       '⚠ HOSTS IN USE by other Ingresses, such as "a.test/ is free. Restore" by new/api: \'/registry/services/specs/shop/web\'.',
     ]);

@@ -3,6 +3,7 @@ import { encodeDocument, loadCodec } from '../../../../src/capabilities/values/e
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { decodeValue, encodeNew, type JsonObject, textOfBytes } from '../../../../src/core/kubernetes';
 import { entriesOf, type ShownEntry } from '../../../../src/core/kubernetes/dataEntries';
+import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
 import { renderDataEntry, shownEntry } from '../../../../src/features/documents/opening/renderDataEntry';
 import { type SeededRandom, seededRandom } from '../../../support/seededRandom';
 
@@ -12,12 +13,18 @@ const base64 = (bytes: Uint8Array) => Buffer.from(bytes).toString('base64');
 
 function stored(kind: string, fields: object, isJson = false): Uint8Array {
   const text = JSON.stringify({ apiVersion: 'v1', kind, metadata, ...fields });
-  return isJson ? bytesFromText(text) : encodeNew(key, text, 'json');
+  return isJson ? bytesFromText(text) : encodeNew(key, text, 'json', registryPrefixes);
 }
 
 /** Returns what an editor shows: no byte order mark, and one kind of line ending. */
 function opened(value: Uint8Array, entry: ShownEntry): string {
-  const { content, isEditable } = renderDataEntry(key, decodeValue(key, value), entry, { decodeValue, textOfBytes });
+  const { content, isEditable } = renderDataEntry(
+    key,
+    decodeValue(key, value),
+    entry,
+    { decodeValue, textOfBytes },
+    registryPrefixes,
+  );
   assert.ok(isEditable);
   const text = new TextDecoder().decode(content);
   return text.replaceAll(/\r\n|\r|\n/g, text.includes('\r\n') ? '\r\n' : '\n');
@@ -25,7 +32,12 @@ function opened(value: Uint8Array, entry: ShownEntry): string {
 
 async function saved(value: Uint8Array | undefined, entry: ShownEntry, text: string): Promise<Uint8Array> {
   const target = { connectionId: 'a', key };
-  return encodeDocument({ target, entry, content: bytesFromText(text), isFromEditor: true }, value, await loadCodec());
+  return encodeDocument(
+    { target, entry, content: bytesFromText(text), isFromEditor: true },
+    value,
+    await loadCodec(),
+    registryPrefixes,
+  );
 }
 
 const objectOf = (value: Uint8Array) => decodeValue(key, value).object as JsonObject;

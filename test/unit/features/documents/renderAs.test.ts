@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { decodeValue, encodeNew, renderHex, renderYaml, textOfBytes } from '../../../../src/core/kubernetes';
+import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
 import { renderInThread } from '../../../../src/core/kubernetes/thread';
 import { formatsOf, renderAs } from '../../../../src/features/documents/opening/renderAs';
 import type { DocumentFormat } from '../../../../src/host/keys/keyUri';
@@ -22,7 +23,12 @@ describe('renderAs', () => {
     assert.deepEqual(formats(Uint8Array.of(0xff)), ['hex']);
     assert.deepEqual(formats(Uint8Array.of(0x0a, 0x01, 0xff)), ['hex', 'structure']);
     assert.deepEqual(formats('k8s:enc:aescbc:v1:a:x'), ['hex']);
-    const secret = encodeNew(key, 'apiVersion: v1\nkind: Secret\nmetadata: {name: b, namespace: a}\n', 'yaml');
+    const secret = encodeNew(
+      key,
+      'apiVersion: v1\nkind: Secret\nmetadata: {name: b, namespace: a}\n',
+      'yaml',
+      registryPrefixes,
+    );
     assert.deepEqual(formats(secret), ['yaml', 'json', 'hex', 'structure']);
   });
 

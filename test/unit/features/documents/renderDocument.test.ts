@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { maxShown, type ObjectForm } from '../../../../src/capabilities/values/documentFormat';
 import { bytesFromText, concatBytes } from '../../../../src/core/base/bytes';
 import { decodeValue, encodeEdit, renderHex, renderYaml, textOfBytes } from '../../../../src/core/kubernetes';
+import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
 import { renderInThread } from '../../../../src/core/kubernetes/thread';
 import { renderValue, withoutManyBrackets } from '../../../../src/features/documents/opening/renderDocument';
 import { storedKeys } from '../../../support/kubernetesA';
@@ -11,7 +12,7 @@ const form: ObjectForm = { language: 'yaml', hideManagedFields: true };
 
 async function render(value: Uint8Array | string, inForm: Partial<ObjectForm> = {}, key = bytesFromText('/key')) {
   const bytes = typeof value === 'string' ? bytesFromText(value) : value;
-  const rendered = await renderValue(key, decodeValue(key, bytes), { ...form, ...inForm }, tools);
+  const rendered = await renderValue(key, decodeValue(key, bytes), { ...form, ...inForm }, tools, registryPrefixes);
   return { ...rendered, text: Buffer.from(rendered.content).toString() };
 }
 
@@ -30,7 +31,7 @@ describe('renderValue', () => {
     const shown = async (text: string) => {
       const value = bytesFromText(text);
       const decoded = decodeValue(value, value);
-      return withoutManyBrackets(await renderValue(value, decoded, form, tools), decoded, tools);
+      return withoutManyBrackets(await renderValue(value, decoded, form, tools, registryPrefixes), decoded, tools);
     };
     const pairs = '[],'.repeat(1000);
     // Harmless: VS Code shows so many within a second.
@@ -127,7 +128,9 @@ describe('renderValue', () => {
         3,
       );
     const decoded = decodeValue(bytesFromText('/a'), bytesFromText('k8s:enc:kms:v2:vault:\u0001'));
-    const lines = Buffer.from((await renderValue(bytesFromText('/a'), decoded, form, tools, why.trim())).content)
+    const lines = Buffer.from(
+      (await renderValue(bytesFromText('/a'), decoded, form, tools, registryPrefixes, why.trim())).content,
+    )
       .toString()
       .split('\n');
     const blank = lines.indexOf('');
@@ -147,7 +150,12 @@ describe('renderValue', () => {
     const formats = new Map<string, number>();
     for (const { key, value } of storedKeys()) {
       const decoded = decodeValue(key, value);
-      const { language, content, isEditable, form: used } = await renderValue(key, decoded, form, tools);
+      const {
+        language,
+        content,
+        isEditable,
+        form: used,
+      } = await renderValue(key, decoded, form, tools, registryPrefixes);
       const name = language ?? 'text';
       formats.set(name, (formats.get(name) ?? 0) + 1);
       if (used) {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { gzipSync } from 'node:zlib';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { decodeValue, encodeNew } from '../../../../src/core/kubernetes';
+import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
 import { secretEntries } from '../../../../src/features/documents/secrets/secretEntries';
 
 const key = bytesFromText('/registry/secrets/a/b');
@@ -19,7 +20,7 @@ describe('secretEntries', () => {
       `  __proto__: ${base64(bytesFromText('own'))}`,
       "  empty: ''",
     ].join('\n');
-    assert.deepEqual(await secretEntries(decodeValue(key, encodeNew(key, text, 'yaml'))), [
+    assert.deepEqual(await secretEntries(decodeValue(key, encodeNew(key, text, 'yaml', registryPrefixes))), [
       { name: '__proto__', size: 3, base64: 'b3du', text: 'own' },
       { name: 'binary', size: 2, base64: '/wA=', text: undefined },
       { name: 'empty', size: 0, base64: '', text: '' },
@@ -38,7 +39,7 @@ describe('secretEntries', () => {
     };
     const packed = base64(bytesFromText(base64(gzipSync(JSON.stringify(release)))));
     const secret = `apiVersion: v1\nkind: Secret\nmetadata: {name: b, namespace: a}\ndata: {release: ${packed}}\n`;
-    const entries = (await secretEntries(decodeValue(key, encodeNew(key, secret, 'yaml')))) ?? [];
+    const entries = (await secretEntries(decodeValue(key, encodeNew(key, secret, 'yaml', registryPrefixes)))) ?? [];
     assert.deepEqual(
       entries.slice(1).map(({ name, text }) => [name, text]),
       [
@@ -62,7 +63,7 @@ describe('secretEntries', () => {
 
   it('returns nothing for any other value', async () => {
     const map = 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: b, namespace: a}\ndata: {a: YQ==}\n';
-    for (const value of [bytesFromText('{"data": {"a": "YQ=="}}'), encodeNew(key, map, 'yaml')]) {
+    for (const value of [bytesFromText('{"data": {"a": "YQ=="}}'), encodeNew(key, map, 'yaml', registryPrefixes)]) {
       assert.equal(await secretEntries(decodeValue(key, value)), undefined);
     }
   });

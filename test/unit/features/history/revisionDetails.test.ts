@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { readRevisionDetails } from '../../../../src/capabilities/history/revisionDetails';
 import { revisionRows, type SourcedRevision } from '../../../../src/capabilities/history/revisionRow';
 import { bytesFromText } from '../../../../src/core/base/bytes';
+import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
 import { storedEvents } from '../../../support/kubernetesA';
 import { MemoryReader } from '../../../support/memoryReader';
 import { type SealedValues, sealedValues } from '../../../support/sealedValues';
@@ -33,7 +34,7 @@ describe('what revisions tell of their writes', () => {
   }
 
   const details = async (reader: MemoryReader, rows: ReturnType<typeof put>) => {
-    await readRevisionDetails(async () => reader, rows, sealed.atRest, new AbortController().signal);
+    await readRevisionDetails(async () => reader, rows, sealed.atRest, new AbortController().signal, registryPrefixes);
     return rows.map(row => row.details);
   };
 

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { setImmediate as turn } from 'node:timers/promises';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { describeChange, describeDecryptedChange } from '../../../../src/core/kubernetes';
+import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
 import { EntryRows, type RowTools } from '../../../../src/features/watch/entryRows';
 import { eventDetails } from '../../../../src/features/watch/eventDetails';
 import { exportLines } from '../../../../src/features/watch/exportEvents';
@@ -41,6 +42,7 @@ function entry(
       ...(before && { previous: { ...stored, value: before } }),
     },
     { id, time: 0, isEarlier: false },
+    registryPrefixes,
   );
 }
 
@@ -71,7 +73,7 @@ describe('encrypted events of a watch', () => {
   /** The rows at once, and once what they show was opened. */
   const rowsOf = async (...entries: readonly EventEntry[]) => {
     let told = () => {};
-    const rows = new EntryRows(tools, () => told());
+    const rows = new EntryRows(tools, registryPrefixes, () => told());
     const read = () => rows.rows(entries).rows.map(({ event }) => [event?.words, event?.by]);
     const opened = new Promise<void>(resolve => {
       told = resolve;
@@ -104,9 +106,9 @@ describe('encrypted events of a watch', () => {
     const of = (color: string) => under(configMap(color), 'one', configMapKey);
     const event = entry(configMapKey, of('crimson'), of('teal'));
     assert.deepEqual((await rowsOf(event)).later, [['data.color changed', 'unknown']]);
-    const details = await eventDetails(event, false, tools);
+    const details = await eventDetails(event, false, tools, registryPrefixes);
     assert.deepEqual(details.fields, [{ path: 'data.color', what: 'changed' }]);
-    for await (const line of exportLines([event], tools)) {
+    for await (const line of exportLines([event], tools, registryPrefixes)) {
       assert.match(line, /"changed":"data\.color changed"/);
     }
   });

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { EtcdscopeError } from '../../../../src/core/base/errors';
 import { describeChange, describeDecryptedChange } from '../../../../src/core/kubernetes';
+import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
 import { EntryRows, type RowTools } from '../../../../src/features/watch/entryRows';
 import { eventDetails } from '../../../../src/features/watch/eventDetails';
 import { exportLines } from '../../../../src/features/watch/exportEvents';
@@ -33,12 +34,13 @@ function entry(key: string | Uint8Array, before: string | undefined, after: stri
       ...(before !== undefined && { previous: keyValue(before) }),
     },
     { id, time, isEarlier: false },
+    registryPrefixes,
   );
 }
 
 describe('the rows of a watch', () => {
   const wordsOf = (...entries: readonly ListEntry[]) =>
-    new EntryRows(tools).rows(entries).rows.map(({ event, mark }) => event?.words ?? mark?.text);
+    new EntryRows(tools, registryPrefixes).rows(entries).rows.map(({ event, mark }) => event?.words ?? mark?.text);
 
   it('say what changed', () => {
     const object = (replicas: number) =>
@@ -82,7 +84,7 @@ describe('the rows of a watch', () => {
         return 'about its lease';
       };
       const opened = () => resolve(rows?.rows(entries).rows.map(({ event }) => event?.words) ?? []);
-      rows = new EntryRows({ ...tools, leaseWords }, opened);
+      rows = new EntryRows({ ...tools, leaseWords }, registryPrefixes, opened);
       rows.rows(entries);
     });
     assert.deepEqual(asked.sort(), [1, 2, 4]);
@@ -109,7 +111,7 @@ describe('the rows of a watch', () => {
         'spec.renewTime 2026-11-20T22:14:38.1Z → 2026-11-20T22:14:38.9Z',
       ],
     );
-    for await (const line of exportLines([renewed], tools)) {
+    for await (const line of exportLines([renewed], tools, registryPrefixes)) {
       assert.match(line, /2026-11-20T22:14:38\.928932Z → 2026-11-20T22:14:40\.932739Z/);
     }
   });
@@ -127,11 +129,12 @@ describe('the rows of a watch', () => {
     const managedFields = [{ manager: 'lab-loader', operation: 'Update', time: '2026-01-01T00:00:00Z' }];
     const restored = JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { managedFields } });
     const event = entry('/a', undefined, restored);
-    const author = (own: Partial<RowTools>) => new EntryRows({ ...tools, ...own }).rows([event]).rows[0]?.event?.by;
+    const author = (own: Partial<RowTools>) =>
+      new EntryRows({ ...tools, ...own }, registryPrefixes).rows([event]).rows[0]?.event?.by;
     assert.equal(author({}), 'lab-loader');
     const own = { isOwnWrite: (revision: bigint) => revision === event.modRevision };
     assert.equal(author(own), 'etcdscope (this window)');
-    const { facts } = await eventDetails(event, false, { ...tools, ...own });
+    const { facts } = await eventDetails(event, false, { ...tools, ...own }, registryPrefixes);
     assert.deepEqual(facts.at(-1), { name: 'written by', value: 'etcdscope (this window)' });
   });
 
@@ -156,13 +159,13 @@ describe('the rows of a watch', () => {
     const told = async (after: string) => {
       const event = entry('/registry/deployments/shop/web', object(1, 1), after);
       const lines: Record<string, unknown>[] = [];
-      for await (const line of exportLines([event], tools)) {
+      for await (const line of exportLines([event], tools, registryPrefixes)) {
         lines.push(JSON.parse(line) as Record<string, unknown>);
       }
       const { manager, lastManager, lastManagerOf } = lines[0] ?? {};
-      const { facts } = await eventDetails(event, false, tools);
+      const { facts } = await eventDetails(event, false, tools, registryPrefixes);
       return {
-        by: new EntryRows(tools).rows([event]).rows[0]?.event?.by,
+        by: new EntryRows(tools, registryPrefixes).rows([event]).rows[0]?.event?.by,
         facts: facts.slice(4).map(({ name, value }) => `${name}: ${value}`),
         exported: { manager, lastManager, lastManagerOf },
       };
@@ -196,6 +199,7 @@ describe('the rows of a watch', () => {
       const problems: unknown[] = [];
       const rows = new EntryRows(
         { ...tools, valueBefore },
+        registryPrefixes,
         () => told(),
         error => problems.push(error),
       );
@@ -235,7 +239,7 @@ describe('the rows of a watch', () => {
 
     it('are told in details and exported with it, and without it once it cannot be read', async () => {
       const reading = { ...tools, valueBefore: async () => bytesFromText('on') };
-      assert.equal((await eventDetails(bare(0), false, reading)).summary, 'on → off');
+      assert.equal((await eventDetails(bare(0), false, reading, registryPrefixes)).summary, 'on → off');
       let reads = 0;
       const failing = {
         ...tools,
@@ -244,12 +248,16 @@ describe('the rows of a watch', () => {
           return Promise.reject(new EtcdscopeError('connection.closed'));
         },
       };
-      assert.equal((await eventDetails(bare(0), false, failing)).summary, 'the previous value could not be read');
+      assert.equal(
+        (await eventDetails(bare(0), false, failing, registryPrefixes)).summary,
+        'the previous value could not be read',
+      );
       const changed = async (some: RowTools) => {
         const lines: unknown[] = [];
         for await (const line of exportLines(
           Array.from({ length: 200 }, (_, id) => bare(id)),
           some,
+          registryPrefixes,
         )) {
           lines.push((JSON.parse(line) as Record<string, unknown>).changed);
         }
@@ -264,7 +272,7 @@ describe('the rows of a watch', () => {
 
   it('take their time over many large ones, the newest first, and end up complete', () => {
     let now = 0;
-    const slow = new EntryRows({ ...tools, clock: () => now++ });
+    const slow = new EntryRows({ ...tools, clock: () => now++ }, registryPrefixes);
     const entries = Array.from({ length: 40 }, (_, id) => entry('/a', 'on', `off-${id}`, id));
     const first = slow.rows(entries);
     assert.equal(first.isComplete, false);
@@ -308,11 +316,11 @@ describe('the rows of a watch', () => {
       entry(new Uint8Array(1_000_000).fill(0xff), hostile, JSON.stringify({ [long]: '</script>' })),
       entry('/registry/\u0000/x/\u202e', undefined, hostile),
     ];
-    const rows = new EntryRows(tools);
+    const rows = new EntryRows(tools, registryPrefixes);
     for (const one of [...entries, ...odd]) {
       const { rows: made } = rows.rows([one]);
       assertBounded(made, { maxCharacters: 1_000, maxItems: 1 });
-      assertBounded(await eventDetails(one, false, tools), { maxCharacters: 4_000, maxItems: 200 });
+      assertBounded(await eventDetails(one, false, tools, registryPrefixes), { maxCharacters: 4_000, maxItems: 200 });
       assert.ok(!made[0]?.event?.words.includes('\u202e'));
     }
   });
@@ -324,7 +332,7 @@ describe('the rows of a watch', () => {
       entry(Uint8Array.of(0xff, 0x0a), undefined, 'x'),
     ];
     const lines: string[] = [];
-    for await (const line of exportLines(events, tools)) {
+    for await (const line of exportLines(events, tools, registryPrefixes)) {
       lines.push(line);
     }
     assert.ok(lines.every(line => line.endsWith('\n') && !line.slice(0, -1).includes('\n')));

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
 import { EtcdscopeError } from '../../../../src/core/base/errors';
+import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
 import { entryOfEvent } from '../../../../src/features/watch/listEntry';
 import { readBefore } from '../../../../src/features/watch/readBefore';
 import { MemoryReader } from '../../../support/memoryReader';
@@ -10,6 +11,7 @@ const entryAt = (modRevision: bigint) =>
   entryOfEvent(
     { type: 'put', key, value: bytesFromText('new'), modRevision, createRevision: 1n, version: 2n },
     { id: 0, time: 0, isEarlier: true },
+    registryPrefixes,
   );
 
 describe('reading what a key held before an event', () => {

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
+import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
 import { SeenNames } from '../../../../src/features/watch/seenNames';
 
 describe('the names a watch has seen', () => {
   it('are those of all keys, once each, in order', () => {
-    const names = new SeenNames();
+    const names = new SeenNames(registryPrefixes);
     const resources = Array.from({ length: 60 }, (_, index) => `resource${index}`);
     const namespaces = Array.from({ length: 40 }, (_, index) => `namespace${index}`);
     for (let index = 0; index < 20_000; index++) {
@@ -19,7 +20,7 @@ describe('the names a watch has seen', () => {
   });
 
   it('are as many as a menu has room for', () => {
-    const names = new SeenNames();
+    const names = new SeenNames(registryPrefixes);
     for (let index = 0; index < 10_000; index++) {
       names.note(bytesFromText(`/registry/pods/namespace-${index}/web`));
     }

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import type { WatchEvent } from '../../../../src/core/etcd';
+import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
 import { noFilter } from '../../../../src/features/watch/entryRing';
 import { type ListEntry, nameOfKey } from '../../../../src/features/watch/listEntry';
 import { WatchModel } from '../../../../src/features/watch/watchModel';
@@ -28,7 +29,7 @@ function revisions(entries: Iterable<ListEntry>): number[] {
 }
 
 describe('the model of a watch', () => {
-  const small = () => new WatchModel({ entries: 10, bytes: 1_000_000 });
+  const small = () => new WatchModel({ entries: 10, bytes: 1_000_000 }, registryPrefixes);
   const fill = (model: WatchModel, from: number, to: number, key = (revision: number) => `/k${revision}`) => {
     for (let revision = from; revision < to; revision++) {
       model.addEvent(put(key(revision), revision), start, false);
@@ -128,7 +129,7 @@ describe('the model of a watch', () => {
   });
 
   it('drops old values, and no events, where values are large', () => {
-    const model = new WatchModel({ entries: 10, bytes: 3000 });
+    const model = new WatchModel({ entries: 10, bytes: 3000 }, registryPrefixes);
     for (let revision = 1; revision <= 6; revision++) {
       model.addEvent(put('/large', revision, 'x'.repeat(1000)), start, false);
     }
@@ -196,7 +197,7 @@ describe('the model of a watch', () => {
   it('agrees with a plain list, whatever happens to it', () => {
     const random = seededRandom(7);
     const limit = 50;
-    const model = new WatchModel({ entries: limit, bytes: 1_000_000 });
+    const model = new WatchModel({ entries: limit, bytes: 1_000_000 }, registryPrefixes);
     let all: number[] = [];
     let text = '';
     for (let revision = 1; revision < 6000; revision++) {
@@ -216,17 +217,17 @@ describe('the model of a watch', () => {
   });
 
   it('names keys of Kubernetes and bounds all others', () => {
-    assert.deepEqual(nameOfKey(bytesFromText('/registry/minions/worker-1')), {
+    assert.deepEqual(nameOfKey(bytesFromText('/registry/minions/worker-1'), registryPrefixes), {
       resource: 'nodes',
       namespace: '',
       name: 'worker-1',
     });
-    assert.deepEqual(nameOfKey(bytesFromText('/registry/pods/a\u202e/b\u0000')), {
+    assert.deepEqual(nameOfKey(bytesFromText('/registry/pods/a\u202e/b\u0000'), registryPrefixes), {
       resource: 'pods',
       namespace: 'a\\xe2\\x80\\xae',
       name: 'b\\x00',
     });
-    const { resource, name } = nameOfKey(new Uint8Array(100_000).fill(0xff));
+    const { resource, name } = nameOfKey(new Uint8Array(100_000).fill(0xff), registryPrefixes);
     assert.equal(resource, '');
     assert.ok(name.length <= 251);
   });

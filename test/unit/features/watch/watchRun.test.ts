@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { EtcdscopeError } from '../../../../src/core/base/errors';
 import type { WatchOptions, WatchUpdate } from '../../../../src/core/etcd';
+import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
 import { markText } from '../../../../src/features/watch/entryRows';
 import { stateView } from '../../../../src/features/watch/stateView';
 import { WatchModel } from '../../../../src/features/watch/watchModel';
@@ -24,7 +25,7 @@ const known = { clusterId: 1n, revision: 20n, raftTerm: 2n, otherEntries: 3n };
 
 /** A run over a source that says what a script says, and the texts of what it kept. */
 function watching(script: Script) {
-  const model = new WatchModel({ entries: 100, bytes: 1_000_000 });
+  const model = new WatchModel({ entries: 100, bytes: 1_000_000 }, registryPrefixes);
   const asked: (bigint | undefined)[] = [];
   let now = 0;
   const run = new WatchRun({

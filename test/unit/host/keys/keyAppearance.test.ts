@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
+import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
 import { appearanceOfDirectory, appearanceOfKey } from '../../../../src/host/keys/keyAppearance';
 
 describe('keyAppearance', () => {
@@ -10,13 +11,13 @@ describe('keyAppearance', () => {
       ['/registry/minions/worker-1', 'server', 'nodes'],
       ['/registry/deployments/default/web', 'layers', 'deployments.apps · default'],
     ] as const) {
-      assert.deepEqual(appearanceOfKey(bytesFromText(key)), { icon, note }, key);
+      assert.deepEqual(appearanceOfKey(bytesFromText(key), registryPrefixes), { icon, note }, key);
     }
   });
 
   it('tells encrypted values and plaintext Secrets apart once they were read', () => {
     const look = (key: string, details: object) => {
-      const { icon, color } = appearanceOfKey(bytesFromText(key), details);
+      const { icon, color } = appearanceOfKey(bytesFromText(key), registryPrefixes, details);
       return [icon, color];
     };
     const secret = '/registry/secrets/shop/card';
@@ -40,21 +41,21 @@ describe('keyAppearance', () => {
       bytesFromText('/config/secrets/kube-system/token'),
       Uint8Array.of(0xff, 0x00),
     ]) {
-      assert.deepEqual(appearanceOfKey(key), { icon: 'symbol-key' });
+      assert.deepEqual(appearanceOfKey(key, registryPrefixes), { icon: 'symbol-key' });
     }
   });
 
   it('notes how kubectl calls a directory where that is another name', () => {
-    assert.equal(appearanceOfDirectory(bytesFromText('/registry/minions/')).note, 'nodes');
-    assert.equal(appearanceOfDirectory(bytesFromText('/registry/pods/')).note, undefined);
-    assert.equal(appearanceOfDirectory(bytesFromText('/registry/pods/default/')).note, undefined);
-    assert.equal(appearanceOfDirectory(bytesFromText('/')).note, undefined);
+    assert.equal(appearanceOfDirectory(bytesFromText('/registry/minions/'), registryPrefixes).note, 'nodes');
+    assert.equal(appearanceOfDirectory(bytesFromText('/registry/pods/'), registryPrefixes).note, undefined);
+    assert.equal(appearanceOfDirectory(bytesFromText('/registry/pods/default/'), registryPrefixes).note, undefined);
+    assert.equal(appearanceOfDirectory(bytesFromText('/'), registryPrefixes).note, undefined);
   });
 
   it('gives the directory of a resource the icon of its objects', () => {
     const icons = ['/registry/pods/', '/registry/minions/', '/registry/pods/default/', '/registry/', '/app/'];
     assert.deepEqual(
-      icons.map(prefix => appearanceOfDirectory(bytesFromText(prefix)).icon),
+      icons.map(prefix => appearanceOfDirectory(bytesFromText(prefix), registryPrefixes).icon),
       ['package', 'server', 'file-directory', 'file-directory', 'file-directory'],
     );
   });

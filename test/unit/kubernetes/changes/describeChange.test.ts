@@ -2,16 +2,20 @@ import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { type DescribedChange, decodeValue, describeChange } from '../../../../src/core/kubernetes';
 import { isJsonObject } from '../../../../src/core/kubernetes/json';
+import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
 import { storedEvents } from '../../../support/kubernetesA';
 
 const key = bytesFromText('/registry/lab.example.com/widgets/shop/first');
 
 function changed(before: unknown, after: unknown, at = key): DescribedChange {
-  return describeChange({
-    key: at,
-    before: bytesFromText(JSON.stringify(before)),
-    after: bytesFromText(JSON.stringify(after)),
-  });
+  return describeChange(
+    {
+      key: at,
+      before: bytesFromText(JSON.stringify(before)),
+      after: bytesFromText(JSON.stringify(after)),
+    },
+    registryPrefixes,
+  );
 }
 
 function lines({ change }: DescribedChange): readonly string[] {
@@ -69,26 +73,32 @@ describe('describing a change', () => {
   });
 
   it('says what came and what went', () => {
-    assert.deepEqual(describeChange({ key, after: bytesFromText('{}') }).change, { what: 'created' });
-    assert.deepEqual(describeChange({ key, before: bytesFromText('{}') }).change, { what: 'deleted' });
+    assert.deepEqual(describeChange({ key, after: bytesFromText('{}') }, registryPrefixes).change, { what: 'created' });
+    assert.deepEqual(describeChange({ key, before: bytesFromText('{}') }, registryPrefixes).change, {
+      what: 'deleted',
+    });
     assert.deepEqual(changed({ a: 1 }, { a: 1 }).change, { what: 'same' });
     assert.deepEqual(lines(changed({ a: 1 }, { b: { c: 1 } })), ['a removed 1', 'b added']);
   });
 
   it('shows short texts and nothing of other bytes', () => {
     const before = bytesFromText('blue');
-    assert.deepEqual(describeChange({ key, before, after: bytesFromText('dark green') }).change, {
+    assert.deepEqual(describeChange({ key, before, after: bytesFromText('dark green') }, registryPrefixes).change, {
       what: 'text',
       before: 'blue',
       after: '"dark green"',
     });
-    assert.deepEqual(describeChange({ key, before, after: Uint8Array.of(0xff, 0) }).change, { what: 'bytes' });
-    assert.deepEqual(describeChange({ key, before, after: bytesFromText('x'.repeat(1000)) }).change, { what: 'bytes' });
+    assert.deepEqual(describeChange({ key, before, after: Uint8Array.of(0xff, 0) }, registryPrefixes).change, {
+      what: 'bytes',
+    });
+    assert.deepEqual(describeChange({ key, before, after: bytesFromText('x'.repeat(1000)) }, registryPrefixes).change, {
+      what: 'bytes',
+    });
   });
 
   describe('of several lines', () => {
     const texts = (before: string, after: string) =>
-      describeChange({ key, before: bytesFromText(before), after: bytesFromText(after) });
+      describeChange({ key, before: bytesFromText(before), after: bytesFromText(after) }, registryPrefixes);
     const numbered = (described: DescribedChange) => {
       assert.ok(described.change.what === 'fields');
       const { fields } = described.change;
@@ -178,7 +188,7 @@ describe('describing a change', () => {
   it('keeps values to itself whose key calls them secret', () => {
     const at = bytesFromText('/app/db/password');
     const [before, after] = ['hunter2', 'Tr0ub4dor&3'].map(bytesFromText);
-    assert.deepEqual(describeChange({ key: at, before, after }).change, { what: 'bytes' });
+    assert.deepEqual(describeChange({ key: at, before, after }, registryPrefixes).change, { what: 'bytes' });
     assert.deepEqual(changed({ value: 'hunter2' }, { value: 'hunter3' }, at).change, { what: 'bytes' });
     const configMap = bytesFromText('/registry/configmaps/shop/db-password');
     const data = (value: string) => ({ kind: 'ConfigMap', data: { value }, immutable: value === 'b' });
@@ -240,7 +250,10 @@ describe('describing a change', () => {
       const name = Buffer.from(event.key).toString();
       const before = latest.get(name);
       const { value: after } = event;
-      const described = describeChange({ key: event.key, ...(before && { before }), ...(after && { after }) });
+      const described = describeChange(
+        { key: event.key, ...(before && { before }), ...(after && { after }) },
+        registryPrefixes,
+      );
       const { what } = described.change;
       kinds.set(what, (kinds.get(what) ?? 0) + 1);
       texts += JSON.stringify(described);

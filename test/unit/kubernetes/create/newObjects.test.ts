@@ -15,6 +15,7 @@ import {
 } from '../../../../src/core/kubernetes';
 import { withDefaults } from '../../../../src/core/kubernetes/create/apiDefaults';
 import { placesOf } from '../../../../src/core/kubernetes/references/objectKinds';
+import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
 import { findKind } from '../../../../src/core/kubernetes/schema/schema';
 import { validateObject } from '../../../../src/core/kubernetes/validation';
 import { storedKeys } from '../../../support/kubernetesA';
@@ -76,7 +77,7 @@ describe('kubernetes: new objects', () => {
     it(`stores a ${kind} of ${apiVersion} as the API server does`, () => {
       const { clusterIP } = (returned.spec ?? {}) as JsonObject;
       const text = clusterIP ? { ...sent, spec: { ...(sent.spec as JsonObject), clusterIP } } : sent;
-      const stored = decodeValue(key, encodeNew(key, JSON.stringify(text), 'json', creation));
+      const stored = decodeValue(key, encodeNew(key, JSON.stringify(text), 'json', registryPrefixes, creation));
       assert.equal(stored.format, 'kubernetes-protobuf');
       const without = addedByServer[kind] ?? [];
       assert.deepEqual(comparable(stored.object, without), comparable(returned, without));
@@ -84,9 +85,12 @@ describe('kubernetes: new objects', () => {
 
     it(`begins a ${kind} of ${apiVersion} with the smallest object`, async () => {
       for (const language of ['yaml', 'json'] as const) {
-        const text = newObjectText(key, { apiVersion, kind }, language) ?? '';
-        const { object } = decodeValue(key, encodeNew(key, text, language, creation));
-        const begun = decodeValue(key, bytesFromText(newObjectText(key, { apiVersion, kind }, 'json') ?? '')).object;
+        const text = newObjectText(key, { apiVersion, kind }, language, registryPrefixes) ?? '';
+        const { object } = decodeValue(key, encodeNew(key, text, language, registryPrefixes, creation));
+        const begun = decodeValue(
+          key,
+          bytesFromText(newObjectText(key, { apiVersion, kind }, 'json', registryPrefixes) ?? ''),
+        ).object;
         assert.ok(isJsonObject(object) && isJsonObject(begun));
         assert.deepEqual(begun.metadata, metadata);
         assert.deepEqual((await validateObject(object)).refusals, []);
@@ -166,7 +170,7 @@ spec:
     const type = definedType({ object });
     assert.deepEqual(type, { apiVersion: 'example.com/v2', kind: 'Widget' });
     const key = '/registry/example.com/widgets/shop/first';
-    const text = newObjectText(bytesFromText(key), type, 'yaml') ?? '';
+    const text = newObjectText(bytesFromText(key), type, 'yaml', registryPrefixes) ?? '';
     assert.equal(
       text,
       'apiVersion: example.com/v2\nkind: Widget\nmetadata:\n  name: first\n  namespace: shop\nspec: {}\n',
@@ -199,7 +203,7 @@ spec:
       '/registry/masterleases/10.0.0.1',
       '/registry/example.com/a/b',
     ]) {
-      assert.equal(newObjectText(bytesFromText(key), undefined, 'yaml'), undefined, key);
+      assert.equal(newObjectText(bytesFromText(key), undefined, 'yaml', registryPrefixes), undefined, key);
     }
   });
 });
@@ -207,7 +211,7 @@ spec:
 /** Returns the fields of a new object that a test reads. */
 function created(path: string, text: string): CreatedObject {
   const key = bytesFromText(path);
-  return decodeValue(key, encodeNew(key, text, 'yaml', creation)).object as unknown as CreatedObject;
+  return decodeValue(key, encodeNew(key, text, 'yaml', registryPrefixes, creation)).object as unknown as CreatedObject;
 }
 
 function keyOf({ apiVersion, kind, metadata }: KubernetesObject): Uint8Array {

@@ -14,6 +14,7 @@ import {
 import { quickFixesAt } from '../../../../src/core/kubernetes/editing/quickFixes';
 import { isEditError } from '../../../../src/core/kubernetes/encode/editError';
 import { findReferences, locateFields } from '../../../../src/core/kubernetes/references';
+import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
 import { storedKeys } from '../../../support/kubernetesA';
 
 const key = bytesFromText('/registry/pods/shop/a');
@@ -128,7 +129,7 @@ describe('proposals', () => {
   it('know where the objects are that a field can name', () => {
     const named = (text: string) => {
       const { cursor, column } = cursorIn(text);
-      const found = cursor && namedObjectsAt(cursor, key, column);
+      const found = cursor && namedObjectsAt(cursor, key, column, registryPrefixes);
       return found && `${found.prefixes}${found.typed}`;
     };
     assert.equal(named(pod('  nodeName: wo‸rker')), '/registry/minions/wo');
@@ -142,7 +143,7 @@ describe('proposals', () => {
 describe('quick fixes', () => {
   function problemsOf(text: string) {
     try {
-      encodeNew(key, text, 'yaml');
+      encodeNew(key, text, 'yaml', registryPrefixes);
       return [];
     } catch (error) {
       assert.ok(isEditError(error));
@@ -194,10 +195,15 @@ describe('what only an API server does', () => {
 
   it('is to refuse a removed version, which only a new object can still change', async () => {
     const target = { connectionId: 'a', key: bytesFromText('/registry/cronjobs/shop/a') };
-    const edited = encodeNew(target.key, pod('').replace('v1', 'batch/v1beta1').replace('Pod', 'CronJob'), 'yaml');
+    const edited = encodeNew(
+      target.key,
+      pod('').replace('v1', 'batch/v1beta1').replace('Pod', 'CronJob'),
+      'yaml',
+      registryPrefixes,
+    );
     const source = { reader: undefined, atRest: { open: async () => assert.fail() } };
     const sentences = async (stored?: Uint8Array) =>
-      (await reviewWrite(source, target, { edited, stored })).remarks.flatMap(each =>
+      (await reviewWrite(source, target, { edited, stored }, registryPrefixes)).remarks.flatMap(each =>
         each.code === 'removedVersion' ? each.sentence : [],
       );
     assert.deepEqual(await sentences(), ['Kubernetes 1.25 removed this version. Its successor is batch/v1.']);
@@ -218,7 +224,8 @@ describe('what only an API server does', () => {
 
 describe('objects that are expected to exist', () => {
   it('are not the optional ones, nor those that a status or a custom resource names', () => {
-    const names = (text: string) => findReferences(text, key)?.expected.map(({ start, end }) => text.slice(start, end));
+    const names = (text: string) =>
+      findReferences(text, key, registryPrefixes)?.expected.map(({ start, end }) => text.slice(start, end));
     const text = pod(
       '  volumes:\n  - secret: {secretName: needed}\n  - secret: {secretName: b, optional: true}\nstatus:\n  nominatedNodeName: c',
     );

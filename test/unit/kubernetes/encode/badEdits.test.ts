@@ -9,6 +9,7 @@ import {
   isEditError,
   renderYaml,
 } from '../../../../src/core/kubernetes';
+import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
 
 const key = bytesFromText('/registry/deployments/shop/web');
 
@@ -171,7 +172,7 @@ const table: readonly (readonly [
 ];
 
 describe('kubernetes encode: bad edits', () => {
-  const decoded = decodeValue(key, encodeNew(key, good, 'yaml'));
+  const decoded = decodeValue(key, encodeNew(key, good, 'yaml', registryPrefixes));
 
   for (const [what, from, to, ...problems] of table) {
     it(`refuses ${what}`, () => {
@@ -237,7 +238,7 @@ describe('kubernetes encode: bad edits', () => {
   it('refuses bad base64 and bad durations', () => {
     const secret =
       'apiVersion: v1\nkind: Secret\nmetadata:\n  name: a\ndata:\n  a: b2xkZXI=\n  b: not base64\n  c: b2xkZXI\n';
-    const problems = problemsOf(() => encodeNew(bytesFromText('x'), secret, 'yaml'));
+    const problems = problemsOf(() => encodeNew(bytesFromText('x'), secret, 'yaml', registryPrefixes));
     assert.deepEqual(
       problems.map(({ code, line, path }) => [code, line, path]),
       [
@@ -246,24 +247,36 @@ describe('kubernetes encode: bad edits', () => {
       ],
     );
     const claims = 'apiVersion: policy/v1\nkind: Eviction\nmetadata:\n  name: a\n  generation: 1h\n';
-    assert.equal(problemsOf(() => encodeNew(bytesFromText('x'), claims, 'yaml'))[0]?.code, 'wrongType');
+    assert.equal(
+      problemsOf(() => encodeNew(bytesFromText('x'), claims, 'yaml', registryPrefixes))[0]?.code,
+      'wrongType',
+    );
   });
 
   it('lets the name and namespace become those of the key', () => {
     const elsewhere = bytesFromText('/registry/deployments/shop/front');
     const moved = good.replace('name: web\n  namespace', 'name: front\n  namespace');
-    assert.deepEqual(encodeEdit(decoded, moved, 'yaml', { key: elsewhere }), encodeNew(elsewhere, moved, 'yaml'));
+    assert.deepEqual(
+      encodeEdit(decoded, moved, 'yaml', { key: elsewhere }),
+      encodeNew(elsewhere, moved, 'yaml', registryPrefixes),
+    );
     assert.equal(problemsOf(() => encodeEdit(decoded, moved, 'yaml', { key }))[0]?.code, 'nameMismatch');
     const role = bytesFromText('/registry/clusterroles/view');
     const text = 'apiVersion: rbac.authorization.k8s.io/v1\nkind: ClusterRole\nmetadata:\n  name: view\n';
-    const misplaced = decodeValue(role, encodeNew(bytesFromText('x'), `${text}  namespace: shop\n`, 'yaml'));
-    assert.deepEqual(encodeEdit(misplaced, text, 'yaml', { key: role }), encodeNew(role, text, 'yaml'));
+    const misplaced = decodeValue(
+      role,
+      encodeNew(bytesFromText('x'), `${text}  namespace: shop\n`, 'yaml', registryPrefixes),
+    );
+    assert.deepEqual(
+      encodeEdit(misplaced, text, 'yaml', { key: role }),
+      encodeNew(role, text, 'yaml', registryPrefixes),
+    );
   });
 
   it('refuses to change what identifies an object, and keeps it if the text does not have it', () => {
     const identity = `  uid: a-uid\n  creationTimestamp: '2026-01-31T12:00:00Z'\n`;
     const identified = good.replace('metadata:\n', `metadata:\n${identity}`);
-    const stored = decodeValue(key, encodeNew(key, identified, 'yaml'));
+    const stored = decodeValue(key, encodeNew(key, identified, 'yaml', registryPrefixes));
     for (const [from, to] of [
       ['a-uid', 'b-uid'],
       ['2026-01', '2025-01'],

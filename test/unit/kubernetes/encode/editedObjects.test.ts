@@ -9,6 +9,7 @@ import {
   renderYaml,
 } from '../../../../src/core/kubernetes';
 import { readSpans } from '../../../../src/core/kubernetes/encode/byteWriter';
+import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
 import { writeYaml } from '../../../../src/core/kubernetes/render/writeYaml';
 import { storedKeys } from '../../../support/kubernetesA';
 import { type SeededRandom, seededRandom } from '../../../support/seededRandom';
@@ -137,7 +138,7 @@ type: Opaque
     const stored = encode(deployment);
     const versioned = (text: string): string => text.replace('  name: web\n', '  name: web\n  resourceVersion: "42"\n');
     assert.deepEqual(edit(stored, versioned), stored);
-    assert.deepEqual(encodeNew(bytesFromText('x'), versioned(deployment), 'yaml'), stored);
+    assert.deepEqual(encodeNew(bytesFromText('x'), versioned(deployment), 'yaml', registryPrefixes), stored);
     const old = envelope('v1', 'Secret', field(1, concatBytes(field(1, 'a'), field(6, '7'))));
     assert.deepEqual(
       edit(old, text => text.replace('resourceVersion: "7"', 'resourceVersion: "8"')),
@@ -214,7 +215,7 @@ function decode(value: Uint8Array) {
 }
 
 function encode(text: string): Uint8Array {
-  return encodeNew(bytesFromText('somewhere'), text, 'yaml');
+  return encodeNew(bytesFromText('somewhere'), text, 'yaml', registryPrefixes);
 }
 
 function edit(value: Uint8Array, change: (text: string) => string): Uint8Array {

@@ -8,6 +8,7 @@ import {
   renderJson,
   renderYaml,
 } from '../../../../src/core/kubernetes';
+import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
 
 describe('kubernetes encode: objects stored as text', () => {
   const widget =
@@ -117,20 +118,20 @@ describe('kubernetes encode: new objects', () => {
     'apiVersion: lab.example.com/v1\nspec: {b: 1, a: on}\nkind: Widget\nmetadata: {name: a, resourceVersion: "7"}\n';
 
   it('stores what has no message as JSON', () => {
-    const value = encodeNew(bytesFromText('/registry/lab.example.com/widgets/a'), text, 'yaml');
+    const value = encodeNew(bytesFromText('/registry/lab.example.com/widgets/a'), text, 'yaml', registryPrefixes);
     assert.equal(
       textFromBytes(value),
       '{"apiVersion":"lab.example.com/v1","kind":"Widget","metadata":{"name":"a"},"spec":{"a":true,"b":1}}\n',
     );
     const definition =
       '{"apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition", "metadata": {"name": "a.b"}, "spec": {}}';
-    assert.equal(decodeValue(emptyBytes, encodeNew(emptyBytes, definition, 'json')).format, 'json');
+    assert.equal(decodeValue(emptyBytes, encodeNew(emptyBytes, definition, 'json', undefined)).format, 'json');
   });
 
   it('must be what the key says', () => {
     const codes = (key: string): string[] => {
       try {
-        encodeNew(bytesFromText(key), text, 'yaml');
+        encodeNew(bytesFromText(key), text, 'yaml', registryPrefixes);
       } catch (error) {
         return isEditError(error) ? error.problems.map(({ code }) => code) : [];
       }

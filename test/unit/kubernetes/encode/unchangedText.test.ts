@@ -10,6 +10,7 @@ import {
   renderYaml,
 } from '../../../../src/core/kubernetes';
 import { encodeMessage } from '../../../../src/core/kubernetes/encode/encodeMessage';
+import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
 import { writeYaml } from '../../../../src/core/kubernetes/render/writeYaml';
 import { findKind } from '../../../../src/core/kubernetes/schema/schema';
 import { storedKeys } from '../../../support/kubernetesA';
@@ -58,7 +59,7 @@ describe('kubernetes encode: an object written from nothing', function () {
       const decoded = decodeValue(key, value);
       const path = textFromBytes(key) ?? '';
       if (decoded.format === 'kubernetes-protobuf' && !differences.has(path) && decoded.kind !== changedKind) {
-        assert.deepEqual(encodeNew(key, renderYaml(decoded), 'yaml'), value, path);
+        assert.deepEqual(encodeNew(key, renderYaml(decoded), 'yaml', registryPrefixes), value, path);
         compared++;
       }
     }

@@ -15,6 +15,7 @@ import {
 } from '../../../../src/core/kubernetes/messages/messageDocument';
 import { type MessageType, matchesPrefix } from '../../../../src/core/kubernetes/messages/messageType';
 import { readSchemaFile } from '../../../../src/core/kubernetes/messages/readSchemaFile';
+import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
 import {
   encodeMessageTextInThread,
   readSchemaFileInThread,
@@ -196,7 +197,7 @@ timeout: 1h
 
     it('have their changes described by the names of their fields', () => {
       const change = { key: bytesFromText('/orders/1'), before: hex('0807'), after: hex('0807 1801') };
-      assert.deepEqual(describeChange(readableChange(change, type)).change, {
+      assert.deepEqual(describeChange(readableChange(change, type), registryPrefixes).change, {
         what: 'fields',
         fields: [{ path: 'state', what: 'changed', before: 'NEW', after: 'PAID' }],
         omitted: 0,

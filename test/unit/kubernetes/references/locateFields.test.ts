@@ -8,6 +8,7 @@ import {
   referencesAt,
   referencesOf,
 } from '../../../../src/core/kubernetes/references';
+import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
 import { storedKeys } from '../../../support/kubernetesA';
 
 const pod = `apiVersion: v1
@@ -32,7 +33,9 @@ spec:
 function pointedAt(text: string, at: string, behind = 1): string[] {
   const located = locateFields(text);
   const place = located && placeAt(located, text.indexOf(at) + behind);
-  const references = located ? referencesOf(located.object, { key: Buffer.from('/registry/pods/shop/web') }) : [];
+  const references = located
+    ? referencesOf(located.object, registryPrefixes, { key: Buffer.from('/registry/pods/shop/web') })
+    : [];
   return place
     ? referencesAt(references, place).map(({ keys }) =>
         Buffer.from(keys[0] ?? [])
@@ -84,12 +87,12 @@ describe('fields of a text', () => {
     let checked = 0;
     for (const { key, value } of storedKeys()) {
       const decoded = decodeValue(key, value);
-      const expected = referencesOf(decoded.object ?? null, { key });
+      const expected = referencesOf(decoded.object ?? null, registryPrefixes, { key });
       for (const text of expected.length > 0 ? [renderYaml(decoded), renderJson(decoded)] : []) {
         const located = locateFields(text);
         assert.ok(located);
         // A text may have its fields in another order.
-        assert.deepEqual(summary(referencesOf(located.object, { key })), summary(expected));
+        assert.deepEqual(summary(referencesOf(located.object, registryPrefixes, { key })), summary(expected));
         const values = located.places.filter(({ isFieldName }) => !isFieldName);
         const byPath = new Map(values.map(place => [JSON.stringify(place.path), place]));
         for (const { path, name } of expected) {
@@ -120,7 +123,7 @@ describe('fields of a text', () => {
     for (const text of texts) {
       const located = locateFields(text);
       assert.ok(located, text);
-      assert.deepEqual(referencesOf(located.object, { key: Buffer.from('/registry/pods/a/b') }), []);
+      assert.deepEqual(referencesOf(located.object, registryPrefixes, { key: Buffer.from('/registry/pods/a/b') }), []);
     }
   });
 });

@@ -7,6 +7,7 @@ import {
   placesOf,
   pluralOf,
 } from '../../../../src/core/kubernetes/references/objectKinds';
+import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
 import { storedKeys } from '../../../support/kubernetesA';
 
 /** Kinds that are served and never stored: answers, requests, parts of others; and what has no key under its own name. */
@@ -56,7 +57,7 @@ describe('kinds and their directories', () => {
     for (const { kind } of knownKinds()) {
       const [path] = placesOf({ kind, namespace: 'space', name: 'thing' }).paths;
       if (path !== undefined) {
-        const described = describeRegistryKey(bytesFromText(`/registry/${path}`));
+        const described = describeRegistryKey(bytesFromText(`/registry/${path}`), registryPrefixes);
         assert.equal(described?.name, 'thing', path);
         assert.equal(kindOfResource(described.resource), kind, path);
         assert.equal(described.namespace, path.includes('/space/') ? 'space' : undefined, path);

@@ -3,13 +3,14 @@ import { bytesFromText } from '../../../../src/core/base/bytes';
 import { decodeValue, type JsonValue } from '../../../../src/core/kubernetes';
 import { pathText } from '../../../../src/core/kubernetes/problem';
 import { type Reference, referencesOf } from '../../../../src/core/kubernetes/references';
+import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
 import { storedKeys } from '../../../support/kubernetesA';
 
 const text = (key: Uint8Array) => Buffer.from(key).toString();
 
 /** "path → key", the keys of one reference separated by blanks. */
 function lines(object: unknown, key: string): string[] {
-  return referencesOf(object as JsonValue, { key: bytesFromText(key) }).map(
+  return referencesOf(object as JsonValue, registryPrefixes, { key: bytesFromText(key) }).map(
     ({ path, keys }) => `${path.join('.')} → ${keys.map(text).join(' ')}`,
   );
 }
@@ -201,10 +202,10 @@ describe('references of an object', () => {
     const wide = { items: Array.from({ length: 20_000 }, () => ({ nodeName: 'n' })) };
     const key = bytesFromText('/registry/pods/a/b');
     for (const object of [null, 'text', [], { metadata: [] }, { metadata: { namespace: 5, name: {} } }, deep]) {
-      assert.deepEqual(referencesOf(object, { key }), []);
+      assert.deepEqual(referencesOf(object, registryPrefixes, { key }), []);
     }
-    assert.ok(referencesOf(wide, { key }).length <= 5001);
-    assert.deepEqual(referencesOf(wide, { key: Uint8Array.of(0xff, 0x2f) }), []);
+    assert.ok(referencesOf(wide, registryPrefixes, { key }).length <= 5001);
+    assert.deepEqual(referencesOf(wide, registryPrefixes, { key: Uint8Array.of(0xff, 0x2f) }), []);
   });
 
   describe('of a real cluster', () => {
@@ -212,7 +213,7 @@ describe('references of an object', () => {
     const existing = new Set(stored.map(({ key }) => text(key)));
     const all: { readonly reference: Reference; readonly from: string }[] = stored.flatMap(({ key, value }) => {
       const { object = null } = decodeValue(key, value);
-      return referencesOf(object, { key }).map(reference => ({ reference, from: text(key) }));
+      return referencesOf(object, registryPrefixes, { key }).map(reference => ({ reference, from: text(key) }));
     });
 
     it('lead to keys that exist, but for those that the cluster never had', () => {

@@ -9,6 +9,7 @@ import {
   renderYaml,
 } from '../../../../src/core/kubernetes';
 import { findReferences } from '../../../../src/core/kubernetes/references';
+import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
 import {
   encodeEditInThread,
   encodeNewInThread,
@@ -32,19 +33,22 @@ describe('long texts', function () {
   this.timeout(60_000);
 
   it('are parsed while others have their turn, with the same result', async () => {
-    const created = await whileOthersWork(encodeNewInThread(key, pod, 'yaml'));
-    assert.deepEqual(created, encodeNew(key, pod, 'yaml'));
+    const created = await whileOthersWork(encodeNewInThread(key, pod, 'yaml', registryPrefixes));
+    assert.deepEqual(created, encodeNew(key, pod, 'yaml', registryPrefixes));
     const decoded = decodeValue(key, created);
     const edited = renderYaml(decoded).replace('worker-1', 'worker-2');
     assert.deepEqual(
       await whileOthersWork(encodeEditInThread(decoded, edited, 'yaml', { key })),
       encodeEdit(decoded, edited, 'yaml', { key }),
     );
-    assert.deepEqual(await whileOthersWork(findReferencesInThread(pod, key)), findReferences(pod, key));
+    assert.deepEqual(
+      await whileOthersWork(findReferencesInThread(pod, key, registryPrefixes)),
+      findReferences(pod, key, registryPrefixes),
+    );
   });
 
   it('are rendered while others have their turn, with the same result', async () => {
-    const decoded = decodeValue(key, encodeNew(key, pod, 'yaml'));
+    const decoded = decodeValue(key, encodeNew(key, pod, 'yaml', registryPrefixes));
     assert.ok(decoded.value.length > 64 * 1024);
     assert.equal(await whileOthersWork(renderInThread(decoded, 'yaml')), renderYaml(decoded));
     const options = { hideManagedFields: true };
@@ -53,10 +57,10 @@ describe('long texts', function () {
 
   it('are refused with every problem and its place', async () => {
     const text = pod.replace('nodeName', 'nodeNam').replace('name: web', 'name: [');
-    const expected = await encodeNewInThread(key, text, 'yaml').catch(error => error);
+    const expected = await encodeNewInThread(key, text, 'yaml', registryPrefixes).catch(error => error);
     assert.ok(isEditError(expected));
     assert.throws(
-      () => encodeNew(key, text, 'yaml'),
+      () => encodeNew(key, text, 'yaml', registryPrefixes),
       error => {
         assert.ok(isEditError(error));
         assert.deepEqual(expected.problems, error.problems);

@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../../src/core/base/bytes';
 import { decodeValue } from '../../../../../src/core/kubernetes';
+import { registryPrefixes } from '../../../../../src/core/kubernetes/registryPath';
 import { identityMismatches } from '../../../../../src/features/documents/problems/identityMismatches';
 import { storedKeys } from '../../../../support/kubernetesA';
 
 function mismatches(key: string, object: object) {
   const value = bytesFromText(JSON.stringify(object));
-  return identityMismatches(bytesFromText(key), decodeValue(bytesFromText(key), value)).map(
+  return identityMismatches(bytesFromText(key), decodeValue(bytesFromText(key), value), registryPrefixes).map(
     ({ what, inKey, inObject }) => [what, inKey, inObject],
   );
 }
@@ -14,7 +15,11 @@ function mismatches(key: string, object: object) {
 describe('identityMismatches', () => {
   it('finds none in a real cluster', () => {
     for (const { key, value } of storedKeys()) {
-      assert.deepEqual(identityMismatches(key, decodeValue(key, value)), [], Buffer.from(key).toString());
+      assert.deepEqual(
+        identityMismatches(key, decodeValue(key, value), registryPrefixes),
+        [],
+        Buffer.from(key).toString(),
+      );
     }
   });
 
