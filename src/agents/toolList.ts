@@ -34,7 +34,7 @@ export const tools: Readonly<Record<string, Tool>> = {
     description:
       'Answers what changed before an incident (start with changes); who changed a key, when, and from what to what; what is different since a backup or a time; what was deleted in a ' +
       'write-ahead log; and what is being written now.',
-    choices: ['changes', 'history', 'blame', 'diff', 'log', 'watch'],
+    choices: ['changes', 'history', 'blame', 'diff', 'wal', 'watch'],
   },
   etcd_check: {
     title: 'Check etcd',

@@ -52,7 +52,7 @@ export function sourceWords(
     ];
   }
   const [logs, snapshots] = file.kind === 'log' ? [[file.path, ...file.logs], file.databases] : [[], [file.path]];
-  return [...logs.map(path => `--log=${quoted(path)}`), ...snapshots.map(path => `--snapshot=${quoted(path)}`)];
+  return [...logs.map(path => `--wal=${quoted(path)}`), ...snapshots.map(path => `--snapshot=${quoted(path)}`)];
 }
 
 const plain = bytesFromText('+-./0123456789:=@ABCDEFGHIJKLMNOPQRSTUVWXYZ_abcdefghijklmnopqrstuvwxyz');

@@ -41,7 +41,7 @@ export function defineCommand(command: Command, capability: Capability, session:
     command.argument(field.isRequired ? `<${name}>` : `[${name}]`, field.description);
   }
   if (needs === 'snapshot' || needs === 'file') {
-    command.argument('[files...]', 'Instead of --snapshot and --log.');
+    command.argument('[files...]', 'Instead of --snapshot and --wal.');
   }
   for (const [name, field] of fields.filter(([, { isArgument }]) => !isArgument)) {
     command.addOption(optionOf(name, field));

@@ -37,10 +37,10 @@ export class OpenedSources {
 
   /** Opens what the options name: files, a connection of VS Code, or the cluster that etcdctl would use. */
   async main(isReadOnly: boolean): Promise<Source> {
-    const { connection = [], snapshot = [], log = [] } = this.options;
-    const files = [...log, ...snapshot];
+    const { connection = [], snapshot = [], wal = [] } = this.options;
+    const files = [...wal, ...snapshot];
     if (connection.length + Math.min(1, files.length) + Number(namesCluster(this.options)) > 1) {
-      throw new UsageError('Give only one source: the options of a cluster, --connection, or --snapshot and --log.');
+      throw new UsageError('Give only one source: the options of a cluster, --connection, or --snapshot and --wal.');
     }
     if (files.length > 0) {
       return this.files(files);
@@ -65,8 +65,8 @@ export class OpenedSources {
       import('../sources/openFileSource'),
       import('../sources/files/fileKind'),
     ]);
-    const { log = [] } = this.options;
-    const areLogs = await Promise.all(paths.map(async path => log.includes(path) || looksLikeLog(resolve(path))));
+    const { wal = [] } = this.options;
+    const areLogs = await Promise.all(paths.map(async path => wal.includes(path) || looksLikeLog(resolve(path))));
     const [logs, databases] = [true, false].map(isLog => paths.filter((_, at) => areLogs[at] === isLog)) as [
       string[],
       string[],

@@ -18,7 +18,7 @@ Examples:
   etcdscope health --endpoints https://10.0.0.1:2379 --cacert ca.crt \\
     --cert client.crt --key client.key
   etcdscope get /registry/deployments/shop/web --connection production
-  etcdscope log --log member/wal --snapshot backup.db
+  etcdscope wal --wal member/wal --snapshot backup.db
   etcdscope diff backup.db --namespace shop
 
 The options of etcdctl can also be variables, such as ETCDCTL_ENDPOINTS.
@@ -69,7 +69,7 @@ export function createProgram(session: Session): { readonly program: Command; re
     .option('-c, --connection <name>', 'A connection in the settings of VS Code.', collect)
     .option('--snapshot <file>', 'A snapshot or a data directory, instead of a cluster.', collect)
     .option(
-      '--log <folder>',
+      '--wal <folder>',
       'A write-ahead log, instead of a cluster. --snapshot adds the keys from before it.',
       collect,
     )

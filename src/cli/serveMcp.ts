@@ -108,11 +108,11 @@ async function hostOf(session: Session, sources: OpenedSources): Promise<AgentHo
 }
 
 /** Each log is completed by all snapshots that fit it. */
-function filesOf({ snapshot = [], log = [] }: SourceOptions): readonly ConnectionConfiguration[] {
+function filesOf({ snapshot = [], wal = [] }: SourceOptions): readonly ConnectionConfiguration[] {
   const databases = snapshot.map(path => resolve(path));
   const files = [
     ...databases.map(path => ({ kind: 'snapshot', path }) as const),
-    ...log.map(path => ({ kind: 'log', path: resolve(path), databases, logs: [] }) as const),
+    ...wal.map(path => ({ kind: 'log', path: resolve(path), databases, logs: [] }) as const),
   ];
   const ids = new Set(['cluster']);
   return files.map(file => {

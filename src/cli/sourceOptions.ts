@@ -12,7 +12,7 @@ import { UsageError } from './terminal';
 export interface SourceOptions {
   readonly connection?: readonly string[];
   readonly snapshot?: readonly string[];
-  readonly log?: readonly string[];
+  readonly wal?: readonly string[];
   readonly ssh?: string;
   readonly kubeContext?: string;
   readonly kubeNamespace?: string;

@@ -114,7 +114,7 @@ function wholeTimeline(content: TimelineContent): ReportView {
     ];
   });
   const advice = l10n.t(
-    'The first command prints the objects for kubectl apply, the second one writes them directly to etcd. SOURCE is --log or --snapshot as for this report, FILE is each of these files, and CLUSTER is --endpoints or --connection.',
+    'The first command prints the objects for kubectl apply, the second one writes them directly to etcd. SOURCE is --wal or --snapshot as for this report, FILE is each of these files, and CLUSTER is --endpoints or --connection.',
   );
   const requested = namespaces.flatMap(keys => {
     const { time } = requestOf(keys) ?? {};

@@ -141,7 +141,7 @@ const questions: readonly (readonly [
   [
     'When did the namespace payments disappear?',
     'changes',
-    { connection: 'namespace-deleted-tar-gz', what: 'log' },
+    { connection: 'namespace-deleted-tar-gz', what: 'wal' },
     /'payments' was deleted between 08:53/,
   ],
   [
@@ -195,7 +195,7 @@ describe('the tools for agents @anyEtcd', function () {
     await Promise.all(storedKeys().map(({ key, value }) => store.put(key, value)));
     const { path } = await saveSnapshot(store, join(folder, 'backup.db'));
     const { revision } = await store.delete(bytesFromText('/registry/configmaps/data-platform/kube-root-ca.crt'));
-    const logs = ['bad-rollout', 'namespace-deleted'].flatMap(name => ['--log', fixture(`incidents/${name}.tar.gz`)]);
+    const logs = ['bad-rollout', 'namespace-deleted'].flatMap(name => ['--wal', fixture(`incidents/${name}.tar.gz`)]);
     const args = ['--settings', settings, '--connection', 'lab', '--snapshot', path, ...logs];
     const [{ Client: OldClient }, { StdioClientTransport: OldTransport }] = await Promise.all([
       import('mcp-sdk-1/client/index.js'),

@@ -71,7 +71,7 @@ describe('the command line @anyEtcd', function () {
       [0, /Single member/, 'members'],
       [2, /refused the connection/, 'health', '--endpoints', '127.0.0.1:1'],
       [2, /is encrypted at rest.+--encryption-configuration/, 'get', '/registry/secrets/shop/cbc-opaque'],
-      [2, /requires a snapshot or a write-ahead log/, 'log'],
+      [2, /requires a snapshot or a write-ahead log/, 'wal'],
       [2, /Unknown command 'helth'\n\(Did you mean health\?\)/, 'helth'],
       [2, /Use: etcdscope members/, 'alarm', 'list'],
       [2, /Use: etcdscope list PREFIX/, 'get', '--prefix', '/a'],
@@ -118,12 +118,12 @@ describe('the command line @anyEtcd', function () {
       ['history', { key: web }, web],
       ['deleted', {}],
       ['diff', { since: '500' }, '--since', '500'],
-      ['log', {}],
+      ['wal', {}],
     ];
     for (const [name, input, ...args] of cases) {
       const capability = await capabilities[name]();
       const result = await capability.run(neededSource(capability.needs, opened), input, {});
-      const { stdout } = await run([name, ...args, '--log', path, '-o', 'json']);
+      const { stdout } = await run([name, ...args, '--wal', path, '-o', 'json']);
       assert.equal(stdout, capability.formats?.[0]?.write(result), name);
     }
     await opened.close();
@@ -272,8 +272,8 @@ describe('the command line @anyEtcd', function () {
   });
 
   it('finds a namespace that disappeared, and prints its objects as they were @slow', async () => {
-    const log = ['--log', incident('namespace-deleted')];
-    const { stdout } = await run(['log', ...log]);
+    const log = ['--wal', incident('namespace-deleted')];
+    const { stdout } = await run(['wal', ...log]);
     assert.match(stdout, /Namespace 'payments' was deleted between 08:53:\d\d and 08:53:\d\d/);
     assert.match(stdout, /was requested at 2026-12-22 08:53:14 UTC/);
     assert.match(
