@@ -44,6 +44,7 @@ describe('a namespace that was deleted through a real API server', function () {
       `--confirm=127.0.0.1:${proxy.port}`,
     ]);
     assert.equal(code, 0, stdout + stderr);
+    assert.match(stdout, /restored keys are still there after/);
     assert.deepEqual(await runningShop(plane.api, namespace), states.get(namespace));
   };
 
