@@ -2,6 +2,8 @@
  * Relates revisions to times, for everything that shows or asks for one. etcd stores no times. They are known from the
  * responses of the cluster while the extension was connected ({@link RevisionClock}), and from the Leases of Kubernetes (`leaseTimes.ts`).
  */
+
+import { hasCode } from '../../core/base/errors';
 import type { CallOptions } from '../../core/base/keyValue';
 import { throwIfAborted } from '../../core/base/limiter';
 import { currentRevision } from '../../core/keyspace/countKeys';
@@ -25,18 +27,31 @@ export interface TimeOptions extends CallOptions {
 }
 
 /** Returns when a revision was written; undefined if that is unknown. Never rejects: the time is an addition to a revision. */
-export async function timeOfRevision(
+export function timeOfRevision(
   reader: KeyspaceReader,
   revision: bigint,
-  { isExact = false, ...options }: TimeOptions = {},
+  options: TimeOptions = {},
+): Promise<TimeSpan | undefined> {
+  return readTime(reader, revision, options).catch(() => reader.clock?.timeOf(revision));
+}
+
+/** Like {@link timeOfRevision}. @throws any error of the reader, unless it means that no Lease of that revision can be read. */
+async function readTime(
+  reader: KeyspaceReader,
+  revision: bigint,
+  { isExact = false, ...options }: TimeOptions,
 ): Promise<TimeSpan | undefined> {
   const seen = reader.clock?.timeOf(revision);
   if (seen && seen.to - seen.from <= exact) {
     return seen;
   }
-  const renewed = await loadKubernetes()
-    .then(({ decodeValue }) => leaseSpanOf(reader, revision, decodeValue, options))
-    .catch(() => undefined);
+  const { decodeValue } = await loadKubernetes();
+  const renewed = await leaseSpanOf(reader, revision, decodeValue, options).catch((error: unknown) => {
+    if (!hasCode(error, 'revision.compacted', 'revision.future', 'log.valueMissing', 'auth.permissionDenied')) {
+      throw error;
+    }
+    return undefined;
+  });
   const from = Math.max(renewed?.from ?? 0, seen?.from ?? 0);
   const to = Math.min(renewed?.to ?? Number.POSITIVE_INFINITY, seen?.to ?? Number.POSITIVE_INFINITY);
   // The clock of whoever renews a Lease can be wrong, and anybody who can write one can set any time.
@@ -69,7 +84,8 @@ export async function revisionAtTime(
   if (seen && time - seen.time <= exact) {
     return { kind: 'found', ...seen };
   }
-  const timeOf = (revision: bigint) => timeOfRevision(reader, revision, { signal, isExact: true });
+  // A read that fails must not pass for a revision without a time: a compaction would remove too much.
+  const timeOf = (revision: bigint) => readTime(reader, revision, { signal, isExact: true });
   const current = await currentRevision(reader, { signal });
   const end = reader.clock ? undefined : await timeOf(current);
   // With 02:40 for a file of last week, its last state would pass for that of today.
@@ -85,7 +101,7 @@ export async function revisionAtTime(
   }
   const lastTime = last === seen?.revision ? seen.time : last === 0n ? undefined : (await timeOf(last))?.to;
   if (lastTime !== undefined) {
-    return { kind: 'found', revision: last, time: lastTime };
+    return lastTime <= time ? { kind: 'found', revision: last, time: lastTime } : { kind: 'unknown' };
   }
   const first = await timeOf(firstLater);
   return first ? { kind: 'tooEarly', first: { revision: firstLater, time: first.from } } : { kind: 'unknown' };

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { revisionAtTime } from '../../../src/capabilities/history/revisionTimes';
 import { bytesFromText } from '../../../src/core/base/bytes';
+import { EtcdscopeError } from '../../../src/core/base/errors';
 import { MemoryReader } from '../../support/memoryReader';
 
 const start = Date.UTC(2026, 0, 1);
@@ -38,6 +39,22 @@ describe('the revision of a time', () => {
     reader.compact(compacted);
     const first = { revision: compacted, time: start + 58 * minute };
     assert.deepEqual(await revisionAtTime(reader, start + 55 * minute), { kind: 'tooEarly', first });
+  });
+
+  it('is never a later one because a read has failed', async () => {
+    const time = start + 10 * minute;
+    const { reader } = history();
+    const expected = await revisionAtTime(reader, time);
+    for (let failing = 1; failing < 40; failing++) {
+      const first = reader.work.calls;
+      reader.beforeCall = calls =>
+        calls - first === failing ? Promise.reject(new EtcdscopeError('call.timeout')) : undefined;
+      const result = await revisionAtTime(reader, time).catch(() => undefined);
+      assert.ok(
+        expected.kind === 'found' && (result?.kind !== 'found' || result.revision <= expected.revision + 10n),
+        `call ${failing}`,
+      );
+    }
   });
 
   it('is not the end of a file that ends long before', async () => {
