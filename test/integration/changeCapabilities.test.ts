@@ -19,6 +19,7 @@ import { openSnapshot, openWriteAheadLog } from '../../src/core/snapshot';
 import type { ConnectionConfiguration } from '../../src/report/connectionConfiguration';
 import { markdownOfReport } from '../../src/report/writers/reportMarkdown';
 import { startEtcd } from '../support/etcd';
+import { withEtcd } from '../support/etcd/withEtcd';
 import { sourceOver } from '../support/sources';
 
 describe('the capabilities that change keys, without VS Code @anyEtcd', () => {
@@ -159,6 +160,16 @@ describe('the capabilities that change keys, without VS Code @anyEtcd', () => {
     assert.match((await text(east('new').key)) ?? '', /^k8s:enc:secretbox:v1:one:/);
     atRest.dispose();
   });
+
+  it('restore no Leases from a backup whose API server has a prefix that the cluster does not know', () =>
+    withEtcd({}, async ({ open }) => {
+      const other = await open();
+      await other.put(bytes('/west/namespaces/shop'), bytes(JSON.stringify(object('Namespace', 'shop'))));
+      await other.put(bytes('/west/leases/shop/a'), bytes(JSON.stringify(object('Lease', 'a', 'shop'))));
+      const input = { key: '/west/', prefix: true, from: 'other' };
+      const planned = await plan('restore', input, { openSource: async () => sourceOver(other) });
+      assert.equal(planned.question, 'Restore 1 key?');
+    }));
 
   it('delete a key or a prefix, and restore them from history', async () => {
     for (let index = 0; index < 12; index++) {

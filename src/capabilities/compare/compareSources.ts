@@ -125,7 +125,7 @@ async function* findDifferences(sides: ReadSides, options: CompareSourcesOptions
         batch.push(withLeftKey({ ...difference, ...revisions }, mapping));
         changed += difference.kind === 'changed' ? 1 : 0;
       }
-      if (changed >= maxChanged || batch.length >= maxWaiting) {
+      if (changed === 0 || changed >= maxChanged || batch.length >= maxWaiting) {
         yield* await markRestored(sides, batch, signal);
         batch.length = 0;
         changed = 0;

@@ -16,6 +16,7 @@ import type { ChangedCluster } from '../keys/changedCluster';
 import { connectionLine } from '../keys/changeLines';
 import { errorAbout } from '../keys/errorAbout';
 import type { Source } from '../source';
+import type { RestorationOutcome } from './keysRestoration';
 import { likelyText, remnantText, restoreNotes } from './restoreNotes';
 import { restoreObstacleTexts } from './restoreObstacleTexts';
 import { corruptionLines, existingLeases, isFromOtherCluster, sidesOf, sourceLine } from './restoreSource';
@@ -62,7 +63,7 @@ export async function keyRestoration(
   { keyValue: former, difference }: FormerState,
   current: KeyValue | undefined,
   { isRetry = false, valueLine }: KeyRestorationOptions = {},
-): Promise<ClusterChange> {
+): Promise<ClusterChange<RestorationOutcome>> {
   const { atRest, configuration, store } = cluster;
   const { key, leftRevision } = difference;
   const [{ findObstacles, planRestoration, valueToWrite }, { decodeValue }] = await Promise.all([
@@ -125,7 +126,15 @@ export async function keyRestoration(
         shortened(configuration.name),
         numberText(revision),
       );
-      return singleOutcome(cluster, key, { before: current, value, revision }, sentence, store.etcdPrefixes);
+      const outcome = await singleOutcome(
+        cluster,
+        key,
+        { before: current, value, revision },
+        sentence,
+        store.etcdPrefixes,
+      );
+      const restored = { applied: outcome.undo?.applied ?? [], uids: plan.uids, withoutOwner: [], rest: undefined };
+      return { ...outcome, restored };
     },
   };
 }

@@ -306,3 +306,8 @@ export function unlistedText(unlisted: number): string | undefined {
       )
     : undefined;
 }
+
+/** Says that a restoration lacks the keys that the user cannot read. */
+export function limitedText(): string {
+  return l10n.t('⚠ NOT INCLUDED: the keys that you cannot read. A namespace can be incomplete without them.');
+}

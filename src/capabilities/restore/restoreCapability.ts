@@ -16,13 +16,12 @@ import { argument, field, inputOf, required } from '../inputFields';
 import { describing } from '../keyContent';
 import { type ChangedCluster, writableCluster } from '../keys/changedCluster';
 import { changeLine } from '../keys/changeLines';
-import { prefixesOfSources } from '../knownRegistries';
 import type { Source } from '../source';
 import { sourceAt } from '../source';
 import { checkAfterRestoring } from './checkKept';
 import { keyRestoration, readFormerState } from './keyRestoration';
 import type { KeysRestoration } from './keysRestoration';
-import { keysRestoration, unlistedText } from './keysRestoration';
+import { keysRestoration, limitedText, unlistedText } from './keysRestoration';
 import { adoptPrefixes, corruptionLines, sidesOf } from './restoreSource';
 
 const input = inputOf({
@@ -56,7 +55,7 @@ export const restoreCapability: Capability<'cluster', ShapeType<typeof input>, C
     const cluster = await writableCluster(target, context);
     const source = await sourceOf(cluster, from, context);
     const key = isPrefix ? prefixFromInput(typed) : keyFromInput(typed);
-    const etcdPrefixes = await prefixesOfSources(cluster, source);
+    const { etcdPrefixes } = cluster;
     const namespace = isPrefix ? undefined : namespaceOfKey(key, etcdPrefixes);
     const request = {
       left: { connectionId: source.configuration.id },
@@ -73,13 +72,12 @@ export const restoreCapability: Capability<'cluster', ShapeType<typeof input>, C
     };
     // The last state of a cluster or a log already lacks the keys.
     const isState = revision !== undefined || (source !== cluster && source.kind !== 'wal');
-    if (isState) {
-      const { from, to } = sidesOf(cluster, source);
-      const former = sourceAt(source, revision === undefined ? undefined : BigInt(revision));
-      await list.addAll(
-        (await compareSources({ ...from, source: former }, { ...to, source: cluster }, selection)).differences,
-      );
-    }
+    const { from: left, to: right } = sidesOf(cluster, source);
+    const former = sourceAt(source, revision === undefined ? undefined : BigInt(revision));
+    const compared = isState
+      ? await compareSources({ ...left, source: former }, { ...right, source: cluster }, selection)
+      : undefined;
+    await (compared && list.addAll(compared.differences));
     // A snapshot can still have keys that were deleted before it was saved. They return only if nothing else has their names.
     const findsDeletedKeys =
       !isState || (revision === undefined && source.kind === 'snapshot' && count === 0 && list.count('deleted') === 0);
@@ -89,6 +87,7 @@ export const restoreCapability: Capability<'cluster', ShapeType<typeof input>, C
     const differences = list.listed.filter(({ kind }) => !onlyDeleted || kind === 'deleted');
     const notes = [
       unlistedText(list.unlisted),
+      (isPrefix || namespace) && (compared ?? deleted)?.isLimited ? limitedText() : undefined,
       searchedHistory?.isComplete === false &&
         l10n.t('The search for deleted keys is incomplete: some can be missing.'),
     ];
@@ -109,14 +108,15 @@ export const restoreCapability: Capability<'cluster', ShapeType<typeof input>, C
       );
     }
     if (isPrefix || namespace) {
-      const compared = { prefix: request.prefix, findsDeletedKeys, differences, notes };
-      return withCheck(cluster, await keysRestoration(cluster, source, compared, context), wait * 1000);
+      const keys = { prefix: request.prefix, findsDeletedKeys, differences, notes };
+      return withCheck(cluster, await keysRestoration(cluster, source, keys, context), wait * 1000);
     }
     const current = await readKey(cluster.store, key);
     const describe = await describing(context);
-    return keyRestoration(cluster, source, await readFormerState(source, first), current, {
-      valueLine: after => current && changeLine(describe({ key, before: current.value, after }, cluster.etcdPrefixes)),
+    const change = await keyRestoration(cluster, source, await readFormerState(source, first), current, {
+      valueLine: after => current && changeLine(describe({ key, before: current.value, after }, etcdPrefixes)),
     });
+    return withCheck(cluster, change, wait * 1000);
   },
   report: change => changeReport(restoreCapability.title, change),
 };

@@ -65,9 +65,10 @@ export async function corruptionLines(source: Source): Promise<readonly string[]
   return sourceGaps(source).flatMap(gap => lines[gap] ?? []);
 }
 
-/** Adds the prefixes of a backup to those of its cluster, where all keys of an API server can have been deleted. */
+/**
+ * Adds the prefixes of a source to those of the cluster that gets its keys. That cluster can be new, or can have lost all keys of an API
+ * server, and the plan must still omit Leases and the records of allocated addresses.
+ */
 export async function adoptPrefixes(cluster: ChangedCluster, source: Source): Promise<void> {
-  if (!(await isFromOtherCluster(cluster, source))) {
-    addEtcdPrefixes(cluster, await prefixesOfSources(source));
-  }
+  addEtcdPrefixes(cluster, await prefixesOfSources(source));
 }

@@ -9,7 +9,7 @@ import {
   type ListedDifference,
   noFilter,
 } from '../../capabilities/compare/differenceList';
-import { unlistedText } from '../../capabilities/restore/keysRestoration';
+import { limitedText, unlistedText } from '../../capabilities/restore/keysRestoration';
 import { hexFromBytes } from '../../core/base/bytes';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { hasCode } from '../../core/base/errors';
@@ -214,8 +214,11 @@ export class Comparisons implements Disposable {
     await this.restoreAll(current, current.list.visible);
   }
 
-  private restoreAll({ request, list }: Comparison, differences: readonly ListedDifference[]): Promise<void> {
-    const compared = { ...request, differences, notes: [unlistedText(list.unlisted)] };
+  private restoreAll(
+    { request, list, isLimited }: Comparison,
+    differences: readonly ListedDifference[],
+  ): Promise<void> {
+    const compared = { ...request, differences, notes: [unlistedText(list.unlisted), isLimited && limitedText()] };
     return restoreKeys(this.services, request, compared, this.generation);
   }
 

@@ -15,6 +15,7 @@ import type { KeyTarget } from '../../host/keys/keyTarget';
 import type { Services } from '../../host/services';
 import { loadDescribeChange } from '../../host/values/messageTypes';
 import { closeDifference, openDifference } from './openDifference';
+import { followRestoration } from './restoreCheck';
 
 /**
  * Restores a key from the left side to the right side, after showing a diff and asking for confirmation. The transaction expects
@@ -70,6 +71,10 @@ async function showAndRestore(
       // The diff has replaced the editor from which the key was restored, if that was a preview.
       await vscode.commands.executeCommand(commands.openKey, target, { preserveFocus: true });
     };
-    return (await changeCluster(services, cluster, change, { afterWrite })) !== undefined;
+    const outcome = await changeCluster(services, cluster, change, { afterWrite });
+    if (outcome?.write) {
+      void followRestoration(services, outcome.write, { newUids: outcome.restored?.uids.values() });
+    }
+    return outcome !== undefined;
   });
 }
