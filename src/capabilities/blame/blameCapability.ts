@@ -12,6 +12,7 @@ import type { ReportView } from '../../report/reportView';
 import { jsonText } from '../../report/writers/dataFormats';
 import type { Capability } from '../capability';
 import { utcSpanText } from '../history/historyStart';
+import { unusedFileText } from '../history/joinFiles';
 import { argument, field, inputOf, required } from '../inputFields';
 import { type Listed, pageFields, pageOf, pageText } from '../listed';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
@@ -69,10 +70,7 @@ export const blameCapability: Capability<'keyspace', ShapeType<typeof input>, Bl
       content,
       fields: await blamedFields(content === 'fields' ? found.states : [], input, signal),
       isChosen: input.field !== undefined,
-      notes: [
-        ...(content === 'fields' ? historyNotes(found) : []),
-        ...(isUnused ? [l10n.t('The file has no older values, or is not known to belong to the same cluster.')] : []),
-      ],
+      notes: [...(content === 'fields' ? historyNotes(found) : []), ...(isUnused ? [unusedFileText()] : [])],
     };
   },
   report: blameReport,

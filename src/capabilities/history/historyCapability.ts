@@ -17,7 +17,7 @@ import { type Listed, pageFields, pageOf, pageText } from '../listed';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
 import { utcSpanText } from './historyStart';
 import type { UnusedFiles } from './joinFiles';
-import { unusedFileNotes } from './joinFiles';
+import { unusedFileNotes, unusedFileText } from './joinFiles';
 import { keyHistory } from './keyHistory';
 import { readTimes } from './readTimes';
 import { readRevisionDetails } from './revisionDetails';
@@ -39,6 +39,8 @@ interface Write extends Partial<RevisionDetails> {
 }
 
 export interface History extends UnusedFiles {
+  /** True if the file of `from` has added no revision. */
+  readonly isFileUnused: boolean;
   readonly source: SourceFacts;
   readonly key: Uint8Array;
   /** Newest first. */
@@ -57,6 +59,8 @@ export const historyCapability: Capability<'keyspace', ShapeType<typeof input>, 
     const key = keyFromInput(input.key);
     const file = input.from === undefined ? undefined : await context.openSource?.(input.from);
     const { revisions, revision, ...limits } = await keyHistory(source, key, { files: file ? [file] : [], signal });
+    const isFileUnused =
+      file !== undefined && revisions.every(({ connectionId }) => connectionId !== file.configuration.id);
     const all = revisionRows({ connectionId: source.configuration.id, key }, revisions);
     const rows = await pageOf(all, input);
     const open = async (_target: unknown, value: Uint8Array) => ({
@@ -77,14 +81,15 @@ export const historyCapability: Capability<'keyspace', ShapeType<typeof input>, 
       const when = exact === undefined ? time : { from: exact, to: exact };
       return { type, revision: modRevision, isEstimate: isLikely, version, time: when, ...details };
     });
-    return { source: sourceFacts(source, revision), key, writes: { ...rows, items }, ...limits };
+    return { source: sourceFacts(source, revision), key, writes: { ...rows, items }, isFileUnused, ...limits };
   },
   report: historyReport,
   fails: ({ writes }) => writes.total === 0,
   formats: [{ ending: 'json', description: l10n.t('each write, with its changed fields'), write: jsonText }],
 };
 
-function historyReport({ source, key, writes, end, ...unused }: History): ReportView {
+function historyReport({ source, key, writes, end, isFileUnused, ...unused }: History): ReportView {
+  const notes = unusedFileNotes(unused);
   const names = { key: keyText(key), count: numberText(writes.total) };
   const ends: Readonly<Record<HistoryEnd, string>> = {
     beginning: '',
@@ -102,7 +107,7 @@ function historyReport({ source, key, writes, end, ...unused }: History): Report
           : writes.total === 1
             ? l10n.t("1 revision of '{key}'", names)
             : l10n.t("{count} revisions of '{key}'", names),
-      detail: [ends[end], ...unusedFileNotes(unused)].join(' ').trim(),
+      detail: [ends[end], ...(isFileUnused && notes.length === 0 ? [unusedFileText()] : notes)].join(' ').trim(),
     },
     sections: [
       {

@@ -113,3 +113,8 @@ async function contradicts(
   }
   return false;
 }
+
+/** Returns the note for a file that the user has named, and that adds nothing. */
+export function unusedFileText(): string {
+  return l10n.t('The file has no older values, or is not known to belong to the same cluster.');
+}

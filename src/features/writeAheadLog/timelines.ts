@@ -1,5 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { areSameClusters } from '../../capabilities/sameCluster';
+import type { Source } from '../../capabilities/source';
 import { lostIn } from '../../capabilities/timeline/timeline';
 import { timelineCapability } from '../../capabilities/timeline/timelineCapability';
 import {
@@ -11,7 +13,9 @@ import {
   timelineView,
 } from '../../capabilities/timeline/timelineView';
 import { emptyBytes } from '../../core/base/bytes';
+import { addEtcdPrefixes, registryPrefixes } from '../../core/kubernetes/registryPath';
 import { connectedSource } from '../../host/connections/connectedSource';
+import type { Connections } from '../../host/connections/connection';
 import { chooseConnection } from '../../host/dialogs/chooseConnection';
 import { withCancellableProgress } from '../../host/dialogs/progress';
 import { commands } from '../../host/ids';
@@ -54,6 +58,7 @@ async function read(
   if (source.kind === 'cluster') {
     return undefined;
   }
+  await adoptClusterPrefixes(connections, source);
   const delimited = { ...source, configuration: { ...configuration, delimiter: delimiterOf(configuration) } };
   const title = l10n.t("Reading the timeline of '{0}'", shortened(name));
   return withCancellableProgress(title, undefined, (_report, signal) =>
@@ -78,4 +83,14 @@ async function act(
   const keys = (group?.keys ?? found).map(({ key }) => key);
   const target: DeletionTarget = { connectionId, prefix: emptyBytes, keys, omitsExpired: true };
   await vscode.commands.executeCommand(commands.showDeletedKeys, target);
+}
+
+/** A log without its beginning can lack the keys by which the prefix of an API server is found. Its cluster still knows it. */
+async function adoptClusterPrefixes({ all }: Connections, file: Source): Promise<void> {
+  for (const { source } of all) {
+    const hasOwnPrefix = source?.kind === 'cluster' && (source.etcdPrefixes?.size ?? 0) > registryPrefixes.length;
+    if (hasOwnPrefix && (await areSameClusters(file, source))) {
+      addEtcdPrefixes(file, source.etcdPrefixes);
+    }
+  }
 }
