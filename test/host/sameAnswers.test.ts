@@ -7,6 +7,7 @@ import * as vscode from 'vscode';
 import type { ClusterChange } from '../../src/capabilities/clusterChange';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { keyText } from '../../src/core/keyspace/keyText';
+import { isEncryptedAtRest } from '../../src/core/kubernetes/atRest/atRestNames';
 import { snapshotEntry } from '../../src/features/snapshot/snapshotEntry';
 import { commands, settings, views } from '../../src/host/ids';
 import { runCommandLine } from '../support/commandLine';
@@ -103,6 +104,21 @@ describe('a window and a terminal', function () {
     const forced = await inTerminal('put', web, '--file', file, '--yes', '--skip-validation');
     assert.equal(forced.code, 0);
     assert.match(forced.stdout, /What changes: spec\.replicas \d+ → -3/);
+  });
+
+  it('do not replace an encrypted Secret with plaintext', async function () {
+    const secrets = storedKeys().filter(({ key }) => keyText(key).startsWith('/registry/secrets/'));
+    const encrypted = secrets.find(({ value }) => isEncryptedAtRest(value)) ?? assert.fail();
+    const plain = secrets.find(({ value }) => !isEncryptedAtRest(value)) ?? assert.fail();
+    const { revision } = await cluster.put(plain.key, encrypted.value);
+    const file = join(folder, 'secret.bin');
+    await writeFile(file, plain.value);
+    assert.equal((await inTerminal('put', keyText(plain.key), '--file', file, '--yes')).code, 2);
+    Object.assign(vscode.window, { showOpenDialog: async () => [vscode.Uri.file(file)] });
+    const target = { connectionId: 'writable', key: plain.key };
+    const { dialogs } = await answering(this, ['Replace', undefined], () => inWindow(commands.loadValue, target));
+    assert.match(dialogs[1]?.message ?? '', /would be plaintext/);
+    assert.equal((await cluster.get(plain.key))?.modRevision, revision);
   });
 
   it('find the same revision for a time, and accept revisions as they print them', async () => {

@@ -57,3 +57,11 @@ export function changeLine(described: DescribedChange): string | undefined {
   }
   return change.what === 'fields' ? l10n.t('What changes: {0}', changeWords(described)) : undefined;
 }
+
+/** Returns the sentence for a write that is refused because it cannot be encrypted. */
+export function plaintextRefusal(key: Uint8Array): string {
+  return l10n.t(
+    'Nothing was written: {0} would be plaintext, but its resource is encrypted at rest. Specify the EncryptionConfiguration of the API servers.',
+    quoted(key),
+  );
+}

@@ -28,7 +28,7 @@ import { type DocumentText, encodeDocument, loadCodec } from '../values/encodeDo
 import { objectionLines, remarkLines, reviewWrite } from '../values/reviewWrite';
 import { singleOutcome } from './applyPlan';
 import { type ChangedCluster, maxValueFileBytes, undoLine, writableCluster } from './changedCluster';
-import { bypassLine, changeLine, connectionLine } from './changeLines';
+import { bypassLine, changeLine, connectionLine, plaintextRefusal } from './changeLines';
 
 const input = inputOf({
   key: required(argument(field.key(l10n.t('The key to write.')))),
@@ -119,12 +119,7 @@ async function keyWrite(
   const { value, encryption } = await atRest.seal(target, plaintext, replaces ? { replaces, keepsKey: true } : {});
   const isNewObject = !before && isObjectKey(key, store.etcdPrefixes);
   if (!encryption && (replaces || given.protection || (isNewObject && (await isEncryptionInUse(store, key))))) {
-    return refusedChange(
-      l10n.t(
-        'Nothing was written: {0} would be plaintext, but its resource is encrypted at rest. Specify the EncryptionConfiguration of the API servers.',
-        quoted(key),
-      ),
-    );
+    return refusedChange(plaintextRefusal(key));
   }
   if (encryption && !replaces && !(await isEncryptionInUse(store, key, encryption))) {
     return refusedChange(

@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import { valueCodec } from '../../capabilities/atRest/connectionCodec';
 import { questionOf } from '../../capabilities/clusterChange';
 import { maxValueFileBytes } from '../../capabilities/keys/changedCluster';
-import { bypassLine, connectionLine } from '../../capabilities/keys/changeLines';
+import { bypassLine, connectionLine, plaintextRefusal } from '../../capabilities/keys/changeLines';
 import { errorAbout } from '../../capabilities/keys/errorAbout';
 import { recoveryNote } from '../../capabilities/keys/recoveryNote';
 import { singleWrite } from '../../capabilities/keys/undoableWrite';
@@ -17,7 +17,12 @@ import { loadChanges } from '../../core/lazy';
 import { connectedSource } from '../../host/connections/connectedSource';
 import { etcdPrefixesOf } from '../../host/connections/connection';
 import { writerOf } from '../../host/connections/writePermissions';
-import { setStatusBarMessage, showInformationMessage, showQuickPick } from '../../host/dialogs/dialogs';
+import {
+  setStatusBarMessage,
+  showInformationMessage,
+  showQuickPick,
+  showWarningMessage,
+} from '../../host/dialogs/dialogs';
 import { writeChosenFile } from '../../host/dialogs/saveText';
 import { confirmed } from '../../host/keys/clusterChanges';
 import { givenTarget } from '../../host/keys/commandTarget';
@@ -181,7 +186,7 @@ export async function loadValue(services: Services, row: unknown): Promise<void>
 
 /**
  * Text is written as that of a document: encoded as an object, and encrypted, if the key is. Other bytes are written as they are, except that
- * an object keeps its uid.
+ * an object keeps its uid, and that plaintext never replaces an encrypted value.
  */
 async function writeValue(services: Services, target: KeyTarget, bytes: Uint8Array): Promise<void> {
   const { atRest, connections, keyChanges, recentWrites } = services;
@@ -199,22 +204,27 @@ async function writeValue(services: Services, target: KeyTarget, bytes: Uint8Arr
     etcdPrefixesOf(connections, connectionId),
     options,
   );
-  const value = change?.value ?? expectedValue;
-  const { configuration, wholeReader: reader, generation } = await connectedSource(connections, connectionId);
-  const [edited, stored] = [await atRest.open(target, value), await atRest.open(target, expectedValue)];
+  const loaded = change?.value ?? expectedValue;
+  const {
+    configuration,
+    wholeReader: reader,
+    etcdPrefixes,
+    generation,
+  } = await connectedSource(connections, connectionId);
+  const [edited, stored] = [await atRest.open(target, loaded), await atRest.open(target, expectedValue)];
   // A value that was saved to a file can be loaded again without the key that decrypts it.
   if (edited.protection?.kind !== 'locked') {
-    const review = await reviewWrite(
-      { atRest, reader },
-      target,
-      {
-        edited: edited.plaintext,
-        stored: stored.plaintext,
-      },
-      reader.etcdPrefixes,
-    );
-    await confirmObjection(configuration, key, review, reader.etcdPrefixes);
+    const values = { edited: edited.plaintext, stored: stored.plaintext };
+    const review = await reviewWrite({ atRest, reader }, target, values, etcdPrefixes);
+    await confirmObjection(configuration, key, review, etcdPrefixes);
   }
+  const replaces = edited.protection ? undefined : stored.protection;
+  const sealed = replaces && (await atRest.seal(target, loaded, { replaces, keepsKey: true }));
+  if (sealed && !sealed.encryption) {
+    void showWarningMessage(plaintextRefusal(key));
+    throw new EtcdscopeError('cancelled');
+  }
+  const value = sealed?.value ?? loaded;
   const writer = await connections.writer(connectionId);
   const { revision } = await writer.put(key, value, { expectedModRevision, expectedValue });
   keyChanges.fire({ connectionId, key });
