@@ -219,6 +219,7 @@ describe('a window and a terminal', function () {
     await cluster.store.delete(key);
     await cluster.put(key, Buffer.from(value).toString().replace('00000000-', '11111111-'));
     await cluster.put(`${prefix}changed`, '2');
+    Object.assign(vscode.window, { showInputBox: async () => prefix });
     await inWindow(commands.compareWith, { connectionId: await openFile(path), prefix: bytesFromText(prefix) });
     await waitForViewText(views.differences, /1 changed · 1 restored/);
     const { counts, restored } = await jsonInTerminal('diff', path, '--prefix', prefix);
