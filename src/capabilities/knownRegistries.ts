@@ -30,7 +30,12 @@ export function knownRegistries(reader: KeyspaceReader): Promise<readonly string
 
 /** As {@link hasKubernetes}, for a connection. */
 export async function storesKubernetes(reader: KeyspaceReader): Promise<boolean | undefined> {
-  return hasKubernetes(reader, await knownRegistries(reader));
+  const result = await hasKubernetes(reader, await knownRegistries(reader));
+  if (result === undefined) {
+    // The store is empty, and its API server can start later.
+    searches.delete(reader);
+  }
+  return result;
 }
 
 /** Returns the key of a namespace for each API server that has one of this name, and whose prefix begins with `prefix`. */

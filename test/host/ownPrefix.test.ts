@@ -32,6 +32,9 @@ describe('Kubernetes under its own prefix', function () {
     for (const [key, object] of Object.entries(stored)) {
       await cluster.put(key, JSON.stringify(object));
     }
+    // The search for API servers that follows a connection can have seen only the first keys.
+    await vscode.commands.executeCommand(commands.disconnect, { connectionId: 'writable' });
+    await untilConnected('writable');
     const path = join(directory, 'tenants.db');
     await cluster.etcd.etcdctl(['snapshot', 'save', path]);
     connectionId = snapshotEntry(path, []).id;
