@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../../core/base/errors';
 import type { ShapeType } from '../../core/base/shape';
-import { type DifferenceKind, type KeyDifference } from '../../core/keyspace/compare/compareKeyspaces';
+import type { DifferenceKind, KeyDifference } from '../../core/keyspace/compare/compareKeyspaces';
 import { countKeys, currentRevision } from '../../core/keyspace/countKeys';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { keyText } from '../../core/keyspace/keyText';

@@ -1,6 +1,6 @@
 import { keyText } from '../../core/keyspace/keyText';
 import { csvFromRows, jsonText } from '../../report/writers/dataFormats';
-import { type AuditedCluster } from './auditDocument';
+import type { AuditedCluster } from './auditDocument';
 
 const csvColumns = ['key', 'resource', 'namespace', 'name', 'state', 'atRest', 'type'] as const;
 

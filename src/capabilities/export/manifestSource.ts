@@ -7,7 +7,7 @@ import { yieldIfDue } from '../../core/base/yieldIfDue';
 import { type KeyspaceReader, maxKeyBytesTogether } from '../../core/keyspace/keyspaceReader';
 import { type PastKey, readPastKeys } from '../../core/keyspace/readKey';
 import { walkValues } from '../../core/keyspace/walkValues';
-import { ManifestList } from '../../core/kubernetes/manifests/manifestList';
+import type { ManifestList } from '../../core/kubernetes/manifests/manifestList';
 import { isInNamespace, namespaceOfKey } from '../../core/kubernetes/registryObjects';
 import { loadKubernetes } from '../../core/lazy';
 import type { RunContext } from '../capability';

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { ShapeType } from '../../core/base/shape';
-import { type HistoryEnd } from '../../core/keyspace/history/liveHistory';
+import type { HistoryEnd } from '../../core/keyspace/history/liveHistory';
 import type { TimeSpan } from '../../core/keyspace/history/revisionClock';
 import { keyText } from '../../core/keyspace/keyText';
 import type { describeChange } from '../../core/kubernetes';

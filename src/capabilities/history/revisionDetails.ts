@@ -1,7 +1,7 @@
 import { throwIfAborted } from '../../core/base/limiter';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { readPast } from '../../core/keyspace/readKey';
-import { describeChange } from '../../core/kubernetes/changes/describeChange';
+import type { describeChange } from '../../core/kubernetes/changes/describeChange';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { loadKubernetes } from '../../core/lazy';
 import type { AtRestValues } from '../atRest/atRestValues';

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { hasGap } from '../../capabilities/sourceGaps';
 import { EtcdscopeError, hasCode, isEtcdscopeError, isOutage } from '../../core/base/errors';
-import { type Connection } from '../../host/connections/connection';
+import type { Connection } from '../../host/connections/connection';
 import type { Log } from '../../host/log';
 import type { ConnectionTree, LoadedLevel } from './connectionTree';
 import type { ActionNode, ParentNode, Scope, TreeNode } from './treeNode';

@@ -3,7 +3,7 @@ import { hasCode, isEtcdscopeError } from '../../core/base/errors';
 import type { describeDecryptedChange } from '../../core/kubernetes';
 import { isEncryptedAtRest } from '../../core/kubernetes/atRest/atRestNames';
 import type { DescribedChange, WriteOrigin } from '../../core/kubernetes/changes';
-import { describeChange } from '../../core/kubernetes/changes/describeChange';
+import type { describeChange } from '../../core/kubernetes/changes/describeChange';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import type { EventEntry } from './listEntry';
 

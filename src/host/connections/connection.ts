@@ -3,7 +3,7 @@ import type { Disposable } from '../../core/base/disposable';
 import type { Event } from '../../core/base/emitter';
 import type { EtcdscopeError } from '../../core/base/errors';
 import type { ClusterCondition } from '../../core/health';
-import { type KeyspaceReader, type KeyWriter } from '../../core/keyspace/keyspaceReader';
+import type { KeyspaceReader, KeyWriter } from '../../core/keyspace/keyspaceReader';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 
