@@ -1,4 +1,4 @@
-import * as fs from 'node:fs';
+import { watchFile as pollFile, type Stats, unwatchFile } from 'node:fs';
 import type { Disposable } from '../core/base/disposable';
 import { fullPath } from '../core/base/regularFile';
 
@@ -12,12 +12,12 @@ const interval = 500;
  */
 export function watchFile(path: string, changed: () => void): Disposable {
   const file = fullPath(path);
-  const listener = (current: fs.Stats, previous: fs.Stats) => {
+  const listener = (current: Stats, previous: Stats) => {
     // Node.js also calls this once for a file that is missing from the start.
     if (current.nlink > 0 || previous.nlink > 0) {
       changed();
     }
   };
-  fs.watchFile(file, { interval, persistent: false }, listener);
-  return { dispose: () => fs.unwatchFile(file, listener) };
+  pollFile(file, { interval, persistent: false }, listener);
+  return { dispose: () => unwatchFile(file, listener) };
 }

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { EtcdscopeError } from '../../../../src/core/base/errors';
 import { nextKey, prefixRange } from '../../../../src/core/base/keyValue';
-import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
 import { KeyspaceModel } from '../../../../src/features/keyspace/keyspaceModel';
 import { nodeId, type TreeNode } from '../../../../src/features/keyspace/treeNode';
 import { appearanceOfDirectory } from '../../../../src/host/keys/keyAppearance';
@@ -59,7 +58,7 @@ describe('keyspace model', () => {
     const appearanceOf = async (...path: readonly string[]) => {
       const row = await directoryAt(model, ...path);
       assert.equal(row.kind, 'prefix');
-      return appearanceOfDirectory(row.prefix, registryPrefixes);
+      return appearanceOfDirectory(row.prefix, reader.etcdPrefixes);
     };
     assert.deepEqual(await appearanceOf('/', 'rows', 'minions'), { icon: 'file-directory' });
     reader.put(['/rows/namespaces/shop', bytesFromText('{"apiVersion":"v1","kind":"Namespace"}')]);
