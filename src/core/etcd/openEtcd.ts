@@ -31,7 +31,7 @@ export interface EtcdOptions extends CallOptions {
    * `cluster.replaced` is thrown.
    */
   readonly history?: HistoryMark;
-  /** The set that becomes `etcdPrefixes` of the store, so that it outlasts the connection. */
+  /** The set that becomes `etcdPrefixes` of the store, so that it outlasts the connection. The usual prefixes are added to it. */
   readonly etcdPrefixes?: Set<string>;
 }
 
@@ -62,7 +62,10 @@ export async function openEtcd(options: EtcdOptions): Promise<EtcdStore> {
   try {
     const isKine = (await checkAnswer(cluster, timeouts.call, options.signal)) === 'kine';
     const access = new MemberAccess(cluster, endpoints, channelOptions, Boolean(options.auth?.username));
-    const { etcdPrefixes = new Set(registryPrefixes) } = options;
+    const { etcdPrefixes = new Set<string>() } = options;
+    for (const prefix of registryPrefixes) {
+      etcdPrefixes.add(prefix);
+    }
     return isKine
       ? new KineStore(cluster, true, timeouts, access, etcdPrefixes)
       : new EtcdStore(cluster, options.readOnly ?? false, timeouts, access, etcdPrefixes, credentials?.username);

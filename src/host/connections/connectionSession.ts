@@ -5,7 +5,6 @@ import { throwIfAborted } from '../../core/base/limiter';
 import type { HistoryMark } from '../../core/etcd';
 import type { ClusterCondition } from '../../core/health';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
-import { registryPrefixes } from '../../core/kubernetes/registryPath';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import type { OpenConnection, OpenedConnection } from '../../sources/openedConnection';
 import type { Connection, ConnectionIntent, ConnectionState, ConnectOptions } from './connection';
@@ -38,7 +37,7 @@ export class ConnectionSession implements Connection, Disposable {
   private opened: OpenedConnection | undefined;
   private history: HistoryMark | undefined;
   /** A watch and an open document still interpret keys while the cluster is connected again. */
-  private readonly clusterPrefixes = new Set(registryPrefixes);
+  private readonly clusterPrefixes = new Set<string>();
   private replacedAt = Number.NEGATIVE_INFINITY;
   private currentCondition: ClusterCondition | undefined;
   browsedRevision: bigint | undefined;
@@ -65,7 +64,7 @@ export class ConnectionSession implements Connection, Disposable {
   }
 
   get etcdPrefixes(): EtcdPrefixes {
-    return this.opened?.source.etcdPrefixes ?? this.clusterPrefixes;
+    return this.opened?.source.etcdPrefixes ?? (this.clusterPrefixes.size > 0 ? this.clusterPrefixes : undefined);
   }
 
   get condition(): ClusterCondition | undefined {
