@@ -162,7 +162,7 @@ function tests() {
       outdir: 'dist/tests',
     },
     // These import scripts that are modules.
-    { ...transpiled, entryPoints: files('test', '.ts').filter(name => !name.includes('fixtures')) },
+    { ...transpiled, entryPoints: files('test', '.ts').filter(name => !name.startsWith(join('test', 'fixtures'))) },
   ];
 }
 

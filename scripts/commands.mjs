@@ -5,6 +5,8 @@ import { spawn } from 'node:child_process';
 
 /** A command is ended after it has printed nothing for this long. Its age does not matter: a busy machine is slow, not stuck. */
 const defaultSilentMilliseconds = 10 * 60_000;
+/** A command that prints in an endless loop is never silent. The longest suite prints less than 1 MB. */
+const maxOutputCharacters = 50_000_000;
 const graceMilliseconds = 5_000;
 /** How long a process that a command left behind may keep its output open. */
 const outputMilliseconds = 5_000;
@@ -65,15 +67,22 @@ export function runWithOutput([command, ...args], options, onOutput) {
     });
     running.add(child);
     let isStalled = false;
-    const timer = setTimeout(() => {
+    let printed = 0;
+    const endAsStalled = () => {
       isStalled = true;
       endGroup(child);
-    }, options.maxSilentMilliseconds ?? defaultSilentMilliseconds);
+    };
+    const timer = setTimeout(endAsStalled, options.maxSilentMilliseconds ?? defaultSilentMilliseconds);
     const streams = [child.stdout, child.stderr];
     for (const stream of streams) {
       stream.setEncoding('utf8').on('data', text => {
-        timer.refresh();
-        onOutput(text);
+        printed += text.length;
+        if (printed <= maxOutputCharacters) {
+          timer.refresh();
+          onOutput(text);
+        } else if (!isStalled) {
+          endAsStalled();
+        }
       });
     }
     child.once('exit', () => {

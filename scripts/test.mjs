@@ -12,8 +12,9 @@ import { createQueue, renewFileSeconds } from './tests/schedule.mjs';
 import { chooseSuites, logFolder } from './tests/suites.mjs';
 
 const usage = `  npm test                     the quick selection
-  npm run test:all             everything
+  npm run test:all             everything, in about 40 minutes on two cores
   npm test -- unit host        all tests of these suites; a name also selects the suites that begin with it
+  npm test -- integration-3.5  one version only; for the host, that is host-development
 
   --grep PATTERN   only the tests with such a title
   --verbose        prints each test, instead of only writing it to test-results/

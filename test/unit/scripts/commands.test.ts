@@ -19,6 +19,10 @@ describe('a command of the test runner', () => {
     assert.equal((await run('setInterval(() => {}, 1000)', 100)).isStalled, true);
   });
 
+  it('is ended if it prints without end', async () => {
+    assert.equal((await run('setInterval(() => console.log("x".repeat(1e6)))', 60_000)).isStalled, true);
+  });
+
   it('continues beyond that time while it prints @slow', async () => {
     const script = 'const timer = setInterval(console.log, 50); setTimeout(() => clearInterval(timer), 6000)';
     assert.deepEqual(await run(script, 4000), { code: 0, isStalled: false });
