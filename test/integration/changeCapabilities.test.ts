@@ -227,7 +227,7 @@ describe('the capabilities that change keys, without VS Code @anyEtcd', () => {
         const foreign = await plan('restore', input, context);
         assert.deepEqual([foreign.mustType, /DIFFERENT CLUSTER/.test(said(foreign))], ['lab', true]);
         await put('/registry/namespaces/kube-system', object('Namespace', 'kube-system'));
-        assert.match(await change('restore', input, context), /^Wrote 2 of 2 keys\. Check in a minute/);
+        assert.match(await change('restore', { ...input, wait: 0 }, context), /^Wrote 2 of 2 keys\. Check in a minute/);
         assert.deepEqual(await Promise.all(keys.map(async key => (await stored(key)) !== undefined)), [
           true,
           true,

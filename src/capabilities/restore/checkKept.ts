@@ -101,10 +101,8 @@ export async function checkAfterRestoring(
     return undefined;
   }
   const advice = l10n.t('Check in a minute whether Kubernetes has kept them.');
-  const { hasApiServer } = await loadChanges();
-  // Without an API server, no controller can remove anything yet.
-  const isWaiting = delay > 0 && (await hasApiServer(store, objects.restored).catch(() => true));
-  const hasWaited = isWaiting && (await sleep(delay, true, { signal }).catch(() => false));
+  // This waits even if no API server is seen: one with `--endpoint-reconciler-type=none` renews no key in `masterleases`.
+  const hasWaited = delay > 0 && (await sleep(delay, true, { signal }).catch(() => false));
   if (!hasWaited) {
     return { level: 'good', sentence: advice };
   }
