@@ -73,9 +73,10 @@ async function runSteps(services: Services, target: unknown, title: string, ask:
   const { plan, apply, ...question } = await withCancellableProgress(checking, undefined, (_report, signal) =>
     changeOfSteps(source, { title, facts, chosen }, signal),
   );
+  const inDialog: ChangeQuestion = { ...question, consequences: [dialogSection(plan)] };
   if (!apply) {
     void showInformationMessage(question.question);
-  } else if (await confirmed<ChangeQuestion>({ ...question, consequences: [dialogSection(plan)] })) {
+  } else if (await confirmed(inDialog)) {
     const { level, sentence } = await withCancellableProgress(`${title}: ${name}`, undefined, (progress, signal) =>
       apply({
         signal,
