@@ -2,8 +2,10 @@ import { isRecord } from '../core/base/isRecord';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 
 /**
- * Returns true if agents may read a connection. Production is excluded until it is allowed, and a setting that cannot be understood excludes.
- * @param setting `etcdscope.agents.connections`: true or false, by the id or the name of a connection, or `*` for all others except production.
+ * Returns true if agents may read a connection. A production connection must be allowed by its id or name. An invalid setting denies
+ * access.
+ * @param setting `etcdscope.agents.connections`: true or false for the id or the name of a connection, or for `*`, which means all others
+ * except production.
  */
 export function agentsMayUse({ id, name, production }: ConnectionConfiguration, setting: unknown = {}): boolean {
   if (!isRecord(setting)) {

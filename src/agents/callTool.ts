@@ -20,7 +20,7 @@ import { textOfReport } from '../report/writers/reportText';
 import { connectionNamed } from '../sources/settings/connectionNamed';
 import { agentFields, connectionsTool, maxBytes, tools, usualBytes } from './toolList';
 
-/** What VS Code and the MCP server provide. */
+/** The connections of the front end that serves the agent: VS Code, or the MCP server of the command line. */
 export interface AgentHost {
   /** Returns the connections that agents may use now. */
   connections(): Promise<readonly ConnectionConfiguration[]>;
@@ -35,10 +35,10 @@ export interface ToolAnswer {
   readonly isError: boolean;
 }
 
-/** Its message is a sentence for the agent. */
+/** An error whose message is written for the agent, and can be returned as it is. */
 export class ToolError extends Error {}
 
-/** Never stored, so that nobody can test a guess against a fingerprint. */
+/** The key of the fingerprints of secrets. It is never stored, so that nobody can test a guess against a fingerprint. */
 const fingerprintKey = randomBytes(32);
 
 const concealing =
@@ -50,7 +50,7 @@ const concealing =
         `(hidden ${createHmac('sha256', fingerprintKey).update(secret).digest('hex').slice(0, 12)})`,
     });
 
-/** Never rejects. */
+/** Runs a tool, and returns its answer or its error as text. Never rejects. */
 export async function callTool(
   host: AgentHost,
   name: string,
@@ -140,14 +140,14 @@ async function run(
   return [report, `Nothing was changed. A person can review and start this change with:\n${command.join(' ')}`];
 }
 
-/** An argument that would be ignored is an error: the answer would be taken for that to a narrower question. */
+/** Returns the validated input. An unknown argument is an error: if it were ignored, the agent would assume that its filter was applied. */
 function checkedInput(
   { input }: Capability,
   choice: string,
   given: Readonly<Record<string, unknown>>,
 ): Record<string, unknown> {
   const fields = new Map(agentFields(input.fields));
-  // Some models fill in every argument.
+  // Some models send every argument, with empty values for those that they do not use.
   const present = Object.entries(given).filter(
     ([name, value]) =>
       value !== null && value !== undefined && (fields.get(name)?.isRequired || (value !== '' && value !== false)),
@@ -166,10 +166,10 @@ function checkedInput(
   return values;
 }
 
-/** In bytes: the marks around the data, and the sentence about a cut. */
+/** The bytes that an answer needs besides its data: the tags, and the sentence about further pages. */
 const frameBytes = 500;
 
-/** Marks text from a cluster as data, with a tag that it cannot know, and cuts it to a page. */
+/** Returns one page of an answer. Text from the cluster is enclosed in a random tag, so that it cannot pose as instructions. */
 function answerOf(data: string, advice: string, { page, maxBytes: size }: Readonly<Record<string, unknown>>): string {
   const limit = Math.min(maxBytes, Math.max(2000, count(size) && size > 0 ? size : usualBytes));
   const pages = pagesOf(data.trimEnd(), Math.max(1000, limit - frameBytes - Buffer.byteLength(advice)));
@@ -189,7 +189,7 @@ function answerOf(data: string, advice: string, { page, maxBytes: size }: Readon
   ].join('\n');
 }
 
-/** Divides a text at line ends, and longer lines between characters. */
+/** Splits a text into pages of at most `limit` bytes: at line ends if possible, and never inside a character. */
 function pagesOf(text: string, limit: number): readonly string[] {
   const bytes = Buffer.from(text);
   const pages: string[] = [];

@@ -59,7 +59,7 @@ export const tools: Readonly<Record<string, Tool>> = {
     description:
       'Plans a change and changes NOTHING. Returns its consequences, and the command with which a person can review and start it. ' +
       'Show both to the user. Do not run the command yourself.',
-    // Not `put`: whether it has anything to do would confirm a guessed secret.
+    // `put` is omitted: its answer "already has this value" would confirm a guessed secret.
     choices: [
       'restore',
       'delete',
@@ -74,10 +74,10 @@ export const tools: Readonly<Record<string, Tool>> = {
   },
 };
 
-/** In bytes of UTF-8. */
+/** The default and the maximum size of a page, in bytes of UTF-8. */
 export const [usualBytes, maxBytes] = [25_000, 200_000];
 
-/** An agent names no files: it reads only what a person has opened for it. */
+/** Returns the input fields that agents can set. Paths are excluded, so that an agent reads only what a person has opened for it. */
 export function agentFields(fields: Readonly<Record<string, InputField>>): readonly (readonly [string, InputField])[] {
   return Object.entries(fields).filter(([, { type }]) => type !== 'file');
 }

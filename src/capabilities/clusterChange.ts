@@ -8,7 +8,7 @@ import type { RunContext } from './capability';
 import type { UndoableWrite } from './keys/undoableWrite';
 import { type ChangeExtent, type ChangeTarget, textToType, typingPrompt } from './typedConfirmation';
 
-/** What a person decides about. */
+/** The question that a person answers before a change. */
 export interface ChangeQuestion {
   /** Such as "Delete 12 keys below '/app/'?". If there is nothing to do, the reason. */
   readonly question: string;
@@ -18,7 +18,7 @@ export interface ChangeQuestion {
   readonly consequences: readonly ReportSection[];
   /** What a person must type in addition to the answer. */
   readonly mustType?: string | undefined;
-  /** Why it must be typed. */
+  /** The sentence that asks for `mustType`. */
   readonly typingPrompt?: string | undefined;
 }
 
@@ -27,13 +27,13 @@ export interface ClusterChange<Outcome extends ChangeOutcome = ChangeOutcome> ex
   readonly isRefused?: boolean;
   /** The title of its progress: "Deleting keys". */
   readonly task?: string;
-  /** The keys that the user must be permitted to write, if only the plan knows them. */
+  /** The keys that the user needs permission to write. Set if they are known only after planning. */
   readonly keys?: readonly KeyRange[];
   /** Parts of the change that can be chosen instead. */
   readonly alternatives?: readonly ClusterChange<Outcome>[];
   /**
-   * Checks its conditions again, and writes. Absent if there is nothing to do. After `context.signal` aborts, it finishes the step that
-   * has begun, and the outcome says how far it came.
+   * Checks the conditions again, and writes. Absent if there is nothing to do. After `context.signal` aborts, it finishes the current step,
+   * and the outcome reports how much was done.
    */
   readonly apply?: (context: RunContext) => Promise<Outcome>;
 }
@@ -42,7 +42,7 @@ export interface ChangeOutcome {
   /** `good` only if everything was done. With `bad`, VS Code shows a warning instead of a button for Undo. */
   readonly level: Level;
   readonly sentence: string;
-  /** What follows from it, to be shown after the sentence. */
+  /** A consequence of the change, to be shown after the sentence. */
   readonly note?: string | undefined;
   /** For the log, without values. */
   readonly logLine?: string;
@@ -51,7 +51,7 @@ export interface ChangeOutcome {
   readonly undo?: UndoableWrite | undefined;
   /** Set if nothing was written, because the consequences are no longer those of the question. */
   readonly changedQuestion?: ClusterChange;
-  /** Continues after the cluster has stopped answering. Its outcome includes this one. */
+  /** Continues a change that an outage has interrupted. The outcome of `resume` includes this outcome. */
   readonly resume?: ((context: RunContext) => Promise<ChangeOutcome>) | undefined;
 }
 
@@ -60,7 +60,7 @@ export type Lines = readonly (string | undefined | false)[];
 
 export interface QuestionParts extends Pick<ChangeQuestion, 'question' | 'confirmLabel'> {
   readonly lines: Lines;
-  /** The first of `count` keys. */
+  /** The names of the first few affected keys, and the number of all of them. */
   readonly list?: { readonly title: string; readonly names: readonly string[]; readonly count: number } | undefined;
   readonly extent: ChangeExtent;
 }

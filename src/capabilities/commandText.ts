@@ -10,7 +10,10 @@ export function optionName(field: string): string {
   return `--${field.replaceAll(/[A-Z]/g, letter => `-${letter.toLowerCase()}`)}`;
 }
 
-/** Returns the arguments for an input. @param fields Those of the capability. */
+/**
+ * Returns the command-line arguments for an input.
+ * @param fields The input fields of the capability.
+ */
 export function inputWords(
   fields: Readonly<Record<string, InputField>>,
   input: Readonly<Record<string, unknown>>,
@@ -25,14 +28,17 @@ export function inputWords(
     if (type === 'flag') {
       return [optionName(name)];
     }
-    // With `./`, a text that begins with a hyphen is still an argument.
+    // The prefix `./` keeps an argument that begins with a hyphen from being parsed as an option.
     return isArgument
       ? words.map(word => word.replace(/^'?(?=-)/, '$&./'))
       : words.map(word => `${optionName(name)}=${word}`);
   });
 }
 
-/** Returns the options that select a connection or a file. @param quoted makes one argument of a text. */
+/**
+ * Returns the options that select a connection or a file.
+ * @param quoted Quotes a text as one argument of a shell.
+ */
 export function sourceWords(
   { id, endpoints, file, ssh, kubectl, tls }: ConnectionConfiguration,
   isInSettings: boolean,
@@ -45,7 +51,7 @@ export function sourceWords(
     if (kubectl) {
       return [`--kube-context=${quoted(kubectl.context)}`, `--kube-namespace=${quoted(kubectl.namespace)}`];
     }
-    // Certificates are found on a host only together with its endpoints.
+    // Certificates on a remote host are discovered together with its endpoints, so `--endpoints` would prevent that.
     return [
       ...(ssh ? [`--ssh=${quoted(ssh)}`] : []),
       ...(tls?.source ? [] : [`--endpoints=${quoted(endpoints.join(','))}`]),
@@ -57,7 +63,10 @@ export function sourceWords(
 
 const plain = bytesFromText('+-./0123456789:=@ABCDEFGHIJKLMNOPQRSTUVWXYZ_abcdefghijklmnopqrstuvwxyz');
 
-/** Returns a key as one argument that is the same in every shell: each other byte as `\xff`, which no shell interprets in double quotes. */
+/**
+ * Returns a key as one argument that means the same in every shell. Special bytes are written as `\xff`, which no shell interprets in
+ * double quotes.
+ */
 export function keyWord(key: Uint8Array): string {
   const text = Array.from(key, (byte, at) =>
     plain.includes(byte) && (at > 0 || byte !== 0x2d)

@@ -2,14 +2,14 @@
 import { count, flag, list, oneOf, optional, record, type Shape, text } from '../core/base/shape';
 
 /**
- * How a field is written. A `key` is text in the notation of `keyText`. A `file` is a path on this machine. A `source` names other keys to
- * read: see `RunContext.openSource`.
+ * The type of an input field. A `key` is text in the notation of `keyText`. A `file` is a path on this machine. A `source` names a
+ * different cluster or file to read: see `RunContext.openSource`.
  */
 export type FieldType = 'text' | 'key' | 'file' | 'source' | 'texts' | 'count' | 'flag' | 'json';
 
 export interface InputField<T = unknown> {
   readonly type: FieldType;
-  /** For the help of a command, and for an agent. */
+  /** The text for the help of a command, and for the schema of an agent's tool. */
   readonly description: string;
   readonly shape: Shape<T>;
   readonly choices?: readonly string[];
@@ -36,7 +36,10 @@ export function inputOf<const F extends Fields>(fields: F): InputShape<Values<F>
   return Object.assign(record(Object.fromEntries(shapes)) as Shape<Values<F>>, { fields });
 }
 
-/** In characters: etcd accepts requests of 1.5 MiB by default, and `keyText` needs up to four characters for a byte. */
+/**
+ * The maximum length of a typed key, in characters. etcd accepts requests of 1.5 MiB by default, and `keyText` needs up to four characters
+ * for a byte.
+ */
 const maxKeyText = 6 * 1024 * 1024;
 
 function fieldOf<T>(type: FieldType, shape: Shape<T>): (description: string, narrower?: Shape<T>) => InputField<T> {

@@ -1,4 +1,4 @@
-/** What capabilities that read keys share: the revision that an input names, and the one place where a value becomes readable. */
+/** Helpers of the capabilities that read keys: they resolve the revision of an input, and decrypt and conceal values. */
 import * as l10n from '@vscode/l10n';
 import type { KeyValue } from '../core/base/keyValue';
 import { type KeyspaceReader, readerAtRevision } from '../core/keyspace/keyspaceReader';
@@ -13,7 +13,10 @@ import { field } from './inputFields';
 export const atField = () =>
   field.text(l10n.t('Reads as it was at a revision, or at a time: 1469, 30m, 02:40 or 2026-12-24T02:40:00Z.'));
 
-/** Returns a reader for what an {@link atField} names. @throws as {@link resolveRevision}. */
+/**
+ * Returns a reader at the revision or time that an {@link atField} names.
+ * @throws what {@link resolveRevision} throws.
+ */
 export async function readerAt(
   reader: KeyspaceReader,
   at: string | undefined,
@@ -29,7 +32,7 @@ export async function contentOf(keyValue: KeyValue, { decrypt, conceal }: RunCon
   return conceal?.(key, plaintext ?? value, plaintext !== undefined) ?? plaintext ?? value;
 }
 
-/** Returns `describeChange`, for values as {@link contentOf} returns them. Encrypted ones are described by their labels. */
+/** Returns a `describeChange` that hides secrets if the front end does. Encrypted values are described by their labels. */
 export async function describing({ conceal }: RunContext): Promise<typeof describeChange> {
   const tools = await loadKubernetes();
   return ({ key, before, after }, etcdPrefixes, options) => {
@@ -45,7 +48,7 @@ export async function describing({ conceal }: RunContext): Promise<typeof descri
 /** The maximum number of changed fields in a result. */
 const maxFields = 20;
 
-/** Describes the difference between two stored values. Of values that are encrypted at rest, it names only the fields. */
+/** Describes the difference between two stored values. If they are encrypted at rest, it names the changed fields without their values. */
 export async function describeWrite(
   key: Uint8Array,
   before: Uint8Array | undefined,

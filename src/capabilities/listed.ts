@@ -1,4 +1,4 @@
-/** A part of a long list. Reports say what they omit, because a list that is silently short reads as the truth. */
+/** Pages of long lists. A report always says what it omits, because readers assume that a list is complete. */
 import * as l10n from '@vscode/l10n';
 import { count, type Shape } from '../core/base/shape';
 import { numberTexts } from '../report/numberText';
@@ -26,7 +26,7 @@ export const pageFields = () => ({
 export interface Listed<T> {
   readonly items: T[];
   readonly skip: number;
-  /** Of the whole list. */
+  /** The length of the whole list. */
   total: number;
 }
 
@@ -49,7 +49,7 @@ export async function pageOf<T>(
   return listed;
 }
 
-/** Says which part of a list is shown; nothing if that is all. */
+/** Returns a sentence that says which part of a list is shown; nothing if the list is complete. */
 export function pageText({ items: { length }, skip, total }: Listed<unknown>): Prose {
   const numbers = { ...numberTexts({ shown: length, total }), next: String(skip + length) };
   if (skip + length < total) {

@@ -5,7 +5,7 @@ import type { ReportView } from '../report/reportView';
 import type { Source } from './source';
 import { sourceGaps } from './sourceGaps';
 
-/** What was read, as far as it limits every answer. */
+/** The name and revision of a source, and why its answer can be incomplete. */
 export interface SourceFacts {
   readonly name: string;
   readonly revision: bigint;
@@ -13,7 +13,7 @@ export interface SourceFacts {
   readonly gap?: 'file' | 'permissions';
 }
 
-/** Call this after the read, which shows what the user cannot read. */
+/** Returns the facts of a source for a result. Call it after reading, because only a read reveals missing permissions. */
 export function sourceFacts(source: Source, revision: bigint): SourceFacts {
   const [gap] = sourceGaps(source, revision);
   return { name: source.configuration.name, revision, ...(gap && { gap: gap === 'permissions' ? gap : 'file' }) };

@@ -23,11 +23,11 @@ export interface AccessReport {
   readonly name: string;
   readonly access: Access;
   readonly canChange: boolean;
-  /** True after a change that ends the connection's own sign-in. */
+  /** True after a change that invalidates the password of this connection, so that the report could not be read again. */
   readonly isOutdated?: boolean;
   /** The key that was asked about. */
   readonly key: Uint8Array | undefined;
-  /** The first of the permissions that probably cover other keys than were meant. */
+  /** The first few permissions that probably cover different keys than intended. */
   readonly surprises: readonly { readonly role: string; readonly sentence: string }[];
 }
 

@@ -28,9 +28,9 @@ import { namesText, rangeText, rightsText, root, surpriseOf, usersOf } from './p
 interface AccessPlan {
   readonly question: string;
   readonly lines: Lines;
-  /** What is true afterwards. */
+  /** The sentence that reports success. */
   readonly done: string;
-  /** The user whose new password is asked for, and tried afterwards. */
+  /** The user for whom a new password is requested, and tested after the change. */
   readonly passwordOf?: string | undefined;
   /** True if the name of the connection must be typed, even if it is not marked as production. */
   readonly isDrastic?: boolean;
@@ -141,7 +141,7 @@ const rangeFields = {
 
 function rangeOf(input: { key: string; prefix?: boolean | undefined; rangeEnd?: string | undefined }): KeyRange {
   const { key, prefix, rangeEnd } = input;
-  // If both are given, the explicit end counts. The question names the range.
+  // An explicit end takes precedence over `prefix`. The question shows the resulting range.
   return prefix && !rangeEnd
     ? prefixRange(prefixFromInput(key))
     : { key: keyFromInput(key), ...(rangeEnd && { rangeEnd: keyFromInput(rangeEnd) }) };
@@ -205,7 +205,7 @@ export const revokeCapability = accessChange(
     const { role } = input;
     const range = rangeOf(input);
     const words = { role: name(role), keys: rangeText(range) };
-    // Not "nothing to do": a mistyped range would end well, and leave the access in place.
+    // This is a refusal and not "nothing to do": otherwise, a mistyped range would exit with 0 and leave the access in place.
     if (!access.roles.get(role)?.some(each => isSameRange(each, range))) {
       return refusedChange(l10n.t('The role {role} has no permission for exactly {keys}.', words));
     }
@@ -349,7 +349,7 @@ export const enableCapability = accessChange(
       return noChange(l10n.t('Authentication is already enabled.'));
     }
     const others = [...users.keys()].filter(user => user !== root);
-    // Not `knownRegistries`, which remembers its first answer.
+    // `knownRegistries` caches its first result, and an API server can have been added since.
     const { found } = await findRegistries(store, { signal, isOver: () => true });
     const registries: Uint8Array[] = [];
     for (const prefix of found.map(each => bytesFromText(`${each}/`))) {
@@ -396,7 +396,8 @@ export const enableCapability = accessChange(
       isDrastic: true,
       done: l10n.t('Authentication is enabled, and root can sign in.'),
       steps: password => [
-        // No password can be tried while authentication is disabled, and a user that was added without one cannot get one.
+        // root is created again, because its password cannot be tested while authentication is disabled, and a user that was added without
+        // a password cannot get one.
         users.has(root) && { kind: 'UserDelete', user: root },
         { kind: 'UserAdd', user: root, password },
         !roles.has(root) && { kind: 'RoleAdd', role: root },

@@ -1,4 +1,4 @@
-/** Permissions in words, and those that cover other keys than they seem to. */
+/** Describes permissions in words, and detects those that cover different keys than they seem to. */
 import * as l10n from '@vscode/l10n';
 import { bytesFromText, concatBytes, equalBytes } from '../../core/base/bytes';
 import { endOfKeyspace, type KeyRange, nextKey, prefixEnd } from '../../core/base/keyValue';
@@ -44,7 +44,7 @@ export function usersOf({ users }: Access, role: string): readonly string[] {
   return [...users].flatMap(([user, roles]) => (roles.includes(role) ? [user] : []));
 }
 
-/** Returns a sentence if a range probably covers other keys than were meant. Reads a key as an example. */
+/** Returns a warning if a range probably covers different keys than intended. Reads one such key as an example. */
 export async function surpriseOf(
   { store, configuration }: ClusterSource,
   range: KeyRange,

@@ -38,7 +38,7 @@ export const backupScheduleCapability: Capability<'cluster', ShapeType<typeof in
     if (system !== 'kubernetes') {
       return system === 'cron' ? cronFiles(plan) : systemdFiles(plan);
     }
-    // The user can fill in what is unknown.
+    // If the image or the version cannot be read, the files have a placeholder for the user.
     const [image, status] = await Promise.all([
       imageOfEtcd(store, signal).catch(() => undefined),
       store.status({ signal }).catch(() => undefined),
@@ -64,12 +64,12 @@ export const backupScheduleCapability: Capability<'cluster', ShapeType<typeof in
 };
 
 /**
- * The maximum number of pods to read. The pods of earlier backups can come before those of etcd. If there are more, the user fills in
- * the image.
+ * The maximum number of Pods to read. The Pods of earlier backups can sort before those of etcd. If there are more, the user fills in the
+ * image.
  */
 const maxPods = 20;
 
-/** Returns the image of the pods of etcd, which Kubernetes stores like any other. */
+/** Returns the image of the etcd Pods in `kube-system`; undefined unless all of them have the same one. */
 export async function imageOfEtcd(
   reader: KeyspaceReader,
   signal: AbortSignal | undefined,
@@ -82,7 +82,7 @@ export async function imageOfEtcd(
   const results = await readTogether(reader, ranges, { signal });
   const pods = results.flatMap(({ keyValues }) => keyValues);
   const images = new Set(pods.flatMap(({ key, value }) => imagesOfEtcd(decodeValue(key, value))));
-  // A different image can be a forgery.
+  // If the images differ, one of the Pods can be forged, so none is trusted.
   const [only] = images.size === 1 && !results.some(({ more }) => more) ? images : [];
   return typeof only === 'string' ? only : undefined;
 }

@@ -29,9 +29,9 @@ const input = inputOf({
 interface BlamedField {
   readonly name: string;
   readonly isSecret: boolean;
-  /** As in managedFields now. */
+  /** The current managers of the field, according to managedFields. */
   readonly managers: readonly string[];
-  /** The newest first. */
+  /** The writes of the field, newest first. */
   readonly writes: readonly FieldWrite[];
   readonly notes: readonly string[];
 }
@@ -41,7 +41,7 @@ export interface Blame {
   readonly key: Uint8Array;
   readonly content: 'missing' | 'noFields' | 'fields';
   readonly fields: Listed<BlamedField>;
-  /** True if fields were chosen: then all their values are listed. */
+  /** True if the input selects fields. The report then lists all their values. */
   readonly isChosen: boolean;
   readonly notes: readonly string[];
 }
@@ -52,7 +52,7 @@ export const blameCapability: Capability<'keyspace', ShapeType<typeof input>, Bl
   needs: 'keyspace',
   effect: 'reads',
   input,
-  // The stories have no secrets for any reader, so `conceal` is not needed.
+  // Blame hides secret values from every reader, so it does not need `conceal`.
   run: async (source, input, { signal, decrypt, openSource }) => {
     const key = keyFromInput(input.key);
     const file = input.from === undefined ? undefined : await openSource?.(input.from);
@@ -89,7 +89,10 @@ async function* chosenPaths([newest]: KeyStates['states'], part: string, signal:
   }
 }
 
-/** Only the fields of the page get a story: an object can have 100,000 fields, each with 200 managers. */
+/**
+ * Returns one page of fields with their history. The other fields are only counted: an object can have 100,000 fields, each with 200
+ * managers.
+ */
 async function blamedFields(
   states: KeyStates['states'],
   asked: ShapeType<typeof input>,

@@ -1,4 +1,4 @@
-/** Puts the story of a field into words that claim no more than the sources prove. */
+/** Describes the history of a field, without claiming more than the sources prove. */
 import * as l10n from '@vscode/l10n';
 import type { TimeSpan } from '../../core/keyspace/history/revisionClock';
 import type { FieldOwner, FieldPeriod, FieldStory } from '../../core/kubernetes/blame';
@@ -22,9 +22,9 @@ export interface FieldWrite {
   readonly isExact: boolean;
   readonly revision: bigint;
   readonly isEstimate: boolean;
-  /** None if that is unknown. */
+  /** Who wrote the value; empty if that is unknown. */
   readonly writers: readonly string[];
-  /** Of the field, after the write. */
+  /** The managers of the field after the write. */
   readonly managers: readonly string[];
   /** See {@link FieldOwner.isLikely}. */
   readonly isLikely: boolean;
@@ -33,11 +33,11 @@ export interface FieldWrite {
   readonly source: string;
 }
 
-/** Returns one write for each period of a story. */
+/** Returns one write for each value that a field has had, newest first. */
 export function fieldWrites({ periods }: Story): readonly FieldWrite[] {
   return periods.map((period, index) => {
     const { first, path, shown, owners } = period;
-    // Before the oldest period, there can be a state that cannot be decrypted.
+    // The oldest period does not prove a change: the state before it can be one that cannot be decrypted.
     const isChange = first.replaced === 'next' && index < periods.length - 1;
     // An object that was restored has the managers of the writes before its deletion.
     const isExact = isChange || (first.replaced === 'nothing' && (first.writer !== undefined || owners.length === 0));
@@ -69,7 +69,10 @@ function namesOf(owners: readonly FieldOwner[]): readonly string[] {
   return names.length > maxNames ? [...names.slice(0, maxNames), '…'] : names;
 }
 
-/** A change of the value would have removed the field from all managers but one, so the earliest of their times counts. */
+/**
+ * Returns the latest time at which the value can have been set. A write removes a field from all managers but the writer, so the earliest
+ * time of its managers is that limit.
+ */
 function latestTime({ owners, first }: FieldPeriod<WrittenState>): TimeSpan | undefined {
   const times = [...owners.map(({ time, isLikely }) => (isLikely ? undefined : time)), first.time?.to];
   const time = Math.min(...times.filter(each => each !== undefined));
@@ -86,7 +89,10 @@ export function whoText({ writers, managers, isLikely }: FieldWrite): string {
   return isLikely ? l10n.t('probably {0}', names) : names;
 }
 
-/** @param timeText formats a time: {@link agoText} in a window, `utcSpanText` for what leaves it. */
+/**
+ * Returns when a write took place.
+ * @param timeText Formats a time: {@link agoText} in VS Code, `utcSpanText` in reports that are exported.
+ */
 export function whenText(write: FieldWrite, timeText: (time: TimeSpan) => string): string {
   const when = write.time
     ? timeText(write.time)
@@ -141,7 +147,7 @@ export function lastWriteText(state: WrittenState): string {
   return writer ? l10n.t('Changed {when} by {writer}', { when, writer }) : l10n.t('Changed {when}', { when });
 }
 
-/** Returns the sentences that say what managedFields and the history know about the current value, and where they disagree. */
+/** Returns notes on what managedFields and the history say about the current value, and on where they disagree. */
 export function storyNotes(story: Story): readonly string[] {
   const { owners, periods, isLeaf } = story;
   const [write] = fieldWrites(story);

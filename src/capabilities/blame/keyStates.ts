@@ -17,21 +17,21 @@ import type { Source } from '../source';
 interface FoundValue {
   readonly source: Source;
   readonly keyValue: KeyValue;
-  /** The revision at which it can be read. That of its write can be compacted. */
+  /** A revision at which the value can be read. The revision of its write can be compacted. */
   readonly readRevision: bigint;
   readonly isEstimate: boolean;
 }
 
 export interface WrittenState extends ObjectState, FoundValue {
-  /** What its write replaced: nothing, the next state of the list, or a state that no source has. */
+  /** What the write of this state replaced: nothing, the next state of the list, or a state that no source has. */
   readonly replaced: 'nothing' | 'next' | 'unknown';
-  /** Absent if the write did not record it. */
+  /** Who wrote this state; absent if the write did not record that. */
   readonly writer?: FieldManager | 'thisWindow' | undefined;
   readonly time?: TimeSpan | undefined;
 }
 
 export interface KeyStates extends UnusedFiles {
-  /** The newest first; none if the key does not exist. */
+  /** The states of the key, newest first. Empty if the key does not exist. */
   readonly states: readonly WrittenState[];
   /** True if there can be older states, which were not read. */
   readonly isCut: boolean;
@@ -39,7 +39,7 @@ export interface KeyStates extends UnusedFiles {
 
 export interface StateOptions {
   readonly signal?: AbortSignal | undefined;
-  /** Defaults to the current one. */
+  /** The revision of the newest state. Defaults to the current revision. */
   readonly revision?: bigint | undefined;
   /** Snapshots and write-ahead logs. Those that are not known to belong to the same cluster are ignored. */
   readonly files?: readonly Source[];
@@ -47,17 +47,20 @@ export interface StateOptions {
   readonly decrypt?: (source: Source, keyValue: KeyValue) => Promise<Uint8Array | undefined>;
   /** Reads only the last write and what it replaced. */
   readonly isBrief?: boolean;
-  /** What was read before. A key that changes every second then costs one read, and not all again. */
+  /** The result of an earlier call. Its states are reused, so that a key that changes every second costs one read each time. */
   readonly earlier?: readonly WrittenState[] | undefined;
 }
 
-/** For each source. Each state of a cluster takes one request. */
+/** The maximum number of states to read from each source. Each state of a cluster takes one request. */
 const maxStates = 50;
 const maxBytes = 4 * 1024 * 1024;
 /** The maximum number of states whose times are searched, which can take several reads of Leases each. */
 const maxTimes = 10;
 
-/** @throws what the reader of `own` throws; `cancelled`. */
+/**
+ * Returns the states of a key since it was created, with their writers and times.
+ * @throws what the reader of `own` throws; `cancelled`.
+ */
 export async function readKeyStates(own: Source, key: Uint8Array, options: StateOptions = {}): Promise<KeyStates> {
   const { signal, files = [] } = options;
   throwIfAborted(signal);
@@ -81,7 +84,7 @@ function recordedWriteOf(found: FoundValue): RecordedWrite & { readonly found: F
   return { ...keyValue, isEstimate, found, readValue: async () => keyValue.value };
 }
 
-/** Reads backwards: the state just before a write is the result of the previous one. */
+/** Reads the values of a key from newest to oldest: the state just before a write is the result of the previous write. */
 async function ownValues(
   source: Source,
   key: Uint8Array,
@@ -113,14 +116,14 @@ async function ownValues(
         ? next.keyValue
         : await readPast(reader, key, { revision: at, signal });
     if (keyValue !== 'compacted') {
-      // Since the revision before it can be read, so can that of the write.
+      // The revision before the write is not compacted, so the revision of the write is readable too.
       values.push({ ...(values.pop() as FoundValue), readRevision: modRevision });
     }
   }
   return { values, isCut: false };
 }
 
-/** Returns the values that a file has from the creation of a key up to a state of it. */
+/** Returns the values that a file has for a key, from its creation up to the state `newest`. */
 async function fileValues(source: Source, newest: KeyValue, signal?: AbortSignal): Promise<FoundValue[]> {
   const { reader, file } = source;
   const { revisions = [] } = (await file?.historyOf(newest.key, { signal })) ?? {};

@@ -55,7 +55,7 @@ export interface Differences {
   readonly namespaces: readonly (Counts & { readonly name: string })[];
   /** The number of omitted keys that change all the time. */
   readonly routine: number;
-  /** The number of restored Kubernetes objects that are the same except for their new uids. They are no changes. */
+  /** The number of restored Kubernetes objects that differ only in their new uids. They do not count as changed. */
   readonly restored: number;
   readonly keys: Listed<{ readonly kind: DifferenceKind; readonly key: Uint8Array; readonly write?: DescribedChange }>;
 }
@@ -126,7 +126,7 @@ export const diffCapability: Capability<'keyspace', ShapeType<typeof input>, Dif
       namespace === undefined
         ? countKeys(reader, prefixFromInput(prefix), { signal })
         : (await namespaceKeys(reader, namespace, '')).length;
-    // A misspelled name must not look like one without differences.
+    // A misspelled prefix or namespace must not be reported as "No differences".
     if (
       listed.total + routine + restored === 0 &&
       (prefix !== '' || namespace !== undefined) &&

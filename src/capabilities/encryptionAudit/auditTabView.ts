@@ -1,4 +1,4 @@
-/** The audit in a tab: the sections of its document, what needs attention first, with buttons and the list of all objects. */
+/** The tab of the audit: the sections of the exported document, with problems first, plus buttons and the list of all objects. */
 import * as l10n from '@vscode/l10n';
 import { numberText } from '../../report/numberText';
 import { againAction, exportAction } from '../../report/reportActions';
@@ -26,7 +26,7 @@ const actionLabels: Readonly<Record<FindingAction, string>> = {
 
 const states: Readonly<Record<AtRestState, ReportState>> = {
   encrypted: { label: l10n.t('Encrypted'), tone: 'good' },
-  // Not green: nothing proves it.
+  // This state is not green, because a label does not prove that the value is encrypted.
   labelled: { label: l10n.t('Labeled as encrypted'), tone: 'information' },
   stale: { label: l10n.t('Stale key'), tone: 'warning' },
   unreadable: { label: l10n.t('Unreadable'), tone: 'broken' },
@@ -70,7 +70,7 @@ export function finishedView(facts: readonly string[], audit: AuditedCluster): R
         detail: state === 'plaintext' || state === 'plain' ? '' : label,
       })),
   }));
-  // One button for the configuration: that of the verdict, if it has one.
+  // If the verdict already has the button for the configuration, it is not repeated elsewhere.
   const isOffered = (id: string) => id === 'chooseConfiguration' && verdict.actions?.includes(id) === true;
   return {
     title,

@@ -53,7 +53,7 @@ export function unexportedSentences(withoutValue: number, omitted: number): read
   ];
 }
 
-/** The keys are in its streams; its result only counts them. */
+/** Exports keys through its streams. The result of `run` only counts them. */
 export const exportCapability: Capability<
   'keyspace',
   KeysInput,
@@ -93,7 +93,10 @@ interface Manifests extends ReadObjects {
   readonly source: SourceFacts;
 }
 
-/** @throws EtcdscopeError `key.notFound`; `input.severalRegistries` if several API servers have a namespace of this name. */
+/**
+ * Returns the key of a Namespace object.
+ * @throws EtcdscopeError `key.notFound`; `input.severalRegistries` if several API servers have a namespace of this name.
+ */
 async function namespaceKey(reader: KeyspaceReader, name: string, prefix: string): Promise<Uint8Array> {
   const [key, other] = await namespaceKeys(reader, name, prefix);
   if (!key || other) {

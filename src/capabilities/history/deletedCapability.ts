@@ -37,7 +37,7 @@ interface Deleted {
 
 export interface DeletedKeys {
   readonly source: SourceFacts;
-  /** In the order of their deletion. */
+  /** The keys, in the order in which they were deleted. */
   readonly keys: Listed<Deleted>;
   /** The first revision that was searched. */
   readonly since: bigint;

@@ -3,11 +3,13 @@ import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { type RevisionRow, recordedTime } from './revisionRow';
 import { timeOfRevision } from './revisionTimes';
 
-/** The maximum number of rows whose times are searched, the newest first. In a Kubernetes cluster, each can require a read of its Leases. */
+/**
+ * The maximum number of rows whose times are searched, beginning with the newest. In a Kubernetes cluster, each search can read its Leases.
+ */
 const maxRows = 20;
 
 /**
- * Sets the times of rows whose values do not show one, as far as they are known.
+ * Estimates the times of rows whose values do not record one.
  * @throws `cancelled`.
  */
 export async function readTimes(
@@ -24,12 +26,13 @@ export async function readTimes(
   orderTimes(rows);
 }
 
-/** Milliseconds by which an estimate is moved at most. An object can claim any time. */
+/** The maximum correction of an estimate, in milliseconds. It is limited because an object can claim any time. */
 const maxShift = 60_000;
 
 /**
- * An estimate is the last renewal of a Lease, which can be before the time that an earlier write has recorded.
- * @param rows the newest first.
+ * Moves estimated times forward, so that no write appears older than the one before it. An estimate is the last renewal of a Lease, which
+ * can precede the time that an earlier write has recorded.
+ * @param rows Newest first.
  */
 export function orderTimes(rows: readonly RevisionRow[]): void {
   let earlier = 0;

@@ -18,7 +18,7 @@ export interface PlanTexts {
   readonly done: (keys: string, all: string) => string;
 }
 
-/** Returns the part of a change that carries out a plan. If the cluster stops answering, it can be resumed, and one Undo takes back everything. */
+/** Returns the part of a change that carries out a plan. After an outage, the change can be resumed, and one Undo reverts all of its parts. */
 export function applyingPlan(
   cluster: ChangedCluster,
   plan: ChangePlan,
@@ -52,7 +52,10 @@ export function applyingPlan(
   return { task, keys: plan.changes, apply };
 }
 
-/** Returns what was written; undefined if that is nothing. Undo finds out whether the unknown changes were carried out. */
+/**
+ * Returns what Undo needs for these changes; undefined if nothing was written. Changes with an unknown outcome are included, and Undo
+ * checks them.
+ */
 export function writeOf(changes: readonly AppliedChange[], range: KeyRange): UndoableWrite | undefined {
   const applied = changes.filter(({ outcome }) => outcome === 'done' || outcome === 'unknown');
   const revision = applied.findLast(({ outcome }) => outcome === 'done')?.revision ?? 0n;

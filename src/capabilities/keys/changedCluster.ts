@@ -17,7 +17,7 @@ export const maxValueFileBytes = 64 * 1024 * 1024;
 /** The cluster that a change of keys is planned for. */
 export interface ChangedCluster extends ClusterSource {
   readonly atRest: AtRest;
-  /** For the sentences about errors. */
+  /** The connections that error messages can name. */
   readonly connections: KnownConnections;
   /** True if the front end offers Undo, and checks afterwards whether Kubernetes keeps restored objects. */
   readonly isFollowed: boolean;
@@ -37,7 +37,8 @@ export async function writableCluster(source: ClusterSource, { atRest, signal }:
       ...(store.isKine && { reason: 'kine' }),
     });
   }
-  // Whoever writes warns of what this does to Kubernetes. A user who cannot read all keys can still write some.
+  // The warnings about Kubernetes need the prefixes of its API servers. The search can fail for a user who may write keys but not read all
+  // of them.
   await knownRegistries(store).catch(() => undefined);
   throwIfAborted(signal);
   const { id, name, endpoints } = configuration;
@@ -51,7 +52,7 @@ export async function writableCluster(source: ClusterSource, { atRest, signal }:
 }
 
 /**
- * Says before a change how it can be undone.
+ * Returns the line of a question that says how the change can be undone.
  * @param from Where Undo finds the former values; false if they are too large to keep.
  */
 export function undoLine(

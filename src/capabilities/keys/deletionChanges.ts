@@ -23,7 +23,10 @@ import type { UndoableWrite } from './undoableWrite';
 /** The maximum number of keys to delete one by one. Each needs about 300 bytes of memory. */
 const maxObjects = 500_000;
 
-/** @param isAskedAgain if the key was changed since the last question. */
+/**
+ * Returns the question before one key is deleted.
+ * @param isAskedAgain True if the key was changed since the last question.
+ */
 export function keyDeletionQuestion(
   configuration: ConnectionConfiguration,
   { key, modRevision, lease }: KeyValue,
@@ -129,7 +132,10 @@ async function deleteAtOnce(
   };
 }
 
-/** Deletes so that the controllers of Kubernetes see each deletion, also if their watches are interrupted: see `distinctRevisions.ts`. */
+/**
+ * Deletes each object in its own revision, so that the controllers of Kubernetes see it even if their watches are interrupted. See
+ * `distinctRevisions.ts`.
+ */
 async function deleteObjects(
   cluster: ChangedCluster,
   { prefix, sample, task, undo }: ConfirmedDeletion,
@@ -146,7 +152,7 @@ async function deleteObjects(
   if (keys.some(({ modRevision }) => modRevision > sample.revision)) {
     throw new EtcdscopeError('key.conflict');
   }
-  // What other clients have deleted until now must not return with Undo.
+  // Undo starts at this revision, so that it does not restore keys that other clients have deleted before.
   const revision = (store.history.known?.revision ?? sample.revision) + 1n;
   const { changes, reason } = await journaled(store, { connectionId: configuration.id, task, keys }, () =>
     applyChanges(store, plan, { signal, onProgress: done => progress?.(done / Math.max(1, keys.length)) }),

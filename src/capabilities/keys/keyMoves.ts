@@ -14,11 +14,11 @@ import { bypassLine, connectionLine } from './changeLines';
 /** The maximum number of keys that a question names. */
 const maxNamed = 5;
 
-/** The values of copies that differ from the originals. */
+/** Describes copies whose values differ from the originals. */
 export interface ChangedCopies {
   readonly rewrite: CopyRewrite;
   readonly count: number;
-  /** What the user must know before. */
+  /** Additional lines for the question. */
   readonly notes: readonly string[];
 }
 
@@ -78,7 +78,7 @@ export async function keyMove(
     apply: async ({ signal, progress }) => {
       const current = await cluster.currentStore();
       const { isRepeatable, journaled, moveKeys } = await loadChanges();
-      // Finishing it later would copy the other keys with their former values.
+      // A move with changed values is not journaled for resuming, because that would copy the remaining keys with their original values.
       const move = changed || !isRepeatable(request) ? {} : { move: request };
       const places = isPrefix ? { createsBelow: to, ...move } : { keys: [{ key: to, modRevision: 0n }] };
       const options = {
@@ -94,7 +94,10 @@ export async function keyMove(
   };
 }
 
-/** @param confirmed The number of keys that the user has confirmed. */
+/**
+ * Returns the outcome of a move.
+ * @param confirmed The number of keys that the user has confirmed.
+ */
 function outcomeOf(cluster: ChangedCluster, request: MoveRequest, report: MoveReport, confirmed: number): MoveOutcome {
   const { from, to, isPrefix, isCopy } = request;
   const { moved, left, outcome, revisions, reason, unknown } = report;
@@ -108,7 +111,7 @@ function outcomeOf(cluster: ChangedCluster, request: MoveRequest, report: MoveRe
     outcome === 'done' ? undefined : l10n.t('The other keys are where they were.'),
   ];
   const undo = { sentence, range: rangeOf(to), revision: [...revisions].at(-1) ?? 0n, move: { request, report } };
-  // Undo finds out whether the unknown ones were moved.
+  // Moves that the server has not confirmed count as written. Undo checks whether they took place.
   const isWritten = moved + unknown.length > 0;
   return {
     level: isWritten && left.length === 0 && outcome === 'done' ? 'good' : 'bad',

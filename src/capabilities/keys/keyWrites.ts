@@ -16,7 +16,7 @@ import { isLeaseGone, type LeaseTimes, leaseNotes, readLeaseTimes } from './leas
 import { emptiedText, ownerlessText, recreatedText } from './omittedObjects';
 import { canUndo } from './undoableWrite';
 
-/** Bytes. All values are in memory until they are written. */
+/** The maximum total size of the values, in bytes. All of them are in memory until they are written. */
 export const maxWrittenBytes = 256 * 1024 * 1024;
 /** The maximum number of overwritten keys that the question names. */
 const maxNamed = 5;
@@ -27,14 +27,14 @@ export interface WritingTexts extends PlanTexts {
   readonly question: (keys: string) => string;
   readonly confirmLabel: string;
   readonly nothing: (keys: string) => string;
-  /** What else the user must know before. */
+  /** Additional lines for the question. */
   readonly notes?: readonly string[];
   /** True if the keys belong to a different Kubernetes cluster. */
   readonly isFromOtherCluster?: boolean;
 }
 
 export interface KeyWrites extends ClusterChange {
-  /** For a preview, with the lines of the question that count and warn. */
+  /** The data of a preview: the changes, and the lines of the question that summarize them. */
   readonly planned?: {
     readonly changes: readonly PlannedChange[];
     readonly leases: LeaseTimes;

@@ -64,7 +64,7 @@ export const putCapability: Capability<'cluster', ShapeType<typeof input>, Clust
   report: change => changeReport(putCapability.title, change),
 };
 
-/** Refuses what the editor would ask about before a save, because `--yes` is given before a warning can be read. */
+/** Plans the write of one key. It refuses what the editor would only warn about, because `--yes` is given before a warning can be read. */
 async function keyWrite(
   cluster: ChangedCluster,
   key: Uint8Array,
@@ -114,7 +114,7 @@ async function keyWrite(
       ],
     };
   }
-  // The API servers can read the current key. They may not have loaded the first one of the configuration yet.
+  // The value keeps its encryption key, which the API servers can read. They may not have loaded the first key of the configuration yet.
   const replaces = stored?.protection;
   const { value, encryption } = await atRest.seal(target, plaintext, replaces ? { replaces, keepsKey: true } : {});
   const isNewObject = !before && isObjectKey(key, store.etcdPrefixes);

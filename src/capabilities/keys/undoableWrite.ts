@@ -16,7 +16,7 @@ export const maxUndoBytes = 8 * 1024 * 1024;
 
 /** What is needed to undo a write. */
 export interface UndoableWrite {
-  /** What was done, if the sentence of the outcome says more than that. */
+  /** The description for Undo. Set if the sentence of the outcome says more than what was done. */
   readonly sentence?: string;
   readonly range: KeyRange;
   /** The revision of the write. */
@@ -25,17 +25,17 @@ export interface UndoableWrite {
   readonly applied?: readonly AppliedChange[];
   /** The prefix of keys that were deleted together. Their values are read from history. */
   readonly deletedPrefix?: Uint8Array;
-  /** Some of these keys: they show whether it is the history of the same cluster. */
+  /** A sample of the deleted keys. Undo compares it with the history, to detect a cluster that was restored or replaced. */
   readonly deletedSample?: readonly KnownState[];
   /** Keys with this prefix that were not deleted. */
   readonly deletionSpared?: SparedKeys;
   /** The keys that got new names, or were copied. */
   readonly move?: { readonly request: MoveRequest; readonly report: MoveReport };
-  /** The keys that got new values, if there are too many to keep the former ones. They are read from history. */
+  /** Keys that got new values, if the former values are too many to keep in memory. Undo reads them from the history. */
   readonly rewrite?: { readonly request: RewriteRequest; readonly report: Omit<RewriteReport, 'applied'> };
 }
 
-/** Returns the write of a single key, with its former state; absent states mean that there was no such key, or is none now. */
+/** Returns the undoable write of a single key. Without `before`, the key was created; without `value`, it was deleted. */
 export function singleWrite(
   key: Uint8Array,
   {
@@ -48,7 +48,7 @@ export function singleWrite(
   return { range: { key }, revision, applied: [{ change, outcome: 'done', revision }] };
 }
 
-/** Returns true if the values before and after some changes can be kept. */
+/** Returns true if the values before and after these changes are available, and small enough to keep in memory. */
 export function canUndo(changes: readonly PlannedChange[]): boolean {
   const bytes = changes.reduce((sum, { before, value }) => sum + (before?.value.length ?? 0) + (value?.length ?? 0), 0);
   return bytes <= maxUndoBytes && !changes.some(({ before }) => before?.isValueMissing);

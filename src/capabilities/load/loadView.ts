@@ -14,7 +14,7 @@ type LoadedMember = MeasuredLoad & { readonly name: string };
 
 export interface Load {
   readonly name: string;
-  /** The most bytes sent first. */
+  /** The members, sorted by the bytes that they sent, highest first. */
   readonly members: readonly LoadedMember[];
   readonly written: WrittenKeys | undefined;
   /** Sentences about what could not be measured. */
@@ -49,12 +49,12 @@ const byteRate = (bytes: number, { seconds }: MeasuredLoad) => l10n.t('{0}/s', b
 const callsOf = ({ methods }: MeasuredLoad) => sum(methods.map(({ calls }) => calls));
 const cells = (row: readonly string[]) => row.map(text => [text]);
 
-/** Of all members, with the most calls first. */
+/** Returns the methods of all members, with the most calls first. */
 function methodsOf(members: readonly LoadedMember[]) {
   return members.flatMap(member => member.methods.map(each => ({ member, ...each }))).sort((a, b) => b.calls - a.calls);
 }
 
-/** Never good: how much load is too much depends on the machines. */
+/** The verdict is never good, because the acceptable load depends on the machines. */
 function verdictOf({ members, gaps }: Load): Verdict {
   const [sender] = members;
   const [busiest] = methodsOf(members);

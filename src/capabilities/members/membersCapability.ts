@@ -19,7 +19,7 @@ interface Members {
   readonly view: ClusterView;
 }
 
-/** The dashboard in VS Code shows the same view again and again, with charts. */
+/** Shows the members once. The dashboard in VS Code refreshes the same view, and adds charts. */
 export const membersCapability: Capability<'cluster', ShapeType<typeof thresholdsInput>, Members> = {
   title: l10n.t('Show Members'),
   description: l10n.t('Lists the members with their roles, sizes and alarms, and says how many can fail.'),
@@ -74,7 +74,7 @@ function membersReport({ name, view: { facts, quorum, problem = '', members, til
     ...[figures.version, figures.size, figures.quota, figures.lag].map(({ text }) => text),
     endpoints[0] ?? '',
   ]);
-  // The dashboard shows this as a red bar, which a table does not have.
+  // The dashboard shows a full database as a red bar. A table has no bars, so the verdict reports it.
   const [fullest] = ['bad', 'warning'].flatMap(each => members.filter(member => member.facts.quota.level === each));
   const cells = (row: readonly string[]) => row.map(text => [text]);
   return {

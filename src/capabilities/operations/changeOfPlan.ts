@@ -1,4 +1,4 @@
-/** A plan of `core/operations` as a change of a cluster. */
+/** Turns a plan of `core/operations` into a `ClusterChange`. */
 import * as l10n from '@vscode/l10n';
 import { loadOperations } from '../../core/lazy';
 import type { Plan } from '../../core/operations';
@@ -15,7 +15,10 @@ import type { OperationState, ViewWords } from './operationView';
 
 /** The texts of one kind of operation. */
 export interface OperationTexts<P extends Plan> {
-  /** @param state Undefined for a tab of an earlier window. */
+  /**
+   * Returns the report of the operation.
+   * @param state Undefined for a tab that was restored from an earlier window.
+   */
   readonly view: (state: OperationState<P> | undefined, words: ViewWords) => ReportView;
   /** The question before the plan is carried out. Its steps are listed below it, then the warning. */
   readonly question: (
@@ -30,7 +33,7 @@ export type MadePlan<P extends Plan> = Pick<OperationState<P>, 'plan' | 'takenAt
 export const maxPlanAge = 10 * 60 * 1000;
 
 export interface PlanChange extends ClusterChange {
-  /** The plan as VS Code shows it. Without steps, its verdict is bad if something prevents them. */
+  /** The plan as VS Code shows it. If the operation is not possible, the plan has no steps and its verdict is bad. */
   readonly view: ReportView;
   readonly apply?: (context: RunContext & { readonly onStep?: (event: PlanEvent) => void }) => Promise<ChangeOutcome>;
 }
@@ -81,7 +84,7 @@ export async function changeOfPlan<P extends Plan>(
   };
 }
 
-/** Completes a capability that plans an operation. */
+/** Returns a capability that plans an operation, with the parts that all of them share. */
 export function planCapability<Input>(
   parts: Omit<Capability<'cluster', Input, PlanChange>, 'needs' | 'effect' | 'report'>,
 ): Capability<'cluster', Input, PlanChange> {

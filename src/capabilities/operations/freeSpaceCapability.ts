@@ -33,7 +33,7 @@ export const freeSpaceTexts: OperationTexts<FreeSpacePlan> = {
         },
 };
 
-/** What a user can choose. */
+/** The choices of the user for Free Space. */
 export interface FreeSpaceChoices extends Pick<FreeSpaceOptions, 'quota'> {
   readonly kept?: KeptHistory | undefined;
 }

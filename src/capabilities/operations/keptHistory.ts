@@ -9,7 +9,7 @@ import { field } from '../inputFields';
 export interface KeptHistory {
   /** The first revision to keep. */
   readonly revision: bigint;
-  /** How far that reaches back, in milliseconds; absent if unknown. */
+  /** The age of that revision, in milliseconds; absent if unknown. */
   readonly age?: number;
 }
 
@@ -28,7 +28,7 @@ export const historyFields = {
 };
 
 /**
- * Returns the history that an input names: undefined if it names none, and the revision 0n if nothing is older.
+ * Returns the history that the input wants to keep: undefined if it does not say, and the revision 0n if there is nothing older to remove.
  * @throws {EtcdscopeError} `operation.badInput`.
  */
 export async function keptHistoryOf(
@@ -53,8 +53,9 @@ export async function keptHistoryOf(
 }
 
 /**
- * Returns the first revision to keep for some milliseconds of history; undefined if the times of revisions are unknown that far back.
- * @param oldest The oldest readable revision. It is the result if the history is shorter.
+ * Returns the first revision to keep, so that `age` milliseconds of history remain; undefined if the times of revisions are unknown that
+ * far back.
+ * @param oldest The oldest readable revision. It is returned if the history is shorter than `age`.
  */
 export async function revisionToKeep(
   store: EtcdStore,

@@ -23,12 +23,15 @@ export type ChangeFacts = ClusterFacts & Pick<HealthFacts, 'membersWithoutNode'>
 export async function collectChangeFacts(store: EtcdStore, signal: AbortSignal | undefined): Promise<ChangeFacts> {
   const { collectMembers, factOf, membersWithoutNode } = await loadHealth();
   const facts = await collectMembers(store, { signal });
-  // Without a quorum, or without the permission, it stays unknown.
+  // Without a quorum or the permission to read Nodes, this fact is omitted.
   const { value } = await factOf(membersWithoutNode(store, facts.members, { signal }));
   return { ...facts, ...(value && { membersWithoutNode: value }) };
 }
 
-/** Adding and replacing are missing: they show the command that starts the new member in the middle, which `apply` cannot. */
+/**
+ * There is no capability that adds or replaces a member. Those operations must show a start command between two steps, which `apply` cannot
+ * do.
+ */
 function memberCapability(kind: 'remove' | 'promote', description: string) {
   return planCapability({
     title: changeLabel({ kind }),

@@ -1,4 +1,4 @@
-/** The steps of the guided operations on their own, with the same checks before and after each of them. */
+/** Single steps of the guided operations, with the same checks before and after each step. */
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../../core/base/errors';
 import type { EtcdStore } from '../../core/etcd';
@@ -18,7 +18,10 @@ import { doneText, memberName, planWarnings, type StepWords } from './stepTexts'
 /** The steps to carry out, or the reason why there are none. */
 export type ChosenSteps = readonly PlanStep[] | string;
 
-/** @throws EtcdscopeError the outage of a cluster that cannot be changed now. It would otherwise seem to have no alarm. */
+/**
+ * Returns the facts that single steps are planned from.
+ * @throws EtcdscopeError if the cluster has an outage. Otherwise, a cluster that is down would seem to have no alarm.
+ */
 export async function factsForSteps(store: EtcdStore, signal: AbortSignal | undefined): Promise<ClusterFacts> {
   const { collectMembers, conditionOf } = await loadHealth();
   // The quotas of older members are only in their metrics, which a brief collection omits.
@@ -30,7 +33,10 @@ export async function factsForSteps(store: EtcdStore, signal: AbortSignal | unde
   return facts;
 }
 
-/** @throws {EtcdscopeError} `operation.stopped` if the first step is not possible now: a question that ends in a refusal costs time. */
+/**
+ * Returns a checked plan, so that the user is not asked about a step that would then be refused.
+ * @throws {EtcdscopeError} `operation.stopped` if the first step is not possible now.
+ */
 async function planOfSteps(
   store: EtcdStore,
   facts: ClusterFacts,
@@ -48,7 +54,7 @@ async function planOfSteps(
 }
 
 export function stepsQuestion(plan: Plan, cluster: string): string {
-  // The leadership is moved before the leader is defragmented.
+  // The first step can be a move of the leadership, so all steps are searched for a defragmentation.
   const [member, ...others] = plan.steps.flatMap(step => (step.kind === 'defragment' ? [step.member] : []));
   if (member !== undefined) {
     return others.length === 0
@@ -92,7 +98,7 @@ export function leaderSteps({ leader }: ClusterFacts, to: MemberFacts | undefine
 
 export async function defragmentSteps(facts: ClusterFacts, members: readonly MemberFacts[]): Promise<ChosenSteps> {
   const { defragmentations, dispensableMembers } = await loadOperations();
-  // A single member was chosen by its name: if it is down, the check of the plan says so.
+  // Members that are down are skipped only if several were chosen. For a single member, the check of the plan reports that it is down.
   const skipped = members.length > 1 ? dispensableMembers(facts) : [];
   const ids = members.map(({ id }) => id).filter(id => !skipped.includes(id));
   const steps = defragmentations(facts, ids);
@@ -121,7 +127,10 @@ export interface StepsChange extends PlanChange {
   readonly plan: StepWords['plan'];
 }
 
-/** @throws EtcdscopeError `operation.stopped` if the first step is not possible now. */
+/**
+ * Returns the change that carries out the chosen steps.
+ * @throws EtcdscopeError `operation.stopped` if the first step is not possible now.
+ */
 export async function changeOfSteps(
   source: ClusterSource,
   { title, facts, chosen }: { readonly title: string; readonly facts: ClusterFacts; readonly chosen: ChosenSteps },

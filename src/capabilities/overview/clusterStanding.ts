@@ -1,9 +1,9 @@
-/** Which of several clusters needs somebody first. */
+/** Ranks several clusters by how urgently they need attention. */
 import * as l10n from '@vscode/l10n';
 import { nameText, shortened } from '../../report/messageText';
 import { numberText } from '../../report/numberText';
 
-/** The most urgent first. Availability is apart from findings that can wait, such as those about security. */
+/** The levels of urgency, highest first. Problems of availability rank above findings that can wait, such as those about security. */
 const urgencies = ['outage', 'threat', 'findings', 'fine', 'unchecked', 'closed'] as const;
 export type Urgency = (typeof urgencies)[number];
 
@@ -11,11 +11,11 @@ export type Urgency = (typeof urgencies)[number];
 export interface CheckResult {
   /** A few words, for example "9 Secrets in plaintext". */
   readonly summary: string;
-  /** A problem that can become an outage, in a few words. It is named, also if there are others that can wait. */
+  /** A problem that can become an outage, in a few words. The summary names it even if there are other problems. */
   readonly threat?: string | undefined;
-  /** One sentence each, the most severe first. */
+  /** One sentence for each problem, the most severe first. */
   readonly problems: readonly string[];
-  /** Lost quorum or an alarm: etcd does not accept writes, or must not be trusted. Nothing else is red. */
+  /** True for a lost quorum or an alarm: etcd does not accept writes, or its data must not be trusted. Only outages are shown in red. */
   readonly isOutage: boolean;
 }
 
@@ -35,10 +35,10 @@ export interface Standing {
   readonly summary: string;
 }
 
-/** Characters. A longer summary is replaced with the number of problems. */
+/** The maximum length of a summary, in characters. A longer one is replaced with the number of problems. */
 const maxSummary = 30;
 
-/** Returns the most severe result first. */
+/** Sorts results, the most severe first. */
 export function bySeverity<Result extends CheckResult>(results: readonly Result[]): readonly Result[] {
   const severity = ({ isOutage, problems }: Result) => (isOutage ? 2 : problems.length > 0 ? 1 : 0);
   return results.toSorted((a, b) => severity(b) - severity(a));
@@ -80,7 +80,7 @@ function checkedStanding(results: readonly CheckResult[]): Standing {
   return { urgency: 'findings', summary: count === 1 ? one : l10n.t('{0} problems', numberText(count)) };
 }
 
-/** Returns the most urgent first. */
+/** Sorts clusters, the most urgent first. */
 export function byUrgency<Each extends Standing>(standings: readonly Each[]): readonly Each[] {
   return standings.toSorted((a, b) => urgencies.indexOf(a.urgency) - urgencies.indexOf(b.urgency));
 }

@@ -24,7 +24,7 @@ export interface FileKnowledge {
 /** Returns the Overview of a snapshot file: its status, with what can be done with the file. */
 export function fileOverview(status: ReportView, known: FileKnowledge): ReportView {
   const { description, modifiedAt = 0, now } = known;
-  // Earlier results are about a different file of the same name.
+  // Results that are older than the file belong to a different file of the same name.
   const kept = Object.fromEntries(Object.entries(known.kept).filter(([, { at }]) => at >= modifiedAt));
   if (isCutOff(description)) {
     return status;

@@ -6,17 +6,17 @@ export type KeptSubject = (typeof subjects)[number];
 
 /** The maximum number of results of all connections. The oldest is dropped first. */
 const maxKept = 500;
-/** Characters. */
+/** The maximum length of a saved text, in characters. */
 const maxText = 500;
 
-/** It may come from an earlier version of the extension. */
+/** Validates the saved results, which can come from an earlier version of the extension. */
 const storedResults = list(
   record({
     connection: text(100_000),
     subject: oneOf(...subjects),
     level: oneOf('good', 'information', 'warning', 'bad'),
     sentence: text(maxText),
-    /** The same in a few words. */
+    /** The sentence in a few words. */
     summary: optional(text(maxText)),
     /** Milliseconds since 1970. */
     at: count,
@@ -24,7 +24,7 @@ const storedResults = list(
   maxKept,
 );
 
-/** The verdict of a check that is too expensive to repeat unasked, or of a backup. It never contains a value. */
+/** The saved verdict of a backup, or of a check that is too expensive to repeat automatically. It never contains a value. */
 export type KeptResult = Omit<ShapeType<typeof storedResults>[number], 'connection' | 'subject'>;
 export type ResultsOfCluster = { readonly [Subject in KeptSubject]?: KeptResult };
 
@@ -36,7 +36,7 @@ export function resultsOf(stored: unknown, place: Place): ResultsOfCluster {
   return Object.fromEntries(own.map(result => [result.subject, result]));
 }
 
-/** Returns what to store instead of `stored`. */
+/** Returns the saved results with a new one, which replaces the earlier result of its connection and subject. */
 export function withResult(stored: unknown, place: Place, subject: KeptSubject, result: KeptResult): unknown {
   const { level, sentence, summary, at } = result;
   const connection = nameOf(place);

@@ -11,9 +11,9 @@ import type { KeptResult, ResultsOfCluster } from './keptResults';
 import type { JudgedTile } from './liveTiles';
 
 const day = 86_400_000;
-/** Milliseconds after which a good result says little about the present. */
+/** The age in milliseconds after which a good result is no longer shown as good. */
 const maxAge = 7 * day;
-/** Characters. A longer sentence goes below a word that sums it up. */
+/** The maximum length of the figure of a tile, in characters. A longer sentence is shown below a short summary. */
 const maxFigure = 24;
 
 export function backupTile({ backup }: ResultsOfCluster, now: number): JudgedTile {
@@ -59,7 +59,7 @@ export function encryptionTile(kept: ResultsOfCluster, health: HealthOutcome | u
   return {
     ...tile,
     age: ageText(facts.takenAt, now),
-    // The health check has a finding about it.
+    // This tile has no `problem`, because the health check already reports plaintext.
     level: plaintext > 0 ? 'bad' : 'information',
     figure: plaintext > 0 ? l10n.t('{plaintext} in plaintext', counts) : l10n.t('No plaintext found'),
     detail: l10n.t('{sampled} of {count} Secrets were checked', counts),
@@ -99,7 +99,10 @@ export function leftoversTile({ leftovers }: ResultsOfCluster, now: number): Jud
   );
 }
 
-/** @param question What the check finds out. */
+/**
+ * Returns the tile of a saved result.
+ * @param question What the check would answer, for a tile without a result.
+ */
 function keptTile(
   tile: Pick<JudgedTile, 'title' | 'actions' | 'checks'>,
   result: KeptResult | undefined,

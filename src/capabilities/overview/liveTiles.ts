@@ -1,4 +1,4 @@
-/** The tiles that renew themselves, because the members know the answer without reading keys. */
+/** The tiles that are refreshed automatically, because the members can answer them without reading keys. */
 import * as l10n from '@vscode/l10n';
 import type { CheckId, ClusterFacts, FirstAnswers } from '../../core/health';
 import { spaceOf } from '../../core/health/members/memberSpace';
@@ -15,13 +15,13 @@ import { quorumLevel } from '../members/quorumView';
 export interface JudgedTile extends ReportTile {
   /** The sentence for the headline, if it shows a problem. */
   readonly problem?: string;
-  /** The checks of health that find the same problem. */
+  /** The health checks that find the same problem. */
   readonly checks?: readonly CheckId[];
   /** True if the problem can stop the cluster. */
   readonly isThreat?: boolean;
 }
 
-/** The most members that are drawn. etcd recommends at most seven. */
+/** The maximum number of members that are drawn. etcd recommends at most seven. */
 const maxDots = 9;
 
 export function membersTile(

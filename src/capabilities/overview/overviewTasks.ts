@@ -1,4 +1,4 @@
-/** What can be done from an Overview. The id of each action is the name of a command. */
+/** The tasks that an Overview offers. The id of each action is the name of a command. */
 import * as l10n from '@vscode/l10n';
 import type { ReportAction, ReportSection } from '../../report/reportView';
 

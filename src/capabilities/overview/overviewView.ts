@@ -28,7 +28,7 @@ export interface OwnChange {
   readonly undo: string;
 }
 
-/** What is known about a cluster. Each part arrives in its own time. */
+/** What is known about a cluster so far. The parts arrive independently. */
 export interface ClusterKnowledge {
   readonly name: string;
   readonly state: 'connected' | 'kine' | 'connecting' | 'disconnected' | 'failed';
@@ -36,11 +36,11 @@ export interface ClusterKnowledge {
   readonly failure?: string | undefined;
   readonly health?: HealthOutcome | undefined;
   readonly outdated?: OutdatedReason | undefined;
-  /** The last of the readings that are repeated while the Overview is visible. */
+  /** The latest state of the members, which is polled while the Overview is visible. */
   readonly live?: ClusterFacts | undefined;
   readonly firstAnswers?: FirstAnswers | undefined;
   readonly kept: ResultsOfCluster;
-  /** The newest first. */
+  /** The writes of this window, newest first. */
   readonly changes: readonly OwnChange[];
   readonly thresholds: ThresholdChanges;
   readonly wording: Wording;
@@ -66,13 +66,13 @@ export function overviewView(known: ClusterKnowledge): ReportView {
   const subject = state === 'kine' ? 'kine' : 'etcd';
   const steppingBack = [taskSection(subject), changeSection(known), ...objectSection(health)];
   const [tasks, ...lists] = steppingBack.map(section => ({ ...section, isDimmed: isBlocked }));
-  // The way out of an outage needs no click.
+  // During an outage, the findings are expanded, so that the remedy is visible without a click.
   const isBrief = health?.kind !== 'examined' || !conditionOf(health.facts).outage;
   const attention: readonly ReportSection[] =
     findings.length > 0 ? [{ title: l10n.t('Needs Attention'), findings, isBrief }] : [];
   const details = (findings.length > 0 ? rest : (report?.sections ?? [])).map(section => ({
     ...section,
-    // They say what to do if no member is reachable.
+    // If no member is reachable, these sections contain the remedy and stay expanded.
     isFolded: health?.kind === 'examined',
   }));
   const main = [...attention, ...(tasks ? [tasks] : []), ...lists];
@@ -94,7 +94,7 @@ export function overviewView(known: ClusterKnowledge): ReportView {
   };
 }
 
-/** Returns the members as they were seen last; undefined if a later check has reached none. */
+/** Returns the latest facts about the members; undefined if a later check has reached none of them. */
 function newestFacts({ live, health }: ClusterKnowledge): ClusterFacts | undefined {
   if (!health || (live && live.takenAt >= takenAtOf(health))) {
     return live;
@@ -106,7 +106,7 @@ function tilesOf(known: ClusterKnowledge, facts: ClusterFacts | undefined, isBlo
   const { state, health, kept, thresholds, now } = known;
   const isLive = state === 'connected' && facts !== undefined && now - facts.takenAt < liveAge;
   const age = isLive ? l10n.t('live') : facts ? ageText(facts.takenAt, now) : '';
-  // What was good some time ago is no longer known to be.
+  // A good result that is no longer live is shown as neutral.
   const aged = (tile: JudgedTile): JudgedTile =>
     isLive || tile.level !== 'good' ? tile : { ...tile, level: 'information', dots: [] };
   const dimmed = (tile: JudgedTile): JudgedTile => ({ ...tile, isDimmed: isBlocked });
@@ -151,7 +151,7 @@ function headline(
     return { verdict: { level: 'bad', sentence, detail: failure }, verdictActions: [edit, connect] };
   }
   const [worst, ...others] = problemsOf(known, findings, tiles);
-  // Until the health check has ended, only the members can know something that is more urgent than its findings.
+  // Until the health check has ended, only a threat that the members report can become the headline.
   if (!health && state !== 'kine' && !tiles.some(({ problem, isThreat }) => problem && isThreat)) {
     const sentence = state === 'connecting' ? l10n.t('Connecting…') : l10n.t('Checking the cluster…');
     return { verdict: { level: 'information', sentence, detail: '' } };
@@ -173,7 +173,7 @@ function problemsOf(
   findings: readonly ReportFinding[],
   tiles: readonly JudgedTile[],
 ): readonly Problem[] {
-  // In the order of the findings.
+  // `ids[index]` is the check of `findings[index]`.
   const ids = health?.kind === 'examined' ? checkViews(health, wording).map(({ id }) => id) : [];
   const found = findings.map(({ level, title, action, nextAction }, index): Problem => {
     const audit = ids[index] === 'secretsEncryption' && { id: 'auditEncryption', label: l10n.t('Audit Encryption…') };
@@ -190,7 +190,7 @@ function problemsOf(
       ? [{ level, sentence: problem, actions: actions.slice(0, 1), isThreat }]
       : [];
   });
-  // The health check puts its threats first, whatever their severity.
+  // The health check lists threats to the service first, regardless of their severity. This counts them.
   const threats = Math.max(
     ids.slice(0, found.length).findLastIndex(id => threatsToService.has(id)) + 1,
     found.findIndex(({ level }) => level === 'bad'),
@@ -227,7 +227,7 @@ function keyCount(health: HealthOutcome | undefined): readonly string[] {
   return count === undefined ? [] : [keysText(count)];
 }
 
-/** Returns the writes of this window. Those of other clients are in the history, which is not read unasked. */
+/** Returns the section with the writes of this window. Those of other clients are in the history, which is read only on request. */
 function changeSection({ changes, now }: ClusterKnowledge): ReportSection {
   const own = changes.map(({ sentence, at, undo }) => ({
     text: sentence,
@@ -253,7 +253,7 @@ function objectSection(health: HealthOutcome | undefined): readonly ReportSectio
     return [];
   }
   const lines = all.slice(0, maxResources).map(({ resource, count }) => ({
-    // As kubectl accepts them: the groups of Kubernetes itself add nothing.
+    // Built-in API groups are omitted, because kubectl accepts the resource without them.
     text: (kubernetes ? resource.replace(/\..*\.k8s\.io$/, '') : resource) || l10n.t('Without a prefix'),
     detail: numberText(count),
     share: count / most,

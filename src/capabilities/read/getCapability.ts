@@ -29,9 +29,9 @@ type Input = ShapeType<typeof input>;
 
 export interface ReadValue {
   readonly source: SourceFacts;
-  /** Its value is the stored one, unless the front end hides secrets. */
+  /** The key with its stored value. If the front end hides secrets, it has the concealed value instead. */
   readonly keyValue: KeyValue;
-  /** In bytes, as it is stored. */
+  /** The size of the stored value, in bytes. */
   readonly size: number;
   readonly encryption?: AtRestNames;
   readonly content: DecodedValue;
@@ -75,7 +75,7 @@ export const getCapability: Capability<'keyspace', Input, ReadValue> = {
   streams: {
     async *yaml(...given) {
       const { keyValue, content, text } = await run(...given);
-      // A script must not take a hex dump for the object.
+      // This fails instead of printing a hex dump, which a script could mistake for the object.
       if (isEncryptedAtRest(content.value)) {
         throw new EtcdscopeError('encryption.locked', { key: keyText(keyValue.key), ...content.atRest });
       }
@@ -90,7 +90,7 @@ export const getCapability: Capability<'keyspace', Input, ReadValue> = {
   },
 };
 
-/** Has the fields of a line of Export Keys, so that Import Keys can read it. */
+/** Returns JSON with the fields of a line of Export Keys, so that Import Keys can read it. */
 function valueJson({ keyValue, content: { object }, encryption }: ReadValue): string {
   const { createRevision, modRevision, version } = keyValue;
   return writeJson({

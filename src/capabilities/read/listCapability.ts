@@ -37,7 +37,7 @@ export interface Listing {
   readonly next?: Uint8Array;
 }
 
-/** The most that `listLevel` returns at once. */
+/** The maximum number of entries that `listLevel` returns at once. */
 const maxChildren = 10_000;
 
 function levelOf({ configuration }: Source, input: Input) {

@@ -28,7 +28,7 @@ export interface FormerState {
 }
 
 /**
- * Reads the state to restore: for an object whose deletion was requested, the one before that.
+ * Reads the state to restore. If the deletion of an object was requested, that is its state before the request.
  * @throws EtcdscopeError `key.notFound` if the source does not have the key.
  */
 export async function readFormerState(

@@ -38,16 +38,16 @@ export interface RestorationOutcome extends ChangeOutcome {
   readonly restored?: {
     readonly applied: readonly AppliedChange[];
     readonly uids: ReadonlyMap<string, string>;
-    /** Objects that were written, but have not got their owners. */
+    /** Objects that were written without their owner references. */
     readonly withoutOwner: readonly Uint8Array[];
-    /** Returns what is left to restore, if an error has ended it. */
+    /** Returns the keys that remain to be restored. Set if an error has interrupted the restoration. */
     readonly rest: (() => Promise<ComparedKeys>) | undefined;
   };
 }
 
 export type KeysRestoration = ClusterChange<RestorationOutcome>;
 
-/** A restoration that is planned. */
+/** The inputs and the plans of a restoration. */
 interface Planned {
   readonly cluster: ChangedCluster;
   readonly source: Source;
@@ -86,7 +86,7 @@ export async function keysRestoration(
 async function changeOf(planned: Planned, obstacles: Obstacles, isAskedAgain = false): Promise<KeysRestoration> {
   const { cluster, source, compared, plan, restoration } = planned;
   const { deleted, changed } = plan;
-  // What is overwritten comes first, so that it is not among those that are only counted.
+  // Overwritten keys come first, because the question lists only the first few keys.
   const wanted = [...changed, ...deleted];
   const isOther = await isFromOtherCluster(cluster, source);
   const { lines: obstacleLines, conflicting } = restoreObstacleTexts(obstacles, cluster.etcdPrefixes);
@@ -154,7 +154,7 @@ async function planLines(
   const remnants = wanted.filter(({ isRemnant }) => isRemnant).map(({ key }) => key);
   const isKubernetes = wanted.some(({ key }) => kubernetesLine(key, cluster.etcdPrefixes) !== undefined);
   const { hasApiServer } = await loadChanges();
-  // Only a direct write keeps the uids by which volumes find their claims.
+  // `kubectl apply` is not recommended for volume claims: only a direct write keeps the uids that volumes refer to.
   const isApplySafer =
     isKubernetes &&
     !wanted.some(({ key }) => describeRegistryKey(key, cluster.etcdPrefixes)?.resource === 'persistentvolumeclaims') &&
@@ -245,7 +245,10 @@ async function restore(
   };
 }
 
-/** Returns the sentence about written keys. It claims no more than what is known when they are written. */
+/**
+ * Returns the sentence that reports written keys. For Kubernetes objects it says "wrote" and not "restored", because a controller can still
+ * delete them.
+ */
 export async function writtenText(
   applied: readonly AppliedChange[],
   all: number,

@@ -70,7 +70,7 @@ export const restoreCapability: Capability<'cluster', ShapeType<typeof input>, C
       includes: (each: Uint8Array) => isSelected(each, request, etcdPrefixes),
       signal: context.signal,
     };
-    // The last state of a cluster or a log already lacks the keys.
+    // Without a revision, a cluster or a log is searched for deletions, because its last state no longer has the keys.
     const isState = revision !== undefined || (source !== cluster && source.kind !== 'wal');
     const { from: left, to: right } = sidesOf(cluster, source);
     const former = sourceAt(source, revision === undefined ? undefined : BigInt(revision));
@@ -78,7 +78,8 @@ export const restoreCapability: Capability<'cluster', ShapeType<typeof input>, C
       ? await compareSources({ ...left, source: former }, { ...right, source: cluster }, selection)
       : undefined;
     await (compared && list.addAll(compared.differences));
-    // A snapshot can still have keys that were deleted before it was saved. They return only if nothing else has their names.
+    // A snapshot can still have keys that were deleted before it was saved. They are restored only if neither side has a live key of that
+    // name.
     const findsDeletedKeys =
       !isState || (revision === undefined && source.kind === 'snapshot' && count === 0 && list.count('deleted') === 0);
     const deleted = findsDeletedKeys ? await findDeleted(source, { ...selection, missingIn: cluster }) : undefined;
@@ -99,7 +100,7 @@ export const restoreCapability: Capability<'cluster', ShapeType<typeof input>, C
             String(searchedHistory.since),
           )
         : l10n.t('The source has no such keys that the cluster lacks or has changed.');
-      // If the cluster lacks the keys, too, the user has not got what they asked for.
+      // If the cluster does not have the keys either, the request has failed.
       return (count > 0 ? noChange : refusedChange)(
         l10n.t('There is nothing to restore.'),
         reason,

@@ -47,7 +47,7 @@ export async function existingLeases(
     return new Set();
   }
   const found = await store.leases.readAll(ids.slice(0, maxLeases));
-  // The others are tried: etcd refuses a key whose lease does not exist.
+  // Leases beyond the limit are assumed to exist. That is safe, because etcd refuses a key whose lease does not exist.
   return new Set([...found.leases.map(({ id }) => id), ...ids.slice(maxLeases)]);
 }
 

@@ -16,7 +16,7 @@ import { snapshotSource } from '../source';
 import { type DamagedCluster, type RestorePlan, restorePlanView } from './restorePlanView';
 import { restoreSystems, usualDataDirectory } from './restoreSteps';
 
-/** It becomes a part of shell commands. */
+/** Accepts only simple absolute paths, because the path becomes a part of shell commands. */
 export const isDataDirectory: Shape<string> = (value): value is string =>
   typeof value === 'string' && /^\/[\w./-]*\w$/.test(value);
 
@@ -69,7 +69,7 @@ export const restorePlanCapability: Capability<
   report: ({ plan, name }) => restorePlanView(plan, name),
 };
 
-/** Adds what the file shows to what is known already. */
+/** Returns the plan for restoring a cluster, completed with the name, the format and the content of the snapshot file. */
 export async function restorePlanOf(
   { configuration, databasePath }: SnapshotFile,
   reader: KeyspaceReader,

@@ -30,7 +30,7 @@ const input = inputOf({
   overwrite: field.flag(l10n.t('Replace an existing file, after the new one is verified.')),
 });
 
-/** It only reads the cluster, but writes every Secret to a file of the caller's choice. */
+/** Its effect is not `reads`: it does not change the cluster, but it writes every Secret to a file of the caller's choice. */
 export const saveSnapshotCapability: Capability<'cluster', ShapeType<typeof input>, SavedResult> = {
   title: l10n.t('Save Snapshot'),
   description: l10n.t('Saves a snapshot to a file, verifies it, and says whether it contains Secrets in plaintext.'),
@@ -80,11 +80,11 @@ interface SaveOptions {
   readonly keepsExisting?: boolean;
   readonly signal: AbortSignal | undefined;
   readonly onProgress: (progress: ReturnType<typeof progressOf>) => void;
-  /** Called if the Secrets cannot be checked. The snapshot is saved nevertheless. */
+  /** Called if the Secrets cannot be checked. The snapshot is still saved. */
   readonly onProblem?: (error: unknown) => void;
 }
 
-/** Saves a snapshot, and checks its Secrets before it gets its name. */
+/** Saves a snapshot, and audits its Secrets before the file gets its final name. */
 export async function saveAndAudit(
   { configuration, store }: ClusterSource,
   path: string,
@@ -117,7 +117,7 @@ function progressOf({ step, done, total }: SaveProgress, isPacked: boolean) {
   const column = isPacked ? 1 : 0;
   const start = { receive: 0, check: stepEnds.receive[column], compress: stepEnds.check[column] }[step];
   const part = done / Math.max(1, total);
-  // In whole percent, so that the text does not change with each of thousands of chunks.
+  // The amount is rounded to whole percent, so that the text does not change with each of thousands of chunks.
   const shown = (Math.floor(part * 100) / 100) * total;
   const amount = [shown, total].map(bytes => quantityText(bytes, 'bytes', textLanguage)) as [string, string];
   const text = {
@@ -137,7 +137,7 @@ async function auditSecrets(
   const logProblem = (error: unknown) => void onProblem?.(error);
   try {
     const { encryptionConfigurationFile: file } = configuration;
-    // Plaintext is recognized without the keys, too.
+    // The audit continues without the configuration, because it needs no keys to recognize plaintext.
     const keys = file === undefined ? undefined : await readConfiguration(file).catch(logProblem);
     const [{ auditEncryption }, { openSnapshot }] = await Promise.all([loadEncryption(), loadSnapshot()]);
     const database = await openSnapshot(databasePath, { signal });
@@ -153,7 +153,7 @@ async function auditSecrets(
       await database.close();
     }
   } catch (error) {
-    // The snapshot is good, whatever this says. If it was cancelled, saving it ends as well.
+    // A failed audit does not make the snapshot invalid. After a cancellation, `saveSnapshot` stops too.
     logProblem(error);
     return undefined;
   }

@@ -17,7 +17,8 @@ export interface KeyQuery {
   matchOf(key: Uint8Array): KeyMatch | undefined;
   matches(key: Uint8Array): boolean;
   /**
-   * Returns what each key of a directory has if it matches. That rules out most keys a hundred times faster than {@link matchOf}.
+   * Returns substrings that every matching key of a directory contains. They rule out most keys a hundred times faster than {@link
+   * matchOf}.
    * @param onlyKinds True if keys that match only by their text are not wanted.
    */
   cluesIn(directory: Uint8Array, onlyKinds: boolean): Clues;
@@ -40,7 +41,7 @@ export function keyQuery(text: string, etcdPrefixes: EtcdPrefixes): KeyQuery {
     if (kind) {
       return kind.otherWords.includes(name.toLowerCase()) ? 'name' : 'kind';
     }
-    // What deletes a namespace also deletes its own object.
+    // A namespace includes its own Namespace object, which is deleted together with it.
     const isInside = namespace === undefined || (object.what === 'namespace' ? name : object.namespace) === namespace;
     return isInside && !(hasSyntax && hasKind) && hasWords(keyText(key)) ? 'text' : undefined;
   };
@@ -59,12 +60,12 @@ export function keyQuery(text: string, etcdPrefixes: EtcdPrefixes): KeyQuery {
   };
 }
 
-/** Clues only save time, so a long query needs no more than its first ones. */
+/** The maximum number of clues. They are only an optimization, so further ones can be dropped. */
 const maxClues = 8;
 const anyName = bytesFromText('x');
 
 function cluesOf({ words, namespace = '', readings }: ObjectQuery, etcdPrefixes: EtcdPrefixes): KeyQuery['cluesIn'] {
-  // The name of an object is compared as it is, and clues with the key as it is displayed.
+  // Clues are compared with the escaped key, and names with the unescaped one. So only parts without escapes can be clues.
   const partsOf = (word: string) => literalParts(word).filter(part => keyText(bytesFromText(part)) === part);
   const ofWords = readings
     .flatMap(({ directories }, index) => {

@@ -13,7 +13,7 @@ export const maxRankedKeys = 1000;
 /** The keys that match what a user has typed, the best first. */
 export class RankedKeys {
   readonly query: KeyQuery;
-  /** In the order of the list. Each object has many Events, whose names begin with its own, so they are last. */
+  /** The matches by rank, best first. Events are last, because each object has many Events whose names begin with its own. */
   private readonly groups: Record<KeyMatch | 'event', Uint8Array[]> = { name: [], kind: [], text: [], event: [] };
   /** The number of keys that were unpacked and compared with the query. */
   compared = 0;
@@ -25,7 +25,7 @@ export class RankedKeys {
     this.query = keyQuery(text, this.etcdPrefixes);
   }
 
-  /** At most {@link maxRankedKeys}. */
+  /** The best matches: at most {@link maxRankedKeys}. */
   get keys(): readonly Uint8Array[] {
     return Object.values(this.groups).flat().slice(0, maxRankedKeys);
   }
@@ -34,7 +34,7 @@ export class RankedKeys {
     return Object.values(this.groups).reduce((sum, group) => sum + group.length, 0) > maxRankedKeys;
   }
 
-  /** True if no later key has to be searched. Objects of the kind can follow any number of keys that only contain its name. */
+  /** True if the search can stop. A query for a kind continues after many text matches, because objects of that kind can still follow. */
   get isFull(): boolean {
     return this.isFilled('kind') || (this.isFilled('text') && !this.query.isForKubectl);
   }
@@ -54,8 +54,8 @@ export class RankedKeys {
   }
 
   /**
-   * Searches the keys that are kept below a prefix, however old they are, without a call.
-   * @returns when the oldest of them was read, in milliseconds since 1970; undefined if none is kept.
+   * Searches the cached keys below a prefix, regardless of their age, without a request.
+   * @returns When the oldest of them was read, in milliseconds since 1970; undefined if none is cached.
    */
   async addKept(kept: KeptReading, prefix: Uint8Array, signal?: AbortSignal): Promise<number | undefined> {
     const span = prefixRange(prefix);

@@ -44,7 +44,7 @@ type Input = ShapeType<typeof input>;
 
 interface Match {
   readonly key: Uint8Array;
-  /** None for keys, and for secrets. */
+  /** The matching lines of the value. Absent or empty for a search of keys, and for secrets. */
   readonly lines?: readonly Pick<FoundLine, 'line' | 'text'>[];
 }
 
@@ -94,7 +94,7 @@ async function* find(
   }
 }
 
-/** The maximum number of keys that wait for the end of a search. */
+/** The maximum number of text matches that are held back until the search ends. */
 const maxHeldBack = 100_000;
 
 /** Yields the objects of the kind that a query names before the keys that only contain its words. */
@@ -121,7 +121,10 @@ function queryOf({ text, in: place, regex, matchCase = false }: Input): ValueQue
   return query;
 }
 
-/** Hiding only the lines that match is not enough: whether a secret matches would reveal it, one letter after the other. */
+/**
+ * Returns a reader whose values have no secrets. Hiding only the matching lines is not enough: whether a search matches would reveal a
+ * secret, one character at a time.
+ */
 function concealing(reader: KeyspaceReader, context: RunContext): KeyspaceReader {
   const concealed = async (result: RangeResult, keysOnly = false): Promise<RangeResult> => {
     const keyValues = [];

@@ -1,4 +1,4 @@
-/** What etcdscope saw and did during an incident, together with the lines of its stories. */
+/** The incident timeline: what etcdscope observed and did, together with the lines of What Changed. */
 import * as l10n from '@vscode/l10n';
 import { count, flag, list, oneOf, optional, record, type ShapeType, text } from '../../core/base/shape';
 import type { ClusterCondition } from '../../core/health';
@@ -14,9 +14,9 @@ import { visible } from '../../report/writers/markdownText';
 import { utcSpanText } from '../history/historyStart';
 import { doneText, stepView } from '../operations/stepTexts';
 
-/** Of all connections together. */
+/** The maximum number of entries, for all connections together. */
 export const maxEntries = 1000;
-/** In characters. */
+/** The maximum length of an entry, in characters. */
 export const maxSentence = 600;
 
 const entry = record({
@@ -33,7 +33,7 @@ const entry = record({
 export type IncidentEntry = ShapeType<typeof entry>;
 export const incidentEntries = list(entry, maxEntries);
 
-/** Returns what is new about a cluster. A healthy one that is checked for the first time is no news. */
+/** Returns sentences about how the condition of a cluster has changed. Returns none for the first check of a healthy cluster. */
 export function conditionSentences(before: ClusterCondition | undefined, now: ClusterCondition): readonly string[] {
   const names = ({ unreachable }: Pick<ClusterCondition, 'unreachable'> = { unreachable: [] }) =>
     firstNames(unreachable, 10, nameText);
@@ -51,7 +51,7 @@ export function conditionSentences(before: ClusterCondition | undefined, now: Cl
         : l10n.t('The cluster cannot be used: {0}.', errorSummary(outage));
     sentences.push(outage ? lost : l10n.t('The cluster is reachable and has a quorum again.'));
   }
-  // During an outage, nobody reports alarms.
+  // During an outage, alarms cannot be read, so a missing alarm does not mean that it was disarmed.
   if (before?.alarm?.code !== alarm?.code && (alarm || !outage)) {
     const name = alarm?.code === 'cluster.noSpace' ? 'NOSPACE' : 'CORRUPT';
     sentences.push(alarm ? l10n.t('The alarm {0} is active.', name) : l10n.t('No alarm is active.'));
@@ -66,7 +66,7 @@ export function stepSentence(report: StepReport, plan: Plan): string {
   return isPlain ? doneText(report, { plan }) : `${title.join('')}: ${detail.join('')}`;
 }
 
-/** Returns a line of a story for the storage of VS Code, in which no value belongs. */
+/** Returns a line of What Changed for the storage of VS Code, which must not contain values. */
 export function lineWithoutValues(line: StoryLine): string {
   const fields = line.cause.fields.map(({ path, what }) => ({ path, what }));
   return lineText({ ...line, cause: { ...line.cause, fields } });

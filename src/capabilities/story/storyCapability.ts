@@ -53,7 +53,7 @@ export const storyCapability: Capability<'keyspace', StoryInput, Story> = {
       text ? (await resolveRevision(reader, text, signal)).revision : undefined;
     let isSinceUnknown = false;
     const since = await named((earlier ?? source).reader, asked.since).catch((error: unknown) => {
-      // Kubernetes compacts every five minutes. What is left of the last hour is still the answer.
+      // Kubernetes compacts every five minutes. If the time is before the compaction, the remaining history is used.
       isSinceUnknown = !earlier && hasCode(error, 'input.badTime') && !error.facts.reason && !error.facts.newest;
       return isSinceUnknown ? undefined : Promise.reject(error);
     });
