@@ -24,6 +24,7 @@ const hints: { readonly [Code in ErrorCode]?: string } = {
   'auth.required': 'Give one with --user.',
   'auth.notEnabled': 'Omit --user and ETCDCTL_USER.',
   'call.timeout': 'To wait longer, use --command-timeout.',
+  'encryption.keyMissing': 'Give the file with --encryption-configuration.',
   'encryption.locked': 'Use --encryption-configuration, or -o raw for the stored bytes.',
 };
 

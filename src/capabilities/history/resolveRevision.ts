@@ -65,7 +65,8 @@ export async function resolveRevision(
     return result;
   }
   throw new EtcdscopeError('input.badTime', {
-    time: text,
+    // A time of day means today, which is not obvious beside the dates of an older file.
+    time: /^\d+:/.test(text) ? `${text} (${utcSpanText({ from: time, to: time })})` : text,
     ...(result.kind === 'tooLate' && { newest: utcSpanText(result.end) }),
     ...(result.kind === 'tooEarly' && { oldest: utcSpanText({ from: result.first.time, to: result.first.time }) }),
   });
