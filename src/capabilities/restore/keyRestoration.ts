@@ -19,7 +19,7 @@ import type { Source } from '../source';
 import type { RestorationOutcome } from './keysRestoration';
 import { likelyText, remnantText, restoreNotes } from './restoreNotes';
 import { restoreObstacleTexts } from './restoreObstacleTexts';
-import { corruptionLines, existingLeases, isFromOtherCluster, sidesOf, sourceLine } from './restoreSource';
+import { corruptionLines, existingLeases, isFromOtherCluster, sidesOf, sourceLine, withCorruption } from './restoreSource';
 
 /** A key of a source, in the state that is to be restored. */
 export interface FormerState {
@@ -84,6 +84,7 @@ export async function keyRestoration(
   // A key that exists keeps its current lease.
   const [lease] = current ? [] : await existingLeases(cluster, source, [former.lease]);
   const isOther = await isFromOtherCluster(cluster, source);
+  const corruption = await corruptionLines(source);
   const opened = await atRest.open({ connectionId: source.configuration.id, key }, former.value);
   const notes = restoreNotes({
     from: former,
@@ -102,6 +103,7 @@ export async function keyRestoration(
       confirmLabel: l10n.t('Restore Key'),
       lines: [
         isOther && l10n.t('⚠ THIS VALUE IS FROM A DIFFERENT CLUSTER.'),
+        ...corruption,
         difference.isLikely && likelyText(quoted(key)),
         difference.isRemnant && remnantText(quoted(key)),
         connectionLine(configuration),
@@ -110,7 +112,6 @@ export async function keyRestoration(
         valueLine?.(value),
         ...restoreObstacleTexts(obstacles, store.etcdPrefixes).lines,
         ...notes,
-        ...(await corruptionLines(source)),
       ],
       extent: { existingKeys: current ? 1 : 0, isFromOtherCluster: isOther },
     }),
@@ -134,7 +135,7 @@ export async function keyRestoration(
         store.etcdPrefixes,
       );
       const restored = { applied: outcome.undo?.applied ?? [], uids: plan.uids, withoutOwner: [], rest: undefined };
-      return { ...outcome, restored };
+      return withCorruption({ ...outcome, restored }, corruption);
     },
   };
 }

@@ -24,7 +24,7 @@ import type { Source } from '../source';
 import { likelyText, remnantText } from './restoreNotes';
 import { restoreObstacleTexts } from './restoreObstacleTexts';
 import { leftOutTexts, planOf, planWithout, type RestorePlan } from './restorePlan';
-import { corruptionLines, existingLeases, isFromOtherCluster, sidesOf, sourceLine } from './restoreSource';
+import { corruptionLines, existingLeases, isFromOtherCluster, sidesOf, sourceLine, withCorruption } from './restoreSource';
 
 export interface ComparedKeys extends Pick<ComparisonRequest, 'prefix' | 'findsDeletedKeys'> {
   readonly differences: readonly ListedDifference[];
@@ -90,11 +90,12 @@ async function changeOf(planned: Planned, obstacles: Obstacles, isAskedAgain = f
   const wanted = [...changed, ...deleted];
   const isOther = await isFromOtherCluster(cluster, source);
   const { lines: obstacleLines, conflicting } = restoreObstacleTexts(obstacles, cluster.etcdPrefixes);
+  const corruption = await corruptionLines(source);
   const lines = [
     isOther && l10n.t('⚠ THESE KEYS ARE FROM A DIFFERENT CLUSTER.'),
     connectionLine(cluster.configuration),
     isAskedAgain && l10n.t('⚠ ASKED AGAIN, because volumes or addresses have changed in the meantime.'),
-    ...(await corruptionLines(source)),
+    ...corruption,
     ...compared.notes,
     ...obstacleLines,
     ...(await planLines(planned, wanted)),
@@ -116,7 +117,7 @@ async function changeOf(planned: Planned, obstacles: Obstacles, isAskedAgain = f
       // A volume can be deleted while the question is open.
       const now = await (await loadChanges()).findObstacles(from, to, restoration, { signal: context.signal });
       return isDeepStrictEqual(restoreObstacleTexts(now, to.reader.etcdPrefixes).lines, obstacleLines)
-        ? restore(planned, chosen, now, context)
+        ? withCorruption(await restore(planned, chosen, now, context), corruption)
         : {
             level: 'warning',
             sentence: l10n.t('Nothing was written: volumes or addresses have changed in the meantime.'),

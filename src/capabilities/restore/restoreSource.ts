@@ -3,6 +3,7 @@ import { addEtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { shortened } from '../../report/messageText';
 import { revisionText } from '../../report/revisionText';
 import { valueCodec } from '../atRest/connectionCodec';
+import type { ChangeOutcome } from '../clusterChange';
 import type { ChangedCluster } from '../keys/changedCluster';
 import { prefixesOfSources } from '../knownRegistries';
 import { areDifferentClusters, areSameClusters } from '../sameCluster';
@@ -63,6 +64,12 @@ export async function corruptionLines(source: Source): Promise<readonly string[]
     wrongDigest: l10n.t('⚠ The snapshot does not match its SHA-256 digest: values can be corrupted.'),
   };
   return sourceGaps(source).flatMap(gap => lines[gap] ?? []);
+}
+
+/** Repeats the warnings of {@link corruptionLines} in an outcome: with `--yes`, nobody has read the question. */
+export function withCorruption<Outcome extends ChangeOutcome>(outcome: Outcome, warnings: readonly string[]): Outcome {
+  const level = outcome.level === 'bad' ? 'bad' : 'warning';
+  return warnings.length > 0 ? { ...outcome, level, sentence: [outcome.sentence, ...warnings].join(' ') } : outcome;
 }
 
 /**
