@@ -1,4 +1,4 @@
-/** Makes a command of a capability: its options from the input fields, its output formats, and its exit code. */
+/** Turns a capability into a command: derives its options from the input fields, and handles its output formats and its exit code. */
 import { access, constants } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { type Command, Option } from 'commander';
@@ -52,7 +52,7 @@ export function defineCommand(command: Command, capability: Capability, session:
       .choices(outputs)
       .default(capability.preferredStream ?? 'table'),
   );
-  // As in etcdctl.
+  // This is etcdctl's name for the same option.
   command.addOption(new Option('-w, --write-out <format>').choices(outputs).hideHelp());
   if (effect === 'changes') {
     command.option('--yes', 'Makes the change. Without it, only the consequences are printed.');
@@ -90,7 +90,10 @@ export function collect(value: string, earlier: readonly string[] = []): readonl
   return [...earlier, value];
 }
 
-/** @throws UsageError if a value does not have the shape of its field. */
+/**
+ * Returns the input of a capability from the parsed options.
+ * @throws UsageError if a value does not have the shape of its field.
+ */
 function inputFrom(
   { input }: Capability,
   values: Readonly<Record<string, unknown>>,
@@ -109,7 +112,7 @@ function parsed({ type }: InputField, value: unknown): unknown {
   const text = String([value].flat()[0]);
   switch (type) {
     case 'count':
-      // Reports write revisions with separators.
+      // Reports print revisions with separators, and users paste them.
       return /^\d+(,\d{3})*$/.test(text) ? Number(text.replaceAll(',', '')) : undefined;
     case 'json':
       try {
@@ -188,7 +191,8 @@ async function run(
   try {
     await (output === 'table' && options.out === undefined ? terminal.print(text) : deliver([text], invocation));
   } catch (error) {
-    // A pipeline can ignore or repeat a command that ends with an error, and would miss the failed check.
+    // A failed check takes precedence over a failed write. A pipeline can ignore or retry a command that ends with an error, and would miss
+    // the check.
     if (!isFailed || !(error instanceof UsageError)) {
       throw error;
     }
@@ -211,7 +215,10 @@ async function checkFiles({ options: { out }, session }: Invocation): Promise<vo
   }
 }
 
-/** @throws UsageError if there is no terminal to ask at, or if the two answers differ. */
+/**
+ * Asks for a new password twice, unless ETCDSCOPE_NEW_PASSWORD is set.
+ * @throws UsageError if there is no terminal, or if the two answers differ.
+ */
 async function newPassword(terminal: Terminal, user: string): Promise<string> {
   const given = process.env.ETCDSCOPE_NEW_PASSWORD;
   const password = given || (await terminal.askSecret(`New password of ${user}:`));

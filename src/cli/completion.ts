@@ -1,4 +1,7 @@
-/** Completes commands, options, connections and keys. The script of a shell calls `etcdscope complete WORDS…`, which prints a line each. */
+/**
+ * Completes commands, options, connections and keys. The script of a shell calls `etcdscope complete WORDS…`, which prints one completion
+ * per line.
+ */
 import type { Command } from 'commander';
 import { capabilities, capabilityNames } from '../capabilities';
 import { keyText } from '../core/keyspace/keyText';
@@ -10,7 +13,10 @@ import type { Session } from './session';
 import { settingsOf } from './sourceOptions';
 import { UsageError } from './terminal';
 
-/** Each passes the words before the cursor, the last of which can be empty. Without an answer, shells complete files. */
+/**
+ * The script for each shell. It passes the words before the cursor, the last of which can be empty. If it gets no completions, the shell
+ * completes file names.
+ */
 const scripts: Readonly<Record<string, string>> = {
   bash: `_etcdscope() {
   local words line
@@ -55,10 +61,10 @@ export function completionScript(shell: string): string {
   return scripts[shell] ?? '';
 }
 
-/** Milliseconds. A shell waits for the answer. */
+/** The time limit for reading keys, in milliseconds. The shell is blocked until the answer arrives. */
 const maxWait = 3000;
 const maxKeys = 200;
-/** A completion is inserted into a command line as it is, so keys with other characters are not offered. */
+/** The shell inserts a completion without quoting it, so keys with other characters are not offered. */
 const harmless = /^[\w@+=:,./-]+$/;
 
 export async function complete(

@@ -19,13 +19,13 @@ import { type Terminal, UsageError } from './terminal';
 interface ClusterUse {
   /** Makes the client refuse every write. */
   readonly isReadOnly: boolean;
-  /** True for the one cluster that the options name. Their password is never sent to a different one. */
+  /** True for the cluster that the options name. The password in the options is never sent to a different cluster. */
   readonly isMain: boolean;
 }
 
 /** The clusters and files that a command has opened. */
 export class OpenedSources {
-  /** For the sentences about errors. */
+  /** The connections that error messages can name. */
   readonly all: KnownConnection[] = [];
   private readonly closers: (() => unknown)[] = [];
 
@@ -53,7 +53,7 @@ export class OpenedSources {
     return this.cluster(isReadOnly ? given : await withKnownMarks(given, this.options), { isReadOnly, isMain: true });
   }
 
-  /** Opens what an input field of the type `source` names. Several files are a log with what completes it. */
+  /** Opens what an input field of the type `source` names. Several files are one write-ahead log, with snapshots and logs that complete it. */
   async named([name = '', ...others]: readonly string[]): Promise<Source> {
     return others.length > 0 || existsSync(name) || /[\\/]|\.(db|gz|tar|tgz|zip)$/.test(name)
       ? this.files([name, ...others])
@@ -114,7 +114,7 @@ export class OpenedSources {
     return { ...opened, configuration };
   }
 
-  /** Also deletes what was unpacked. */
+  /** Closes all sources, and deletes the files that were unpacked for them. */
   async close(): Promise<void> {
     await Promise.all(this.closers.splice(0).map(close => close()));
   }

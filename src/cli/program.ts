@@ -29,7 +29,7 @@ Exit codes:
   2  an error, also if the cluster cannot be reached
   130  interrupted`;
 
-/** What those who know etcdctl type, and what it is here. */
+/** Commands of etcdctl that users type out of habit, each with the equivalent of etcdscope. */
 const habits: readonly (readonly [RegExp, string])[] = [
   [/^get .*--prefix/, 'list PREFIX --recursive, or etcdscope export PREFIX for the values'],
   [/--rev\b/, 'COMMAND --at REVISION'],
@@ -42,7 +42,7 @@ const habits: readonly (readonly [RegExp, string])[] = [
   [/^snapshot restore( |$)/, 'snapshot restore-plan FILE'],
 ];
 
-/** Defines a command when it is used. */
+/** For each command, the function that loads its capability and adds its options. It runs only when the command is used. */
 export type Definitions = ReadonlyMap<Command, () => Promise<void>>;
 
 export function createProgram(session: Session): { readonly program: Command; readonly definitions: Definitions } {
@@ -121,7 +121,7 @@ export function createProgram(session: Session): { readonly program: Command; re
 export async function runProgram(given: readonly string[], session: Session): Promise<void> {
   const { program, definitions } = createProgram(session);
   const words = given[0] === 'help' || given.length === 0 ? [...given.slice(1), '--help'] : given;
-  // Before the options are parsed, for their errors.
+  // The format is detected before the options are parsed, so that an error in them is printed as JSON too.
   session.isJson = /(^| )(-[ow] ?|--(output|write-out)[ =])jsonl?( |$)/.test(words.join(' '));
   try {
     if (words[0] === 'complete') {
@@ -129,7 +129,7 @@ export async function runProgram(given: readonly string[], session: Session): Pr
       return;
     }
     const isComplete = capabilityNames.some(name => name.split(' ').every(word => words.includes(word)));
-    // The lists of commands show their descriptions.
+    // Without a complete command, the output is a list of commands, which needs the descriptions of all capabilities.
     await Promise.all(isComplete || words.includes('mcp') ? [] : Array.from(definitions.values(), define => define()));
     await program.parseAsync(words, { from: 'user' });
   } catch (error) {

@@ -26,10 +26,10 @@ import {
 } from './sourceOptions';
 import { UsageError } from './terminal';
 
-/** Returns when the client has gone. */
+/** Serves the tools until the client closes the input. */
 export async function serveMcp(session: Session): Promise<void> {
   const { options, signal } = session;
-  // The input belongs to the protocol, so nothing can be asked.
+  // The standard input carries the protocol, so the server cannot ask for passwords.
   const sources = new OpenedSources(options, { askSecret: async () => undefined }, signal);
   const host = await hostOf(session, sources);
   const annotations = { readOnlyHint: true, openWorldHint: false };
@@ -48,7 +48,7 @@ export async function serveMcp(session: Session): Promise<void> {
   await sources.close();
 }
 
-/** Serves what the options name. Without any, that is the connections of VS Code. The settings are read for each call. */
+/** Returns the connections that the options name, or else those of VS Code. The settings are read again for each call. */
 async function hostOf(session: Session, sources: OpenedSources): Promise<AgentHost> {
   const { options } = session;
   const { connection: names = [] } = options;
@@ -80,9 +80,9 @@ async function hostOf(session: Session, sources: OpenedSources): Promise<AgentHo
             return await sources.files([file.path, ...(file.kind === 'log' ? file.databases : [])]);
           }
           const isMain = isFromFlags ? own.includes(configuration) : names.length === 1;
-          // Plans are refused for a client that cannot write. No tool applies one.
+          // The client is not read-only, because changes cannot be planned with such a client. No tool applies a plan.
           const source = await sources.cluster(configuration, { isReadOnly: false, isMain });
-          // After a restore, the next call connects again.
+          // If the cluster is restored or replaced, the next call connects again.
           source.store?.history.onDidEnd(() => {
             opened.delete(JSON.stringify(configuration));
             encryptions.delete(JSON.stringify(source.configuration));
@@ -107,7 +107,7 @@ async function hostOf(session: Session, sources: OpenedSources): Promise<AgentHo
   };
 }
 
-/** Each log is completed by all snapshots that fit it. */
+/** Returns a connection for each file. Each write-ahead log is completed with the snapshots that match it. */
 function filesOf({ snapshot = [], wal = [] }: SourceOptions): readonly ConnectionConfiguration[] {
   const databases = snapshot.map(path => resolve(path));
   const files = [
@@ -123,7 +123,7 @@ function filesOf({ snapshot = [], wal = [] }: SourceOptions): readonly Connectio
   });
 }
 
-/** Keeps a result as long as its connection is the same. A failure is not kept. */
+/** Caches a result until the configuration of its connection changes. Failures are not cached. */
 function remembered<T>(
   results: Map<string, Promise<T>>,
   configuration: ConnectionConfiguration,

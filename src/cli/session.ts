@@ -8,13 +8,13 @@ import { OpenedSources } from './openedSources';
 import type { SourceOptions } from './sourceOptions';
 import { Terminal, UsageError } from './terminal';
 
-/** `interrupted` is what shells report for Ctrl+C. */
+/** The exit codes of the program. 130 is what shells report for Ctrl+C. */
 export const exitCodes = { good: 0, failed: 1, error: 2, interrupted: 130 } as const;
 
-/** More than a command has reads at a time, each of which waits for the signal. Node.js would warn of ten. */
+/** The limit of listeners on the abort signal. Each concurrent read adds one, and Node.js prints a warning at more than ten. */
 const maxListeners = 1000;
 
-/** What replaces the advice to edit a connection. */
+/** Advice for the command line, by error code. It replaces the advice to edit a connection in VS Code. */
 const hints: { readonly [Code in ErrorCode]?: string } = {
   'connection.plaintextToTls': 'Use https:// in --endpoints, with --cacert, --cert and --key.',
   'connection.tlsToPlaintext': 'If the cluster is meant to be unencrypted, use http:// in --endpoints.',
@@ -35,11 +35,11 @@ export class Session {
   private opened: OpenedSources | undefined;
   private isInterrupted = false;
   readonly signal = this.controller.signal;
-  /** A change continues without a reader: stopping it would leave it half done. */
+  /** If the reader of the output exits, the command stops, unless it is changing a cluster: that would leave the change half done. */
   readonly terminal = new Terminal(() => this.isChanging || this.controller.abort());
   options: SourceOptions & { readonly dryRun?: boolean } = {};
   isJson = false;
-  /** True from the first write to a cluster on. */
+  /** True once the command has begun to write to a cluster. */
   isChanging = false;
   exitCode: number = exitCodes.good;
 
@@ -58,7 +58,7 @@ export class Session {
     return this.opened;
   }
 
-  /** Returns what decrypts and encrypts the values of a connection. A command that has no use for it does not load it. */
+  /** Returns what decrypts and encrypts the values of a connection. The code is loaded only if the command can need it. */
   async encryptionOf(source: Source, effect: Capability['effect']): Promise<Pick<RunContext, 'atRest' | 'decrypt'>> {
     const { id, encryptionConfigurationFile, kmsPlugins } = source.configuration;
     if (effect !== 'changes' && encryptionConfigurationFile === undefined && !kmsPlugins) {
@@ -71,7 +71,7 @@ export class Session {
   async atRestOf(source: Source): Promise<AtRest> {
     const { encryptionConfigurationFile: file } = source.configuration;
     if (file !== undefined) {
-      // A wrong file is an error, and no reason for values to stay encrypted.
+      // An invalid file fails the command. Otherwise, values would stay encrypted without an explanation.
       await (await import('../capabilities/atRest/readConfiguration')).readConfiguration(file);
     }
     const atRest = (await import('../capabilities/atRest/openAtRest')).openAtRest(source);

@@ -49,7 +49,7 @@ export function namesCluster({ endpoints, ssh, kubeContext }: SourceOptions): bo
 /** Returns the cluster that etcdctl would use, or the one behind `--ssh` or `--kube-context`. */
 export async function flagConnection(options: SourceOptions, signal: AbortSignal): Promise<ConnectionConfiguration> {
   const { ssh, kubeContext: context, kubeNamespace: namespace } = options;
-  // The variables describe a cluster as this machine reaches it.
+  // With a tunnel, the ETCDCTL variables are ignored: they describe a cluster that this machine reaches directly.
   const flag = (name: EtcdctlFlag) => ((ssh ?? context) === undefined ? flagOf(options, name) : options[name]);
   const [caFile, certificateFile, keyFile] = (['cacert', 'cert', 'key'] as const).map(name => {
     const path = flag(name);
@@ -74,13 +74,13 @@ export async function flagConnection(options: SourceOptions, signal: AbortSignal
     : (await finders()).connectionThroughKubectl({ context, ...(namespace && { namespace }) }, { given, signal });
 }
 
-/** Returns the connections that have an endpoint in common with one, also under a different name of its host. */
+/** Returns the connections that share an endpoint with the given one, even if they use a different name for its host. */
 export async function connectionsAt(
   given: ConnectionConfiguration,
   all: readonly ConnectionConfiguration[],
 ): Promise<readonly ConnectionConfiguration[]> {
   if (wayText(given) !== undefined) {
-    // The endpoints of a tunnel are those of the other side, often 127.0.0.1.
+    // Tunnels are compared by their remote host, because their endpoints are relative to it, and often just 127.0.0.1.
     const placeOf = ({ ssh, kubectl }: ConnectionConfiguration) =>
       ssh?.replace(/^.*@/, '') ?? `${kubectl?.context} ${kubectl?.namespace}`;
     return all.filter(each => placeOf(each) === placeOf(given));
@@ -91,7 +91,7 @@ export async function connectionsAt(
   return direct.filter((_, index) => addresses[index]?.some(address => own.has(address)));
 }
 
-/** Milliseconds. The names of other connections can belong to a network that is not reachable now. */
+/** The time limit of a DNS lookup, in milliseconds. Other connections can belong to a network that is not reachable now. */
 const maxLookup = 2000;
 
 async function addressesOf({ endpoints }: ConnectionConfiguration): Promise<readonly string[]> {
@@ -108,7 +108,10 @@ async function addressesOf({ endpoints }: ConnectionConfiguration): Promise<read
   return (await Promise.all(ofEndpoints)).flat();
 }
 
-/** Adds the marks of the connections in the settings that have one of the same endpoints: they protect a cluster, however it is named. */
+/**
+ * Adds `production` and `readOnly` from the connections in the settings that share an endpoint, so that these marks protect a cluster
+ * however it is addressed.
+ */
 export async function withKnownMarks(
   given: ConnectionConfiguration,
   options: SourceOptions,
@@ -126,13 +129,16 @@ export async function withKnownMarks(
   };
 }
 
-/** Returns the password for a connection. One that follows a user name is only for that user. */
+/** Returns the password for a connection. A password that was given together with a user name applies only to that user. */
 export function passwordFor({ username }: ConnectionConfiguration, options: SourceOptions): string | undefined {
   const [user, password] = flagOf(options, 'user')?.split(/:(.*)/s) ?? [];
   return user !== undefined && user !== username ? options.password : (password ?? flagOf(options, 'password'));
 }
 
-/** @throws UsageError if there is no such connection. */
+/**
+ * Returns a connection of the settings by its id or name.
+ * @throws UsageError if there is no such connection.
+ */
 export async function settingsConnection(name: string, options: SourceOptions): Promise<ConnectionConfiguration> {
   const { connections, path } = await settingsOf(options);
   const found = connectionNamed(connections, name);
@@ -146,7 +152,10 @@ export async function settingsConnection(name: string, options: SourceOptions): 
   return found;
 }
 
-/** In seconds. etcdctl takes a Go duration, such as `30s`. @throws UsageError. */
+/**
+ * Returns the time limit of a call, in seconds. Like etcdctl, this accepts a duration such as `30s`.
+ * @throws UsageError.
+ */
 export function timeoutOf({ commandTimeout = process.env.ETCDCTL_COMMAND_TIMEOUT || '10s' }: SourceOptions): number {
   const [, number, unit = 's'] = /^(\d{1,6}(?:\.\d+)?)(ms|s|m|h)?$/.exec(commandTimeout) ?? [];
   const seconds = Number(number) * ({ ms: 0.001, s: 1, m: 60, h: 3600 }[unit] ?? 1);

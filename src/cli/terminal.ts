@@ -3,14 +3,14 @@ import { once } from 'node:events';
 import { EtcdscopeError } from '../core/base/errors';
 import { type TextOptions, terminalText } from '../report/writers/reportText';
 
-/** Its message is a sentence for the user, without anything from a cluster. */
+/** An error in how the command was used. Its message is shown as it is, so it must contain nothing from a cluster. */
 export class UsageError extends Error {}
 
 /** Milliseconds before progress appears, and between its updates. */
 const progressInterval = 200;
 
 export class Terminal {
-  /** True after the reader of a pipe has gone, as `head` does. */
+  /** True after the reader of a pipe has exited, as `head` does. */
   isClosed = false;
   /** Set if the output cannot be written for a different reason, such as a full disk. */
   failure: NodeJS.ErrnoException | undefined;
@@ -23,11 +23,11 @@ export class Terminal {
       this.failure ??= error.code === 'EPIPE' ? undefined : error;
       this.onClosed();
     });
-    // There is nowhere left to report this.
+    // A failure of the error stream cannot be reported anywhere.
     process.stderr.on('error', () => undefined);
   }
 
-  /** no-color.org. In a pipe, lines are not wrapped, so that `grep` finds whole sentences. */
+  /** The width and the colors of reports (see no-color.org). In a pipe, lines are not wrapped, so that `grep` finds whole sentences. */
   get text(): TextOptions {
     const { env, stdout } = process;
     const columns = Number(env.COLUMNS) || (stdout.isTTY ? stdout.columns : 0);
@@ -40,7 +40,7 @@ export class Terminal {
   async print(chunk: string | Uint8Array): Promise<void> {
     this.clearProgress();
     if (!this.isClosed && !process.stdout.write(chunk)) {
-      // An error is handled above.
+      // The constructor handles errors of the stream.
       await once(process.stdout, 'drain').catch(() => undefined);
     }
   }
@@ -57,7 +57,10 @@ export class Terminal {
     process.stderr.write(`${terminalText(sentence)}\n`);
   };
 
-  /** @param share From 0 to 1. */
+  /**
+   * Shows the progress in a terminal.
+   * @param share From 0 to 1.
+   */
   progress(title: string, share: number): void {
     if (process.stderr.isTTY && Date.now() - this.progressAt >= progressInterval) {
       [this.progressAt, this.hasProgress] = [Date.now(), true];
@@ -72,13 +75,16 @@ export class Terminal {
     }
   }
 
-  /** Asks without showing what is typed. Returns undefined if there is no terminal to ask at. @throws `cancelled`. */
+  /**
+   * Asks without echoing the input. Returns undefined if there is no terminal.
+   * @throws `cancelled`.
+   */
   async askSecret(question: string): Promise<string | undefined> {
     if (!process.stdin.isTTY || !process.stderr.isTTY) {
       return undefined;
     }
     const { createInterface } = await import('node:readline');
-    // Without an output, nothing is echoed.
+    // readline echoes nothing if it has no output stream.
     const lines = createInterface({ input: process.stdin, terminal: true, historySize: 0 });
     process.stderr.write(`${terminalText(question)} `);
     try {

@@ -9,7 +9,7 @@ import { type SourceFacts, sourceHeader } from '../sourceFacts';
 
 export interface Story extends ChangeStory {
   readonly source: SourceFacts;
-  /** The other side of a difference. */
+  /** The earlier source, if two states are compared. */
   readonly earlier?: SourceFacts | undefined;
   readonly filters: readonly string[];
   /** True if no revision is known for the requested time, so that all history was read. */

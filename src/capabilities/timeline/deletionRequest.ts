@@ -4,7 +4,10 @@ import { isJsonObject } from '../../core/kubernetes/json';
 import { loadKubernetes } from '../../core/lazy';
 import type { FileSource } from '../source';
 
-/** Kubernetes marks a namespace first, and removes its key after everything in it, which can be minutes later. */
+/**
+ * The request to delete an object. Kubernetes marks a namespace first, and removes its key only after everything in it, which can be
+ * minutes later.
+ */
 export interface DeletionRequest {
   readonly key: Uint8Array;
   /** The revision that marked it. */
@@ -13,7 +16,7 @@ export interface DeletionRequest {
   readonly time: number;
 }
 
-/** The maximum number of writes to search. The controller of namespaces writes a few. */
+/** The maximum number of writes to search. The namespace controller writes only a few. */
 const maxWrites = 100;
 
 /** Returns when the deletion of an object was requested; undefined if the file does not show it. */

@@ -55,10 +55,13 @@ export const timelineCapability: Capability<'file', object, TimelineContent> = {
   formats: [{ ending: 'json', description: l10n.t('all periods and deleted keys'), write: jsonText }],
 };
 
-/** The maximum number of namespaces with commands. */
+/** The maximum number of namespaces for which the report lists commands. */
 const maxNamespaces = 3;
 
-/** The tab lets the user select a time. A report that is only read has all deletions instead, each with the revision to return to. */
+/**
+ * Returns the report for a terminal or an agent. Unlike the tab, it has no selected time: it lists all deletions, each with the revision
+ * before it.
+ */
 function wholeTimeline(content: TimelineContent): ReportView {
   const { lost, known } = content.timeline;
   const view = timelineView(content);
@@ -133,7 +136,7 @@ function wholeTimeline(content: TimelineContent): ReportView {
     ...view,
     verdict: { ...view.verdict, detail: [...requested, ...who, view.verdict.detail].join(' ') },
     facts: [...view.facts, l10n.t('time zone {0}', Intl.DateTimeFormat().resolvedOptions().timeZone)],
-    // The first two sections are the bars, and the deletions of the selected time.
+    // The first two sections, the chart and the deletions of the selected time, are useful only in the tab.
     sections: [
       ...(rows.length > 0 ? [deleted] : []),
       ...(commands.length > 0 ? [{ title: l10n.t('To Restore a Namespace'), text: [advice], commands }] : []),
@@ -143,7 +146,7 @@ function wholeTimeline(content: TimelineContent): ReportView {
   };
 }
 
-/** Returns what the file cannot show, because that matters when something seems to be missing. */
+/** Returns what the file cannot show, which the user needs to know if a key seems to be missing. */
 function limitsOf(file: FileSource['file']): readonly string[] {
   const first = revisionText(file.compactRevision, file.hasEstimates(file.compactRevision));
   return [

@@ -1,4 +1,4 @@
-/** Reads what the editor of an object requires of the other objects of its cluster. */
+/** Reads the other objects of a cluster that the editor needs for validation and completion. */
 import { bytesFromText, textFromBytes } from '../../core/base/bytes';
 import { RecentMap } from '../../core/base/collections';
 import { isEtcdscopeError } from '../../core/base/errors';
@@ -17,7 +17,7 @@ export interface ObjectSource {
   readonly atRest: Pick<AtRestValues, 'open'>;
 }
 
-/** Maximum number of decoded definitions for each reader. One can take megabytes. */
+/** The maximum number of cached definitions for each reader. One can take megabytes. */
 const maxKept = 4;
 const kept = new WeakMap<KeyspaceReader, RecentMap<string, JsonObject>>();
 
@@ -72,7 +72,7 @@ export async function readNames(
   return { names: [...new Set(names.filter(name => /^[^/\p{Cc}]{1,253}$/u.test(name)))], hasMore };
 }
 
-/** The user did not ask for these reads, and may have no permission for them. */
+/** Returns undefined if a read fails. The user did not ask for these reads, and may have no permission for them. */
 async function unlessUnreadable<Result>(read: () => Promise<Result>): Promise<Result | undefined> {
   try {
     return await read();

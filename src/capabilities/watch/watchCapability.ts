@@ -44,11 +44,11 @@ export interface Watched {
   readonly name: string;
   readonly seconds: number;
   readonly writes: Listed<Write>;
-  /** True if the watch was not established at its end, so that writes can be missing. */
+  /** True if the watch was disconnected when it ended, so that writes can be missing. */
   readonly isInterrupted: boolean;
 }
 
-/** Yields writes, and a sentence when the watch is interrupted; an empty one when it is established. */
+/** Yields writes and states of the connection: an error sentence when the watch is interrupted, an empty string when it is established. */
 async function* watch(
   { store, configuration }: ClusterSource,
   input: Input,

@@ -5,9 +5,9 @@ port2.close();
 
 /** Frees the memory of an array at once, instead of at the next garbage collection. The array must not be used afterwards. */
 export function free({ buffer, byteLength }: ArrayBufferView): void {
-  // Other bytes can be in the same memory if it is much larger.
+  // A much larger buffer can be shared with other arrays, so it is not freed.
   if (buffer instanceof ArrayBuffer && buffer.byteLength < 2 * byteLength) {
-    // A transferred buffer belongs to its receiver, and there is none.
+    // Transferring the buffer to a closed port releases it immediately.
     nowhere.postMessage(buffer, [buffer]);
   }
 }

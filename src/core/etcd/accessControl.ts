@@ -10,7 +10,7 @@ export interface Access {
   readonly isEnabled: boolean;
   /** The user of the connection: the configured one, otherwise the name in the client certificate. */
   readonly self: string | undefined;
-  /** False if only the connection's own user and its roles are listed: etcd lists the others only for role `root`. */
+  /** False if only the connection's own user and its roles are listed. etcd lists all users only to a user with the role `root`. */
   readonly isComplete: boolean;
   /** The names of the roles of each user. */
   readonly users: ReadonlyMap<string, readonly string[]>;
@@ -29,9 +29,9 @@ export type AccessStep =
   | { readonly kind: 'RoleGrantPermission'; readonly role: string; readonly permission: KeyPermission }
   | { readonly kind: 'RoleRevokePermission'; readonly role: string; readonly range: KeyRange };
 
-/** For users, and for roles. Each takes a call. */
+/** The maximum number of users, and of roles. Reading each takes one call. */
 const maxNames = 2000;
-/** For all roles together. */
+/** The maximum number of permissions of all roles together. */
 const maxPermissions = 10_000;
 const callsAtOnce = 16;
 
@@ -43,7 +43,10 @@ export class AccessControl {
     private readonly self: () => string | undefined,
   ) {}
 
-  /** @throws {EtcdscopeError} `message.notAskedFor` for more than 2,000 users or roles, or 10,000 permissions. */
+  /**
+   * Reads the users, roles and permissions that this user may see.
+   * @throws {EtcdscopeError} `message.notAskedFor` for more than 2,000 users or roles, or 10,000 permissions.
+   */
   async read(options: CallOptions = {}): Promise<Access> {
     const self = this.self();
     const isEnabled = await this.isEnabled(options);
@@ -66,13 +69,19 @@ export class AccessControl {
     return { isEnabled, self, isComplete: all !== undefined, users, roles };
   }
 
-  /** Sends a write once. It cannot be canceled. @throws {EtcdscopeError} `store.readOnly`, `auth.permissionDenied`. */
+  /**
+   * Sends a write without retries. It cannot be canceled.
+   * @throws {EtcdscopeError} `store.readOnly`, `auth.permissionDenied`.
+   */
   async write(step: AccessStep): Promise<void> {
     this.checkWritable(step.kind);
     await this.call({ path: `/etcdserverpb.Auth/${step.kind}`, isWrite: true, encode, decode: () => ({}) }, step, {});
   }
 
-  /** @throws {EtcdscopeError} `auth.failed`, `auth.notEnabled`. */
+  /**
+   * Checks that a user can sign in with a password.
+   * @throws {EtcdscopeError} `auth.failed`, `auth.notEnabled`.
+   */
   async trySignIn(username: string, password: string): Promise<void> {
     await this.cluster.signIn({ username, password });
   }
@@ -85,7 +94,7 @@ export class AccessControl {
     try {
       return await this.call(authStatusMethod, undefined, options).then(
         ({ isEnabled }) => isEnabled,
-        // etcd 3.4 has no such call, but its refusal to sign in says why. No user has an empty name.
+        // etcd 3.4 has no AuthStatus. Signing in with an empty name always fails, and the error shows whether authentication is enabled.
         error =>
           hasCode(error, 'call.unsupported', 'connection.notEtcd')
             ? this.trySignIn('', '').then(() => true)

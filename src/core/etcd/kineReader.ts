@@ -25,7 +25,7 @@ const root = bytesFromText('/');
 /** kine creates this key when it starts. */
 const healthKey = bytesFromText('/registry/health');
 
-/** The number of keys of a request, without and with values. */
+/** The page sizes of requests without values and with values. */
 const keysPerPage = 5000;
 const valuesPerPage = 500;
 /** The maximum number of keys of a directory: about 100 MB in memory. */
@@ -43,12 +43,12 @@ type Reading = CallOptions & { readonly revision: bigint };
 
 export class KineReader implements KeyspaceReader {
   private readonly listings = new RecentMap<Listing, true>(maxListings);
-  /** One listing at a time, because the next caller often requires the same one. */
+  /** Runs one listing at a time, because the next caller often needs the same one and can reuse it. */
   private readonly listing = new Limiter(1);
   private hasKeysOnly = true;
   private newest = 0n;
 
-  /** @param send Sends a request as it is. */
+  /** @param send Sends a range request to kine unchanged. */
   constructor(private readonly send: KeyspaceReader['range']) {}
 
   async revision(options: CallOptions = {}): Promise<bigint> {
@@ -65,7 +65,10 @@ export class KineReader implements KeyspaceReader {
     return (await this.ranges([request], options))[0] as RangeResult;
   }
 
-  /** @throws {EtcdscopeError} also `call.unsupported` with fact `limit`, for a directory with too many keys. */
+  /**
+   * Answers all requests at the same revision.
+   * @throws {EtcdscopeError} `call.unsupported` with the fact `limit` for a directory with too many keys, and the errors of the calls.
+   */
   async ranges(requests: readonly RangeRequest[], { signal }: CallOptions = {}): Promise<readonly RangeResult[]> {
     const current = await this.revision({ signal });
     const results: RangeResult[] = [];
@@ -87,7 +90,7 @@ export class KineReader implements KeyspaceReader {
   /** Returns the key with its value, or nothing. */
   private async get(key: Uint8Array, reading: Reading): Promise<readonly KeyValue[]> {
     const { revision, signal } = reading;
-    // Any request shows whether the revision is compacted.
+    // A key that is not listed still causes a request, so that a compacted revision fails as it does in etcd.
     const isListed = startsWithBytes(key, root);
     const [found] = (await this.send({ key: isListed ? key : healthKey, revision }, { signal })).keyValues;
     if (!isListed || !found) {
@@ -96,7 +99,7 @@ export class KineReader implements KeyspaceReader {
     if (equalBytes(found.key, key)) {
       return [found];
     }
-    // A similar key has matched, and can hide this one.
+    // kine has matched a different key with LIKE. The requested key can still exist, so its directory is searched.
     const directory = directoryAround({ key, rangeEnd: key });
     for await (const page of this.pages(directory, directory, valuesPerPage, reading)) {
       const same = page.filter(each => equalBytes(each.key, key));
@@ -135,7 +138,10 @@ export class KineReader implements KeyspaceReader {
     return remember(known() ?? (await this.listing.run(async () => remember(known() ?? (await read())), signal)));
   }
 
-  /** @param wanted Consecutive keys of a listing. */
+  /**
+   * Reads the values of keys.
+   * @param wanted Consecutive keys of a listing.
+   */
   private async withValues(wanted: readonly KeyValue[], reading: Reading): Promise<readonly KeyValue[]> {
     const [first, last] = [wanted[0], wanted.at(-1)];
     if (!first || !last) {
@@ -157,7 +163,7 @@ export class KineReader implements KeyspaceReader {
     }
     const keyValues: KeyValue[] = [];
     for (const each of wanted) {
-      // Missing are the first key before 0.14, and those that a different collation puts elsewhere.
+      // A key that the pages have missed is read separately: the first key before kine 0.14, and keys that the collation sorts elsewhere.
       const read = found.get(idOf(each));
       keyValues.push(...(read ? [read] : await this.get(each.key, reading)));
     }
@@ -217,7 +223,10 @@ export function directoryAround({ key, rangeEnd = key }: KeyRange): Uint8Array {
   return root;
 }
 
-/** kine does not count writes, so the version is known only for a new key. Its lease is no id, but the TTL of the last write. */
+/**
+ * Converts kine's metadata to etcd's. kine does not count writes, so the version is known only for a new key. Its lease field holds a TTL,
+ * not a lease id.
+ */
 export function asInEtcd<State extends Pick<KeyValue, 'createRevision' | 'modRevision'>>(state: State) {
   return { ...state, version: state.createRevision === state.modRevision ? 1n : 0n, lease: 0n };
 }

@@ -22,7 +22,7 @@ export class KineStore extends EtcdStore {
     return this.reader.ranges(requests, options);
   }
 
-  /** kine reports a version of etcd that says nothing about its requests. */
+  /** Yields nothing. kine cannot stream ranges, whichever version of etcd it reports. */
   override async *stream(): AsyncIterable<readonly KeyValue[]> {}
 
   override getWithoutQuorum(key: Uint8Array, options?: CallOptions): Promise<KeyValue | undefined> {
@@ -34,8 +34,8 @@ export class KineStore extends EtcdStore {
   }
 
   /**
-   * Older versions watch a directory or one key, and replay their whole history without a start revision. None filters events
-   * (k3s-io/kine, pkg/server/watch.go).
+   * Watches a range. Older versions of kine watch only a directory or one key, and replay their whole history if there is no start
+   * revision. No version filters events (k3s-io/kine, pkg/server/watch.go).
    */
   override async *watch(options: WatchOptions): AsyncIterable<readonly WatchUpdate[]> {
     const { rangeEnd, signal, onlyDeletions, previous } = options;

@@ -4,7 +4,7 @@ import { oldestRevision } from '../keyspace/history/oldestRevision';
 import { idOfKey, type ReadWrites, type Write, type WriteSpan } from '../keyspace/history/writeHistory';
 import { maxPastRevisions, type PastEvent, type PastSource, readEvents } from './pastEvents';
 
-/** Reads the history of a cluster with a watch. Of a span that is too long, it reads the end. */
+/** Reads the history of a cluster with a watch. If the span is too long, only its end is read. */
 export async function liveWrites(
   source: PastSource,
   { prefix = emptyBytes, signal, progress, ...asked }: WriteSpan,

@@ -1,4 +1,4 @@
-/** How members are reached that this machine cannot dial. `core` gets an address for each of them, and knows nothing else of it. */
+/** The interface of tunnels, for members that this machine cannot dial. `core` only asks a tunnel for a local address of each endpoint. */
 import { checkServerIdentity, type PeerCertificate } from 'node:tls';
 import type { EtcdscopeError } from '../base/errors';
 import type { Endpoint } from './endpoint';
@@ -12,17 +12,20 @@ export interface Target extends Endpoint {
   readonly address?: LocalAddress;
 }
 
-/** An address for one attempt to connect. It can lead nowhere: only the answer of etcd shows that it works. */
+/** A local address for one attempt to connect. Only a response from etcd proves that the tunnel behind it works. */
 export interface Route {
   readonly address: LocalAddress;
   answered(): void;
-  /** Reports a failed attempt. Returns the error for the caller, because the way can know the reason better. */
+  /** Reports a failed attempt. Returns the error for the caller, because the tunnel can know a more precise reason. */
   failed(error: EtcdscopeError): EtcdscopeError;
 }
 
-/** With a way, no endpoint and no advertised address is dialed from this machine. */
+/** A tunnel. If a connection has one, neither its endpoints nor advertised addresses are dialed directly. */
 export interface Way {
-  /** Has a deadline of its own. @throws {EtcdscopeError} `connection.…` */
+  /**
+   * Returns a local address that leads to an endpoint. The call has its own deadline.
+   * @throws {EtcdscopeError} `connection.…`
+   */
   routeTo(endpoint: Endpoint): Promise<Route>;
   close(): void;
 }

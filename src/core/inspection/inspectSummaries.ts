@@ -9,23 +9,26 @@ import { disjointSpans } from '../keyspace/walkValues';
 import { isEncryptedAtRest } from '../kubernetes/atRest/atRestNames';
 import { type Collector, type Inspection, inspect, type ReadOptions } from './inspect';
 
-/** A {@link Collector} that learns in two steps, so that the first one need not be repeated for a key that has not changed. */
+/** A {@link Collector} that first summarizes each value, and then adds up the summaries. The summaries of unchanged keys can be cached. */
 export interface SummaryCollector extends Pick<Collector, 'takesAnyOrder'> {
-  /** Of its summaries, among those that a connection keeps. */
+  /** The cache key of its summaries, within one connection. */
   readonly name: string;
-  /** Must depend on nothing but its arguments, which are those of {@link Collector.add}. */
+  /** Summarizes a value. The result must depend only on the arguments, which are those of {@link Collector.add}. */
   summarize(keyValue: KeyValue, plaintext: Uint8Array | undefined): Summary;
-  /** @param key Valid only during the call. */
+  /**
+   * Adds a summary to the result.
+   * @param key Valid only during the call.
+   */
   add(key: Uint8Array, summary: Summary): void;
 }
 
 export interface SummaryOptions extends ReadOptions {
-  /** What earlier inspections have kept of the same live cluster. Then only the values that have changed since are transferred. */
+  /** The cache of earlier inspections of the same live cluster. With it, only the values that have changed since are transferred. */
   readonly kept?: KeptReadings | undefined;
 }
 
 /**
- * Like `inspect`, with the same result whether or not summaries are kept.
+ * Runs an inspection as `inspect` does. The result is the same with and without the cache.
  * @throws EtcdscopeError as `inspect` does.
  */
 export async function inspectSummaries(
@@ -69,7 +72,7 @@ function summarizerOf(collector: SummaryCollector, { decrypt }: ReadOptions): Su
       }
       return summaries;
     },
-    // The user can add or remove the keys that decrypt a value.
+    // Summaries of encrypted values are not cached, because the user can add or remove the keys that decrypt them.
     isLasting: value => !decrypt || !isEncryptedAtRest(value),
   };
 }

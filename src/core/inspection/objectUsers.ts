@@ -9,14 +9,14 @@ import { describeRegistryKey, registryOfKey } from '../kubernetes/registryPath';
 
 export interface ObjectUser {
   readonly key: Uint8Array;
-  /** Decrypted. */
+  /** The decrypted value. */
   readonly value: Uint8Array;
-  /** The fields that have the name. */
+  /** The fields that contain the reference. */
   readonly paths: readonly FieldPath[];
 }
 
 export interface ObjectUsers {
-  /** The first ones, in key order. */
+  /** The first few users, in key order. */
   readonly users: readonly ObjectUser[];
   /** The numbers of all users by their kind. */
   readonly counts: ReadonlyMap<string, number>;
@@ -40,7 +40,8 @@ const maxBytes = 32 * 1024 * 1024;
 const maxKinds = 100;
 
 /**
- * Reads all objects of the API server except its Events: an object of any namespace can refer to this one.
+ * Finds the users of an object. It reads all objects of the API server except Events, because an object of any namespace can refer to this
+ * one.
  * @throws what the reader throws.
  */
 export async function objectUsers(
@@ -58,7 +59,7 @@ export async function objectUsers(
     ...(wanted !== undefined && { revision: wanted }),
     ...(signal && { signal }),
   };
-  // The key of a custom resource has the name of its definition, in a different order.
+  // A custom resource refers to its definition by its key, so its value is not searched for the name.
   const isDefinition = describeRegistryKey(used, reader.etcdPrefixes)?.resource === 'customresourcedefinitions';
   const users: ObjectUser[] = [];
   const counts = new Map<string, number>();

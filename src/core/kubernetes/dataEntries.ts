@@ -45,7 +45,7 @@ function bytesOf(value: JsonValue, isBase64: boolean): Uint8Array | undefined {
     return undefined;
   }
   if (!isBase64) {
-    // Decoding has replaced what was not UTF-8.
+    // U+FFFD shows that decoding has replaced bytes that were not UTF-8, so the original bytes are unknown.
     return /[\ufffd\p{Cs}]/u.test(value) ? undefined : bytesFromText(value);
   }
   const bytes = Buffer.from(value, 'base64');
@@ -54,8 +54,8 @@ function bytesOf(value: JsonValue, isBase64: boolean): Uint8Array | undefined {
 }
 
 /**
- * Returns true if an editor keeps every byte of a value. It removes a byte order mark, uses one kind of line ending for all lines, offers
- * to remove Unicode's separators, and hides control characters.
+ * Returns true if an editor keeps every byte of a value. VS Code removes a byte order mark, unifies line endings, offers to remove
+ * Unicode's line separators, and hides control characters.
  */
 export function isEditableAsText(bytes: Uint8Array): boolean {
   const text = textFromBytes(bytes);

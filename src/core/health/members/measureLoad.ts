@@ -16,18 +16,18 @@ export interface MethodLoad extends Pick<MethodCounters, 'calls' | 'failed' | 'm
 
 export interface MeasuredLoad extends MemberCounters {
   readonly seconds: number;
-  /** The most calls first. */
+  /** The methods, with the most calls first. */
   readonly methods: readonly MethodLoad[];
 }
 
 export interface MemberLoad {
   readonly member: MemberFacts;
-  /** `restarted` if its counters began again between the readings. */
+  /** The load, or `restarted` if the member has reset its counters between the readings. */
   readonly load: Fact<MeasuredLoad | 'restarted'>;
 }
 
 export interface WrittenKeys {
-  /** The most writes first. */
+  /** The keys, with the most writes first. */
   readonly keys: readonly { readonly key: Uint8Array; readonly writes: number; readonly bytes: number }[];
   readonly writes: number;
   /** False if there were too many writes or keys to count all of them. */
@@ -46,7 +46,10 @@ interface Reading {
 
 const timeoutMilliseconds = 5000;
 
-/** Takes the first readings. Returns a function that takes the second ones. Both throw `cancelled`, and this one `call.unsupported` for kine. */
+/**
+ * Takes the first readings, and returns a function that takes the second ones.
+ * @throws {EtcdscopeError} `cancelled`; `call.unsupported` for kine.
+ */
 export async function beginLoad(store: EtcdStore, signal?: AbortSignal): Promise<() => Promise<ClusterLoad>> {
   const { members } = await collectMembers(store, { signal, isBrief: true });
   const readAll = () => Promise.all(members.map(member => readMember(store, member, signal)));
@@ -79,7 +82,7 @@ async function readMember(
     return answer;
   }
   const counters = readLoadCounters(answer.value.body.toString('latin1'));
-  // etcd has at least counted the calls that found this member.
+  // A response without any methods is not from etcd, which has at least counted our own calls.
   return answer.value.status === 200 && counters.methods.size > 0
     ? { value: { counters, time: performance.now() } }
     : { problem: { code: 'call.unsupported', facts: { endpoint, path: '/metrics', status: answer.value.status } } };
@@ -99,7 +102,7 @@ function between(first: Fact<Reading>, second: Fact<Reading>): MemberLoad['load'
     receivedBytes: since('receivedBytes'),
     slowApplies: since('slowApplies'),
   };
-  // The start time is calculated from the time of the boot, which moves when the clock is adjusted.
+  // The start time can differ by a few seconds without a restart: it is derived from the boot time, which moves when the clock is adjusted.
   if (Math.abs((after.startedAt ?? 0) - (before.startedAt ?? 0)) > 2 || member.sentBytes < 0) {
     return { value: 'restarted' };
   }
@@ -119,11 +122,14 @@ function between(first: Fact<Reading>, second: Fact<Reading>): MemberLoad['load'
 
 const maxWrites = 100_000;
 const maxKeys = 20_000;
-/** Longer keys are counted by their beginning. */
+/** Longer keys are counted by their first bytes. */
 const maxKeyBytes = 512;
 const listedKeys = 10;
 
-/** Reads the writes from the history afterwards: a watch during the measurement would add to the bytes that it measures. */
+/**
+ * Counts the writes since a revision. They are read from the history afterwards, because a watch during the measurement would add to the
+ * measured bytes.
+ */
 async function writtenSince(store: EtcdStore, from: bigint, outer?: AbortSignal): Promise<WrittenKeys> {
   const last = await currentRevision(store, { signal: outer });
   const counts = new Map<string, { key: Uint8Array; writes: number; bytes: number }>();

@@ -19,7 +19,7 @@ export interface MemberCounters {
   slowApplies: number;
 }
 
-/** Counted since the process of a member started. */
+/** The counters of a member since its process started. */
 export interface LoadCounters {
   readonly startedAt: number | undefined;
   readonly member: MemberCounters;
@@ -29,7 +29,7 @@ export interface LoadCounters {
 /** The bound of a bucket of `etcd_server_request_duration_seconds` that is closest to etcd's own limit for a warning. */
 export const slowSeconds = 0.128;
 
-/** etcd has about 50. */
+/** The maximum number of methods. etcd has about 50. */
 const maxMethods = 200;
 
 const ofMember: Readonly<Record<string, keyof MemberCounters>> = {
@@ -38,7 +38,7 @@ const ofMember: Readonly<Record<string, keyof MemberCounters>> = {
   etcd_server_slow_apply_total: 'slowApplies',
 };
 
-/** Since etcd 3.7 (etcd-io/etcd#21038). */
+/** This metric exists since etcd 3.7 (etcd-io/etcd#21038). */
 const duration = 'etcd_server_request_duration_seconds';
 
 function counterOf({ name, labels }: Sample): keyof MethodCounters | undefined {

@@ -1,17 +1,17 @@
-/** The story of a span of writes, as data. `src/report/storyTexts.ts` puts it into words. */
+/** The result of What Changed, as data. `src/report/storyTexts.ts` puts it into words. */
 import type { ReadWrites, Write, WriteSpan } from '../../keyspace/history/writeHistory';
 import type { FieldChange } from '../../kubernetes/changes';
 
 export interface StoryOptions extends WriteSpan {
   /** The maximum number of lines, 10 by default. */
   readonly limit?: number | undefined;
-  /** Filters keep the lines with such a write. A cause outside of them, such as a node, is still found. */
+  /** A filter keeps the lines that contain a matching write. Their causes are still found if they do not match, such as a node. */
   readonly namespace?: string | undefined;
-  /** Such as `deployments` or `deployments.apps`. */
+  /** A resource, such as `deployments` or `deployments.apps`. */
   readonly resource?: string | undefined;
   /** A part of the name of a field manager. */
   readonly writer?: string | undefined;
-  /** Applied to values before their fields are described, for readers who must never see a secret. */
+  /** Removes secrets from values before their fields are described. Set for agents. */
   readonly conceal?: ((key: Uint8Array, value: Uint8Array) => Uint8Array) | undefined;
 }
 
@@ -37,12 +37,12 @@ export interface StoryCause {
   readonly object?: { readonly kind: string; readonly namespace?: string | undefined; readonly name: string };
   /** The field manager that the write recorded. A deletion records none. */
   readonly writer?: string | undefined;
-  /** Without a writer: the manager that owned the changed field before. */
+  /** If the writer is unknown: the manager that owned the changed field before. */
   readonly lastManager?: string | undefined;
-  /** Never with a value of a Secret. */
+  /** The changed fields. They never contain a value of a Secret. */
   readonly fields: readonly FieldChange[];
   readonly omittedFields?: number | undefined;
-  /** Such as `CrashLoopBackOff`. */
+  /** The reason that Kubernetes reports, such as `CrashLoopBackOff`. */
   readonly reason?: string | undefined;
   /** Milliseconds since the last renewal of its Lease. */
   readonly silence?: number | undefined;
@@ -50,14 +50,17 @@ export interface StoryCause {
 }
 
 export interface StoryEffect {
-  /** Such as `Pod`; empty for keys outside of Kubernetes. */
+  /** A kind such as `Pod`; empty for keys outside of Kubernetes. */
   readonly kind: string;
-  /** `notReady`, `terminating` and `emptied` (no ready endpoint) still applied at the end of the span. */
+  /**
+   * What happened. `notReady`, `terminating` and `emptied` (no ready endpoint) are reported only if they still apply at the end of the
+   * span.
+   */
   readonly action: Write['action'] | 'notReady' | 'terminating' | 'emptied' | 'recovered' | 'warned';
   readonly count: number;
   /**
-   * `follows`: an owner, a node, a namespace or a definition connects it with the cause. `possible`: it came later, and only uses or names
-   * the object. `alongside`: the same was done to it at about the same time.
+   * How the effect relates to the cause. `follows`: an owner, a node, a namespace or a definition connects them. `possible`: it came later,
+   * and only uses or names the object. `alongside`: the same was done to it at about the same time.
    */
   readonly link: 'follows' | 'possible' | 'alongside';
   readonly reason?: string | undefined;
@@ -66,14 +69,14 @@ export interface StoryEffect {
 export type StoryWrite = Pick<Write, 'key' | 'revision' | 'action'>;
 
 export interface StoryLine {
-  /** Milliseconds since 1970; absent if nothing shows it. */
+  /** When it began, in milliseconds since 1970; absent if unknown. */
   readonly time?: number | undefined;
-  /** Without a time: its bounds, as far as they are known. */
+  /** If `time` is absent: its bounds, as far as they are known. */
   readonly notBefore?: number | undefined;
   readonly notAfter?: number | undefined;
-  /** False if the time is only that of an earlier write, usually a few seconds before. */
+  /** False if the time is estimated from an earlier write, usually a few seconds before. */
   readonly isTimeExact: boolean;
-  /** Milliseconds until its last write. */
+  /** The time from its first write to its last, in milliseconds. */
   readonly duration?: number | undefined;
   readonly revision: bigint;
   readonly cause: StoryCause;
@@ -84,14 +87,14 @@ export interface StoryLine {
   readonly firstWrites: readonly StoryWrite[];
 }
 
-/** `unread`: the source lacks a value that is needed to judge the write. */
+/** The kinds of writes that belong to no line. `unread` means that the source lacks a value that is needed to classify the write. */
 export type RoutineKind = 'leases' | 'events' | 'status' | 'bookkeeping' | 'unread';
 
 export interface ChangeStory extends ReadWrites {
-  /** The most important first. */
+  /** The lines, the most important first. */
   readonly lines: readonly StoryLine[];
   readonly omittedLines: number;
-  /** The number of all writes, and of those that belong to no line. Filters change neither. */
+  /** The number of all writes. `routine` counts those that belong to no line. Filters change neither number. */
   readonly writes: number;
   readonly routine: number;
   readonly routineKinds: Readonly<Record<RoutineKind, number>>;

@@ -9,16 +9,16 @@ import { prefixesOfBoth } from '../../kubernetes/registryObjects';
 import { describeRegistryKey } from '../../kubernetes/registryPath';
 
 const maxDifferences = 100_000;
-/** In bytes. */
+/** The maximum total size of the differing keys, in bytes. */
 const maxKeyBytes = 32 * 1024 * 1024;
-/** Each key can have two values of more than a megabyte. */
+/** Batches are small, because each key can have two values of more than a megabyte. */
 const together = {
   maxItems: 16,
   maxSize: maxKeyBytesTogether,
   sizeOf: ({ key }: Pick<KeyDifference, 'key'>) => key.length,
 };
 
-/** A difference has no order in time, so causes come before what can follow from them. `*` is any other resource. */
+/** The order in which differences are processed. They have no times, so likely causes come before their effects. `*` is any other resource. */
 const order =
   'namespaces customresourcedefinitions nodes * deployments statefulsets daemonsets replicasets jobs pods endpointslices events'.split(
     ' ',

@@ -1,4 +1,10 @@
-/** Decides for each write of a Kubernetes object whether it is routine, follows from an earlier write, or begins a line. */
+/**
+ * Decides for each write of a Kubernetes object whether it is routine, follows from an earlier write, or begins a line.
+ *
+ * For example, `kubectl set image` changes a Deployment: `takeChange` begins a line, and marks the Deployment with it. The controller then
+ * creates a ReplicaSet. Its owner is marked, so `takeCreation` adds it to that line and marks it too. Its Pods follow in the same way, and
+ * count as not ready until `takeReadiness` sees that they are.
+ */
 import type { Write } from '../../keyspace/history/writeHistory';
 import { writeOrigin } from '../../kubernetes/changes';
 import { shownValue, wholeObject } from '../../kubernetes/changes/shownValue';
@@ -31,9 +37,9 @@ import {
   without,
 } from './writtenObject';
 
-/** The field managers of Kubernetes itself. An API server is `kube` if its program has that name. */
+/** The field managers of Kubernetes itself. An API server writes as `kube` if its binary has that name. */
 export const systemWriter = /^(kube(let|-controller-manager|-scheduler|-apiserver)?|k3s|api-priority-and-fairness-.*)$/;
-/** Tools that people run. What they write never follows from an owner. */
+/** The field managers of tools that people run. Their writes are never treated as effects of an owner. */
 const personalWriter = /^(kubectl|oc$|k9s|helm|Mozilla|dashboard|node-fetch)/;
 /** The classes of objects whose third field in protobuf is their status. */
 const hasStatus = /^(pod|workload|job|node)$/;
@@ -74,13 +80,19 @@ export function takeObject(draft: StoryDraft, subject: Subject, write: Write): v
   }
 }
 
-/** An object of a difference can have been written many times since it was created. */
+/**
+ * Returns who created an object and when, for a comparison of two states. There, the object can have been written many times since its
+ * creation.
+ */
 function creatorOf(object: JsonObject | undefined): Pick<Opening, 'lastManager' | 'time'> {
   const entry = listAt(object, 'metadata', 'managedFields').find(each => !textAt(each, 'subresource'));
   return { lastManager: textAt(entry, 'manager'), time: timeIn(fieldOf(object, 'metadata', 'creationTimestamp')) };
 }
 
-/** Returns true for objects that only mirror others. Anybody can set an owner or a label, so they hide only the resources that usually have them. */
+/**
+ * Returns true for objects that only mirror others. Anybody can set an owner or a label, so only the resources that usually have them are
+ * treated as derived.
+ */
 function isDerived({ place, object }: ObjectWrite): boolean {
   if (place.resource === 'apiservices') {
     const isLocal = !fieldOf(object, 'spec', 'service');
@@ -101,7 +113,7 @@ function takeStatus(draft: StoryDraft, subject: Subject, write: Write, old: Uint
   }
 }
 
-/** The ids of the owner of an object, which is in its namespace or in none. */
+/** Returns the possible ids of the owner of an object: in the same namespace, or cluster-scoped. */
 function ownerIds({ subject, object }: ObjectWrite): readonly string[] {
   const [kind, name] = ['kind', 'name'].map(field => textAt(ownerOf(object), field));
   return kind && name ? [idOf(subject, kind, name), idOf(subject, kind, name, '')] : [];
@@ -143,7 +155,7 @@ function openCreation(seen: ObjectWrite, after: DecodedValue | undefined): Line 
     : authorOf(writeOrigin({ after, isNew: true }));
   const writer = author.writer ?? author.lastManager;
   const isSystem = writer === undefined ? seen.after !== undefined : systemWriter.test(writer);
-  // The managers of a restored object wrote it before it was deleted.
+  // A restored object names the managers from before its deletion, so they are not reported as its writers.
   const isRestored =
     (!draft.isDifference && author.lastManager !== undefined) ||
     (subject.deletedUid !== undefined && subject.deletedUid === uidOf(seen));
@@ -206,7 +218,7 @@ function takeDeletion(seen: ObjectWrite, old: Uint8Array | undefined): void {
   if (kind !== 'Pod') {
     mark(seen, line, Number.POSITIVE_INFINITY);
   }
-  // The owner will replace it.
+  // The owner will create a replacement, which belongs to this line too.
   for (const each of [id, ...owners.slice(0, 1)]) {
     draft.touched.set(each, line);
   }
@@ -214,7 +226,7 @@ function takeDeletion(seen: ObjectWrite, old: Uint8Array | undefined): void {
   subject.pending = subject.isTerminating ? { line, tallies: [line.count(kind, 'terminating')] } : undefined;
 }
 
-/** Returns true for what Kubernetes deletes when it has served its purpose. */
+/** Returns true for objects that Kubernetes deletes routinely, such as finished Pods and old ReplicaSets. */
 function isCleanedUp({ kind, object }: ObjectWrite, old: Uint8Array | undefined): boolean {
   const isOwned = ownerOf(object) !== undefined;
   return (
@@ -232,12 +244,12 @@ function openDeletion({ draft, subject, place, write, kind, object }: ObjectWrit
   if (/^(Namespace|CustomResourceDefinition|Node)$/.test(kind)) {
     return draft.open(subject, write, opening(weights.containerDeleted));
   }
-  // Without a time, only the resource suggests that deletions belong together.
+  // If two states are compared, there are no times, so only deletions of the same kind are grouped.
   const group = `deleted ${place.namespace} ${isOwned} ${draft.isDifference || !place.namespace ? kind : ''}`;
   return draft.join(group, subject, write, () => opening(isOwned ? weights.owned : weights.deleted), kind);
 }
 
-/** Takes the writes between the request of a deletion and its end. */
+/** Handles the writes of an object between the request of its deletion and its removal. */
 function takeTermination(draft: StoryDraft, subject: Subject, write: Write): void {
   const line = subject.pending?.line;
   if (line && write.action === 'deleted') {
@@ -254,7 +266,7 @@ function takeTermination(draft: StoryDraft, subject: Subject, write: Write): voi
 /** Milliseconds by which the last renewal of a Lease can be later than the time in an object. */
 const maxClockSkew = 2000;
 
-/** Without the earlier value, only the managed fields can show that this write was more than a status. */
+/** Handles a change whose earlier value is missing. Only managedFields can then show that it changed more than the status. */
 function takeUnknownChange(seen: ObjectWrite, origin: ReturnType<typeof writeOrigin>): void {
   const { draft, subject, write, kind } = seen;
   const { manager, notBefore = 0 } = origin?.kind === 'lastManager' ? origin : {};
@@ -280,7 +292,7 @@ function takeChange(seen: ObjectWrite, old: Uint8Array, value: Uint8Array): void
     takeStatus(draft, subject, write, old, value);
     return;
   }
-  // One write can change both, and a difference often does.
+  // A write can change both the spec and the readiness of a node. Between two compared states, that is common.
   if (kind === 'Node' && takeReadiness(draft, subject, write, old, value)) {
     return;
   }
@@ -314,7 +326,10 @@ function takeChange(seen: ObjectWrite, old: Uint8Array, value: Uint8Array): void
   }
 }
 
-/** Kubernetes taints a node that has failed or was cordoned, and removes the taints of a new one. */
+/**
+ * Returns true if a change of a node is a reaction of Kubernetes, which taints a node that has failed or was cordoned, and removes the
+ * taints of a new one.
+ */
 function isReaction({ cause }: Line, removals: number): boolean {
   return cause.action !== 'created' || removals === 0;
 }
@@ -328,13 +343,16 @@ function removalsOf({ kind, before, after }: ObjectWrite): number {
     return repels || hasOtherLabels ? Number.POSITIVE_INFINITY : 0;
   }
   const [from, to] = [before, after].map(each => fieldOf(each, 'spec', 'replicas'));
-  // A Deployment can scale several ReplicaSets, but deletes no Pods.
+  // Scaling down explains only as many deletions as there are fewer replicas.
   const isOnlyScaled =
     typeof from === 'number' && typeof to === 'number' && differs('replicas') && !differs('template');
   return isOnlyScaled ? Math.max(0, from - to) : Number.POSITIVE_INFINITY;
 }
 
-/** "spec.taints added" would not say which. Only for nodes: `after` is not concealed. */
+/**
+ * Adds the taints of a node to its changed fields, because "spec.taints added" does not say which. This is done only for nodes, because
+ * `after` is not concealed.
+ */
 function withTaints(described: Omit<Opening, 'action' | 'weight'>, { place, after }: ObjectWrite): typeof described {
   if (place.what !== 'node') {
     return described;
@@ -348,7 +366,7 @@ function withTaints(described: Omit<Opening, 'action' | 'weight'>, { place, afte
   return { ...described, fields };
 }
 
-/** A change and its reversal have a line each. From the third one of the same fields on, they are counted. */
+/** Returns the line of a change. A change and its reversal each get a line. Further changes of the same fields are only counted. */
 function openChange({ draft, subject, write, kind }: ObjectWrite, opening: Opening): Line {
   const signature = (opening.fields ?? []).map(({ path }) => path).join(' ');
   const last = draft.active(subject.lines?.at(-1), write);
@@ -363,7 +381,7 @@ function openChange({ draft, subject, write, kind }: ObjectWrite, opening: Openi
     }
     return last;
   }
-  // Only the same change is the same line. Values that are not shown can differ.
+  // Changes of different objects share a line only if their fields and visible values are equal.
   const values = (opening.fields ?? []).map(({ after }) => after).join(' ');
   const group = `changed ${kind} ${opening.writer ?? opening.lastManager} ${signature} ${values}`;
   const line = draft.join(group, subject, write, () => opening, kind);

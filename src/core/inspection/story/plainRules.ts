@@ -1,4 +1,4 @@
-/** Keys outside of Kubernetes have no owners. Their writes belong together by transaction, by lease and by directory. */
+/** The rules for keys outside of Kubernetes. These have no owners, so their writes are grouped by transaction, lease and directory. */
 import { equalBytes } from '../../base/bytes';
 import type { Write } from '../../keyspace/history/writeHistory';
 import { remember, type StoryDraft, type Subject } from './storyDraft';
@@ -16,7 +16,7 @@ export function takePlain(draft: StoryDraft, subject: Subject, write: Write): vo
   } else if (lease !== 0n) {
     draft.join(`ended ${lease}`, subject, write, () => ({ action: 'leaseEnded', weight: weights.owned, lease }));
   } else {
-    // One request can delete many directories.
+    // Deletions of one revision share a line, because one request can delete many directories.
     const last = draft.lines.at(-1);
     if (last?.cause.action === action && last.lastRevision === write.revision && !draft.isDifference) {
       draft.add(last, subject, write);

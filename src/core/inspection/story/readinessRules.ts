@@ -14,11 +14,11 @@ export interface ObjectWrite {
   readonly place: NonNullable<Subject['place']>;
   readonly write: Write;
   readonly kind: string;
-  /** See `idOf`. */
+  /** The id of the object: see `idOf`. */
   readonly id: string;
   readonly before: JsonObject | undefined;
   readonly after: JsonObject | undefined;
-  /** The later one of the two. */
+  /** `after`, or `before` for a deletion. */
   readonly object: JsonObject | undefined;
 }
 
@@ -27,7 +27,7 @@ export function ownerOf(object: JsonObject | undefined): JsonValue | undefined {
   return owners.find(each => fieldOf(each, 'controller') === true) ?? owners[0];
 }
 
-/** Returns false if the write changes nothing about whether the object is ready. */
+/** Handles a write that changes whether an object is ready. Returns false if it does not. */
 export function takeReadiness(
   draft: StoryDraft,
   subject: Subject,
@@ -93,7 +93,7 @@ function failedAt(object: JsonObject | undefined): number | undefined {
   return timeIn(fieldOf(ready, 'lastTransitionTime'));
 }
 
-/** Milliseconds. A kubelet renews its Lease every ten seconds by default, and more often if it is configured so. */
+/** The minimum pause of a node's Lease that is reported, in milliseconds. By default, a kubelet renews its Lease every ten seconds. */
 const minSilence = 5000;
 
 function takeFailedNode(draft: StoryDraft, subject: Subject, write: Write, node: JsonObject | undefined): void {
@@ -101,7 +101,7 @@ function takeFailedNode(draft: StoryDraft, subject: Subject, write: Write, node:
   const renewed = draft.leases.get(leaseId)?.renewals?.last;
   const [time, last] = [failedAt(node), renewed && renewalTime(renewed)];
   const now = time ?? draft.clock.now();
-  // A kubelet that reports a problem itself says False.
+  // `Unknown` means that the kubelet is silent. A kubelet that reports a problem itself sets `False`.
   const isUnknown = listAt(node, 'status', 'conditions').some(each => textAt(each, 'status') === 'Unknown');
   const silence =
     isUnknown && now !== undefined && last !== undefined && now - last >= minSilence ? now - last : undefined;
@@ -112,7 +112,7 @@ function takeFailedNode(draft: StoryDraft, subject: Subject, write: Write, node:
   subject.pending = { line, tallies: [] };
 }
 
-/** An EndpointSlice only matters when it loses its last ready endpoint. */
+/** Handles a write of an EndpointSlice, which is reported only if it loses its last ready endpoint. */
 export function takeEndpoints(
   { draft, subject, write, kind, before, after }: ObjectWrite,
   owners: readonly string[],

@@ -1,4 +1,7 @@
-/** Leases, Events and keys that are written all the time: counted, unless they stop, overflow or warn. */
+/**
+ * The rules for Leases, Events and keys that are written all the time. They are only counted, unless they stop, come in bursts or are
+ * warnings.
+ */
 import { equalBytes, indexOfBytes } from '../../base/bytes';
 import type { Write } from '../../keyspace/history/writeHistory';
 import { systemWriter } from './objectRules';
@@ -7,11 +10,11 @@ import { idOf, remember, type StoryDraft, type Subject } from './storyDraft';
 import { type Line, weights } from './storyLines';
 import { objectIn, reasonIn, textAt, without } from './writtenObject';
 
-/** Milliseconds in which writes are counted, and the numbers that are too many. */
+/** The length of a burst, in milliseconds. The next line has the numbers of writes and of Events that make one. */
 const burstSpan = 30_000;
 const [hotWrites, floodEvents] = [40, 100];
 
-/** Counts a write. Returns true if there were too many within a short time, or in all if no time is known. */
+/** Counts a write. Returns true if there were `max` writes within `burstSpan`, or in total if no time is known. */
 function isBurst({ clock }: StoryDraft, subject: Subject, max: number): boolean {
   const now = subject.burst + 1 === max ? clock.now() : clock.rough;
   if (now !== undefined && Math.abs(now - (subject.burstStart ?? 0)) > burstSpan) {
@@ -56,7 +59,7 @@ export function takeHot(draft: StoryDraft, subject: Subject, write: Write): bool
     subject.hot.absorb(earlier);
     remember(subject, subject.hot);
   }
-  // What happens to a Pod, a node or a Lease matters however often it is written.
+  // Writes of a Pod, a node or a Lease still go through their own rules, however frequent they are.
   return subject.hot !== undefined && !/^(pod|node|lease)$/.test(place?.what ?? '');
 }
 
@@ -64,9 +67,9 @@ export function takeInternal(draft: StoryDraft, { place }: Subject): void {
   draft.routine[place?.what === 'lease' ? 'leases' : 'bookkeeping']++;
 }
 
-/** A cluster has at most 5,000 nodes. */
+/** The maximum number of tracked Leases. Kubernetes supports at most 5,000 nodes. */
 const maxLeases = 6000;
-/** Of the first renewals of each Lease, each is checked for a new holder. Later, one in so many is. */
+/** The first 200 renewals of a Lease are checked for a new holder, and then every 16th. */
 const [allChecked, checkStride] = [200, 16];
 
 function holderIn(value: Uint8Array | undefined): string | undefined {
@@ -81,11 +84,11 @@ export function takeLease(draft: StoryDraft, subject: Subject, write: Write): vo
     draft.routine.leases++;
     return;
   }
-  // In other namespaces, anybody could write a wrong time.
+  // Only these namespaces set the clock. In others, any user could write a wrong time.
   if (namespace === 'kube-node-lease' || namespace === 'kube-system') {
     draft.clock.sawRenewal(write);
   }
-  // A new Lease need not have a time yet.
+  // Tracking begins with the first renewal, because a new Lease can lack `renewTime`.
   if (!subject.renewals && write.action === 'changed' && draft.leases.size < maxLeases) {
     subject.renewals = { first: write, last: write, count: 0 };
     draft.leases.set(write.id, subject);
@@ -114,10 +117,10 @@ export function takeLease(draft: StoryDraft, subject: Subject, write: Write): vo
   draft.routine.leases++;
 }
 
-/** A Lease is silent after this many missed renewals, and not before so many milliseconds. */
+/** A Lease counts as silent after 4 missed renewals, but not before 15 seconds. */
 const [missedRenewals, minSilence] = [4, 15_000];
 
-/** Adds the Leases that were no longer renewed at the end, while others were. */
+/** Adds a line for each Lease that was no longer renewed at the end of the span, while others were. */
 export function findSilentLeases(draft: StoryDraft): void {
   const now = draft.clock.now();
   for (const subject of draft.leases.values()) {
@@ -135,9 +138,9 @@ export function findSilentLeases(draft: StoryDraft): void {
 }
 
 const warning = Buffer.from('Warning');
-/** Of the first warnings, each one is read. Later, one in so many is. */
+/** Every Event is read until 2,000 warnings are found, and then every 32nd. */
 const [allWarnings, warningStride] = [2000, 32];
-/** The number of recent lines whose objects a warning can name. */
+/** The number of recent lines that the message of a Warning event is matched against. */
 const maxNamed = 50;
 
 export function takeEvent(draft: StoryDraft, subject: Subject, write: Write): void {
@@ -161,7 +164,7 @@ function takeFlood(draft: StoryDraft, subject: Subject, write: Write): boolean {
   const event = isFlood ? objectIn(write.value()) : undefined;
   const source = textAt(event, 'source', 'component') || textAt(event, 'reportingComponent') || '';
   const { writer } = isFlood ? draft.describe(write, undefined) : {};
-  // A large cluster reports that much about its ordinary work.
+  // In a large cluster, this many Normal events from Kubernetes itself are ordinary.
   if (isFlood && textAt(event, 'type') === 'Normal' && systemWriter.test(writer ?? source)) {
     events.burst = 1;
   } else if (isFlood) {
@@ -173,7 +176,7 @@ function takeFlood(draft: StoryDraft, subject: Subject, write: Write): boolean {
   return false;
 }
 
-/** The message is searched for names, but never kept: it can quote anything. */
+/** Adds a Warning event to the line that it is about. Its message is searched for names, but never stored, because it can quote secrets. */
 function takeWarning(draft: StoryDraft, subject: Subject, write: Write): boolean {
   const value = draft.warnings < allWarnings || draft.routine.events % warningStride === 0 ? write.value() : undefined;
   const event = value && indexOfBytes(value, warning) >= 0 ? objectIn(value) : undefined;

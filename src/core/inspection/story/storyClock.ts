@@ -3,10 +3,10 @@ import type { Write } from '../../keyspace/history/writeHistory';
 import type { StoryLine } from './changeStory';
 import { fieldOf, objectIn, timeIn, without } from './writtenObject';
 
-/** Of the first renewals, each one is read. Later, one in so many is. */
+/** The first 2,000 renewals are decoded, and then every 256th. */
 const [allRead, stride] = [2000, 256];
 
-/** Milliseconds. A write that is only known to be within a longer span gets no time. */
+/** The maximum uncertainty of a time, in milliseconds. A write with a larger one gets only bounds. */
 const maxSpan = 60_000;
 
 /** The times of the renewals before and after a write. The second one is added when it arrives. */
@@ -15,7 +15,10 @@ export interface RenewalsAround {
   to?: number | undefined;
 }
 
-/** Knows the time during a pass over writes, which have none: Kubernetes writes it into its Leases every few seconds. */
+/**
+ * Estimates the times of writes during a pass. etcd stores no times, but Kubernetes writes the current time into its Leases every few
+ * seconds.
+ */
 export class StoryClock {
   private time: number | undefined;
   private unread: Write | undefined;
@@ -24,7 +27,7 @@ export class StoryClock {
 
   constructor(private readonly responses: RevisionClock | undefined) {}
 
-  /** Can be some hundred renewals behind, but costs nothing. */
+  /** The last decoded time. It can be a few hundred renewals old, but reading it decodes nothing. */
   get rough(): number | undefined {
     return this.time;
   }
@@ -40,7 +43,7 @@ export class StoryClock {
     }
   }
 
-  /** Without Leases, the responses of a cluster can show the time of a revision. */
+  /** If there are no Leases, takes the time from the responses of the cluster in which a revision was seen. */
   sawRevision(write: Write): void {
     if (this.responses && this.renewals === 0) {
       this.time = this.responses.timeOf(write.revision)?.from ?? this.time;
@@ -67,8 +70,8 @@ export class StoryClock {
   }
 
   /**
-   * Returns what is known of the time of a write after the pass. The last renewal alone does not show it: none follows while the API servers
-   * are down, or in a cluster that was restored.
+   * Returns the time of a write, or its bounds, after the pass. The renewal before the write is not enough: no renewals follow while the
+   * API servers are down, or after a restore.
    */
   timeOf(
     revision: bigint,
@@ -79,7 +82,7 @@ export class StoryClock {
     if (from === undefined || to === undefined || to - from > maxSpan) {
       return { time: undefined, notBefore: from, notAfter: to };
     }
-    // A burst begins before the write that opens its line.
+    // The estimate is preferred if it is close, because a burst begins before the write that opens its line.
     return { time: estimate !== undefined && Math.abs(estimate - from) <= maxSpan ? estimate : from };
   }
 
@@ -89,7 +92,7 @@ export class StoryClock {
       return { from, to: to ?? (this.responses && Date.now()) };
     }
     const both = { from: Math.max(seen.from, from ?? seen.from), to: Math.min(seen.to, to ?? seen.to) };
-    // A Lease can have any time, such as that of the backup that it is from.
+    // If they contradict each other, the responses count: a restored Lease has the time of its backup.
     return both.from <= both.to ? both : seen;
   }
 }

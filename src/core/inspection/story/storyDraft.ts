@@ -1,4 +1,7 @@
-/** What the rules share during one pass: the lines so far, the time, and what is known of each key. All of it is bounded. */
+/**
+ * The state that the rules share during one pass: the lines so far, the clock, and what is known about each key. All of it has a size
+ * limit.
+ */
 import type { Write, WriteHistory } from '../../keyspace/history/writeHistory';
 import { describeChange, type WriteOrigin } from '../../kubernetes/changes';
 import { lastManager } from '../../kubernetes/changes/writeOrigin';
@@ -11,23 +14,23 @@ import { objectIn, without } from './writtenObject';
 
 /** A key, with what its earlier writes have shown. */
 export interface Subject {
-  /** Absent outside of Kubernetes. */
+  /** The resource, namespace and name of the key; undefined outside of Kubernetes. */
   readonly place: (RegistryKey & { readonly name: string; readonly registry: string }) | undefined;
   readonly rule: (draft: StoryDraft, subject: Subject, write: Write) => void;
-  /** The number of writes since a time. */
+  /** The number of writes since `burstStart`. */
   burst: number;
   burstStart: number | undefined;
   hot?: Line | undefined;
-  /** The lines of its last changes. */
+  /** The lines of the last changes of the key. */
   lines?: Line[];
-  /** What its last change was, and how often in a row. */
+  /** The fields of the last change, and how many times in a row they were changed. */
   streak?: { readonly signature: string; count: number };
-  /** The line that explains why it is not ready, being deleted or empty. */
+  /** The line that explains why the object is not ready, is being deleted, or has no endpoints. */
   pending?:
     | { readonly line: Line; readonly tallies: readonly Tally[]; readonly reason?: string | undefined }
     | undefined;
   isTerminating?: boolean;
-  /** Of the object that was deleted. The API server never uses one again. */
+  /** The uid of the object that was deleted. The API server never reuses a uid, so an object that has it again was restored. */
   deletedUid?: string | undefined;
   renewals?: Renewals | undefined;
 }
@@ -42,7 +45,7 @@ export interface Renewals {
 /** A line that explains what happens to an object, and to those that it owns. */
 export interface Mark {
   readonly line: Line;
-  /** The number of deletions that it still explains. */
+  /** How many more deletions of dependents the line can explain. */
   removals: number;
 }
 
@@ -55,11 +58,11 @@ export interface Opening extends Partial<Omit<StoryCause, 'key' | 'object'>> {
   readonly earliest?: number | undefined;
 }
 
-/** Milliseconds after its last write in which a line explains others: Pods are evicted five minutes after their node fails. */
+/** How long after its last write a line can explain further writes, in milliseconds. Pods are evicted five minutes after their node fails. */
 const maxDelay = 10 * 60_000;
-/** Milliseconds between two similar writes of one line. Leases show the time only every ten seconds. */
+/** The maximum pause between two similar writes of one line, in milliseconds. Leases show the time only every ten seconds. */
 const maxPause = 15_000;
-/** Revisions that count as a second if no time is known. */
+/** The number of revisions that count as one second if no time is known. */
 const revisionsASecond = 5;
 /** Milliseconds by which the clock of an API server can be behind those of the nodes and of this machine. */
 const maxBehind = 5 * 60_000;
@@ -72,7 +75,7 @@ export class StoryDraft {
   readonly clock: StoryClock;
   readonly routine: Record<RoutineKind, number> = { leases: 0, events: 0, status: 0, bookkeeping: 0, unread: 0 };
   readonly subjects = new AgingMap<Subject>(16 * mebibyte);
-  /** By {@link idOf}: the objects that a line has changed, and those whose dependents it has changed. */
+  /** `causes` has the objects that a line has changed, and `touched` those whose dependents it has changed. Both are keyed by {@link idOf}. */
   readonly causes = new AgingMap<Mark>(4 * mebibyte);
   readonly touched = new AgingMap<Line>(4 * mebibyte);
   /** The Leases of Kubernetes itself that exist, by the id of their keys. */
@@ -80,7 +83,7 @@ export class StoryDraft {
   readonly events: Subject = { place: undefined, rule: () => undefined, burst: 0, burstStart: undefined };
   warnings = 0;
   lines: Line[] = [];
-  /** The number of wanted lines that were dropped for more important ones. */
+  /** The number of lines that match the filters, but were dropped for more important ones. */
   pruned = 0;
   private readonly groups = new AgingMap<Line>(mebibyte);
   private opened = 0;
@@ -109,7 +112,7 @@ export class StoryDraft {
     return elapsed <= delay ? line : undefined;
   }
 
-  /** Returns the line that began last, of those that can still explain a write. */
+  /** Returns the newest of the given lines that can still explain a write. */
   latest(write: Write, lines: readonly (Line | undefined)[]): Line | undefined {
     return lines.reduce((a, b) => (b && b.number > (a?.number ?? -1) && this.active(b, write) ? b : a), undefined);
   }
@@ -135,9 +138,9 @@ export class StoryDraft {
     return line;
   }
 
-  /** Adds a write to the line of similar ones just before it, or begins that line. */
+  /** Adds a write to the recent line of its group, or begins a new line for the group. */
   join(group: string, subject: Subject, write: Write, opening: () => Opening, kind?: string): Line {
-    // What a filter excludes is not counted with what it includes.
+    // Writes that a filter excludes are grouped separately from those that it includes.
     const id = `${this.isWanted(subject.place)} ${group}`;
     const line = this.active(this.groups.get(id), write, maxPause);
     if (!line) {
@@ -212,23 +215,29 @@ export function authorOf(origin: WriteOrigin | undefined): Pick<Opening, 'writer
   return origin?.kind === 'lastManager' ? { lastManager: origin.manager.name.slice(0, maxName) } : {};
 }
 
-/** Removes who wrote a value, and when. */
+/** Returns an opening without its writer and its time. */
 export function anonymous(opening: Opening): Opening {
   return { ...opening, writer: undefined, lastManager: undefined, time: undefined };
 }
 
-/** A difference can contain many writes, and the last one is usually that of a status. */
+/**
+ * Returns the manager of the changed fields, for a comparison of two states. The last writer is of no use there, because it has usually
+ * only updated the status.
+ */
 function ownerOfChange(before: Uint8Array | undefined, after: Uint8Array | undefined): Pick<Opening, 'lastManager'> {
   const [old, current] = [objectIn(before, without.nothing), objectIn(after, without.nothing)];
   return { lastManager: old && current && lastManager(old, current)?.manager.name.slice(0, maxName) };
 }
 
-/** @param stored The kind in the value, which an encrypted one does not show. */
+/**
+ * Returns the kind of an object.
+ * @param stored The kind in the value; undefined if the value is encrypted.
+ */
 export function kindOf({ resource }: RegistryKey, stored?: string): string {
   return (stored ?? kindOfResource(resource) ?? resource).slice(0, maxName);
 }
 
-/** Identifies an object as references do. */
+/** Returns an id from the kind, the namespace and the name, which is all that a reference to an object has. */
 export function idOf({ place }: Subject, kind: string, name = place?.name, namespace = place?.namespace): string {
   return `${place?.registry} ${kind} ${namespace ?? ''} ${name}`;
 }
@@ -240,7 +249,7 @@ export function remember(subject: Subject, line: Line): void {
   }
 }
 
-/** Ends what {@link Subject.pending} counts. */
+/** Ends the pending state of an object, and subtracts it from the effects that counted it. */
 export function settle(subject: Subject): void {
   for (const tally of subject.pending?.tallies ?? []) {
     tally.count--;

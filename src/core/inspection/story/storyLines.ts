@@ -1,9 +1,12 @@
-/** The lines of a story while it is written: what belongs to each, and which ones matter most. */
+/** The lines of What Changed during a pass: the writes and effects of each, and their ranking. */
 import type { Write } from '../../keyspace/history/writeHistory';
 import type { StoryCause, StoryEffect, StoryLine, StoryWrite } from './changeStory';
 import type { RenewalsAround, StoryClock } from './storyClock';
 
-/** How much a cause matters before its effects are known. Creating things is what a cluster is for, so that comes last. */
+/**
+ * The base score of each kind of cause, before its effects are added. Creations score lowest, because they are the normal work of a
+ * cluster.
+ */
 export const weights = {
   containerDeleted: 80,
   nodeFailed: 70,
@@ -15,7 +18,7 @@ export const weights = {
   restriction: 50,
   labels: 45,
   failed: 45,
-  /** Its owner may have done it, or will replace it. */
+  /** An owned object: its owner may have made the change, or will replace the object. */
   owned: 40,
   takenOver: 35,
   minor: 25,
@@ -24,13 +27,13 @@ export const weights = {
   system: 0,
 } as const;
 
-/** A change that happens this often is a habit. */
+/** A change that happens this many times counts as periodic. */
 export const periodicTimes = 5;
 const maxWrites = 100;
 const maxEffects = 40;
-/** In bytes. A longer key is counted, but not listed. */
+/** The maximum length of a listed key, in bytes. A longer key is only counted. */
 const maxListedKey = 4096;
-/** Milliseconds that a Pod can take to start or to end. */
+/** How long a Pod can take to start or to stop before that counts as harm, in milliseconds. */
 const patience = 20_000;
 
 const lasting: ReadonlySet<StoryEffect['action']> = new Set(['notReady', 'terminating', 'emptied']);
@@ -49,7 +52,7 @@ export class Line {
   private readonly firstWrites: StoryWrite[] = [];
   private readonly effects = new Map<string, Tally>();
 
-  /** @param number Later lines have higher ones. */
+  /** @param number The position of the line: later lines have higher numbers. */
   constructor(
     readonly number: number,
     readonly cause: StoryCause,
@@ -75,14 +78,14 @@ export class Line {
     }
   }
 
-  /** Keys can still refer to the line, so it releases what is large. */
+  /** Marks the line as dropped, and releases its writes and effects. Other state can still refer to the line itself. */
   drop(): void {
     this.isDropped = true;
     this.firstWrites.length = 0;
     this.effects.clear();
   }
 
-  /** Takes over the earlier lines that only say what this one says. */
+  /** Merges earlier lines into this one, unless they have their own effects. */
   absorb(lines: readonly Line[] = []): void {
     for (const line of lines.filter(each => each !== this && !each.hasEffects && !each.isDropped)) {
       this.times += line.times;
@@ -94,7 +97,7 @@ export class Line {
     this.firstWrites.sort((a, b) => Number(a.revision - b.revision)).splice(maxWrites);
   }
 
-  /** Counts an effect. Returns its tally, from which an effect that has ended is subtracted again. */
+  /** Counts an effect. Returns its tally, so that the caller can subtract the effect when it ends. */
   count(kind: string, action: StoryEffect['action'], link: StoryEffect['link'] = 'follows', reason?: string): Tally {
     const isFull = this.effects.size >= maxEffects;
     const id = (name: string, why = '') => `${name} ${action} ${link} ${why}`;
@@ -124,7 +127,7 @@ export class Line {
     const { lastTime, cause, times, writes, firstWrites } = this;
     const { around, ...start } = this.start;
     const when = around ? clock.timeOf(start.revision, around, start.time) : start;
-    // The last time is from the same renewals as the estimate.
+    // A duration is given only if the start is estimated from the same renewals as the end.
     const first = when.time === start.time ? start.time : undefined;
     const duration = first === undefined || lastTime === undefined ? undefined : lastTime - first;
     const effects = [...this.effects.values()].filter(({ count }) => count > 0).sort((a, b) => b.count - a.count);
@@ -132,7 +135,10 @@ export class Line {
   }
 }
 
-/** Returns the lines that are wanted, the most important first. Of equal ones, the later one is more likely the reason to ask. */
+/**
+ * Sorts lines: those that match the filters first, then by score. With equal scores, the later line comes first, because it is more likely
+ * what the user is asking about.
+ */
 export function ranked(lines: readonly Line[], now: number | undefined): Line[] {
   return lines
     .map(line => ({ line, score: line.score(now) }))
@@ -142,13 +148,16 @@ export function ranked(lines: readonly Line[], now: number | undefined): Line[] 
     .map(({ line }) => line);
 }
 
-/** A map that forgets what was not used for long. Unlike `RecentMap`, a read does not reorder it, which a million writes would notice. */
+/**
+ * A map that drops entries that were not used recently. Unlike `RecentMap`, it does not reorder entries on a read, which is too slow for a
+ * million writes.
+ */
 export class AgingMap<Value> {
   private young = new Map<string, Value>();
   private old = new Map<string, Value>();
   private size = 0;
 
-  /** @param maxSize Of one generation, in bytes. */
+  /** @param maxSize The size of each of the two generations, in bytes. */
   constructor(private readonly maxSize: number) {}
 
   get(id: string): Value | undefined {
@@ -160,7 +169,7 @@ export class AgingMap<Value> {
   set(id: string, value: Value): Value {
     const count = this.young.size;
     this.young.set(id, value);
-    // A rough size of an entry, with the copies of its key.
+    // This estimates the size of an entry, including the copies of its key.
     this.size += this.young.size > count ? 300 + 3 * id.length : 0;
     if (this.size > this.maxSize) {
       [this.old, this.young, this.size] = [this.young, new Map(), 0];

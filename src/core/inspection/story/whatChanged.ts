@@ -53,6 +53,6 @@ function newSubject(draft: StoryDraft, { key, id }: Write): Subject {
   const ofObject = what === 'event' ? takeEvent : what === 'lease' ? takeLease : takeObject;
   const rule = isInternal ? takeInternal : place ? ofObject : takePlain;
   const subject = { place, rule, burst: 0, burstStart: draft.clock.rough };
-  // Each Event has a new name, and would displace what is worth remembering.
+  // Events are not remembered: each has a new name, and they would displace the keys that matter.
   return what === 'event' ? subject : draft.subjects.set(id, subject);
 }

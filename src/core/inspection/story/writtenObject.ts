@@ -1,4 +1,4 @@
-/** What the story needs to know of a value. Most writes only change a status, so those are judged without decoding them. */
+/** Reads what the rules need from a value. Most writes only change a status, and are classified without decoding them. */
 
 import { wholeObject } from '../../kubernetes/changes/shownValue';
 import type { DecodedValue } from '../../kubernetes/decodedValue';
@@ -9,10 +9,10 @@ import { managedFieldsBytes, type OmitsField } from '../../kubernetes/protobuf/d
 import { hasEnvelope, readerOfMessage } from '../../kubernetes/protobuf/envelope';
 import { type WireReader, wireType } from '../../kubernetes/protobuf/wireReader';
 
-/** In bytes: what etcd accepts by default. */
+/** The maximum size of a value to decode, in bytes. It is the default limit of etcd. */
 const maxDecoded = 1.5 * 1024 * 1024;
 
-/** What a rule can do without. `fieldsV1` lists the fields of a manager in JSON, and takes longest to decode. */
+/** The fields that a rule can skip when it decodes a value. `fieldsV1` takes longest, because it lists the fields of a manager in JSON. */
 export const without = {
   nothing: () => false,
   managedFields: name => name === 'managedFields',
@@ -55,7 +55,7 @@ export function timeIn(value: JsonValue | undefined): number | undefined {
   return Number.isFinite(time) ? time : undefined;
 }
 
-/** Returns a reason only if it is one word, as those of Kubernetes are. A message can quote anything. */
+/** Returns a reason if it is a single word, as the reasons of Kubernetes are. Free text is dropped, because it can quote secrets. */
 export function reasonIn(text: string | undefined): string | undefined {
   return text !== undefined && /^[A-Za-z]{1,60}$/.test(text) ? text : undefined;
 }
@@ -73,7 +73,7 @@ export function changedPart(before: JsonObject, after: JsonObject): 'content' | 
 
 interface Sections {
   readonly bytes: Buffer;
-  /** Offsets. The metadata end before their managed fields. */
+  /** The start and end offsets of each section. `metadata` ends before managedFields. */
   readonly metadata: readonly [number, number];
   readonly spec: readonly [number, number];
   readonly status: readonly [number, number];
@@ -107,7 +107,10 @@ function readSections(value: Uint8Array): Sections | undefined {
     : undefined;
 }
 
-/** Returns true if only the third field differs, which is the status of Pods, nodes and workloads. False if that takes decoding. */
+/**
+ * Returns true if only the third field differs, which is the status of Pods, nodes and workloads. Also returns false if the values would
+ * have to be decoded.
+ */
 export function differsOnlyInStatus(before: Uint8Array, after: Uint8Array): boolean {
   const [a, b] = [sectionsOf(before), sectionsOf(after)];
   return (
@@ -154,7 +157,7 @@ export function readinessOfObject(object: JsonObject | undefined): Readiness {
   };
 }
 
-/** Returns the names of the Pods that receive traffic through an EndpointSlice; an empty one for other endpoints. */
+/** Returns the names of the Pods that receive traffic through an EndpointSlice. An endpoint that is not a Pod has an empty name. */
 export function readyEndpoints(slice: JsonObject | undefined): readonly string[] {
   return listAt(slice, 'endpoints')
     .filter(each => fieldOf(each, 'conditions', 'ready') !== false)

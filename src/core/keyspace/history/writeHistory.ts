@@ -1,18 +1,18 @@
 import type { CallOptions } from '../../base/keyValue';
 import type { KeyspaceReader } from '../keyspaceReader';
 
-/** A put or a deletion. A file reads its values only on request: most writes of a cluster are judged by their keys alone. */
+/** A put or a deletion. The values of a file are read only on request, because most writes are classified by their keys alone. */
 export interface Write {
   readonly key: Uint8Array;
-  /** The key in Latin-1, for maps. */
+  /** The key as a Latin-1 string, for use in maps. */
   readonly id: string;
   readonly revision: bigint;
   readonly action: 'created' | 'changed' | 'deleted';
   /** For a deletion, the lease that the key had. 0n for none. */
   lease(): bigint;
-  /** Undefined for a deletion, and if the source does not have the value. */
+  /** Returns the written value; undefined for a deletion, and if the source does not have it. */
   value(): Uint8Array | undefined;
-  /** Undefined for a new key, and if the source does not have the value. */
+  /** Returns the previous value; undefined for a new key, and if the source does not have it. */
   before(): Uint8Array | undefined;
 }
 
@@ -27,7 +27,7 @@ export interface WriteSpan extends CallOptions {
 }
 
 export interface ReadWrites {
-  /** Later than requested if history was compacted, or if a limit was reached. */
+  /** The revision at which reading began. It is later than requested if the history was compacted, or if a limit was reached. */
   readonly since: bigint;
   readonly until: bigint;
   /** Why writes of the requested span can be missing. */
@@ -38,7 +38,10 @@ export interface ReadWrites {
 export interface WriteHistory extends Pick<KeyspaceReader, 'clock' | 'etcdPrefixes'> {
   /** True if each key has at most one write, and their order is not that of time. */
   readonly isDifference?: boolean;
-  /** Passes each write to `take`, the oldest first. @throws {EtcdscopeError} whatever reading throws; `cancelled`. */
+  /**
+   * Passes each write to `take`, the oldest first.
+   * @throws {EtcdscopeError} whatever reading throws; `cancelled`.
+   */
   readWrites(span: WriteSpan, take: (write: Write) => void): Promise<ReadWrites>;
 }
 

@@ -1,46 +1,46 @@
-/** The keys of a span in little memory: what they begin with is stored once, and the rest in one array instead of an object for each. */
+/** Stores the keys of a span compactly: their common directory once, and the rest of all keys in one array. */
 import { firstNotBefore } from '../../base/collections';
 import { keyText } from '../keyText';
 import type { Span } from '../partition';
 
-/** What an inspection has learned from a value. It is kept in place of the value, so it must contain nothing secret. */
+/** What an inspection has learned from a value. It is cached instead of the value, so it must contain nothing secret. */
 export interface Summary {
-  /** The same number of them for each key. */
+  /** Numbers such as sizes. Every summary of a collector must have the same number of entries. */
   readonly numbers: readonly number[];
-  /** Stored once for all keys of a page that have it. Must not be a part of a longer string, which it would keep in memory. */
+  /** A text, which is stored once per page. It must not be a slice of a longer string, which V8 would keep in memory. */
   readonly text: string;
 }
 
 export interface KeptKey {
   readonly key: Uint8Array;
-  /** Absent if only keys are kept. */
+  /** Absent if only keys are cached. */
   readonly summary?: Summary | undefined;
 }
 
-/** Lines, each with its line break, and the offset after each. */
+/** Lines that each end with a line break, and the end offset of each line. */
 interface Lines<Content> {
   readonly content: Content;
   readonly ends: Uint32Array;
 }
 
-/** Groups of texts. A key can only match if it contains a text of each group, ignoring case. A text has a slash only at its ends. */
+/** Patterns that a key must all match, ignoring case. Each is a group of alternative texts, which have slashes only at their ends. */
 export type Clues = readonly RegExp[];
 
 const [lineBreak, slash, backslash] = [0x0a, 0x2f, 0x5c];
-/** An estimate of what the objects of a page take. */
+/** The estimated overhead of a page, in bytes. */
 const ownBytes = 1000;
 
 export class KeptPage {
-  /** What all keys begin with, up to a slash and including it. */
+  /** The common prefix of all keys, up to and including its last slash. */
   readonly directory: Uint8Array;
-  /** What the page takes in memory. */
+  /** The estimated size of the page in memory. */
   readonly bytes: number;
-  /** Each key from the last slash of the directory on, so that a clue is either in the directory or here. */
+  /** The rest of each key, beginning with the last slash of the directory. A clue is therefore entirely in the directory or entirely here. */
   private readonly rests: Lines<Buffer>;
-  /** The rests as they are displayed, in lowercase; undefined if they are displayed as they are. */
+  /** The rests as they are displayed, in lowercase; undefined if no key needs escapes. */
   private readonly displayed: Lines<string> | undefined;
   private readonly texts: readonly string[];
-  /** The index of the text of each summary, and then each of its numbers. */
+  /** The summaries by column: first the index of each text, then one column for each number. */
   private readonly columns: readonly (Uint16Array | Float64Array)[];
 
   /** @param keys All keys of the span, in key order. They are copied. */
@@ -69,7 +69,7 @@ export class KeptPage {
     return this.rests.ends.length;
   }
 
-  /** The number of bytes that the rests leave out. */
+  /** The number of leading bytes that are not stored in `rests`. */
   private get omitted(): number {
     return Math.max(0, this.directory.length - 1);
   }
@@ -82,7 +82,7 @@ export class KeptPage {
     return key;
   }
 
-  /** Returns all keys, which share their memory. */
+  /** Returns all keys. They share one buffer. */
   keys(): readonly KeptKey[] {
     const { directory, omitted, count } = this;
     const { content, ends } = this.rests;
@@ -101,13 +101,13 @@ export class KeptPage {
     return keys;
   }
 
-  /** Yields the keys whose displayed text has all clues. The others are not even unpacked. */
+  /** Yields the keys whose displayed text matches all clues. The other keys are not unpacked. */
   *keysWith(clues: Clues): Generator<Uint8Array> {
     const directory = keyText(this.directory).toLowerCase();
     const missing = clues.filter(clue => directory.search(clue) < 0);
     const { content, ends } = this.displayed ?? this.rests;
     const text = typeof content === 'string' ? content : missing.length > 0 ? content.toString('latin1') : '';
-    // Each clue skips to the next line that has it, until all agree on one.
+    // Finds the next key that contains all clues: the clues take turns to skip to their next match, until all match the same line.
     for (let line = 0, turn = 0, agreeing = 0; line < this.count; turn++) {
       const clue = missing[turn % missing.length];
       if (clue) {
@@ -136,9 +136,12 @@ export class KeptPage {
   }
 }
 
-/** Returns a group of {@link Clues}. @param texts In lowercase. */
+/**
+ * Returns one of the {@link Clues}, which matches any of these texts.
+ * @param texts In lowercase.
+ */
 export function clueOf(texts: readonly string[]): RegExp {
-  // Only literal texts, so that the time is at most proportional to their length times that of the keys. No displayed key has a NUL.
+  // The texts are escaped, so the pattern cannot backtrack. Without texts it matches NUL, which no displayed key contains.
   return new RegExp(texts.map(text => text.replaceAll(/[^\w\u0080-\uffff]/g, '\\$&')).join('|') || '\\0', 'gi');
 }
 

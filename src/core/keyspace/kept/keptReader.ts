@@ -8,7 +8,7 @@ import type { DatedPage } from './keptReadings';
 const unknown = { value: emptyBytes, createRevision: 0n, modRevision: 0n, version: 0n, lease: 0n };
 
 /**
- * Returns a reader that lists and counts kept keys without a call. It knows neither values nor revisions.
+ * Returns a reader that lists and counts cached keys without a request. It has neither values nor revisions.
  * @param pages In key order, without gaps.
  */
 export function keptReader(

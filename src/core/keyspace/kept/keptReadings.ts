@@ -1,11 +1,14 @@
-/** What a connection remembers of its keys, so that a second search or inspection reads only what has changed. Never values, and only in memory. */
+/**
+ * The cache of a connection's keys, with which a second search or inspection reads only what has changed. It is only in memory, and never
+ * contains values.
+ */
 import { compareBytes, equalBytes } from '../../base/bytes';
 import { firstNotBefore, RecentMap } from '../../base/collections';
 import { endOfKeyspace } from '../../base/keyValue';
 import { isBelow, reaches, type Span } from '../partition';
 import type { KeptPage } from './keptPage';
 
-/** A page, and when it was last known to be right. */
+/** A page, with the revision and the time at which it was last verified. */
 export interface DatedPage {
   readonly page: KeptPage;
   readonly revision: bigint;
@@ -13,11 +16,11 @@ export interface DatedPage {
   readonly readAt: number;
 }
 
-/** For all readings of a connection: some three million keys of Kubernetes. */
+/** The size limit for all readings of a connection: about three million keys of Kubernetes. */
 const defaultMaxBytes = 100 * 1024 * 1024;
 const maxReadings = 8;
 
-/** The readings of one reader. They are wrong for any other one, also for the same cluster after a restore. */
+/** The cached readings of one reader. They must not be used with a different reader, not even for the same cluster after a restore. */
 export class KeptReadings {
   private readonly readings = new RecentMap<string, KeptReading>(maxReadings);
 
@@ -28,7 +31,10 @@ export class KeptReadings {
     return this.named('');
   }
 
-  /** @param name Stands for the way in which values are summarized. */
+  /**
+   * Returns a reading, and creates it if necessary.
+   * @param name The cache key of the summarizer.
+   */
   named(name: string): KeptReading {
     const reading: KeptReading = this.readings.get(name) ?? new KeptReading(bytes => this.makeRoom(reading, bytes));
     this.readings.set(name, reading);
@@ -48,7 +54,10 @@ export class KeptReadings {
   }
 }
 
-/** Pages in key order that do not overlap. Nothing is known about the gaps between them, so a read can stop anywhere, and several can run at once. */
+/**
+ * Cached pages in key order, which do not overlap. There can be gaps between them, so a read can stop anywhere, and several reads can run
+ * at once.
+ */
 export class KeptReading {
   private pages: DatedPage[] = [];
   bytes = 0;
@@ -63,7 +72,7 @@ export class KeptReading {
     return this.pages.slice(from, Math.min(to, from + most));
   }
 
-  /** Returns true if a span has no gap. */
+  /** Returns true if the pages cover a span without a gap. */
   covers(span: Span): boolean {
     let end = span.key;
     const pages = this.pagesIn(span);
@@ -76,7 +85,7 @@ export class KeptReading {
     return pages.length > 0 && reaches(end, span.rangeEnd);
   }
 
-  /** Replaces the pages that it overlaps. Leaves a gap if there is no room for it. */
+  /** Stores a page instead of those that it overlaps. If the cache is full, this leaves a gap. */
   put(dated: DatedPage): void {
     const { page } = dated;
     const from = this.drop(page.span);

@@ -14,34 +14,38 @@ import { keptKeysOf, type PageContext, type Summarizer, updatePage } from './upd
 
 export interface ReadKeptOptions extends CallOptions {
   readonly summarizer?: Summarizer;
-  /** Pages that were read at this time or later are taken as they are, in milliseconds since 1970. By default all are brought up to date. */
+  /** A time in milliseconds since 1970. Pages that were read since then are used without a request. By default, all pages are updated. */
   readonly freshSince?: number;
 }
 
 export interface KeptProgress extends DatedPage {
-  /** The keys of the page, if they are at hand anyway. */
+  /** The keys of the page, if they are already decoded. */
   readonly keys?: readonly KeptKey[];
   /** The number of keys of this page and all previous ones. */
   readonly walked: number;
   /** The number of all keys, as far as it is known. */
   readonly total: number;
-  /** The number of times that the read had to change to a new revision. */
+  /** How often a compaction has forced the read to continue at a newer revision. */
   readonly moves: number;
 }
 
-/** A page ends at the first of these limits. Its values are not kept, but etcd reads them to find those that have changed. */
+/**
+ * A page ends at the first of these limits. Values count although they are not cached, because etcd reads them to find those that have
+ * changed.
+ */
 const maxKeys = 1000;
 const maxKeyBytes = 256 * 1024;
 const maxValueBytes = 2 * 1024 * 1024;
-/** Pages that are counted in one transaction: an index walk of 10 to 40 ms. */
+/** The number of pages that are counted in one transaction, which takes etcd 10 to 40 ms. */
 const maxPagesCounted = 50;
-/** The server reads one page while the response to the other is on its way. */
+/** With two calls, the server can read one page while the other response is being transferred. */
 const maxCallsAtOnce = 2;
 const maxFruitlessMoves = 3;
 
 /**
- * Yields the keys of spans in key order, each once, and keeps them. Reads what is not kept yet, and of the rest only what has changed.
- * Stays at one revision unless that is compacted, as `walkValues` does. What was read stays kept if the caller stops early.
+ * Yields the keys of spans in key order, each once, and caches them. Gaps of the cache are read in full; of cached pages, only the changes
+ * are read. Like `walkValues`, it stays at one revision unless that is compacted. If the caller stops early, the pages read so far stay
+ * cached.
  * @param spans Disjoint, and in key order.
  * @throws EtcdscopeError as `walkValues` does.
  */
@@ -91,11 +95,11 @@ export function clipped(page: KeptPage, span: Span): KeptPage {
 }
 
 interface Step extends DatedPage, Pick<KeptProgress, 'keys'> {
-  /** The number of keys that follow in the same gap; undefined for a page that was kept. */
+  /** The number of keys that follow in the same gap; undefined for a page from the cache. */
   readonly unread?: number;
 }
 
-/** Reads at one revision, which it learns when it first needs the server. */
+/** Reads at one revision: the current one at the time of its first request. */
 class RevisionRead {
   private current: (PageContext & Pick<DatedPage, 'readAt'>) | undefined;
 
@@ -127,7 +131,7 @@ class RevisionRead {
     if (!this.current) {
       const { signal, summarizer } = this.options;
       const readAt = Date.now();
-      // A range, because a reader refuses a single key that the user may not read.
+      // This asks for a range, because a reader refuses a single key that the user may not read.
       const { revision } = await this.reader.range({ key, rangeEnd: nextKey(key), countOnly: true }, { signal });
       this.current = { reader: this.reader, revision, readAt, signal, summarizer };
     }
@@ -137,7 +141,7 @@ class RevisionRead {
   private async *update(pages: readonly DatedPage[], span: Span): AsyncGenerator<Step> {
     const context = await this.context(span);
     const { reader, revision, readAt, signal } = context;
-    // Also at the same revision, because the permissions of the user can change without one.
+    // Pages are counted even if the revision is unchanged, because changes of permissions create no revision.
     const requests = pages.map(({ page }) => ({ ...page.span, countOnly: true, revision }));
     const counts = await reader.ranges(requests, { signal });
     const limiter = new Limiter(maxCallsAtOnce);
@@ -146,7 +150,7 @@ class RevisionRead {
     const updates = pages.map((each, index) =>
       limiter.run(() => updatePage(context, each, counts[index]?.count ?? Number.POSITIVE_INFINITY), ending.signal),
     );
-    // They can fail before they are awaited, or after the caller has stopped.
+    // This prevents unhandled rejections: an update can fail before it is awaited, or after the caller has stopped.
     void Promise.allSettled(updates);
     try {
       for (const [index, each] of pages.entries()) {

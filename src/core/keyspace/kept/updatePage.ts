@@ -12,7 +12,7 @@ import type { DatedPage } from './keptReadings';
 export interface Summarizer {
   /** Returns the summaries of a few values, in their order. */
   summarize(keyValues: readonly KeyValue[]): Promise<readonly Summary[]> | readonly Summary[];
-  /** Returns false if the same value can have a different summary the next time. Then its page is not kept. */
+  /** Returns false if the same value can have a different summary the next time. Its page is then not cached. */
   isLasting(value: Uint8Array): boolean;
 }
 
@@ -20,17 +20,17 @@ export interface PageContext {
   readonly reader: KeyspaceReader;
   readonly revision: bigint;
   readonly signal: AbortSignal | undefined;
-  /** Absent if only keys are kept. */
+  /** Absent if only keys are cached. */
   readonly summarizer: Summarizer | undefined;
 }
 
-/** A page that has grown beyond this is read again, and so divided. For `minModRevision`, etcd holds all values of a range in memory. */
+/** A page with more keys is read again, which splits it. For `minModRevision`, etcd loads all values of the range into memory. */
 const maxKeysUpdated = 2000;
 
 /**
- * Returns a page as it is at a later revision, for which only the changed keys are transferred. Undefined if it has to be read again.
+ * Updates a page to a later revision by transferring only the changed keys. Returns undefined if the page must be read again.
  * @param count The number of keys in its span at that revision.
- * @throws EtcdscopeError `call.failed` for a response that no store gives, and whatever the reader throws.
+ * @throws EtcdscopeError `call.failed` for an inconsistent response, and whatever the reader throws.
  */
 export async function updatePage(
   context: PageContext,
@@ -55,11 +55,11 @@ export async function updatePage(
   }
   let keys = merged(page.keys(), written);
   if (keys.length > count) {
-    // Deleted keys leave no trace after a compaction, so only a comparison finds them.
+    // Some keys were deleted. etcd does not report which, so the page is compared with the existing keys.
     const existing = await read({ ...context, summarizer: undefined }, page, count);
     keys = existing ? common(keys, existing) : [];
   }
-  // They differ if the user may read more keys than before.
+  // The counts differ if the user may read more keys than before.
   return keys.length === count ? new KeptPage(page.span, keys) : undefined;
 }
 
@@ -71,7 +71,7 @@ export async function keptKeysOf(
   return keyValues.map(({ key }, index) => ({ key, summary: summaries?.[index] }));
 }
 
-/** Returns undefined if the response is too large. */
+/** Reads the keys of a page, or only those written since `minModRevision`. Returns undefined if the response is too large. */
 async function read(
   { reader, revision, signal, summarizer }: PageContext,
   { span }: KeptPage,
@@ -95,7 +95,7 @@ async function read(
   }
 }
 
-/** Both lists are in key order. */
+/** Merges written keys into the former ones. Both lists are in key order. */
 function merged(former: readonly KeptKey[], written: readonly KeptKey[]): readonly KeptKey[] {
   const keys: KeptKey[] = [];
   let at = 0;
@@ -108,7 +108,10 @@ function merged(former: readonly KeptKey[], written: readonly KeptKey[]): readon
   return keys.concat(former.slice(at));
 }
 
-/** Returns the keys that still exist. Ends at an existing key that is not among them. */
+/**
+ * Returns the keys that still exist. The result ends early at an existing key that is not among `keys`, which the caller detects by the
+ * count.
+ */
 function common(keys: readonly KeptKey[], existing: readonly KeyValue[]): readonly KeptKey[] {
   let at = 0;
   return keys.filter(({ key }) => {

@@ -18,7 +18,7 @@ export interface FieldLine {
   readonly isInFlow: boolean;
 }
 
-/** Returns the field that begins in each line, counted from 0. Of a list element, that is its first field. */
+/** Returns the field that begins in each line, counted from 0. For the line of a list element, that is its first field. */
 export function fieldLines(text: string, root: TextNode): ReadonlyMap<number, FieldLine> {
   const breaks = Array.from(text.matchAll(/\r\n?|\n/g), ({ index }) => index);
   const lineOf = (offset: number) => firstNotBefore(index => (breaks[index] ?? 0) < offset, breaks.length);
@@ -65,7 +65,7 @@ export function fieldEdit(
   const before = text.slice(text.lastIndexOf('\n', start) + 1, start);
   const indented = (written: string, columns: number) =>
     written.replace(/\n$/, '').replaceAll(/\n(?=[^\n])/g, `\n${' '.repeat(Math.max(0, columns))}`);
-  // A comment behind the old value would become a part of a block.
+  // A comment after the old value would become a part of a block scalar, so it is moved to the next line.
   const hasComment = /^[ \t]*#/.test(text.slice(range.end, range.end + 200));
   const name = path.at(-1);
   if (language === 'json' || isInFlow) {

@@ -1,14 +1,14 @@
 /**
- * Finds the managers of a field in `metadata.managedFields`. In the format FieldsV1 (apimachinery, metav1.FieldsV1), a field is `f:<name>`, an
- * element of a list `k:<JSON of its keys>`, `v:<JSON of its value>` or `i:<index>`, and `.` is what has the others. A member without members
- * is owned with all that is in it.
+ * Finds the managers of a field in `metadata.managedFields`. In the format FieldsV1 (apimachinery, metav1.FieldsV1), a field is `f:<name>`,
+ * and a list element is `k:<JSON of its keys>`, `v:<JSON of its value>` or `i:<index>`. `.` means the enclosing field itself. A member
+ * without children is owned with all its content.
  */
 import { type FieldManager, type FieldsEntry, fieldsEntries, timeOf } from '../changes/writeOrigin';
 import { childOf, type FieldPath, isJsonObject, type JsonObject, type JsonValue } from '../json';
 
 export interface FieldOwner {
   readonly manager: FieldManager;
-  /** When the manager last changed ANY of its fields, in milliseconds since 1970: this one was set then or earlier. */
+  /** When the manager last changed ANY of its fields, in milliseconds since 1970. This field was set then or earlier. */
   readonly time?: number | undefined;
   /**
    * True if the manager owns an object around the field, without any of its fields. Either the object is atomic, such as a selector, or it was
@@ -32,7 +32,7 @@ export function fieldOwners(object: JsonValue | undefined, path: FieldPath): rea
   let value: JsonValue | undefined = object;
   for (const [depth, part] of path.entries()) {
     if (depth > 0 && found.every(({ fields }) => sizeOf(fields) === 0)) {
-      // A list or an element that is not atomic is never owned without its keys.
+      // A list or an element that is owned without its keys is atomic, so its manager is certain.
       return owners(found, typeof part === 'string' && typeof path[depth - 1] === 'string');
     }
     const child = childOf(value, part);
@@ -56,7 +56,7 @@ function sizeOf(fields: JsonObject): number {
   return size;
 }
 
-/** The members for the elements of a list, by {@link idOf}. */
+/** The members of FieldsV1 for the elements of a list, by {@link idOf}. */
 interface Elements {
   /** The names of the keys, the longest first. They differ only if elements lack a key. */
   readonly keys: readonly (readonly string[])[];
@@ -104,7 +104,7 @@ function parsed(text: string): JsonValue | undefined {
   try {
     return JSON.parse(text) as JsonValue;
   } catch {
-    // This was not written by an API server.
+    // An API server writes only valid JSON here, so the member is ignored.
     return undefined;
   }
 }

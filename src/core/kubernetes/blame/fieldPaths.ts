@@ -8,10 +8,10 @@ export function isLeaf(value: JsonValue): boolean {
   return typeof value !== 'object' || value === null || Object.keys(value).length === 0;
 }
 
-/** Kubernetes' own objects have fewer levels, except for the schemas of custom resources. */
+/** The maximum depth of a path. Only the schemas of custom resources come near it. */
 const maxDepth = 64;
 
-/** Yields the paths of all leaves. What is nested deeper than any real object counts as one. */
+/** Yields the paths of all leaves. Anything below `maxDepth` counts as one leaf. */
 export function* leafPaths(value: JsonValue, path: FieldPath = []): Generator<FieldPath> {
   if (isLeaf(value) || path.length === maxDepth) {
     yield path;
@@ -23,7 +23,10 @@ export function* leafPaths(value: JsonValue, path: FieldPath = []): Generator<Fi
   }
 }
 
-/** Returns where a field of one value is in a different version of it, in which list elements can have moved; undefined if it is not there. */
+/**
+ * Returns the path of the same field in a different version of a value, in which list elements can have moved; undefined if that version
+ * lacks the field.
+ */
 export function samePathIn(other: JsonValue, value: JsonValue, path: FieldPath): FieldPath | undefined {
   const found: (string | number)[] = [];
   let [here, there]: (JsonValue | undefined)[] = [value, other];
@@ -42,7 +45,7 @@ export function samePathIn(other: JsonValue, value: JsonValue, path: FieldPath):
 /** Longer lists are matched by index. */
 const maxMatched = 400;
 
-/** Each field of an element needs the same matches. */
+/** Caches the matches of two lists, because every field of their elements needs them. */
 const knownMatches = new WeakMap<List, WeakMap<List, readonly (number | undefined)[]>>();
 
 function matchesOf(other: List, list: List): readonly (number | undefined)[] {
@@ -50,7 +53,7 @@ function matchesOf(other: List, list: List): readonly (number | undefined)[] {
   knownMatches.set(list, known);
   if (!known.has(other)) {
     const matches = Math.max(other.length, list.length) > maxMatched ? [...list.keys()] : matchElements(other, list);
-    // An element that only took the place of one with a different name has none of its history.
+    // An element that has replaced one with a different name does not inherit its history.
     const nameOf = (element: JsonValue | undefined) => identityOf(element ?? null)?.value;
     known.set(
       other,

@@ -7,32 +7,33 @@ import type { ObjectState } from './objectState';
 
 /** Consecutive states in which a field had one value. */
 export interface FieldPeriod<State> {
-  /** The oldest of them. */
+  /** The oldest of these states. */
   readonly first: State;
   /** Where the field is in that state; undefined if it was not set. */
   readonly path: FieldPath | undefined;
   /** The value as text for one line; undefined if it is not set, secret or too long. */
   readonly shown: string | undefined;
-  /** Its managers in that state, whose times are the closest ones. */
+  /** The managers of the field in that state. Their times are closest to the write. */
   readonly owners: readonly FieldOwner[];
 }
 
 export interface FieldStory<State> {
-  /** Such as `spec.containers[web].image`. */
+  /** The path of the field, such as `spec.containers[web].image`. */
   readonly name: string;
   readonly isSecret: boolean;
-  /** False for an object or a list with content. Its fields have managers, it has none. */
+  /** False for an object or a list with content. Only its fields have managers. */
   readonly isLeaf: boolean;
   /** Its managers in the newest state. */
   readonly owners: readonly FieldOwner[];
-  /** The current value first. */
+  /** The values that the field has had, newest first. */
   readonly periods: readonly [FieldPeriod<State>, ...FieldPeriod<State>[]];
 }
 
 /**
- * Returns the values that a field had, up to the first state that cannot be read. Nothing in the result but `first` has a secret.
- * @param states the newest first.
- * @param path in the newest state. Returns undefined if that has no such field.
+ * Returns the values that a field had, up to the first state that cannot be read; undefined if the newest state has no such field. Only
+ * `first` of each period can contain secrets.
+ * @param states Newest first.
+ * @param path The path in the newest state.
  */
 export function fieldStory<State extends ObjectState>(
   states: readonly State[],
@@ -44,7 +45,7 @@ export function fieldStory<State extends ObjectState>(
     return undefined;
   }
   const periods: { first: State; path: FieldPath | undefined; value: JsonValue | undefined }[] = [];
-  // The last state that had the field: it can have been removed and added again.
+  // Paths are matched with the last state that had the field, because it can have been removed and added again.
   let known = { fields: newest.fields, path };
   for (const state of states) {
     if (state.fields === undefined) {
@@ -84,7 +85,7 @@ export function fieldStory<State extends ObjectState>(
   );
 }
 
-/** Returns {@link FieldStory.name}, which takes much less time than the story. */
+/** Returns only {@link FieldStory.name}, which is much faster than {@link fieldStory}. */
 export function fieldName(state: ObjectState, path: FieldPath): string {
   return pathText(namedParts(state.concealed(), path));
 }
@@ -99,12 +100,15 @@ export function namedParts(concealed: JsonValue | undefined, path: FieldPath): r
   });
 }
 
-/** Returns where a field of a text, which can have unsaved changes, is in the stored value; undefined if it is not there. */
+/** Returns the path in the stored value for a field of a document, which can have unsaved changes; undefined if it is not stored. */
 export function storedPathOf({ fields }: ObjectState, text: JsonValue, path: FieldPath): FieldPath | undefined {
   return fields === undefined ? undefined : samePathIn(fields, text, path);
 }
 
-/** Returns true if a field of a text has the value of the stored one. Objects and lists with content always do: their fields differ. */
+/**
+ * Returns true if a field of a document still has its stored value. Objects and lists with content count as unchanged, because their fields
+ * are compared separately.
+ */
 export function isCurrentField(inText: JsonValue | undefined, stored: JsonValue | undefined): boolean {
   return inText !== undefined && stored !== undefined && (isLeaf(inText) ? equalJson(inText, stored) : !isLeaf(stored));
 }

@@ -8,18 +8,24 @@ import type { EtcdPrefixes } from '../registryPath';
 /** What one revision of a key contains. */
 export interface ObjectState {
   readonly decoded: DecodedValue | undefined;
-  /** Without managedFields, which change with everything else. Undefined unless the value is an object or a list, and was read whole. */
+  /**
+   * The object without managedFields, which change with every write. Undefined unless the value is an object or a list, and was read
+   * completely.
+   */
   readonly fields: JsonValue | undefined;
   /** Returns the same fields with each secret replaced; undefined if even their names are secret. */
   readonly concealed: () => JsonValue | undefined;
-  /** The newest entry of its managedFields. A later write can have left no trace there. */
+  /** The newest entry of managedFields. Not every write updates them, so there can be a later write. */
   readonly lastRecorded: { readonly manager: FieldManager; readonly time: number } | undefined;
 }
 
-/** In bytes. Decoding larger values would block everything else. */
+/** The maximum size of a value to decode, in bytes. Larger values would block the event loop. */
 const maxDecoded = 256 * 1024;
 
-/** @param wasEncrypted true if the value is encrypted at rest: then all but its metadata is secret. */
+/**
+ * Decodes one revision of a key.
+ * @param wasEncrypted True if the value is encrypted at rest. Everything but its metadata is then secret.
+ */
 export function objectState(
   key: Uint8Array,
   plaintext: Uint8Array,
@@ -74,6 +80,6 @@ export function recordedWrite(
   if (origin?.kind !== 'writer' || (!before && isJsonObject(object) && fieldsEntries(object).length > 1)) {
     return undefined;
   }
-  // Bytes that are written again, as by Undo or a restore, bring back the entries of earlier writes.
+  // A time that goes backwards means that old bytes were written again, as by Undo or a restore. Their entries describe earlier writes.
   return (origin.time ?? Number.POSITIVE_INFINITY) < (before?.lastRecorded?.time ?? 0) ? undefined : origin;
 }

@@ -13,11 +13,11 @@ import { hasSecretText, lastApplied, namesSecret } from './shownValue';
 export interface ConcealOptions {
   /** Returns the text that replaces a secret. Equal secrets should have equal texts. */
   readonly replacement: (secret: Uint8Array) => string;
-  /** True if the value was encrypted at rest: somebody found all of it worth hiding. */
+  /** True if the value was encrypted at rest. Its whole content is then treated as secret. */
   readonly wasEncrypted?: boolean;
 }
 
-/** In bytes: what etcd accepts by default. Larger contents of packed values are hidden as a whole. */
+/** The maximum size to unpack, in bytes: the default limit of etcd. Larger content is hidden as a whole. */
 const maxUnpacked = 1.5 * 1024 * 1024;
 /** Deeper objects are hidden as a whole. */
 const maxDepth = 64;
@@ -25,11 +25,14 @@ const maxDepth = 64;
 /** The fields of a secret object that identify it. */
 const publicFields = new Set(['apiVersion', 'kind', 'type', 'immutable']);
 const secretFields = new Set(['binaryData', lastApplied]);
-/** Fields of Kubernetes whose names speak of secrets, but which only refer to one. */
+/** Fields of Kubernetes whose names suggest a secret, but which only refer to one. */
 const references =
   /^(secretName|secretRef|secretKeyRef|imagePullSecrets|automountServiceAccountToken|serviceAccountToken)$/;
 
-/** More than lists in VS Code hide, because nobody sees what an agent has read. Each repetition is bounded. */
+/**
+ * Words that indicate a secret. This list is stricter than that for VS Code, because nobody reviews what an agent reads. All repetitions in
+ * the patterns below are bounded.
+ */
 const words = 'pass(?:word|wd|phrase)?|pwd|secret|token|credentials?|(?:private|api|access).?key';
 const credentials = [
   // An option in a command, an element of XML, and JSON within JSON.
@@ -72,7 +75,7 @@ export function concealValue(
   if (object === undefined) {
     return text === undefined || isSecret || isSecretText(text) ? hidden() : bytesFromText(text);
   }
-  // Of a field that JSON has twice, the object has only one: the other `kind` can be that of a Secret.
+  // If JSON has a field twice, parsing keeps only one. The dropped `kind` can be `Secret`, so the whole value is hidden.
   if (text !== undefined && kindsIn(text) > kindsIn(writeJson(object))) {
     return hidden();
   }
@@ -96,7 +99,10 @@ interface Walk {
   readonly depth: number;
 }
 
-/** `object`: all but what identifies it. `metadata`: its annotations. `base64`: all, as the data of a Secret. */
+/**
+ * What is hidden below a field. `object`: everything except what identifies the object. `metadata`: the annotations. `base64`: everything,
+ * after decoding it like the data of a Secret.
+ */
 type Secrecy = 'none' | 'object' | 'metadata' | 'base64' | 'all';
 
 function conceal(value: JsonValue, outer: Walk, given: Secrecy): JsonValue {
@@ -113,7 +119,7 @@ function conceal(value: JsonValue, outer: Walk, given: Secrecy): JsonValue {
     return walk.hide(new Uint8Array());
   }
   if (!isJsonObject(value)) {
-    // As in `["--password", "…"]`.
+    // An argument after a secret option is secret, as in `["--password", "…"]`.
     const followsFlag = (before: JsonValue | undefined) =>
       typeof before === 'string' && /^-[\w-]{1,80}$/.test(before) && isSecretName(before);
     return value.map((item, index) =>
@@ -121,7 +127,7 @@ function conceal(value: JsonValue, outer: Walk, given: Secrecy): JsonValue {
     );
   }
   const secrecy = given === 'none' && hasSecretContent(value) ? 'object' : given;
-  // As in the variables of a container.
+  // A value beside a secret name is secret, as in the environment variables of a container.
   const isSecretPair = [value.name, value.key].some(name => typeof name === 'string' && isSecretName(name));
   const secrecyOf = (name: string, field: JsonValue): Secrecy => {
     switch (secrecy) {
@@ -160,7 +166,7 @@ function hasSecretContent(value: JsonValue & object): boolean {
   );
 }
 
-/** In several lines, a secret can be on any line after its name. */
+/** Returns true if a text can contain a secret. In a text of several lines, the secret can be on any line after its name. */
 function isSecretText(text: string): boolean {
   return (
     hasSecretText(text) ||

@@ -9,14 +9,14 @@ import { type FieldType, findKind, findMessage, type MessageType } from '../sche
 import { fieldFacts } from '../validation/messageRules';
 
 export interface FieldShape {
-  /** As `kubectl explain` writes it, such as `string` or `[]Container`. */
+  /** The type as `kubectl explain` prints it, such as `string` or `[]Container`. */
   readonly type: string;
   readonly form: 'scalar' | 'object' | 'list' | 'map';
   readonly isRequired?: boolean;
   readonly default?: JsonValue | undefined;
   /** The values of an enumeration. */
   readonly values?: readonly JsonValue[] | undefined;
-  /** Text from a cluster. */
+  /** The description from a definition. It comes from the cluster, so it is untrusted. */
   readonly description?: string | undefined;
   /** The names of the fields of an object. */
   readonly names?: readonly string[];
@@ -29,7 +29,7 @@ export interface FieldShape {
 
 const text: FieldShape = { type: 'string', form: 'scalar' };
 
-/** Returns the shape of an object. Of an unknown kind without a definition, only the metadata is known. */
+/** Returns the shape of an object. For an unknown kind without a definition, only the metadata is known. */
 export function shapeOfKind(apiVersion: string, kind: string, definition?: JsonObject): FieldShape {
   const type = findKind(apiVersion, kind);
   const own = type ? messageShape(type) : schemaShape(schemaOf(definition ?? {}, apiVersion));
@@ -74,7 +74,7 @@ function messageShape(type: MessageType): FieldShape {
       const { isRequired, values } = fieldFacts(type, field.name);
       const element = { ...elementShape(field), values };
       const given = withDefaults(type, without(siblings, field.name))[field.name];
-      // A zero that Go would omit is no default.
+      // A zero value that Go would omit is not a default.
       const isDefault = typeof given !== 'object' && (field.isPointer || Boolean(given));
       const shape = field.shape === 'single' ? element : collection(field.shape, element);
       return { ...shape, isRequired, default: isDefault ? given : undefined };

@@ -1,4 +1,4 @@
-/** Finds the fields in the text of an object by their indentation, so also in a text that is being typed. */
+/** Finds the fields in the text of an object by their indentation, which also works while the text is not valid. */
 import type { FieldPath, JsonObject } from '../json';
 import { type OutlineEntry, outlineOfText } from '../text/outlineOfText';
 
@@ -12,7 +12,7 @@ export interface LinePart {
 /** A field or an item, and the entries that contain it. */
 export interface TextField {
   readonly path: FieldPath;
-  /** From the outside in; one for each part of the path. */
+  /** One entry for each part of the path, the outermost first. */
   readonly entries: readonly OutlineEntry[];
 }
 
@@ -24,7 +24,7 @@ export class ObjectText {
   constructor(text: string) {
     this.isJson = /^\s*\{/.test(text);
     this.lines = text.split(/\r\n|\r|\n/);
-    // An object in a list of JSON begins with a line that has nothing else, as one of YAML can.
+    // In JSON, a line with only `{` begins a list item. It is replaced with `-`, so that the outline of YAML applies.
     this.outline = outlineOfText(this.isJson ? this.lines.map(asItem).join('\n') : text);
   }
 

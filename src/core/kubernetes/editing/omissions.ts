@@ -1,4 +1,4 @@
-/** What an API server would have done with an edit, and nothing does for one that is written to etcd. */
+/** Finds what an API server would have added to an edit, and what is missing if the edit is written directly to etcd. */
 import type { FieldPath } from '../json';
 import { equalJson, type JsonObject } from '../json';
 import { objectIn, objectsIn, without } from '../manifests/storedObject';
@@ -9,7 +9,10 @@ export interface Omission {
   readonly path: FieldPath;
 }
 
-/** @param stored undefined for a new object. */
+/**
+ * Returns the omissions of an edited object.
+ * @param stored Undefined for a new object.
+ */
 export function omissionsOf(object: JsonObject, stored: JsonObject | undefined): readonly Omission[] {
   const isService = object.apiVersion === 'v1' && object.kind === 'Service';
   return [
@@ -20,7 +23,10 @@ export function omissionsOf(object: JsonObject, stored: JsonObject | undefined):
   ];
 }
 
-/** Kinds with a generation count the changes of everything but metadata and status (kubernetes, pkg/registry, PrepareForUpdate). */
+/**
+ * Returns true if the generation should have been increased. The API server does that for changes outside of metadata and status
+ * (kubernetes, pkg/registry, PrepareForUpdate).
+ */
 function keepsGeneration(object: JsonObject, stored: JsonObject): boolean {
   const { generation } = objectIn(stored, 'metadata');
   const desired = (each: JsonObject) => without(each, 'apiVersion', 'metadata', 'status');
@@ -31,7 +37,7 @@ function keepsGeneration(object: JsonObject, stored: JsonObject): boolean {
   );
 }
 
-/** Source: kubernetes, pkg/registry/core/service/storage/alloc.go. */
+/** Returns the addresses and ports of a Service that nothing has allocated. Source: kubernetes, pkg/registry/core/service/storage/alloc.go. */
 function allocations(spec: JsonObject, stored: JsonObject | undefined): readonly Omission[] {
   const before = stored ? allocated(stored) : [];
   const known = new Set(before.map(({ value }) => value));

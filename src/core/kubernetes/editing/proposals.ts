@@ -19,7 +19,7 @@ export interface Cursor extends TextField {
 
 export interface Proposal {
   readonly label: string;
-  /** Further lines are indented relative to the line of the cursor. */
+  /** The text to insert. Its further lines are indented relative to the line of the cursor. */
   readonly insertion: string;
   /** Present for a field, absent for a value. */
   readonly field?: FieldShape;
@@ -94,7 +94,10 @@ export function proposalsAt(root: FieldShape, cursor: Cursor): readonly Proposal
   });
 }
 
-/** @param indent the columns between the indentation of the line and the name. */
+/**
+ * Returns what follows the colon of a new field.
+ * @param indent The number of columns between the indentation of the line and the name.
+ */
 function afterColon({ form }: FieldShape, { isJson }: ObjectText, indent: number): string {
   return isJson || form === 'scalar' ? ' ' : `\n${' '.repeat(indent)}${form === 'list' ? '- ' : '  '}`;
 }
@@ -135,7 +138,7 @@ export function namedObjectsAt(
   if (isAtName || (path.length === 2 && path[0] === 'metadata')) {
     return undefined;
   }
-  // The smallest object with this field, so that the rules of references decide.
+  // This builds a minimal object with a placeholder in the field, so that the rules for references can be reused.
   const innermost = { ...scalarsOf(text.siblingsOf(cursor)), [String(path.at(-1))]: placeholder };
   const nested = path
     .slice(0, -1)

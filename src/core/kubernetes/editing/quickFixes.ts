@@ -10,11 +10,11 @@ export interface QuickFix {
   readonly text: string;
 }
 
-/** Maximum number of values to offer, if none is near to the one that was typed. */
+/** The maximum number of values to offer if none is similar to the one that was typed. */
 const maxValues = 6;
 /** Maximum number of characters of a name to correct. The distance of two names takes quadratic time. */
 const maxName = 100;
-/** Maximum number of names to compare it with. */
+/** The maximum number of names that a misspelled name is compared with. */
 const maxCandidates = 500;
 
 /** Returns the corrections for the problem of a code that begins in a line. */

@@ -3,12 +3,12 @@ import { objectIn } from '../manifests/storedObject';
 import { isKnownKind } from './objectKinds';
 import type { Reference } from './referencesOf';
 
-/** Fields whose names describe something, and require nothing. */
+/** Fields that only describe or select. An object that they name need not exist. */
 const descriptive: ReadonlySet<unknown> = new Set(
   'status labels annotations matchLabels selector nodeSelector'.split(' '),
 );
 
-/** Returns true if something is probably wrong while the object that a reference names does not exist. */
+/** Returns true if the object that a reference names is expected to exist, so that its absence deserves a warning. */
 export function isExpected(object: JsonValue, { path, kind, isGuess }: Reference): boolean {
   if (!isJsonObject(object) || isGuess || object.kind === 'Event' || path.some(part => descriptive.has(part))) {
     return false;
@@ -17,7 +17,7 @@ export function isExpected(object: JsonValue, { path, kind, isGuess }: Reference
   if (!isKnownKind(String(object.kind))) {
     return path[0] === 'metadata';
   }
-  // A volume that an administrator created is bound by the name of a class, which needs no object.
+  // A static volume is bound by the name of its storage class, which need not exist.
   const isBound = object.kind === 'PersistentVolume' || Boolean(objectIn(object, 'spec').volumeName);
   return fieldAt(object, [...path.slice(0, -1), 'optional']) !== true && !(kind === 'StorageClass' && isBound);
 }

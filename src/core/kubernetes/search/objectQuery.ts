@@ -19,7 +19,7 @@ const builtIn = new Set([
   ...shortNames.values(),
 ]);
 
-/** One way to read the words: one of them names resources, the others are parts of a namespace or a name. */
+/** One interpretation of the words: one of them names resources, and the others are parts of a namespace or a name. */
 export interface KindReading {
   isKindOf(object: RegistryKey): boolean;
   /** True if Kubernetes itself has the resource. Any other word can be the kind of a custom resource. */
@@ -30,7 +30,7 @@ export interface KindReading {
 }
 
 export interface ObjectQuery {
-  /** In lowercase, without the command and its options. */
+  /** The words in lowercase, without the command and its options. */
   readonly words: readonly string[];
   readonly namespace: string | undefined;
   /** True if there was a command or an option, so that the text is certainly meant for kubectl. */
@@ -38,7 +38,7 @@ export interface ObjectQuery {
   readonly readings: readonly KindReading[];
 }
 
-/** Each reading has all other words, so only the first ones are tried as a kind. */
+/** Only the first words are tried as a kind, because each interpretation copies all other words. */
 const maxKindWords = 8;
 
 export function parseObjectQuery(text: string): ObjectQuery {

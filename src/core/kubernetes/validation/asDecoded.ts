@@ -6,7 +6,7 @@ import { isZero } from '../protobuf/goTime';
 import { canonicalQuantity } from '../protobuf/quantity';
 import type { FieldType, MessageType } from '../schema/schema';
 
-/** Defaults that decide whether an edit is a change, in addition to those that a new object is written with. */
+/** Defaults that the API server applies before it compares an edit with the stored object, in addition to those of `withDefaults`. */
 const impliedFields: Readonly<Record<string, (object: JsonObject) => JsonObject>> = {
   'apps.v1.RollingUpdateDaemonSet': () => ({ maxUnavailable: 1, maxSurge: 0 }),
   'apps.v1.RollingUpdateDeployment': () => ({ maxUnavailable: '25%', maxSurge: '25%' }),
@@ -32,7 +32,7 @@ function impliedIn({ name }: MessageType, object: JsonObject): JsonObject {
   return name.endsWith('.DeviceToleration') ? { operator: 'Equal' } : (impliedFields[name]?.(object) ?? {});
 }
 
-/** The defaults that a Pod has, but not a template. */
+/** Adds the defaults that the API server applies to a Pod, but not to a Pod template. */
 function withPodDefaults(pod: JsonObject): JsonObject {
   const spec = objectIn(pod, 'spec');
   const completed = (container: JsonObject) => {
@@ -54,7 +54,7 @@ function withPodDefaults(pod: JsonObject): JsonObject {
   };
 }
 
-/** Returns an object as the API server validates it: with defaults, and without the values that Go cannot distinguish from none. */
+/** Returns an object as the API server validates it: with defaults, and without the zero values that Go treats as unset. */
 export function asDecoded(type: MessageType, object: JsonObject): JsonObject {
   const completed = withDefaults(type, withoutZeros(type, object));
   return withoutZeros(type, type.name === 'core.v1.Pod' ? withPodDefaults(completed) : completed);

@@ -45,17 +45,17 @@ export class Field {
     return this.value !== undefined;
   }
 
-  /** False for a new object. */
+  /** True if the value differs from the stored one. Always false in a new object. */
   get isChanged(): boolean {
     return this.root.stored !== undefined && !equalJson(this.value, this.stored);
   }
 
-  /** Empty if the value is not a string. */
+  /** The value as a string; empty if it is not a string. */
   get text(): string {
     return typeof this.value === 'string' ? this.value : '';
   }
 
-  /** NaN if the value is not a number, so that every comparison is false. */
+  /** The value as a number; NaN if it is not a number, so that every comparison is false. */
   get number(): number {
     return typeof this.value === 'number' || typeof this.value === 'bigint' ? Number(this.value) : Number.NaN;
   }
@@ -107,7 +107,7 @@ export class Field {
     return new Field(findings, this.value, stored, this.parent, this.name);
   }
 
-  /** Continues a check when the library for CEL is loaded. */
+  /** Defers a check until the CEL library is loaded. */
   withCel(job: CelJob): void {
     this.findings.celJobs.push(job);
   }

@@ -13,7 +13,7 @@ export interface DefinedVersion {
   readonly subresources: JsonObject;
 }
 
-/** Returns what a definition says about a version. In v1beta1, what all versions share is in the spec itself. */
+/** Returns the schema and the subresources of a version. In v1beta1, the parts that all versions share are in the spec itself. */
 export function definedVersion(definition: JsonObject, apiVersion: string): DefinedVersion | undefined {
   const spec = objectIn(definition, 'spec');
   const version = objectsIn(spec, 'versions').find(({ name }) =>
@@ -129,7 +129,7 @@ function checkString(schema: JsonObject, field: Field): void {
     field.refuse('format', { format });
   }
   const pattern = typeof schema.pattern === 'string' ? schema.pattern : '';
-  // An unchanged string cannot be refused, so a slow pattern need not run.
+  // The API server accepts an unchanged string, so its pattern, which can be slow, is skipped.
   if (text !== field.stored) {
     const isMatch = pattern === '' || goPattern(pattern)?.test(text);
     if (isMatch === false) {
@@ -221,7 +221,7 @@ function checkAlternatives(schema: JsonObject, field: Field): void {
   }
 }
 
-/** Can take any time for a hostile schema: use it only within a time limit. */
+/** Checks a value against a schema. A hostile schema can make this run indefinitely, so call it only with a time limit. */
 export function checkAgainstSchema(
   schema: JsonObject,
   field: Field,
@@ -251,7 +251,7 @@ export function checkAgainstSchema(
   }
 }
 
-/** The number of replicas must fit the subresource `scale`. */
+/** Checks that the number of replicas is valid for the subresource `scale`. */
 export function checkScale({ subresources }: DefinedVersion, object: Field): void {
   const { specReplicasPath } = objectIn(subresources, 'scale');
   if (typeof specReplicasPath === 'string') {

@@ -1,4 +1,4 @@
-/** The rules about CEL. They wait until the library is loaded, which most objects never need. */
+/** The rules for fields that contain CEL. They are deferred until the library is loaded, which most objects never need. */
 import type { JsonObject } from '../json';
 import type { Rule } from './rules';
 
@@ -14,7 +14,7 @@ export interface ExpressionScope {
   readonly schema?: JsonObject;
 }
 
-/** The field is an expression that compiles. Its types and its cost remain unchecked. */
+/** Returns a rule that the field is an expression that compiles. Its types and its cost are not checked. */
 export function expression(scope: ExpressionScope): Rule {
   return field => {
     if (field.text !== '') {

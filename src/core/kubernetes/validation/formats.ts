@@ -14,7 +14,7 @@ function isQualifiedName(text: string): boolean {
   return (slash < 0 || isSubdomain(text.slice(0, slash))) && isNamePart(text.slice(slash + 1));
 }
 
-/** Older fields accept leading zeros in IPv4 addresses. */
+/** Returns true for an IP address. Leading zeros in IPv4 addresses are accepted, as in the older fields of Kubernetes. */
 function isAddress(text: string): boolean {
   return text.length <= 64 && !text.includes('%') && isIP(text.replaceAll(/(?<=^|\.)0+(?=\d)/g, '')) !== 0;
 }

@@ -15,10 +15,10 @@ const posixClasses = new Map(
   }),
 );
 
-/** What differs between the two syntaxes: escapes, POSIX classes and named groups. */
+/** Translates the tokens that differ between Go and JavaScript: escapes, POSIX classes and named groups. */
 function translated(token: string): string {
   if (token.startsWith('[:')) {
-    // A class that is unknown here makes the pattern invalid.
+    // An unknown class becomes an invalid pattern, so that the field is reported as not checked.
     return posixClasses.get(token.slice(2, -2)) ?? '\\p{}';
   }
   if (/^\\[^A-Za-z0-9]$/.test(token)) {

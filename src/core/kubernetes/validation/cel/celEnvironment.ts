@@ -21,11 +21,11 @@ const patternOf = (source: string) => goPattern(source) ?? fail();
 const isQuantity = (text: string) => !Number.isNaN(quantityNumber(text));
 const ascending = (list: readonly number[]) => list.toSorted((a, b) => (a < b ? -1 : a > b ? 1 : 0));
 
-/** `includes` cannot compare maps and lists. */
+/** Fails for lists of maps or lists, which `includes` cannot compare. */
 const scalars = (list: readonly unknown[]) => (list.some(item => typeof item === 'object') ? fail() : list);
 const containsAll = (list: unknown[], other: unknown[]) => scalars(other).every(item => list.includes(item));
 
-/** The results of `replace` and `join` can be as large as the product of their arguments, so they are charged before they exist. */
+/** The results of `replace` and `join` can be as large as the product of their arguments, so their size is charged before they are built. */
 function replaced(text: string, from: string, to: string): string {
   return text.replaceAll(from, () => {
     spend(to.length);
@@ -41,7 +41,7 @@ function joined(list: readonly unknown[], separator: string): string {
 }
 
 const functions = {
-  // Replaces `matches`, whose patterns are those of JavaScript.
+  // This replaces the library's `matches`, which uses the patterns of JavaScript instead of those of Go.
   'string.matchesGo(string): bool': (text: string, source: string) => patternOf(source).test(text),
   'string.find(string): string': (text: string, source: string) => patternOf(source).exec(text)?.[0] ?? '',
   'string.replace(string, string): string': replaced,

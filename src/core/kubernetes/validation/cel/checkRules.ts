@@ -23,7 +23,10 @@ function typedString(text: string, format: JsonValue | undefined): unknown {
   }
 }
 
-/** @param sorts true to sort the lists whose order does not count when they are compared. */
+/**
+ * Converts JSON to the values of the CEL library.
+ * @param sorts True to sort the lists whose order is ignored in comparisons.
+ */
 function celValue(value: JsonValue, schema: JsonObject | undefined, sorts: boolean): unknown {
   const inner = (item: JsonValue, name: string | number) => celValue(item, schema && innerSchema(schema, name), sorts);
   if (Array.isArray(value)) {
@@ -41,7 +44,10 @@ function celValue(value: JsonValue, schema: JsonObject | undefined, sorts: boole
   return typeof value === 'string' ? typedString(value, schema?.format) : value;
 }
 
-/** Uses the names of celEnvironment.ts, reserved words as they are, and `in` after an index, which the library's `has` refuses. */
+/**
+ * Adapts an expression to the library: renames functions as in celEnvironment.ts, unescapes reserved words, and replaces `has` after an
+ * index, which the library refuses, with `in`.
+ */
 function adapted(code: string): string {
   return code
     .replaceAll(/\.\s*matches\s*\(/g, '.matchesGo(')
@@ -51,10 +57,10 @@ function adapted(code: string): string {
     .replaceAll(/\bhas\(([\w.]+\[[\w.[\]]*)\.(\w+)\)/g, "('$2' in $1)");
 }
 
-/** The rules of a list's elements run many times. */
+/** Caches parsed rules, because the rules of a list run for each element. */
 const parsedRules = new WeakMap<JsonObject, ParseResult>();
 
-/** Returns undefined if the rule cannot be evaluated here. */
+/** Returns whether a rule holds; undefined if it cannot be evaluated here. */
 function holds(rule: JsonObject, variables: () => Record<string, unknown>): boolean | undefined {
   try {
     const parsed = parsedRules.get(rule) ?? environment.parse(rewritten(String(rule.rule), adapted));
@@ -88,7 +94,7 @@ export function checkRules(rules: readonly JsonObject[], schema: JsonObject, fie
     } else if (!result && !(String(rule.rule).includes('==') && holds(rule, variablesOf(rule, true)))) {
       const place =
         typeof rule.fieldPath === 'string' && /^(?:\.[\w-]+)+$/.test(rule.fieldPath) ? rule.fieldPath.slice(1) : '.';
-      // Not `messageExpression`, whose result can contain values.
+      // `messageExpression` is not used, because its result can contain values.
       field.at(place).refuse('rule', { message: String(rule.message || rule.rule) });
     }
   }

@@ -1,4 +1,4 @@
-/** Finds what certainly prevents an expression from compiling. */
+/** Finds errors that certainly prevent an expression from compiling in the API server. */
 import { type ASTNode, ParseError } from '@marcbachmann/cel-js';
 import type { JsonObject } from '../../json';
 import { innerSchema, resourceFields } from '../customResource';
@@ -16,7 +16,7 @@ const predefined = new Set(
 /** Macros whose first arguments declare variables. */
 const declaring = /^(?:all|exists|exists_one|existsOne|map|filter|bind|optMap|optFlatMap|sortBy|transform\w+)$/;
 
-/** Replaces the syntax that the library lacks: messages, optional entries, quoted fields, and a number or name after a dot alone. */
+/** Removes the syntax that the library cannot parse: message literals, optional entries, quoted fields, and a leading dot. */
 function simplified(code: string): string {
   return code
     .replaceAll(/(?<![\w.])(?!in\b)[A-Za-z_][\w.]*\s*\{/g, '{')
@@ -26,7 +26,7 @@ function simplified(code: string): string {
 }
 
 function childrenOf(node: ASTNode): ASTNode[] {
-  // A name as a key may be the field of a message.
+  // A key that is a plain name is skipped, because it can be the field of a message and not a variable.
   const parts: unknown[] =
     node.op === 'map'
       ? node.args.flatMap(([key, value]) => (key.op === 'id' ? [value] : [key, value]))
@@ -83,7 +83,7 @@ export function compileProblem(text: string, scope: ExpressionScope): RefusalFac
     const type = /^(?:bool|string|int|double|list|map)\b/.exec(parsed.check().type ?? '')?.[0];
     return type && scope.result && type !== scope.result ? 'resultType' : undefined;
   } catch (error) {
-    // The limits here are lower than those of the API server.
+    // Other errors are ignored, because the limits of the library are lower than those of the API server.
     return error instanceof ParseError && /^(?:unexpected|unterminated|expected)/.test(error.code)
       ? 'syntax'
       : undefined;

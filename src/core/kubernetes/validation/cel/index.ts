@@ -1,3 +1,6 @@
-/** Loaded with the first expression. All of it can take any time for a hostile one: use it only within a time limit. */
+/**
+ * The CEL library, loaded with the first expression. A hostile expression can run indefinitely, so call these functions only with a time
+ * limit.
+ */
 export { checkRules } from './checkRules';
 export { compileProblem } from './compileProblem';

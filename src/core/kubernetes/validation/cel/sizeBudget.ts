@@ -1,14 +1,17 @@
 /**
- * Limits what one evaluation can build. Neither a time limit nor a thread does: for a string or an array that is too large, V8 ends the whole
- * process.
+ * Limits the size of what one evaluation builds. A time limit or a thread is not enough: V8 ends the whole process if a string or an array
+ * becomes too large.
  */
 import type { ASTNode, Environment, ParseResult } from '@marcbachmann/cel-js';
 
-/** Characters, bytes and elements together. A whole object has at most 1.5 million. */
+/** The budget in characters, bytes and elements together. A whole object has at most 1.5 million. */
 const budget = 4_000_000;
 let left = budget;
 
-/** @throws RangeError if the evaluation cannot afford something of this size. */
+/**
+ * Charges a size to the budget.
+ * @throws RangeError if the budget is exceeded.
+ */
 export function spend(size: number): void {
   left -= size;
   if (left < 0) {
@@ -16,7 +19,10 @@ export function spend(size: number): void {
   }
 }
 
-/** @throws RangeError also if the expression has ignored that error, as `||` can. */
+/**
+ * Evaluates an expression with a fresh budget.
+ * @throws RangeError if the budget is exceeded, even if the expression has ignored that error, as `||` can.
+ */
 export function withinBudget(parsed: ParseResult, variables: Record<string, unknown>): unknown {
   left = budget;
   try {
@@ -27,7 +33,7 @@ export function withinBudget(parsed: ParseResult, variables: Record<string, unkn
   }
 }
 
-/** The library's `join` builds its result before it can be charged. It is left only if the renaming has missed it, as before a comment. */
+/** Refuses the library's own `join`, which builds its result before it can be charged. It occurs only where the renaming has missed it. */
 function refuseJoin(node: ASTNode): void {
   if (node.op === 'rcall' && node.args[0] === 'join') {
     spend(Number.POSITIVE_INFINITY);
@@ -40,7 +46,10 @@ interface Evaluator {
 
 const building = new Set(['+', 'call', 'rcall']);
 
-/** Charges the result of each operation. The library has no option for that, but hands its evaluator to the nodes of an expression. */
+/**
+ * Charges the result of each operation. The library has no option for that, so this wraps the evaluator that it passes to the nodes of an
+ * expression.
+ */
 export function chargeResults(environment: Environment): void {
   const probe = environment.parse('true');
   const evaluate = (evaluator: Evaluator) => {

@@ -1,4 +1,4 @@
-/** Who may do what, and how much of it. Source: k8s.io/kubernetes, pkg/apis/{rbac,certificates,flowcontrol}/validation. */
+/** RBAC, certificates and flow control. Source: k8s.io/kubernetes, pkg/apis/{rbac,certificates,flowcontrol}/validation. */
 
 import type { Field } from '../checkedField';
 import {
@@ -47,7 +47,7 @@ const nameOrAll = [required, alone('*')];
 const percent = range(0, 100);
 const hasName = (field: Field, ...names: readonly string[]) => field.root.at('metadata.name').is(...names);
 
-/** The API server defines these two. */
+/** Applies rules to `exempt` and `catch-all`, the two objects that the API server itself defines. */
 const mandatory = (...rules: readonly Rule[]) => when(spec => hasName(spec, 'exempt', 'catch-all'), ...rules);
 
 const signerName = matches(/^[^/.]+\.[^/]+\/[^/]+$/);

@@ -35,7 +35,7 @@ function policyExpression(result?: ResultType): Rule {
   };
 }
 
-/** An entry with a wildcard covers others: `*` all resources, `pods/*` all subresources of Pods. */
+/** Refuses entries that a wildcard already covers: `*` covers all resources, and `pods/*` all subresources of Pods. */
 const withoutOverlap: Rule = list => {
   const names = list.items.map(({ text }) => text);
   const overlaps = (name: string, index: number) => {

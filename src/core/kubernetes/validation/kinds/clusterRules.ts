@@ -158,7 +158,7 @@ export const clusterRules: RuleTable = {
   'core.ServiceAccount': {},
   'core.Namespace': { 'spec.finalizers.*': builtInFinalizer },
   'core.Node': {
-    // The API server derives each of the first two from the other.
+    // The API server derives `podCIDR` and `podCIDRs` from each other.
     ...sameFor(
       'spec.',
       'podCIDR podCIDRs',

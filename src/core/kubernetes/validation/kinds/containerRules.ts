@@ -40,7 +40,7 @@ export const computeResource = when(
   standardOrPrefixed('cpu memory ephemeral-storage'),
 );
 
-/** Only the resources of Kubernetes itself can be overcommitted or divided, except for huge pages. */
+/** Returns true for an extended resource. Unlike CPU and memory, it can be neither overcommitted nor divided. */
 const isExtended = (name: string) => name.includes('/') && !name.includes('kubernetes.io/');
 
 const withinLimit: Rule = request => {

@@ -41,7 +41,7 @@ const rulesKeyword = 'x-kubernetes-validations';
 const isTrue = (schema: Field, name: string) => schema.child(`x-kubernetes-${name}`).is(true);
 const isSchema = ({ value }: Field) => isJsonObject(value);
 
-/** Zero values in a schema are not removed in advance, because they count in `default` and `enum`. */
+/** Skips rules for zero values. In a schema, these are not removed in advance, because they matter in `default` and `enum`. */
 const ifNotZero = (...rules: readonly Rule[]) => when(field => !field.is('', false, null), ...rules);
 
 const listKeys: Rule = list => {

@@ -52,7 +52,7 @@ const finalizers: Rule = list => {
   }
 };
 
-/** A name that Kubernetes defines, or one with the prefix of whoever else does. */
+/** Returns a rule that accepts one of the standard names, or a name with a domain prefix. */
 export function standardOrPrefixed(names: string): Rule {
   const standard = words(names);
   return when(field => !field.is(...standard), format('prefixedName'));
@@ -72,8 +72,8 @@ const nameFormats: readonly (readonly [FormatName, RegExp])[] = [
 const groupsWithPrefixedFinalizers = /^(?:core|apps|autoscaling|batch|discovery|networking|rbac|storage)\./;
 
 /**
- * Returns the rules for the metadata of an object; those of a template in it are fewer.
- * @param kind its name in the tables, `custom` for a custom resource, or undefined if nothing is known about it.
+ * Returns the rules for the metadata of an object. The metadata of a template has fewer rules.
+ * @param kind The name of the kind in the tables, `custom` for a custom resource, or undefined if the kind is unknown.
  */
 export function objectMetadata(kind: string | undefined): Rule {
   return fields({
@@ -89,7 +89,7 @@ export function objectMetadata(kind: string | undefined): Rule {
     'ownerReferences.*.kind': required,
     'ownerReferences.*.name': required,
     'ownerReferences.*.uid': required,
-    // Only a deletion sets them. If they are removed, the API server keeps the stored ones.
+    // Only a deletion sets these two fields. If an edit removes them, the API server keeps the stored values.
     deletionTimestamp: when(({ isSet, stored }) => isSet && stored === undefined, immutable),
     deletionGracePeriodSeconds: when(({ isSet }) => isSet, immutable),
   });

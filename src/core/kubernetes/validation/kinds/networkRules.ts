@@ -51,13 +51,13 @@ function isWithin(address: string, cidr: string): boolean {
   }
 }
 
-/** Neither unspecified, nor loopback, nor link-local. */
+/** The rules for an address that is neither unspecified, nor loopback, nor link-local. */
 const routable = [
   format('ip'),
   allowedIf(({ text }) => !/^(?:0\.0\.0\.0$|127\.|169\.254\.|224\.0\.0\.|::1?$|fe80:|ff02:)/i.test(text)),
 ];
 
-/** At most one address or range of each family. */
+/** Accepts at most one address or range of each IP family. */
 export const dualStack: Rule = list => refuseRepeated(list.items, ({ text }) => familyOf(text));
 
 const namedIfSeveral: Rule = list => {

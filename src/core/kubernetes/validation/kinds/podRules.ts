@@ -69,13 +69,13 @@ const sleepsWithinGracePeriod: Rule = spec => {
   }
 };
 
-/** What a Job or a Pod that has not been scheduled can still change. */
+/** The fields that a Job or a Pod can still change before it is scheduled. */
 export const placement = 'nodeSelector affinity.nodeAffinity';
 
 const podUpdate: Rule = spec => {
   const isGated = spec.at('schedulingGates').stored !== undefined;
   const mutable = 'containers.*.image initContainers.*.image activeDeadlineSeconds tolerations schedulingGates';
-  // Admission restores the last two if they are removed.
+  // Admission restores these two fields if an edit removes them.
   const restored = words('priority preemptionPolicy').filter(name => !spec.at(name).isSet);
   immutableExcept([mutable, ...(isGated ? [placement] : []), ...restored].join(' '))(spec);
 };
@@ -83,7 +83,7 @@ const podUpdate: Rule = spec => {
 const onlyShortened: Rule = deadline =>
   deadline.stored !== undefined && !(deadline.number <= Number(deadline.stored)) ? immutable(deadline) : undefined;
 
-/** Admission adds these again, unless a different toleration is about the same taint. */
+/** Admission adds these tolerations again, unless a different toleration matches the same taint. */
 const defaultTolerations = ['node.kubernetes.io/not-ready', 'node.kubernetes.io/unreachable'];
 
 const onlyAddedTolerations: Rule = list => {

@@ -63,13 +63,13 @@ const volumeAccess = {
 const claimUpdate: Rule = spec => {
   const isBound = spec.sibling('status').at('phase').stored === 'Bound';
   const unset = words('volumeName storageClassName').filter(name => spec.at(name).stored === undefined);
-  // The API server derives each of the last two from the other.
+  // The API server derives `dataSource` and `dataSourceRef` from each other.
   const derived = words('dataSource dataSourceRef').filter(name => !spec.at(name).isSet);
   const resizable = isBound ? ['resources.requests.storage', 'volumeAttributesClassName'] : [];
   immutableExcept([...unset, ...derived, ...resizable].join(' '))(spec);
 };
 
-/** A request can be lowered after a failed expansion, but never to what the volume has. */
+/** A request can be lowered after a failed expansion, but must stay above the capacity of the volume. */
 const notShrunk: Rule = request => {
   const capacity = request.with(request.root.at('status.capacity.storage').stored);
   if (amountOf(request) < amountOf(request.with(request.stored)) && amountOf(request) <= amountOf(capacity)) {
@@ -95,7 +95,7 @@ const driversUpdate: Rule = list => {
 const parameters = [keys(required), maxItems(512), maxTotal(256 * 1024, entrySize)];
 
 export const storageRules: RuleTable = {
-  // Without a source, it is an emptyDir.
+  // A volume without a source is an emptyDir.
   'core.Volume': { '.': atMostOne(podSources), name: [required, dnsLabel] },
   'core.EmptyDirVolumeSource': { sizeLimit: notNegativeAmount },
   'core.HostPathVolumeSource core.LocalVolumeSource': { path: [required, format('descendingPath')] },
