@@ -6,8 +6,8 @@ import { writeLauncher } from './launcher';
 import type { Log } from './log';
 
 /**
- * Deletes what windows that were killed have left on the disk, and reports the files that they did not complete.
- * Also renews the launcher that an earlier version has written.
+ * Deletes what killed windows have left on the disk, and reports the files that they did not complete. Also updates the launcher that an
+ * earlier version has written.
  * @param storage The folder of the extension's data.
  * @param extension The folder of its code.
  */

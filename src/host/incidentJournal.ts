@@ -20,7 +20,7 @@ import { lineText } from '../report/storyTexts';
 import type { Connection, Connections } from './connections/connection';
 
 const memoryKey = 'incidentTimeline';
-/** Milliseconds. */
+/** How long entries are kept, in milliseconds. */
 const maxAge = 30 * 86_400_000;
 
 /** Keeps the incident timelines of all connections, also for later windows. */
@@ -28,7 +28,7 @@ export class IncidentJournal implements Disposable {
   private readonly disposables = new DisposableStore();
   private readonly changes = this.disposables.add(new Emitter<string>());
   private readonly known = new Map<string, { readonly condition?: ClusterCondition; readonly generation: number }>();
-  /** The lines of stories with their values, which only this window has. */
+  /** The lines of What Changed with their values. They stay in the memory of this window, and are never saved. */
   private readonly fullLines = new RecentMap<string, string>(maxEntries);
 
   /** Fires with the id of a connection. */
@@ -98,7 +98,7 @@ export class IncidentJournal implements Disposable {
       ...(state.kind === 'failed' && !file ? [l10n.t('Could not connect: {0}.', errorSummary(state.error))] : []),
       ...(condition ? conditionSentences(before?.condition, condition) : []),
     ];
-    // Each attempt to connect fails in the same way, and other windows see the same.
+    // A repeated observation is dropped: each attempt to connect fails in the same way, and other windows record it too.
     if (sentences.length > 0 && sentences.join(' ') !== last()?.sentence) {
       this.add(id, [{ time: Date.now(), origin: 'seen', sentence: sentences.join(' ') }]);
     }
@@ -106,21 +106,21 @@ export class IncidentJournal implements Disposable {
 
   private add(connectionId: string, entries: readonly Omit<IncidentEntry, 'connectionId'>[]): void {
     const ids = new Set(entries.flatMap(({ id }) => id ?? []));
-    // The lines of an old file are as new as the question about them.
+    // Lines of What Changed do not expire by their time, because they can be from an old file that was opened just now.
     const isKept = ({ connectionId: other, id, time }: IncidentEntry) =>
       id === undefined ? Date.now() - time < maxAge : other !== connectionId || !ids.has(id);
     const added = entries.map(entry => ({ ...entry, connectionId, sentence: entry.sentence.slice(0, maxSentence) }));
     this.store(connectionId, [...this.stored().filter(isKept), ...added].slice(-maxEntries));
   }
 
-  /** Other windows write here, too. */
+  /** Reads the saved entries each time, because other windows also write them. */
   private stored(): readonly IncidentEntry[] {
     const stored = this.memory.get<unknown>(memoryKey);
     return incidentEntries(stored) ? stored : [];
   }
 
   private store(connectionId: string, entries: readonly IncidentEntry[]): void {
-    // A timeline that cannot be stored must not stop the change that it records.
+    // A failure to save is ignored, because it must not stop the change that is being recorded.
     this.memory.update(memoryKey, entries).then(undefined, () => undefined);
     this.changes.fire(connectionId);
   }

@@ -1,4 +1,7 @@
-/** The folder of an extension changes with each version. Commands that users keep, as in `.mcp.json`, start a file that stays. */
+/**
+ * Writes a launcher for the command line at a stable path. The folder of the extension changes with each version, which would break saved
+ * commands such as those in `.mcp.json`.
+ */
 import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';

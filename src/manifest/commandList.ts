@@ -1,6 +1,6 @@
 /**
  * Every command, with its title and its places in menus. `npm run generate:manifest` writes them to package.json and package.nls.json. Only
- * All Tasks… loads this list; the rest of the extension imports its type. paletteList.ts says what the Command Palette makes of it.
+ * All Tasks… loads this list; the rest of the extension imports only its type. paletteList.ts selects the commands of the Command Palette.
  */
 import { contextKeys as context } from '../host/ids';
 import {
@@ -88,7 +88,7 @@ export const commandList = {
   setKmsPlugin: {
     title: 'Set KMS Plugin…',
     palette: [hasConnections, hasKubernetes],
-    // The form of a cluster has a row for it.
+    // For a cluster, this is available in the connection form.
     menus: [inConnection('2_edit@4', is('connection snapshot'), notPlain)],
   },
   showLog: {

@@ -1,4 +1,4 @@
-/** The terms in which commandList.ts says where a command appears. */
+/** The helpers with which commandList.ts says where a command appears. */
 import { type ContextKey, panels, views } from '../host/ids';
 
 export interface CommandEntry {
@@ -17,7 +17,7 @@ export interface MenuPlace {
   readonly menu: string;
   /** The name of the group, and the position in it. */
   readonly group: `${string}@${number}`;
-  /** All of them must be true. */
+  /** The conditions for showing the command, which must all be true. */
   readonly conditions: readonly string[];
 }
 
@@ -57,7 +57,7 @@ type RowToken =
   | 'toRight'
   | 'writable';
 
-/** True for a row that has one of the tokens. */
+/** Returns the condition that a row has one of these tokens. */
 export const is = (...tokens: readonly RowToken[]) =>
   `viewItem =~ /\\b${tokens.length > 1 ? `(${tokens.join('|')})` : tokens[0]}\\b/`;
 export const not = (condition: string) => (condition.includes(' ') ? `!(${condition})` : `!${condition}`);

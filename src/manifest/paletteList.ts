@@ -1,7 +1,7 @@
-/** Which commands the Command Palette has, and by which words. A test keeps it short. */
+/** Selects the commands of the Command Palette, and adds search words to them. A test limits their number. */
 import type { CommandName } from '../host/ids';
 
-/** The commands that the palette leaves to All Tasks… (`src/features/tasks`). */
+/** The commands that are not in the palette, but only in All Tasks…. */
 export const onlyInAllTasks: readonly CommandName[] = [
   'importConnections',
   'exportConnections',
@@ -65,8 +65,8 @@ export const onlyInAllTasks: readonly CommandName[] = [
 ];
 
 /**
- * What people type who do not know a title. VS Code only searches titles, and has one title for palette and menus. So the palette gets a
- * twin of the command, whose title ends with these words. It begins with the same title, which every text can therefore name.
+ * Search words for users who do not know the title of a command. VS Code searches only titles, and uses the same title in the palette and
+ * in menus. So the palette gets an alias of the command, whose title is the original one followed by these words.
  */
 export const userWords: Readonly<Partial<Record<CommandName, string>>> = {
   allTasks: 'etcdscope, help',

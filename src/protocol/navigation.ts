@@ -1,4 +1,4 @@
-/** The links with which a page opens other pages in its tab. The tab handles them, so they are in no contract. */
+/** The links with which a page opens other pages in its tab. The tab handles them, so they are not part of the contract of any page. */
 import { oneOf, record, text } from '../core/base/shape';
 
 export interface PageLink {
@@ -9,7 +9,7 @@ export interface PageLink {
 export interface Navigation {
   /** The name of the connection. */
   readonly subject: string;
-  /** The page that the subject leads to. */
+  /** The page that the name of the connection links to. */
   readonly home: string | undefined;
   /** The pages of the same kind, including this one. */
   readonly links: readonly PageLink[];

@@ -4,7 +4,7 @@ import { quantityText } from './quantityText';
 
 const [minute, hour, day] = [60_000, 3_600_000, 86_400_000];
 
-/** A unit is used for two or more of it, so that a duration is never rounded by half: 119 minutes, then 2 hours. */
+/** The units, largest first. One is used only for two or more of it, which limits the rounding error: 119 minutes, then 2 hours. */
 const units = [
   ['year', 365 * day],
   ['day', day],
@@ -26,7 +26,7 @@ export function millisecondsText(milliseconds: number): string {
   return quantityText(milliseconds, 'milliseconds', textLanguage);
 }
 
-/** Returns how long ago something was, such as "5 min. ago", in the largest fitting unit. Both are in milliseconds since 1970. */
+/** Returns how long ago something was, such as "5 min. ago", in the largest unit that fits. Both arguments are in milliseconds since 1970. */
 export function ageText(time: number, now = Date.now()): string {
   const [unit, length] = units.find(([, size]) => now - time >= size) ?? [];
   return unit === undefined || length === undefined

@@ -1,4 +1,4 @@
-/** Lists that are cut, and say so. */
+/** Shortens lists, and says how many items were omitted. */
 import * as l10n from '@vscode/l10n';
 import { numberText } from './numberText';
 

@@ -1,4 +1,7 @@
-/** Reports have one scale of severity. The checks and the audit in `core` keep theirs, which are part of their JSON. */
+/**
+ * Maps levels to the one scale of severity that reports use. The checks and the audit in `core` keep their own scales, which are part of
+ * their JSON.
+ */
 import type { AuditSeverity } from '../core/encryption';
 import type { CheckStatus } from '../core/health';
 import type { Level } from './reportView';
@@ -15,8 +18,8 @@ export function levelOfStatus<Status extends CheckStatus | AuditSeverity>(status
   return levels[status];
 }
 
-/** For sorting, the most severe first. */
+/** The rank of each level for sorting, the most severe first. */
 export const levelRanks: Readonly<Record<Level, number>> = { bad: 0, warning: 1, information: 2, good: 3 };
 
-/** For readers who cannot rely on color. All systems have a font for them, and none shows them as emoji. */
+/** A symbol for each level, for readers who cannot rely on color. All systems have a font for these, and none shows them as emoji. */
 export const levelSymbols: Readonly<Record<Level, string>> = { good: '✓', information: '•', warning: '▲', bad: '✕' };

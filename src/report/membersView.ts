@@ -98,7 +98,7 @@ export interface SeatView {
   readonly role: Role;
   /** True if it is reachable and serves reads. */
   readonly isUp: boolean;
-  /** True if it answers, also if it cannot serve reads because others are down. */
+  /** True if it answers, even if it cannot serve reads because other members are down. */
   readonly isReachable: boolean;
   readonly stateText: string;
 }
@@ -113,7 +113,7 @@ export interface QuorumView {
   readonly voters: readonly SeatView[];
   readonly learners: readonly SeatView[];
   readonly notes: readonly NoteView[];
-  /** The command that removes the cause of what the sentence says. */
+  /** The command that fixes the problem in `sentence`. */
   readonly remedy?: 'freeSpace' | 'moveLeader';
 }
 

@@ -1,4 +1,4 @@
-/** The sentences for what an API server would refuse. They are about "this field": a caller shows them at it, or after its path. */
+/** The sentences for what an API server would refuse. They do not name the field: the caller shows them at the field, or after its path. */
 import * as l10n from '@vscode/l10n';
 import type { FormatName, Refusal, UncheckedReason } from '../core/kubernetes/validation';
 import { firstNames } from './firstTexts';
@@ -8,7 +8,7 @@ import { numberText } from './numberText';
 const maxListed = 12;
 const listed = (names: readonly string[]) => firstNames(names, maxListed, nameText);
 
-/** Never contains a value of the object. */
+/** Returns the sentence of a refusal. It never contains a value of the object. */
 export function refusalText({ code, facts }: Refusal): string {
   switch (code) {
     case 'required':

@@ -1,4 +1,4 @@
-/** The sentences of a story. They distinguish what follows from a cause from what only came after it. */
+/** The sentences of What Changed. They distinguish what follows from a cause from what only came after it. */
 import * as l10n from '@vscode/l10n';
 import { leaseText } from '../core/base/keyValue';
 import type { ChangeStory, StoryEffect, StoryLine } from '../core/inspection';
@@ -88,14 +88,14 @@ function effectText({ kind, action, count, reason }: StoryEffect): string {
   return reason === undefined ? texts[action]() : `${texts[action]()} (${reason})`;
 }
 
-/** Returns the effects of a line, by how certain their link to the cause is. */
+/** Returns the effects of a line, grouped by how certain their link to the cause is. */
 export function effectTexts({ effects }: StoryLine): readonly { readonly label: string; readonly text: string }[] {
   const labels = {
     alongside: l10n.t('At the same time'),
     follows: l10n.t('Then'),
     possible: l10n.t('Possibly related'),
   };
-  // Harm first.
+  // Harmful effects come first, because the list can be cut.
   const sorted = effects.toSorted((a, b) => Number(isHarm(b)) - Number(isHarm(a)));
   return Object.entries(labels).flatMap(([link, label]) => {
     const own = sorted.filter(effect => effect.link === link);
@@ -112,7 +112,7 @@ export function lineText(line: StoryLine): string {
   return [causeText(line), ...effectTexts(line).map(({ label, text }) => `${label}: ${text}`)].join('. ');
 }
 
-/** Returns what was only counted; nothing if there is no such write. */
+/** Returns a sentence that counts the routine writes; none if there are no such writes. */
 export function routineTexts({ routine, routineKinds }: ChangeStory): readonly string[] {
   const names = {
     leases: l10n.t('Leases'),

@@ -26,7 +26,7 @@ export type OpenConnection<Opened = OpenedConnection> = (
     readonly mayAsk?: () => boolean;
     /** What the last connection knew about the cluster. Opening throws `cluster.replaced` if it is a different cluster. */
     readonly history?: HistoryMark | undefined;
-    /** As in `EtcdOptions`. */
+    /** See `EtcdOptions.etcdPrefixes`. */
     readonly etcdPrefixes?: Set<string>;
   },
 ) => Promise<Opened>;

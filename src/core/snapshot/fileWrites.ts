@@ -6,23 +6,23 @@ import type { KeyIndex } from './keyIndex/keyIndex';
 interface RowSource {
   readonly index: KeyIndex;
   readonly valueOf: (row: number) => Uint8Array | undefined;
-  /** Throws if the read must end. */
+  /** Throws if the read was canceled or the file was closed. */
   readonly check: () => void;
 }
 
 interface NamedKey {
-  /** The first place of the key in key order. */
+  /** The position of the key's first row in key order, which identifies the key. */
   readonly place: number;
   readonly key: Uint8Array;
   readonly id: string;
   readonly isWanted: boolean;
 }
 
-/** The number of keys that are kept, because putting one together takes longer than judging a routine write. */
+/** The number of cached keys. Assembling a key from the index takes longer than classifying a routine write. */
 const keptKeys = 1 << 16;
-/** In bytes. Longer keys are not kept. */
+/** The maximum length of a cached key, in bytes. */
 const maxKeptKey = 512;
-/** The number of rows between two checks whether the event loop is due. */
+/** The number of rows after which the loop may yield to the event loop. */
 const rowsAStep = 128;
 
 /** Passes the rows of a file to `take`, in the order of their revisions. */
@@ -45,7 +45,7 @@ export async function fileWrites(
       progress?.((row - from) / (to - from));
     }
     const place = places[row] as number;
-    // Places are as far apart as keys have rows, so their lower bits alone would often be the same.
+    // The position is hashed, because positions are often multiples of the same number of rows, and their lower bits would collide.
     const slot = Math.imul(place, 0x9e3779b1) >>> 16;
     let named = kept[slot];
     if (named?.place !== place) {
@@ -61,7 +61,7 @@ export async function fileWrites(
   return { since, until, gap: isCompacted ? 'compacted' : undefined };
 }
 
-/** Returns for each row the first place of its key, and the row of that key before it, or -1. */
+/** Returns, for each row, the position of its key, and the previous row of that key or -1. */
 function linkRows({ keys }: KeyIndex): { readonly places: Uint32Array; readonly earlier: Int32Array } {
   const [places, earlier] = [new Uint32Array(keys.count), new Int32Array(keys.count)];
   for (let first = 0; first < keys.count; ) {

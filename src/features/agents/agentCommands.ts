@@ -24,7 +24,7 @@ import { shellWord } from '../../report/etcdctlCommand';
 import { shortened } from '../../report/messageText';
 import type { AgentServices } from './register';
 
-/** Milliseconds. */
+/** How long a message stays in the status bar, in milliseconds. */
 const statusTime = 4000;
 
 export async function invokeTool(
@@ -61,7 +61,7 @@ function isForAgents(configuration: ConnectionConfiguration): boolean {
   );
 }
 
-/** Returns the file of this window's user settings, which the command line cannot find for each profile and editor. */
+/** Returns the path of this window's user settings. The command line cannot find them for every profile and editor. */
 function settingsFile({ storageUri }: AgentServices): string | undefined {
   const user = join(storageUri.fsPath, '../..');
   return (vscode.env.remoteName ? [join(user, '../Machine'), user] : [user])
@@ -115,7 +115,7 @@ export async function copyAsOwnCommand(services: AgentServices, row: unknown): P
 export async function addToAgents(services: AgentServices): Promise<void> {
   const title = l10n.t('Add to Agents');
   const all = services.connections.all.map(({ configuration }) => configuration);
-  // Another program can neither read the secret storage nor ask.
+  // Connections with a password are omitted, because the MCP server can neither read the secret storage nor ask for it.
   const usable = all.filter(each => isForAgents(each) && each.username === undefined);
   const chosen = await showQuickPick(
     [

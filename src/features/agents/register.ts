@@ -5,7 +5,7 @@ import { agentTools } from '../../host/ids';
 import type { Services } from '../../host/services';
 
 export interface AgentServices extends Services {
-  /** The folder of the extension that stays the same when it is updated. */
+  /** The storage folder of the extension, whose path does not change with an update. */
   readonly storageUri: vscode.Uri;
 }
 

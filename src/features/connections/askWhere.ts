@@ -1,4 +1,4 @@
-/** Asks where a cluster is, and finds out the rest. */
+/** Asks where a cluster runs, and discovers its endpoints and certificates. */
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { hasCode } from '../../core/base/errors';
@@ -22,7 +22,7 @@ type Where = FoundCluster | 'direct' | 'ssh' | 'kubectl' | 'talos' | 'managed';
 
 const nowhere = { ssh: undefined, kubectl: undefined, tls: undefined };
 
-/** Endpoints or a command line can be entered at once, without choosing a row. */
+/** Asks how the cluster is reached. The user can choose a row, or directly type endpoints or a command line. */
 export async function askWhere(
   place: StepPlace,
   current: Reach,
@@ -30,7 +30,7 @@ export async function askWhere(
   found: readonly FoundCluster[] = [],
 ): Promise<Answer<Reach>> {
   const inner = { ...place, canGoBack: true };
-  // Files of this machine remain useful on a different way.
+  // Certificates on this machine are kept when the user chooses a different route.
   const kept: Reach = { ...nowhere, endpoints: current.endpoints, ...(!current.tls?.source && { tls: current.tls }) };
   for (;;) {
     let typed = '';
@@ -94,7 +94,7 @@ export async function askWhere(
   }
 }
 
-/** Returns true if the user opens the sample instead. */
+/** Explains that a managed cluster cannot be reached. Returns true if the user opens the sample cluster instead. */
 async function offerSample(): Promise<boolean> {
   const explore = l10n.t('Explore a Sample Cluster');
   const answer = await showInformationMessage(
@@ -152,7 +152,7 @@ async function askThroughSsh(
       return answer;
     }
     host = answer.value;
-    // An account that can only forward runs no script.
+    // An account that may only forward ports cannot run the search, and the user then enters the endpoints.
     const found = await search(host, signal => findOnHost(host, programs, signal), 'ended');
     if (found === undefined) {
       continue;
@@ -303,8 +303,8 @@ async function askAboutNodes(
 }
 
 /**
- * Runs a search with progress. Returns undefined if it was cancelled, or failed with a message.
- * @param expected A reason of failure that is returned instead.
+ * Runs a search with progress. Returns undefined if it was canceled, or if it failed and the error was shown.
+ * @param expected A reason of failure that is returned to the caller instead of being shown.
  */
 async function search<T, const Reason extends string = never>(
   target: string,

@@ -1,4 +1,4 @@
-/** The steps of Test Connection. Each requires the one before it, so an error shows how far a connection came. */
+/** The steps of Test Connection. Each requires the previous one, so an error shows which steps have succeeded. */
 import * as l10n from '@vscode/l10n';
 import type { EtcdscopeError } from '../../core/base/errors';
 import { isUnencrypted } from '../../core/base/loopback';
@@ -46,7 +46,7 @@ export function stepLines(
   );
 }
 
-/** Undefined if the certificates could not be read, which happens before all steps. */
+/** Returns the step at which an error occurs; undefined if the certificates could not be read, which precedes all steps. */
 function stepOf({ code, facts: { reason, path, program } }: EtcdscopeError): Step | undefined {
   if (/^(file|configuration)\.|^tls\.(bad|keyMismatch)/.test(code) || path !== undefined || program === 'talosctl') {
     return undefined;

@@ -5,7 +5,9 @@ import { nameText, quotedText, shortened } from '../../report/messageText';
 import { numberText } from '../../report/numberText';
 import type { ConnectionImport, SharedConnection } from '../../sources/settings/connectionsFile';
 
-/** Fields that use nothing of this machine. Every other one is pointed out, also one that a later version adds. */
+/**
+ * Fields that use no files or programs of this machine. The question points out every other field, including any that a later version adds.
+ */
 const harmless: ReadonlySet<string> = new Set([
   'name',
   'endpoints',
@@ -30,7 +32,7 @@ export function importQuestion({ added, taken, marked, problems }: ConnectionImp
   const uses = new Map<string, Set<string>>();
   for (const [field, value] of added.flatMap(Object.entries).filter(([name]) => !harmless.has(name))) {
     for (const [part, text] of typeof value === 'object' ? Object.entries(value) : [['', value]]) {
-      // The names of plugins are from the file.
+      // The names of plugins come from the file, so they are not used in the label.
       const path = part === '' || field === 'kmsPlugins' ? field : `${field}.${part}`;
       uses.set(path, (uses.get(path) ?? new Set<string>()).add(String(text)));
     }

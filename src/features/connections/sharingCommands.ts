@@ -17,7 +17,10 @@ import { importQuestion } from './importQuestion';
 
 const maxFileBytes = 1024 * 1024;
 
-/** @param target The row of a group, to export only its connections. */
+/**
+ * Saves connections to a file.
+ * @param target The row of a group, to export only its connections.
+ */
 export async function exportConnections(services: ConnectionFeatureServices, target: unknown): Promise<void> {
   const group = isRecord(target) && typeof target.group === 'string' ? target.group : undefined;
   const { connections } = services.connectionSettings.read();

@@ -19,9 +19,9 @@ import { earlierVerdict } from './keptAudit';
 /** The audit that a tab shows. */
 export interface TabAudit {
   readonly request: AuditRequest;
-  /** Absent in a tab of an earlier window. */
+  /** Absent in a tab that was restored from an earlier window. */
   readonly run?: AuditRun;
-  /** The result of the last audit of this connection before it. */
+  /** The result of the previous audit of this connection. */
   readonly previous?: KeptVerdict | undefined;
 }
 

@@ -11,7 +11,7 @@ interface ClusterItem extends vscode.QuickPickItem {
 
 /**
  * Lists all clusters, the most urgent first, and returns the id of the one that the user picks.
- * @param glance Checks a cluster if it is connected. The list follows the results.
+ * @param glance Runs a brief check of a connected cluster. The list is updated as the results arrive.
  */
 export function pickCluster(
   status: ClusterStatus,
@@ -24,7 +24,7 @@ export function pickCluster(
     const json = JSON.stringify(items);
     if (json !== shown) {
       shown = json;
-      // Enter must not open a different cluster than the one that the user has moved to.
+      // The active item is kept when the list is reordered, so that Enter opens the cluster that the user has chosen.
       const [active] = pick.activeItems;
       pick.items = items;
       const same = items.find(

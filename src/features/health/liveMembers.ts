@@ -11,12 +11,12 @@ const pause = 5000;
 type Readings = Pick<ClusterKnowledge, 'live' | 'firstAnswers'>;
 
 interface Readers {
-  /** Returns false if nobody sees the readings of a connection. Then they end. */
+  /** Returns false if the Overview of a connection is not visible, which stops its polling. */
   readonly isShown: (connectionId: string) => boolean;
   readonly changed: (connectionId: string) => void;
 }
 
-/** Asks the members of the clusters whose Overview is visible, again and again. It reads no keys, and never connects. */
+/** Polls the members of the clusters whose Overview is visible. It reads no keys, and never connects. */
 export class LiveMembers implements Disposable {
   private readonly read = new Map<string, { readonly poller: Poller; last?: Readings }>();
 
@@ -29,7 +29,7 @@ export class LiveMembers implements Disposable {
     return this.read.get(connectionId)?.last;
   }
 
-  /** Begins the readings of a cluster with a new one. */
+  /** Reads the members of a cluster now, and continues to poll them. */
   readNow(connectionId: string): void {
     const entry = this.read.get(connectionId) ?? {
       poller: new Poller({ work: signal => this.readOnce(connectionId, signal), pauseAfter: () => pause }),
@@ -63,7 +63,7 @@ export class LiveMembers implements Disposable {
         const { collectMembers } = await loadHealth();
         entry.last = { live: await collectMembers(store, { signal, isLinearizableEnough: true, onAnswer }) };
       }
-      // The ages change in any case.
+      // The Overview is updated even without new facts, because its ages have changed.
       this.readers.changed(id);
     } catch (error) {
       if (!hasCode(error, 'cancelled')) {

@@ -24,7 +24,7 @@ import { LiveMembers } from './liveMembers';
 const maxChanges = 5;
 const undoPrefix = 'undo:';
 
-/** The Overviews of clusters. A tab has no content of its own: it shows what is known about its cluster at the moment. */
+/** The Overview tabs of clusters. A tab stores no content: it shows what is currently known about its cluster. */
 export class Overviews implements Disposable {
   private readonly disposables = new DisposableStore();
   private readonly tabs: ReportTabs<undefined>;
@@ -42,7 +42,7 @@ export class Overviews implements Disposable {
     this.tabs = own(
       new ReportTabs<undefined>(services, 'health', {
         restore: connectionId => {
-          // The Overview says why it has failed.
+          // A failure is not reported here, because the Overview shows it.
           resumeConnection(connections, connectionId).catch(() => undefined);
           return undefined;
         },
@@ -56,7 +56,7 @@ export class Overviews implements Disposable {
     );
     const { tabs } = this;
     this.live = own(new LiveMembers(services, { isShown: id => tabs.isVisible(id), changed: id => tabs.update(id) }));
-    // Notices when a cluster with an open Overview changes.
+    // Connections with an open Overview are followed, so that changes of their condition are noticed.
     const followed = own(new FollowedConnections(connections));
     own(tabs.onDidChangeTabs(ids => followed.set(ids)));
     const updateAll = () => connections.all.map(({ configuration }) => tabs.update(configuration.id));
@@ -68,8 +68,8 @@ export class Overviews implements Disposable {
   }
 
   /**
-   * Shows the Overview of a cluster or a file at once, and connects if necessary.
-   * @param target With `isUnasked`, it leaves the focus where it is, and connecting to the caller.
+   * Shows the Overview of a cluster or a file immediately, and connects if necessary.
+   * @param target With `isUnasked`, the tab does not take the focus, and the caller must connect.
    */
   async show(target: unknown): Promise<void> {
     const connection = await chooseConnection(this.services, target, { title: l10n.t('Open Overview') });
@@ -87,7 +87,7 @@ export class Overviews implements Disposable {
     this.tabs.show(configuration, undefined, Date.now(), isUnasked);
     this.read(connectionId);
     if (state.kind === 'disconnected' && !isUnasked) {
-      // The Overview says why it has failed.
+      // A failure is not reported here, because the Overview shows it.
       await this.services.connections.connect(connectionId).catch(() => undefined);
     }
   }
@@ -157,7 +157,7 @@ export class Overviews implements Disposable {
     };
   }
 
-  /** Returns the writes that can be undone. Those before a restore cannot. */
+  /** Returns the writes that can be undone, which excludes those from before a restore of the cluster. */
   private changesOf(connection: Connection | undefined): ReturnType<RecentWrites['of']> {
     const all = connection ? this.writes.of(connection.configuration.id) : [];
     return all.filter(({ write }) => write.generation === connection?.generation).slice(0, maxChanges);

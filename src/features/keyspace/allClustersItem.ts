@@ -5,7 +5,7 @@ import type { Disposable } from '../../core/base/disposable';
 import type { ClusterStatus } from '../../host/connections/clusterStatus';
 import { commands } from '../../host/ids';
 
-/** The row above several clusters, which says which of them needs somebody first. */
+/** The row above several clusters, which names the one that needs attention first. */
 export class AllClustersRow implements Disposable {
   private readonly following: Disposable;
   private shown = '';

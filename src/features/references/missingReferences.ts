@@ -13,7 +13,10 @@ import { shortened } from '../../report/messageText';
 import { parse, targetOf } from './documentReferences';
 import { lookUpReferences } from './lookUpReferences';
 
-/** Milliseconds without a change before the visible documents are checked. The problems of an edit use the same thread, and come first. */
+/**
+ * The pause after the last change before the visible documents are checked, in milliseconds. The validation of an edit uses the same
+ * thread, and runs first.
+ */
 const restTime = 1000;
 
 /** Warns about the references of visible objects to objects that do not exist. Reads only their keys, and never connects. */
@@ -63,7 +66,7 @@ async function missingIn(services: Services, document: vscode.TextDocument): Pro
     }
     return [];
   });
-  // A key that cannot be seen may exist.
+  // If not all keys can be read, a key that was not found may still exist.
   if (reader.isIncomplete || isPartlyReadable(services.connections.find(target.connectionId)?.source)) {
     return [];
   }

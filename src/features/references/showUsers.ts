@@ -1,4 +1,4 @@
-/** "Who uses this?": a code lens and Find All References. Both read all objects, so only when the user asks. */
+/** "Who Uses This?": a code lens and Find All References. Both read all objects, so they run only on request. */
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { isObjectKey } from '../../capabilities/values/documentFormat';
@@ -47,14 +47,14 @@ export function showUsers(services: Services): Disposable {
         provideReferences: async (document, position, _context, token) => {
           const own = targetOf(document.uri);
           const [pointed, ...others] = (await referencesAtPosition(services, document, position))?.references ?? [];
-          // At the name of a different object, that one is meant.
+          // If the cursor is on the name of a different object, the search is for that object.
           const key = (others.length === 0 && !pointed?.isGuess && pointed?.keys[0]) || own?.key;
           try {
             return own && key && isObjectKey(key, etcdPrefixesOf(services.connections, document.uri.authority))
               ? await search({ ...own, key }, signalOf(token))
               : undefined;
           } catch (error) {
-            // VS Code would only say that there are no references.
+            // The error is shown here, because VS Code would only say that there are no references.
             if (!hasCode(error, 'cancelled')) {
               services.log.error('Searching for references', error);
               void showError(services, error);

@@ -1,4 +1,4 @@
-/** Opens the recordings of real clusters that the package has, for users who have no etcd at hand. */
+/** Opens the recordings of real clusters that ship with the extension, for users who have no etcd. */
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as l10n from '@vscode/l10n';
@@ -14,12 +14,15 @@ const maxBytes = 2 ** 20;
 /** An object of the sample that has a history. */
 const firstKey = '/registry/deployments/shop/web';
 
-/** @param kind `incident` for the write-ahead log of a rollout that failed. */
+/**
+ * Opens a sample as a connection.
+ * @param kind `incident` for the write-ahead log of a failed rollout; otherwise, the snapshot opens.
+ */
 export async function openSample(services: SnapshotServices, kind: unknown): Promise<void> {
   const { connections, openSnapshots, extensionUri, storageUri } = services;
   const isIncident = kind === 'incident';
   const name = isIncident ? 'sample-incident.tar.gz' : 'sample-cluster.db.gz';
-  // The row outlives an update of the extension, whose folder does not.
+  // The file is copied, because the connection outlives an update of the extension, which removes its folder.
   const copy = join(storageUri.fsPath, name);
   const entry = {
     ...snapshotEntry(copy, [], isIncident ? { databases: [], logs: [] } : undefined),
@@ -27,7 +30,7 @@ export async function openSample(services: SnapshotServices, kind: unknown): Pro
   };
   const connectionId = entry.id;
   const bytes = await readRegularFile(join(extensionUri.fsPath, 'dist', name), maxBytes);
-  // A different window can have the copy open, and would report that it has changed.
+  // An existing copy is not rewritten: a different window can have it open, and would report that it has changed.
   if ((await statRegularFile(copy).catch(() => undefined))?.size !== bytes.length) {
     await mkdir(storageUri.fsPath, { recursive: true });
     await replacePrivateFile(copy, bytes);

@@ -38,7 +38,7 @@ export async function incidentPage(services: Services): Promise<ReportTabs<null>
       }
     },
   });
-  // Both last as long as the window.
+  // This listener is never disposed, because the journal and the tabs both last as long as the window.
   journal.onDidChange(connectionId => tabs.update(connectionId));
   return tabs;
 }

@@ -3,7 +3,7 @@ import type { Disposable } from '../../core/base/disposable';
 import { registerReport, registerTabs } from '../../host/panels/registerTabs';
 import type { Services } from '../../host/services';
 
-/** Registers the story of a span of time, and the incident timeline. */
+/** Registers What Changed and the incident timeline. */
 export function register(services: Services): Disposable {
   return vscode.Disposable.from(
     registerReport(services, 'whatChanged', 'story', async () => (await import('./storyPage')).storyPage(services)),

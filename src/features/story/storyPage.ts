@@ -28,7 +28,7 @@ interface ShownStory {
   readonly story: Story;
   /** See `Connection.generation`. */
   readonly generation: number | undefined;
-  /** The line whose writes are shown instead of the story. */
+  /** The line whose writes are shown instead of all lines. */
   readonly opened?: StoryLine | undefined;
 }
 
@@ -36,10 +36,10 @@ const { title } = storyCapability;
 /** The number of lines after Show More Lines. */
 const moreLines = 100;
 const maxPrefixes = 100;
-/** Milliseconds. */
+/** Times that are closer than this, in milliseconds, are shown without a date. */
 const halfDay = 12 * 3_600_000;
 
-/** Shows a story. Each line opens into its writes, and each write into its diff. */
+/** The page of What Changed. Each line opens its writes, and each write opens its diff. */
 export function storyPage(services: Services): ReportKind<ShownStory> {
   return {
     title,
@@ -79,7 +79,7 @@ export function storyPage(services: Services): ReportKind<ShownStory> {
 }
 
 /**
- * A story needs one range of keys. Returns the first prefix of a user who cannot read all of them.
+ * Returns the first readable prefix of a user who cannot read all keys, because What Changed reads a single range.
  * @throws EtcdscopeError `auth.permissionDenied` if there is none.
  */
 async function readablePrefix({ connections }: Services, id: string): Promise<string | undefined> {
@@ -158,7 +158,7 @@ async function openWrite(
     throw new EtcdscopeError('cluster.replaced', { connectionId });
   }
   const side = async (id: string, at: bigint, exists: boolean) => {
-    // A diff editor would not say that the revision has been compacted since.
+    // This read fails if the revision has been compacted since, which a diff editor would not report.
     await (await connections.reader(id)).range({ key, revision: at, keysOnly: true });
     const target = { connectionId: id, key };
     return exists ? uriFromKey(target, { revision: at }) : missingUri(target);

@@ -9,7 +9,7 @@ import { shortened } from '../../report/messageText';
 
 type Span = Pick<StoryInput, 'from' | 'since' | 'until'>;
 
-/** Asks for the span of a story. `from` is the id of a connection. Returns undefined if the user closes a question. */
+/** Asks for the span of What Changed. Returns undefined if the user closes a question. In the result, `from` is the id of a connection. */
 export async function askSpan({ connections }: Services, connection: Connection): Promise<Span | undefined> {
   const title = l10n.t("What Changed in '{0}'", shortened(connection.configuration.name));
   const recent = [

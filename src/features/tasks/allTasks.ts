@@ -13,7 +13,7 @@ interface TaskItem extends vscode.QuickPickItem {
 
 /**
  * Lists every command that works without a row, and runs the one that the user picks.
- * @param target With a connection, as from the field of its Overview, what is typed can also be the name of an object.
+ * @param target If it names a connection, the typed text can also be the name of an object to search for.
  */
 export async function showAllTasks(declared: readonly DeclaredCommand[], target: unknown): Promise<void> {
   const items = offeredTasks(declared, contextValue).flatMap(({ label, tasks }): TaskItem[] => [
@@ -36,7 +36,7 @@ function pickOrFind(
   connectionId: string,
 ): Promise<TaskItem | undefined> {
   const pick = Object.assign(createQuickPick<TaskItem>(), { ...texts, matchOnDescription: true });
-  // It is the same item for any text, so that Enter right after a keystroke finds it.
+  // This item does not depend on the typed text, so that it is already there if Enter follows a keystroke immediately.
   const find = { label: l10n.t('Find an Object with This Name'), command: commands.searchKeys, alwaysShow: true };
   pick.items = [...items, { label: '', kind: vscode.QuickPickItemKind.Separator, command: '' }, find];
   return new Promise(resolve => {
@@ -53,7 +53,7 @@ function pickOrFind(
   });
 }
 
-/** Returns what a name in a `when` clause means at this moment. Extensions cannot read VS Code's own context. */
+/** Returns the current value of a name in a `when` clause. It is computed here, because extensions cannot read VS Code's context keys. */
 function contextValue(name: string): unknown {
   const uri = vscode.window.activeTextEditor?.document.uri;
   if (name === 'resource' || name === 'resourceScheme') {

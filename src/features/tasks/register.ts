@@ -5,7 +5,7 @@ import { commands, twinSuffix } from '../../host/ids';
 import type { Services } from '../../host/services';
 import type { DeclaredCommand } from './taskList';
 
-/** Registers All Tasks…, and the twins that stand in for commands in the Command Palette (`src/manifest/paletteList.ts`). */
+/** Registers All Tasks…, and the aliases that represent commands in the Command Palette (`src/manifest/paletteList.ts`). */
 export function register(services: Services, declared: readonly DeclaredCommand[]): Disposable {
   return vscode.Disposable.from(
     registerCommand(services, commands.allTasks, async target =>

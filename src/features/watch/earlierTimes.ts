@@ -6,11 +6,11 @@ import { textLanguage } from '../../report/numberText';
 const maxKnown = 500;
 
 /**
- * Estimates when events from history happened. An estimate can take a read of all Leases, so only one is under way at a time, and a
- * revision between two with the same time needs none.
+ * Estimates when events from the history happened. An estimate can read all Leases, so only one runs at a time. A revision between two
+ * revisions with the same time needs no estimate.
  */
 export class EarlierTimes {
-  /** The text is empty if the time is unknown. */
+  /** The estimated time of each revision as text; empty if it is unknown. */
   private readonly known = new Map<bigint, string>();
   private isAsking = false;
 
@@ -24,7 +24,7 @@ export class EarlierTimes {
   textsOf(revisions: readonly bigint[]): ReadonlyMap<bigint, string | undefined> {
     const texts = new Map(revisions.map(revision => [revision, this.textOf(revision)]));
     const missing = [...texts.keys()].filter(revision => texts.get(revision) === undefined);
-    // The ends first, then by halves.
+    // The first and the last revision are requested first, and the rest by bisection.
     const end = [revisions.at(-1), revisions[0]].find(revision => revision !== undefined && missing.includes(revision));
     const next = end ?? missing[Math.floor(missing.length / 2)];
     if (next !== undefined && !this.isAsking) {
@@ -55,7 +55,7 @@ export class EarlierTimes {
   }
 }
 
-/** Milliseconds. From this age on, `shortTimeSpan` has a full date, which does not fit in the column. */
+/** One day in milliseconds. For older times, `shortTimeSpan` includes a full date, which does not fit in the column. */
 const day = 86_400_000;
 
 function estimateText(span: TimeSpan): string {

@@ -27,7 +27,7 @@ export function allowFirstChange(
 }
 
 async function ask(settings: ConnectionSettings, { id, name }: ConnectionConfiguration, reader: KeyspaceReader) {
-  // A cluster that cannot be read, for example without a quorum, may be that of Kubernetes.
+  // A cluster that cannot be read, for example without a quorum, is assumed to be that of Kubernetes.
   if (!(await storesKubernetes(reader).catch(() => true))) {
     return;
   }

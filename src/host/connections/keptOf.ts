@@ -1,10 +1,13 @@
 import { KeptReadings } from '../../core/keyspace/kept/keptReadings';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 
-/** A connection has a new reader each time that it connects, also after a restore. So what is kept ends with the connection. */
+/**
+ * The cache of each reader. A connection gets a new reader each time that it connects, also after a restore, so the cache never outlives
+ * it.
+ */
 const kept = new WeakMap<KeyspaceReader, KeptReadings>();
 
-/** Returns what searches and inspections have kept of the keys of a reader. */
+/** Returns the cache that searches and inspections of a reader share. */
 export function keptOf(reader: KeyspaceReader): KeptReadings {
   const readings = kept.get(reader) ?? new KeptReadings();
   kept.set(reader, readings);

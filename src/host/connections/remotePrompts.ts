@@ -13,7 +13,7 @@ import type { Log } from '../log';
 import type { ConnectionSecrets } from './connectionSecrets';
 import { askHidden } from './secretPrompts';
 
-/** Kept until the window closes. */
+/** The answers to questions of ssh. They stay in memory until the window closes. */
 const answers = new Map<string, string>();
 const maxQuestionLines = 10;
 

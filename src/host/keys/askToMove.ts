@@ -6,7 +6,7 @@ import { withCancellableProgress } from '../dialogs/progress';
 import type { Services } from '../services';
 import { changeCluster } from './clusterChanges';
 
-/** Moves or copies keys, as `changeCluster` does. */
+/** Plans a move or a copy of keys, then confirms and applies it. */
 export async function askToMove(
   services: Services,
   cluster: ChangedCluster,

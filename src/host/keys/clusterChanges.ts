@@ -1,4 +1,7 @@
-/** The one way in which VS Code changes keys: the question, what must be typed, progress, the log, the tree, the sentence and Undo. */
+/**
+ * Every change of keys in VS Code goes through this file, which asks, shows progress, logs, updates the tree, reports the outcome and
+ * offers Undo.
+ */
 
 import * as l10n from '@vscode/l10n';
 import type { RunContext } from '../../capabilities/capability';
@@ -17,8 +20,8 @@ import type { Services } from '../services';
 import type { RecentWrite } from './recentWrites';
 
 /**
- * Returns the cluster of a connection whose user can write some keys. Call it before the first question.
- * @throws EtcdscopeError as `writerOf`.
+ * Returns the cluster of a connection, after checking that its user may write the keys. Call it before the first question.
+ * @throws EtcdscopeError as `writerOf` does.
  */
 export async function clusterToChange(
   { atRest, connections }: Services,
@@ -29,7 +32,7 @@ export async function clusterToChange(
   await writerOf(connections, connectionId, ranges, extent);
   const source = await connectedCluster(connections, connectionId);
   const currentStore = async () => {
-    // Connecting shows whether this is still the same cluster.
+    // Connecting again reveals whether the cluster was replaced.
     const current = await liveStore(connections, connectionId);
     requireGeneration(connections, connectionId, source.generation);
     return current;
@@ -37,7 +40,10 @@ export async function clusterToChange(
   return { ...source, atRest, connections, isFollowed: true, currentStore };
 }
 
-/** @throws EtcdscopeError `cluster.replaced` if the connection has met a restored or a different cluster since it had this generation. */
+/**
+ * Checks that a connection still has the same cluster.
+ * @throws EtcdscopeError `cluster.replaced` if it has met a restored or a different cluster since this generation.
+ */
 export function requireGeneration(
   connections: Connections,
   connectionId: string,
@@ -49,11 +55,11 @@ export function requireGeneration(
 }
 
 export interface AskOptions {
-  /** True if the command itself was question enough. What must be typed is still asked for. */
+  /** Skips the confirmation dialog. What must be typed is still asked for. */
   readonly skipsDialog?: boolean;
   /** The first lines of the dialog. */
   readonly intro?: readonly string[];
-  /** Shows all changes in an editor. Returns the text that asks again beside it, because a dialog would cover it. */
+  /** Shows all changes in an editor. Returns the text of a notification that repeats the question, because a dialog would cover the editor. */
   readonly preview?: () => Promise<string>;
 }
 
@@ -88,7 +94,7 @@ export interface ChangeOptions extends AskOptions {
   readonly afterWrite?: () => Promise<void>;
 }
 
-/** An outcome, with the write that Undo knows. */
+/** An outcome, with its entry in the list for Undo. */
 export type Reported<Outcome> = Outcome & { readonly write: RecentWrite | undefined };
 
 /**
@@ -163,7 +169,7 @@ async function report(
   return write;
 }
 
-/** Says what was done before the cluster stopped answering, with a button that continues. The command has ended until the user decides. */
+/** Reports what was done before the cluster stopped answering, with a button that continues. The command does not wait for the answer. */
 async function offerRest(
   services: Services,
   cluster: ChangedCluster,
@@ -173,13 +179,13 @@ async function offerRest(
   const retry = l10n.t('Retry');
   const recentWrites = await services.recentWrites();
   const ask = () => (write ? recentWrites.announce(write, undefined, retry) : showInformationMessage(sentence, retry));
-  // After Undo, nothing is left to continue.
+  // `take` fails if the user has undone the write, in which case nothing is left to continue.
   while (resume && (await ask()) === retry && (!write || recentWrites.take(write))) {
     try {
       await report(services, cluster, { task, outcome: await withTask(task, resume) });
       return;
     } catch (error) {
-      // Nothing more was written, and what was written before can still be undone.
+      // The retry has written nothing, so the earlier write is offered for Undo again.
       if (!isOutage(error)) {
         if (write) {
           recentWrites.add(write);

@@ -8,11 +8,11 @@ import type { ConnectionTarget } from './keyTarget';
 /** A target of Search Keys… with the text to begin with. */
 export interface SearchTarget extends ConnectionTarget {
   readonly query: string;
-  /** Shows the history of the chosen key instead of opening it. */
+  /** True to show the history of the chosen key instead of opening it. */
   readonly showsHistory?: boolean;
 }
 
-/** Returns true if a text that was typed in place of a key is meant as for kubectl, such as `deploy/web`. If in doubt, it is a key. */
+/** Returns true if a typed text is a kubectl query such as `deploy/web`, and not a key. If in doubt, it is a key. */
 export async function isObjectSearch(reader: KeyspaceReader, text: string): Promise<boolean> {
   try {
     return (
@@ -21,7 +21,7 @@ export async function isObjectSearch(reader: KeyspaceReader, text: string): Prom
       (await storesKubernetes(reader)) === true
     );
   } catch {
-    // The command then reads the key, and reports why that fails.
+    // The command then treats the text as a key, and reports the error of reading it.
     return false;
   }
 }

@@ -19,7 +19,7 @@ interface CapabilityTab<T> extends Pick<ReportKind<T>, 'icon' | 'tabTitle' | 'ac
   readonly inspect: (source: Source) => Promise<T | undefined>;
   /** The title of the dialog that exports the report, and the end of the file's name. */
   readonly exported?: { readonly title: string; readonly suffix: string };
-  /** Its name in the Overview, which shows its last verdict. */
+  /** The name under which the Overview saves and shows the last verdict. */
   readonly keptAs?: KeptSubject;
 }
 
@@ -60,7 +60,7 @@ export async function inspectedKeyspace(
   { configuration }: Connection,
 ): Promise<Source> {
   const source = await shownSource(services.connections, configuration.id);
-  // kine cannot omit unchanged keys, and a connection does not notice when its database is restored.
+  // kine gets no cache: it cannot omit unchanged keys, and a connection does not notice when its database is restored.
   return currentStore(source)?.isKine === false ? { ...source, kept: keptOf(source.reader) } : source;
 }
 

@@ -1,6 +1,6 @@
 import type { Tab } from './tab';
 
-/** The tabs of this window. Apart from `Tab`, which activation does not load. */
+/** The tabs of this window. This is not in `tab.ts`, so that activation does not load that file. */
 export const openTabs = new Set<Tab>();
 
 /** Returns the id of the connection that the active tab is about, if that is one of our webviews. */

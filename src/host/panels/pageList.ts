@@ -11,7 +11,7 @@ export interface PageEntry {
   readonly kind: 'overview' | 'members' | 'space' | 'encryption' | 'upgrades' | 'recover' | 'watch';
   /** The text of its link. */
   readonly label: () => string;
-  /** Opens the page, if it is not open yet. Without one, the page has a link only while it is open. */
+  /** The command that opens the page. A page without one has a link only while it is open. */
   readonly command?: CommandName;
   /** Returns true for the connections that can have the page; all by default. */
   readonly applies?: (connection: Connection) => boolean;
@@ -20,7 +20,7 @@ export interface PageEntry {
 const isEtcd = (connection: Connection) => isCluster(connection) && !isKine(connection);
 const isSnapshot = (connection: Connection) => sourceKind(connection) === 'snapshot';
 
-/** In the order of their links. The breadcrumb leads to the first one that applies. */
+/** The pages, in the order of their links. The breadcrumb leads to the first one that applies. */
 const pages = {
   health: { kind: 'overview', label: () => l10n.t('Overview'), command: 'showOverview', applies: isCluster },
   snapshotStatus: {

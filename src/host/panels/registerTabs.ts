@@ -9,11 +9,11 @@ import { type CommandName, type PanelName, panels } from '../ids';
 import type { Services } from '../services';
 import type { ReportKind } from './reportTabs';
 
-/** What has the tabs of one kind. */
+/** The object that manages the tabs of one kind. */
 interface TabOwner extends Disposable {
   /**
-   * Takes over a tab that VS Code reopens after a reload, when it is first shown. If it returns false, the tab closes.
-   * @param kept What the panel has stored, unchecked.
+   * Takes over a tab that VS Code reopens after a reload, when it is first shown. If this returns false, the tab closes.
+   * @param kept The state that the panel has saved. It is not validated.
    */
   restore(tab: vscode.WebviewPanel, kept: unknown): boolean | Promise<boolean>;
 }

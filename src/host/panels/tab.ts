@@ -35,9 +35,9 @@ interface NewPage {
 
 export class Tab {
   private pages: readonly TabPage[] = [];
-  /** The way to the page that is shown, which is the last one. */
+  /** The pages that the user has navigated through. The last one is shown. */
   private trail: readonly TabPage[] = [];
-  /** True until a new page is ready. Messages can still come from the one before. */
+  /** True until a new page is ready. Until then, messages can still come from the previous page. */
   private isSwitching = false;
   /** The number of running commands whose pages open here. */
   private invitations = 0;
@@ -118,7 +118,7 @@ export class Tab {
     }
   }
 
-  /** Shows a page about the same connection as it was left. If it is not open, runs its command. */
+  /** Shows a page about the same connection in the state in which it was left. If it is not open, runs its command. */
   async open(name: string): Promise<void> {
     for (const tab of tabsOf(this.connectionId)) {
       const page = tab.pages.find(each => each.name === name);

@@ -2,9 +2,9 @@ import type { Level, ReportView } from '../reportView';
 import { terminalText, textOfReport } from './reportText';
 
 /**
- * Returns a report in JUnit's XML, as CI systems show it: a test case for the verdict, and one for each finding.
- * @param isFailure decides about the findings.
- * @param isFailed decides about the verdict.
+ * Returns a report as JUnit XML for CI systems: one test case for the verdict, and one for each finding.
+ * @param isFailure Returns true for the levels at which a finding fails.
+ * @param isFailed True if the verdict fails.
  */
 export function junitOfReport(report: ReportView, isFailure: (level: Level) => boolean, isFailed: boolean): string {
   const { title, verdict, sections } = report;

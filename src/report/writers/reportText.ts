@@ -3,7 +3,7 @@ import type { Level, Prose, ReportFinding, ReportSection, ReportStep, ReportTabl
 import { stepSymbols, treemapTable } from './reportMarkdown';
 
 export interface TextOptions {
-  /** In characters. Sentences are wrapped; keys and commands never are, so that they can be copied. Defaults to no limit. */
+  /** The width in characters; by default, unlimited. Sentences are wrapped, but keys and commands are not, so that they can be copied. */
   readonly columns?: number;
   readonly hasColors?: boolean;
 }
@@ -16,7 +16,7 @@ export function terminalText(text: string): string {
   return text.replaceAll(/(?![\t\n])[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu, '\uFFFD');
 }
 
-/** Returns a report as plain text, for a terminal or an agent. Text from a cluster stays in its line. */
+/** Returns a report as plain text, for a terminal or an agent. Line breaks in text from a cluster are removed. */
 export function textOfReport(
   { title, facts, notice, verdict, sections }: ReportView,
   options: TextOptions = {},
@@ -36,12 +36,12 @@ export function textOfReport(
 }
 
 interface Paragraph {
-  /** What precedes the first line. The others are indented as far. */
+  /** The prefix of the first line. The other lines are indented by its width. */
   readonly first?: string;
   readonly style?: keyof typeof styles;
 }
 
-/** Stands in for the spaces at which a line must not break. `oneLine` has removed it from all texts. */
+/** A placeholder for spaces at which a line must not break. It cannot occur in a text, because `oneLine` replaces control characters. */
 const glue = '\0';
 
 class Page {
@@ -131,7 +131,7 @@ class Page {
     }
   }
 
-  /** The last column is wrapped. If the others leave no room for it, each row becomes a paragraph. */
+  /** Adds a table whose last column is wrapped. If the other columns leave no room for it, each row becomes a paragraph. */
   private table({ head, rows, numbers = [] }: ReportTable): void {
     const all = [...(head ? [head] : []), ...rows];
     const widths = (all[0] ?? []).map((_, column) =>
@@ -165,7 +165,7 @@ class Page {
   }
 }
 
-/** In characters. */
+/** The minimum width of the last column of a table, in characters. */
 const minLastColumn = 40;
 
 function plain(prose: Prose): string {

@@ -12,7 +12,7 @@ import { type FileOpening, type OpenedFile, stepProgress, withPath } from './ope
 import { unpackLog } from './unpackLog';
 import type { UnpackedSnapshot } from './unpackSnapshot';
 
-/** Snapshots beside the log that are read with it. */
+/** The maximum number of snapshots in the folder of a log that are read with it. */
 const maxDatabases = 10;
 
 /** The share of the progress bar for unpacking an archive. The rest is for replaying the log. */
@@ -58,7 +58,7 @@ export async function openLogFolder(
   }
 }
 
-/** The unpacked copy of a compressed snapshot is deleted with the window that made it. */
+/** Returns the paths that still exist. The unpacked copy of a compressed snapshot is deleted with the window that made it. */
 async function existing(paths: readonly string[]): Promise<readonly string[]> {
   const found = await Promise.all(
     paths.map(path =>
@@ -71,7 +71,7 @@ async function existing(paths: readonly string[]): Promise<readonly string[]> {
   return found.flat();
 }
 
-/** Returns the paths of the snapshots in a folder, or undefined if it is not one. */
+/** Returns the paths of the snapshots in a folder; undefined if the path is not a folder. */
 async function snapshotsIn(folder: string): Promise<readonly string[] | undefined> {
   const names = await readdir(fullPath(folder)).catch(() => undefined);
   return names

@@ -9,12 +9,15 @@ export interface SshQuestion {
   readonly host: string;
   /** A `notice` has no answer, such as the request to touch a security key. */
   readonly kind: 'secret' | 'confirmation' | 'notice';
-  /** Several lines, which a server can have written. */
+  /** The text of the question. It can have several lines, and can come from the server. */
   readonly text: string;
 }
 
 export interface Asking {
-  /** Returns undefined if the user declines, and any string for a confirmation. The signal fires when ssh no longer waits. */
+  /**
+   * Asks the user. Returns undefined if the user declines; for a confirmation, any string means yes. The signal fires when ssh no longer
+   * waits.
+   */
   ask(question: SshQuestion, signal: AbortSignal): Promise<string | undefined>;
   /** Passwords, passphrases and accepted host keys, so that the tunnel to each member does not ask again. In memory only. */
   readonly answers: Map<string, string>;
@@ -22,7 +25,7 @@ export interface Asking {
 
 const maxCharacters = 2000;
 
-/** The question is passed in the environment, so that nothing can take it for an option. */
+/** The askpass program. It passes the question in the environment, so that it cannot be parsed as an option. */
 const script = '#!/bin/sh\nETCDSCOPE_QUESTION="$1" ELECTRON_RUN_AS_NODE=1 exec "$ETCDSCOPE_NODE" -e "$ETCDSCOPE_ASK"\n';
 const client = `const { env } = process;
 process.exitCode = 1;
@@ -30,18 +33,18 @@ require('node:net').connect(env.ETCDSCOPE_SOCKET)
   .on('data', answer => { process.exitCode = 0; process.stdout.write(answer); })
   .write((env.SSH_ASKPASS_PROMPT ?? '') + ' ' + env.ETCDSCOPE_QUESTION.slice(0, ${maxCharacters}) + '\\0');`;
 
-/** Tunnels that start together ask one after the other, so that the first answer serves all of them. */
+/** Tunnels that start together ask one after the other, so that the later ones can reuse the first answer. */
 const oneQuestion = new Limiter(1);
 
 /**
  * Answers the questions of one ssh process.
- * @param folder Only the user can access it.
+ * @param folder A folder that only the user can access.
  */
 export async function serveQuestions(folder: string, host: string, asking: Asking, onDeclined: () => void) {
   const [program, path] = [join(folder, 'askpass'), join(folder, 'questions')];
   const file = await createPrivateFile(program);
   await Promise.all([file.writeFile(script), file.chmod(0o700)]).finally(() => file.close());
-  /** If the same process asks again, the answer was wrong. */
+  /** The answers that this process has got. If it asks the same question again, the answer was wrong. */
   const given = new Map<string, string>();
 
   const answerTo = async (mode: string, text: string, signal: AbortSignal): Promise<string | undefined> => {
@@ -86,7 +89,7 @@ export async function serveQuestions(folder: string, host: string, asking: Askin
       if (answer !== undefined) {
         socket.end(`${answer}\n`);
       } else if (!signal.aborted) {
-        // Without an answer, ssh would try an empty password.
+        // ssh is ended, because it would otherwise try an empty password.
         onDeclined();
       }
     });

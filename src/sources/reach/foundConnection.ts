@@ -7,7 +7,7 @@ import { findInNamespace } from './podFinder';
 import { type Destination, programError } from './programs';
 
 export interface FindOptions extends Pick<ClusterOpening, 'signal' | 'programs'> {
-  /** Replaces fields of what is found. With `tls` that has no `source`, the certificates are files of this machine. */
+  /** Fields that replace those that are found. If `tls` has no `source`, the certificates are files of this machine. */
   readonly given?: Partial<Pick<ConnectionConfiguration, 'endpoints' | 'tls' | 'username'>>;
 }
 
@@ -25,8 +25,9 @@ export async function connectionThroughSsh(host: string, options: FindOptions & 
 }
 
 /**
- * Returns a connection to the etcd that runs in a Kubernetes cluster, or in one namespace of it. Throws as {@link connectionThroughSsh}.
- * @param scope `name` is that of a StatefulSet, for a namespace with several clusters.
+ * Returns a connection to the etcd that runs in a Kubernetes cluster, or in one of its namespaces. Throws as {@link connectionThroughSsh}
+ * does.
+ * @param scope `name` selects a StatefulSet, for a namespace with several clusters.
  */
 export async function connectionThroughKubectl(
   { name, ...scope }: Scope & { readonly name?: string },

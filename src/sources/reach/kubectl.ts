@@ -14,7 +14,7 @@ import {
 } from './programs';
 import type { Forwarder } from './tunnels';
 
-/** Contexts have no grammar of their own. EKS and OpenShift name theirs with colons and slashes. */
+/** The characters that we accept in a context. kubectl has no rules for them, and EKS and OpenShift use colons and slashes. */
 const contextGrammar = /^\w[\w.:/@+= -]*$/;
 /** RFC 1123, as Kubernetes requires it of namespaces, pods and Secrets. */
 export const nameGrammar = /^[a-z\d][a-z\d.-]{0,252}$/;
@@ -32,7 +32,7 @@ const reasons: Invocation['reasons'] = [
   [/Unable to connect to the server|connection to the server .* was refused/, 'unreachable'],
 ];
 
-/** Without a namespace, all of them. */
+/** A context and a namespace. Without a namespace, it means all namespaces. */
 export type Scope = { readonly context: string; readonly namespace?: string | undefined };
 
 function invocation({ context, namespace }: Scope, args: readonly string[]): Invocation {
@@ -64,7 +64,10 @@ export async function getObjects(
   return names.length === 1 ? [found] : listAt(found, 'items');
 }
 
-/** Returns the pods with a container named etcd, by namespace. As JSON, the pods of a large cluster would have hundreds of megabytes. */
+/**
+ * Returns the names of the Pods with a container named etcd, by namespace. It asks for columns, because the JSON of a large cluster has
+ * hundreds of megabytes.
+ */
 export async function listEtcdPods(
   scope: Scope,
   tools: ProgramTools,
@@ -152,7 +155,7 @@ export function kubectlForwarder(pods: EtcdPods, tools: ProgramTools): Forwarder
   return {
     ...destination,
     forward: async ({ url, host, port }, listener, signal) => {
-      // For each start, because pods are replaced.
+      // The Pod is looked up for each start of the tunnel, because Pods are replaced.
       const running = (await listPods(pods, tools, signal)).filter(pod => textAt(pod, 'status', 'phase') === 'Running');
       const nameOf = (pod: unknown) => textAt(pod, 'metadata', 'name');
       const pod =

@@ -15,13 +15,16 @@ export interface FoundEtcd {
   readonly prefix?: string;
 }
 
-/** Where a user who cannot use sudo without a password keeps copies, below the home folder. */
+/** The folder below the home folder in which a user without passwordless sudo keeps copies of the certificates. */
 const copiesFolder = '.etcd-certificates';
 
 const apiServerPair = ['etcd/ca.crt', 'apiserver-etcd-client.crt', 'apiserver-etcd-client.key'] as const;
 const rancherPair = ['server-ca.crt', 'client.crt', 'client.key'] as const;
 
-/** From the documentation of each system: its folder, then CA, certificate and key in it. NODE is the short host name. */
+/**
+ * Where each system keeps its certificates, according to its documentation: the folder, then the CA, the certificate and the key. NODE is
+ * the short host name.
+ */
 const knownPlaces: readonly (readonly [system: string, folder: string, files: readonly string[], port?: number])[] = [
   ['kubeadm', '/etc/kubernetes/pki', ['etcd/ca.crt', 'etcd/healthcheck-client.crt', 'etcd/healthcheck-client.key']],
   ['Canonical Kubernetes', '/etc/kubernetes/pki', apiServerPair],
@@ -34,10 +37,10 @@ const knownPlaces: readonly (readonly [system: string, folder: string, files: re
 ];
 
 const maxFound = 20;
-/** In bytes, as for a file of this machine. */
+/** The maximum size of a certificate file in bytes, the same as for a local file. */
 const maxPemBytes = 4 * 1024 * 1024;
 
-/** A file in a folder that the user cannot search may exist. */
+/** A shell function that is true if a file exists, or may exist in a folder that the user cannot search. */
 const mayExist = `may_exist() {
   path=$1
   until [ -e "$path" ]; do path=$(dirname "$path"); done
@@ -74,7 +77,7 @@ export async function findOnHost(
   const places = new Set(after('place '));
   const known = knownPlaces
     .filter((_, index) => places.has(String(index)))
-    // kubeadm also has the files of Canonical Kubernetes.
+    // If two systems share a folder, only the first is reported: kubeadm also has the files of Canonical Kubernetes.
     .filter(([, folder], index, all) => all[index - 1]?.[1] !== folder)
     .map(([system, folder, files, port = 2379]): FoundEtcd => {
       const [caFile, certificateFile, keyFile] = files.map(file => `${root}${folder}/${file.replace('NODE', node)}`);
@@ -121,7 +124,7 @@ show() {
   head -c ${maxPemBytes} -- "$HOME/${copiesFolder}/\${1##*/}" 2>/dev/null || echo "@onlyRoot"
 }
 ${paths.map(path => `show ${quoted(path)}`).join('\n')}`;
-  // A login script can print anything before.
+  // The output before the first marker is dropped, because a login script can print anything.
   const [, ...contents] = (await runOnHost(host, script, tools, signal)).split('\n@etcdscope\n');
   return paths.map((path, index) => {
     const content = contents[index] ?? '@notFound';

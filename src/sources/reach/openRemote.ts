@@ -19,18 +19,24 @@ export interface RemoteAccess {
 }
 
 export interface RemoteTools extends ProgramTools {
-  /** Without it, credentials are read for each connection without a question, and kept in memory only. */
+  /**
+   * Stores credentials and asks before they are read. If absent, they are read for each connection without a question, and kept only in
+   * memory.
+   */
   readonly keeper?: {
     stored(): Promise<RemoteCredentials | undefined>;
     store(credentials: RemoteCredentials): Promise<void>;
-    /** @param isRenewal True if the cluster has rejected the stored ones. */
+    /**
+     * Asks whether the credentials may be read.
+     * @param isRenewal True if the cluster has rejected the stored ones.
+     */
     mayRead(isRenewal: boolean): Promise<boolean>;
     /** Asks the user to copy files that only root can read. Returns true to read again. */
     askForCopies(): Promise<boolean>;
   };
 }
 
-/** After these, newer credentials can help: certificates are renewed, usually once a year. */
+/** The errors after which the credentials are read again. Certificates are renewed, usually once a year. */
 const outdatedCodes = [
   'tls.clientCertificateRejected',
   'tls.unknownAuthority',
@@ -39,7 +45,9 @@ const outdatedCodes = [
   'auth.failed',
 ] as const;
 
-/** Closing the result also ends its tunnels. Throws `cancelled` if a question is declined, or cannot be asked. */
+/**
+ * Opens a cluster through its tunnels. Closing the result also ends them. Throws `cancelled` if a question is declined, or cannot be asked.
+ */
 export async function openRemote(
   configuration: ConnectionConfiguration,
   { signal, mayAsk }: { readonly signal: AbortSignal; mayAsk(): boolean },
@@ -49,7 +57,7 @@ export async function openRemote(
   let isOpen = false;
   const tools: ProgramTools = {
     ...common,
-    // The tunnels to other members, and those that are restarted, can require a new code.
+    // Questions stay allowed after connecting, because further and restarted tunnels can require a new one-time code.
     asking: asking && { ...asking, ask: async (...args) => (isOpen || mayAsk() ? asking.ask(...args) : undefined) },
   };
   const read = async (isRenewal: boolean): Promise<RemoteCredentials | undefined> => {

@@ -4,13 +4,13 @@ import type { FoundEtcd, Reach } from './nodeFinder';
 import { fieldAt, type ProgramTools, textAt } from './programs';
 
 export interface FoundPods extends FoundEtcd {
-  /** That of the StatefulSet. */
+  /** The name of the StatefulSet. */
   readonly name: string;
   /** The nodes of a control plane, if only they have the certificates. */
   readonly nodes?: readonly string[];
 }
 
-/** What a system is recognized by, and what it requires of a client. */
+/** The system that runs an etcd, and the credentials that it requires of a client. */
 interface Recognized {
   readonly system: string;
   readonly certificates?: readonly [ca: string, certificate: string, key: string];
@@ -18,7 +18,7 @@ interface Recognized {
   readonly isOnNode?: boolean;
 }
 
-/** In one namespace. Their names must fit on a command line. */
+/** The maximum number of Pods in one namespace. Their names must fit on a command line. */
 const maxPods = 100;
 const maxMembers = 9;
 
@@ -87,7 +87,7 @@ function hostOf(pod: unknown): string {
   return address.includes(':') ? `[${address}]` : address;
 }
 
-/** The names are those in the charts and operators of each system; docs/reaching.md lists them. */
+/** Recognizes a system by the names in its charts and operators, which docs/reaching.md lists. */
 async function recognize(pod: unknown, name: string, getEtcd: () => Promise<readonly unknown[]>): Promise<Recognized> {
   const label = (key: string) => textAt(pod, 'metadata', 'labels', key);
   const secrets = listAt(pod, 'spec', 'volumes').map(volume => textAt(volume, 'secret', 'secretName'));

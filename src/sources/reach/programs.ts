@@ -1,4 +1,4 @@
-/** Starts ssh, kubectl and talosctl: with a list of arguments, never through a shell, and never for longer than this process runs. */
+/** Starts ssh, kubectl and talosctl. They get a list of arguments and no shell, and never outlive this process. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import type { Socket } from 'node:net';
@@ -28,24 +28,27 @@ export interface Invocation extends Destination {
   /** @param folder A private folder, which is deleted when the program has ended. */
   args(folder: string): readonly string[];
   readonly input?: string;
-  /** The program gets no input, and no end of it either. */
+  /** Keeps stdin open without writing to it. */
   readonly isInputOpen?: boolean;
-  /** What the messages of the program mean. The first match counts. */
+  /** Patterns for the messages of the program, each with its reason. The first match counts. */
   readonly reasons: readonly (readonly [RegExp, TunnelReason])[];
   onOutput?(text: string): void;
   onMessage?(line: string): void;
 }
 
-/** The time for a sign-in, in milliseconds: sshd waits as long for a person (sshd_config(5), LoginGraceTime). */
+/** The time limit for a sign-in, in milliseconds. It equals sshd's default LoginGraceTime (sshd_config(5)). */
 export const maxStartMilliseconds = 120_000;
 /** The time that a program has to end, and that its children have to close its pipes, in milliseconds. */
 const endMilliseconds = 2000;
 const maxLineCharacters = 2000;
 const maxLoggedLines = 200;
-/** A line for each pod of the largest clusters. */
+/** The maximum output of a program: enough for one line for each Pod of the largest clusters. */
 const maxOutputCharacters = 32 * 1024 * 1024;
 
-/** A later attempt can succeed without the user. After any other reason there is none: failed sign-ins get an address banned. */
+/**
+ * The reasons after which a retry can succeed without the user. Other failures are not retried, because repeated failed sign-ins get an
+ * address banned.
+ */
 const transient: readonly TunnelReason[] = ['hostNotFound', 'unreachable', 'noPod', 'portTaken', 'silent', 'ended'];
 
 export function programError({ program, target }: Destination, reason: TunnelReason, path?: string): EtcdscopeError {
@@ -53,7 +56,7 @@ export function programError({ program, target }: Destination, reason: TunnelRea
   return new EtcdscopeError(code, { program, target, reason, path });
 }
 
-/** Returns a name if it has its grammar. None permits a leading hyphen, with which it would be an option. */
+/** Returns a name if it matches its grammar. No grammar permits a leading hyphen, which would make the name an option. */
 export function checkedName(program: Destination['program'], name: string, grammar: RegExp): string {
   if (name.length > 1000 || !grammar.test(name)) {
     throw programError({ program, target: shortened(name) }, 'badName');
@@ -77,7 +80,7 @@ export async function superviseProgram(call: Invocation, tools: ProgramTools, si
     child = spawn(call.program, call.args(folder), {
       env: { ...(tools.environment ?? process.env), ...questions?.environment },
       windowsHide: true,
-      // Windows searches the current folder first.
+      // Windows searches the current folder for programs first, so the empty private folder is used.
       ...(process.platform === 'win32' && { cwd: folder }),
     });
     guard(child, folder);
@@ -152,7 +155,7 @@ function listen(child: ChildProcess, call: Invocation, { log }: ProgramTools): (
     rest = lines.pop() ?? '';
     for (const line of lines.map(each => each.trim()).filter(each => each !== '')) {
       call.onMessage?.(line);
-      // What ssh prints with -v.
+      // These are the debug lines that ssh prints with -v.
       if (/^(debug\d:|OpenSSH_)/.test(line)) {
         continue;
       }
@@ -170,7 +173,7 @@ function untilEnd(child: ChildProcess, signals: readonly AbortSignal[]): Promise
   return new Promise(resolve => {
     let timer: NodeJS.Timeout | undefined;
     const stop = () => {
-      // On SIGTERM, ssh also ends its jump hosts. A stopped process takes no other signal than SIGKILL.
+      // SIGTERM comes first, so that ssh also ends its jump hosts. SIGKILL follows, because a stopped process ignores other signals.
       child.kill();
       timer ??= setTimeout(() => child.kill('SIGKILL'), endMilliseconds);
     };
@@ -197,8 +200,8 @@ function untilEnd(child: ChildProcess, signals: readonly AbortSignal[]): Promise
 }
 
 /**
- * Runs in a separate process while any program runs. However this process ends, the pipe closes: the guard then ends the programs of
- * the last line that it has read, and deletes their folders.
+ * The script of the guard, a separate process that runs while any program does. Its input closes however this process ends. It then ends
+ * the programs in the last line that it has read, and deletes their folders.
  */
 const guardScript = `let programs = [];
 require('node:readline').createInterface({ input: process.stdin }).on('line', line => { programs = JSON.parse(line); }).on('close', () => {
@@ -211,7 +214,10 @@ require('node:readline').createInterface({ input: process.stdin }).on('line', li
 const guarded = new Map<number, string>();
 let guardInput: Socket | undefined;
 
-/** @param folder undefined if the program has ended. */
+/**
+ * Updates the guard's list of running programs.
+ * @param folder Undefined if the program has ended.
+ */
 function guard(child: ChildProcess | undefined, folder: string | undefined): void {
   if (child?.pid === undefined) {
     return;

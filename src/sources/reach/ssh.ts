@@ -20,7 +20,7 @@ const maxAttempts = 4;
  * `npm run bench -- reach`.
  */
 const idleCommand = 'echo etcdscope && cat';
-/** The time to wait for its output, in milliseconds. A host can run a different command, which prints nothing. */
+/** How long to wait for the output of that session, in milliseconds. A host can force a different command, which prints nothing. */
 const sessionMilliseconds = 5000;
 
 /** The messages of OpenSSH (sshconnect.c, sshconnect2.c, channels.c). */
@@ -41,21 +41,24 @@ function sshArguments(host: string, { asking }: ProgramTools): readonly string[]
     'RemoteCommand=none',
     'ConnectTimeout=20',
     'ServerAliveInterval=15',
-    // The user's own forwards for this host fail from the second tunnel on.
+    // The user's own forwards for this host fail for every tunnel but the first, which must not end ssh.
     'ExitOnForwardFailure=no',
     // An askpass program on Windows is a batch file, and cmd would interpret the question of a server.
     ...(asking && process.platform === 'win32' ? ['BatchMode=yes'] : []),
   ];
-  // No terminal, and the host gets neither the agent nor the display.
+  // ssh gets no terminal, and forwards neither the agent nor the display.
   const flags = ['-T', '-a', '-x', ...options.flatMap(option => ['-o', option]), ...(port ? ['-p', port] : [])];
   return [...flags, '--', user + name.replace(/^\[|\]$/g, '')];
 }
 
-/** @param usesPorts OpenSSH for Windows cannot forward from a Unix socket. */
+/**
+ * Returns a forwarder that uses ssh.
+ * @param usesPorts True to listen on TCP ports, because OpenSSH for Windows cannot forward from a Unix socket.
+ */
 export function sshForwarder(host: string, tools: ProgramTools, usesPorts = process.platform === 'win32'): Forwarder {
   const destination = { program: 'ssh', target: host } as const;
   let hasSession = true;
-  /** Returns true if it must be repeated: its port was taken, or the account can only forward. */
+  /** Runs ssh once. Returns true if it must be run again: its port was taken, or the account may not start a session. */
   const attempt = async (...[endpoint, listener, signal]: Parameters<Forwarder['forward']>): Promise<boolean> => {
     const member = endpoint.socketPath ?? `[${checkedName('ssh', endpoint.host, memberHostGrammar)}]:${endpoint.port}`;
     const port = usesPorts ? await freePort() : undefined;
@@ -78,7 +81,7 @@ export function sshForwarder(host: string, tools: ProgramTools, usesPorts = proc
       isInputOpen: true,
       args: folder => {
         path = join(folder, 'etcd');
-        // Only with -v does ssh report that it listens. A test of the port could reach a different program.
+        // ssh reports that it listens only with -v. Probing the port instead could reach a different program.
         const args = ['-v', '-L', `${port ? `127.0.0.1:${port}` : path}:${member}`, ...sshArguments(host, tools)];
         return usesSession ? [...args, idleCommand] : ['-N', ...args];
       },
@@ -133,7 +136,10 @@ async function freePort(): Promise<number> {
   return port;
 }
 
-/** Runs a POSIX script on a host and returns its output. It is sent as input, so that the user's login shell never reads it. */
+/**
+ * Runs a POSIX script on a host, and returns its output. The script is sent as input to `sh`, so that the user's login shell does not parse
+ * it.
+ */
 export function runOnHost(host: string, script: string, tools: ProgramTools, signal: AbortSignal): Promise<string> {
   const args = () => ['-o', 'ClearAllForwardings=yes', ...sshArguments(host, tools), 'sh'];
   return outputOf({ program: 'ssh', target: host, reasons, args, input: `${script}\nexit 0\n` }, tools, signal);

@@ -18,7 +18,7 @@ export async function readFromTalos(
   const destination = { program: 'talosctl', target: checkedName('talosctl', node, memberHostGrammar) } as const;
   const get = (type: string) =>
     jsonOf({ ...destination, reasons, args: () => ['get', `--nodes=${node}`, '--output=json', type] }, tools, signal);
-  // This resource also has the key of the CA, which is not kept.
+  // This resource also contains the private key of the CA, which is discarded.
   const ca = textAt(await get('etcdrootsecrets'), 'spec', 'etcdCA', 'crt');
   const secrets = await get('etcdsecrets');
   const contents = [ca, ...['crt', 'key'].map(part => textAt(secrets, 'spec', 'etcdAdmin', part))];

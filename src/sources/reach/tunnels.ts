@@ -1,11 +1,14 @@
-/** The tunnels of a connection: one for each member. The answer of etcd shows whether one works, not the life of its process. */
+/**
+ * The tunnels of a connection, one for each member. A tunnel counts as working only if etcd answers through it, not because its process
+ * runs.
+ */
 import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../core/base/errors';
 import type { Endpoint, LocalAddress, Route, Way } from '../../core/etcd';
 import { type Destination, maxStartMilliseconds, programError } from './programs';
 
 export interface ForwardListener {
   onReady(address: LocalAddress): void;
-  /** The other end could not connect to the member. So the tunnel itself works. */
+  /** Called if the remote end could not connect to the member, which shows that the tunnel itself works. */
   onRefused(error: EtcdscopeError): void;
 }
 
@@ -14,7 +17,7 @@ export interface Forwarder extends Destination {
   forward(endpoint: Endpoint, listener: ForwardListener, signal: AbortSignal): Promise<void>;
 }
 
-/** One life of a program. */
+/** One run of the program of a tunnel. */
 interface Run {
   readonly controller: AbortController;
   address?: Promise<LocalAddress>;
@@ -24,7 +27,7 @@ interface Run {
 
 interface Tunnel {
   run?: Run | undefined;
-  /** Since etcd last answered through it. */
+  /** The number of failures since etcd last answered through the tunnel. */
   failures: number;
   backoff?: { readonly until: number; readonly error: EtcdscopeError };
 }
@@ -35,7 +38,7 @@ const maxBackoff = 15_000;
 
 export class Tunnels implements Way {
   private readonly tunnels = new Map<string, Tunnel>();
-  /** Once set, no program is started. */
+  /** An error after which no program is started again. */
   private finalError: EtcdscopeError | undefined;
 
   constructor(
@@ -61,7 +64,7 @@ export class Tunnels implements Way {
         if (run.lastRefusal && run.lastRefusal !== earlierRefusal) {
           return at(endpoint, run.lastRefusal);
         }
-        // A member that hangs cannot be distinguished from a tunnel that hangs.
+        // The tunnel is restarted, because a member that hangs cannot be distinguished from a tunnel that hangs.
         const problem = error.code === 'connection.timeout' ? error : programError(this.forwarder, 'silent');
         this.end(tunnel, run, at(endpoint, problem));
         return at(endpoint, problem);
@@ -113,7 +116,7 @@ export class Tunnels implements Way {
     return run;
   }
 
-  /** The other tunnels that are starting would fail in the same way, or ask the same question. */
+  /** Stops the tunnels that are still starting, because they would fail in the same way or ask the same question. */
   private refuse(error: EtcdscopeError): void {
     this.finalError ??= error;
     for (const { run } of this.tunnels.values()) {
@@ -139,7 +142,7 @@ function at({ url }: Endpoint, { code, facts }: EtcdscopeError): EtcdscopeError 
   return new EtcdscopeError(code, { ...facts, endpoint: url });
 }
 
-/** Returns true if not a byte came through the tunnel. */
+/** Returns true if nothing came through the tunnel. */
 function isSilence(error: EtcdscopeError): boolean {
   return (
     error.facts.answer === 'closed' ||

@@ -1,4 +1,4 @@
-/** Connections as a file for a colleague or a different machine. A file that is imported is hostile. */
+/** Exports and imports connections as a file, for a colleague or a different machine. An imported file is untrusted. */
 import { isRecord } from '../../core/base/isRecord';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { parseEntry } from './connectionEntry';
@@ -10,7 +10,7 @@ export interface ConnectionImport {
   readonly added: readonly SharedConnection[];
   /** The names that are taken. These entries are not imported. */
   readonly taken: readonly string[];
-  /** The names of those that became production or read-only, because a connection with one of their endpoints is. */
+  /** The names of the entries that become production or read-only, because an existing connection to one of their endpoints is. */
   readonly marked: readonly string[];
   /** Entries and fields that are not imported, because they are wrong or unknown. */
   readonly problems: readonly ConfigurationProblem[];
@@ -19,17 +19,26 @@ export interface ConnectionImport {
 const setting = 'etcdscope.connections';
 export const maxImported = 200;
 
-/** An id can have permissions and stored secrets on the other machine, and nothing from a file may connect without a click. */
+/**
+ * Removes `id`, which can have permissions and stored secrets on the other machine, and `connectOnStart`, because an imported connection
+ * must not connect without a click.
+ */
 function shared({ id: _id, connectOnStart: _start, ...fields }: Omit<ConnectionConfiguration, 'id'> & { id?: string }) {
   return fields;
 }
 
-/** Parsed connections have only known fields, so a password that somebody wrote into the settings is not exported. */
+/**
+ * Returns the content of the file. Parsed connections have only known fields, so a password that somebody wrote into the settings is not
+ * exported.
+ */
 export function connectionsFileText(connections: readonly (SharedConnection | ConnectionConfiguration)[]): string {
   return `${JSON.stringify({ [setting]: connections.map(shared) }, undefined, 2)}\n`;
 }
 
-/** Returns what a file adds; it never changes an existing connection. Undefined if it is no such file, or has too many entries. */
+/**
+ * Returns what a file would add. An import never changes an existing connection. Returns undefined if the text is not such a file, or has
+ * too many entries.
+ */
 export function planImport(text: string, existing: readonly ConnectionConfiguration[]): ConnectionImport | undefined {
   let entries: unknown;
   try {
@@ -42,7 +51,7 @@ export function planImport(text: string, existing: readonly ConnectionConfigurat
     return undefined;
   }
   const parsed = entries.map((entry, index) => parseEntry(entry, `connections[${index}]`));
-  // The command line finds a connection by its name or its id.
+  // Ids count as taken names too, because the command line finds a connection by either.
   const names = new Set(existing.flatMap(({ id, name }) => [id, name.toLowerCase()]));
   const added: SharedConnection[] = [];
   const taken: string[] = [];

@@ -1,4 +1,4 @@
-/** Reads the settings of VS Code from outside of it. Its secret storage is closed to other programs. */
+/** Reads the settings of VS Code from outside of it. Other programs cannot read its secret storage. */
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { type ParseError, parse } from 'jsonc-parser';
@@ -12,13 +12,16 @@ export interface UserSettings {
   /** Absent if no file has connections. */
   readonly path?: string;
   readonly connections: readonly ConnectionConfiguration[];
-  /** The setting `etcdscope.agents.connections`, unchecked. */
+  /** The setting `etcdscope.agents.connections`. It is not validated. */
   readonly agentAccess?: unknown;
 }
 
 const maxBytes = 8 * 1024 * 1024;
 
-/** code.visualstudio.com, "User and workspace settings". On a remote machine, settings of the scope `machine` are those of the server. */
+/**
+ * Returns the usual paths of settings.json (code.visualstudio.com, "User and workspace settings"). On a remote machine, settings of the
+ * scope `machine` are stored by the server.
+ */
 function usualFiles(): readonly string[] {
   const { env, platform } = process;
   const folder =

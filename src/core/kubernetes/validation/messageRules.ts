@@ -45,7 +45,7 @@ export const tableName = (message: string): string => message.replace(/\.v\w+\./
 const formerVersions =
   /^(?:apps|autoscaling|batch|discovery|events|flowcontrol|rbac|node)\.v\d[ab]|^\w+\.v1beta1\.(?:Ingress|\w+WebhookConfiguration|CertificateSigningRequest)$|^resource\.v1alpha3\.Resource(?:Claim|Slice)/;
 
-/** Returns the name of a kind in the tables, or undefined if they do not have its rules. */
+/** Returns the name of a kind in the rule tables; undefined if they have no rules for it. */
 export function checkedName(message: string): string | undefined {
   return byName.has(tableName(message)) && !formerVersions.test(message) ? tableName(message) : undefined;
 }
@@ -76,7 +76,7 @@ function applyEntries(entries: readonly Entry[], object: Field): void {
   }
 }
 
-/** For a kind that is stored as JSON and has no message. */
+/** Applies the rules of a kind that is stored as JSON, and so has no protobuf message. */
 export function checkEntries(name: string, object: Field): void {
   applyEntries(byName.get(name) ?? [], object);
 }
@@ -106,7 +106,7 @@ export interface FieldFacts {
   readonly values: readonly string[] | undefined;
 }
 
-/** Returns what holds for a field of a message wherever the message is used. */
+/** Returns the facts about a field that hold wherever its message is used. */
 export function fieldFacts(type: MessageType, name: string): FieldFacts {
   const rulesAt = (path: string): Rule[] => rulesOf(type).flatMap(([each, rules]) => (each === path ? rules : []));
   return {

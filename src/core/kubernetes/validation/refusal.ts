@@ -6,11 +6,11 @@ type Bound = number | string;
 type NoFacts = Record<never, never>;
 
 /**
- * The facts of each rule. They come from the rule, never from a value of the object, which can be a Secret. Those from the definition
- * of a custom resource are text from a cluster. `field` and `fields` are names of fields or their paths.
+ * The facts of each kind of refusal. They come from the rule and never from the object, which can be a Secret. Facts from the definition of
+ * a custom resource are untrusted text. `field` and `fields` are names or paths of fields.
  */
 export interface RefusalFacts {
-  /** With `when`, only because of that other field, or of its value `is`. */
+  /** If `when` is set, the rule applies only because that other field is set, or has the value `is`. */
   required: { readonly when?: string; readonly is?: string };
   forbidden: { readonly when?: string; readonly is?: string };
   /** Permitted only if the field `when` is set, or has the value `is`. */
@@ -32,7 +32,7 @@ export interface RefusalFacts {
   duplicate: NoFacts;
   /** `*` or a similar entry that includes the others of its list. */
   notAlone: NoFacts;
-  /** `field` is the part that cannot change. The refusal is at a change within it. */
+  /** `field` is the part that cannot change. The path of the refusal is the first change within it. */
   immutable: { readonly field: string };
   needsOne: { readonly fields: readonly string[] };
   onlyOne: { readonly fields: readonly string[] };
@@ -53,7 +53,7 @@ export interface RefusalFacts {
 
 export type RefusalCode = keyof RefusalFacts;
 
-/** The path can lead to a field that the object does not have: mark the nearest one that it has. */
+/** A refusal. Its path can lead to a field that the object lacks; an editor then marks the nearest existing one. */
 export type Refusal = {
   [Code in RefusalCode]: { readonly path: FieldPath; readonly code: Code; readonly facts: RefusalFacts[Code] };
 }[RefusalCode];
@@ -77,7 +77,7 @@ export interface Unchecked {
   readonly reason: UncheckedReason;
 }
 
-/** Without refusals, an object is still not known to be valid: docs/editing.md lists the rules that are never checked. */
+/** The result of a validation. An object without refusals can still be invalid: docs/editing.md lists the rules that are never checked. */
 export interface Validation {
   readonly refusals: readonly Refusal[];
   readonly unchecked: readonly Unchecked[];

@@ -1,4 +1,4 @@
-/** The vocabulary of the tables in `kinds/`. A rule says nothing about a field that is not set, unless it is about just that. */
+/** The building blocks of the tables in `kinds/`. A rule ignores a field that is not set, unless it checks whether the field is set. */
 import { equalJson, isJsonObject, type JsonValue } from '../json';
 import { pathText } from '../problem';
 import { quantityNumber } from '../protobuf/quantity';
@@ -13,10 +13,10 @@ export interface Rule {
 
 export type Rules = Rule | readonly Rule[];
 
-/** By the path of a field, in which `*` is every item of a list or a map. `.` is the message itself. */
+/** Rules by the path of a field. In a path, `*` is every item of a list or a map, and `.` is the message itself. */
 export type FieldRules = Readonly<Record<string, Rules>>;
 
-/** By API group and message, for all versions: `apps.DeploymentSpec`. Several names are separated by spaces. */
+/** Field rules by API group and message, for all versions: `apps.DeploymentSpec`. A key can have several names, separated by spaces. */
 export type RuleTable = Readonly<Record<string, FieldRules>>;
 
 export function apply(rules: Rules, field: Field): void {
@@ -81,7 +81,7 @@ export function format(name: FormatName, prepare = (text: string) => text): Rule
       : undefined;
 }
 
-/** With a separator, each part of the string must match. */
+/** Returns a rule that a string matches a pattern. With a separator, each part of the string must match. */
 export function matches(pattern: RegExp, separator?: RegExp): Rule {
   return field =>
     typeof field.value === 'string' &&
@@ -125,7 +125,7 @@ export const countOrPercent = [notNegative, format('percent')];
 export const atMost100Percent: Rule = field =>
   field.text.endsWith('%') && amountOf(field) > 100 ? field.refuse('tooLarge', { max: '100%' }) : undefined;
 
-/** In bytes. */
+/** Returns a rule that a string has at most `max` bytes. */
 export function maxLength(max: number): Rule {
   return field => (Buffer.byteLength(field.text) > max ? field.refuse('tooLong', { max }) : undefined);
 }
@@ -167,7 +167,7 @@ export function refuseUnlisted(used: readonly Field[], listed: readonly Field[],
   }
 }
 
-/** The elements of a list differ: as a whole, or in at least one of the named fields. */
+/** Returns a rule that the elements of a list differ: as a whole, or in at least one of the named fields. */
 export function unique(...names: readonly string[]): Rule {
   return list =>
     names.length > 1
@@ -175,7 +175,7 @@ export function unique(...names: readonly string[]): Rule {
       : refuseRepeated(list.items.map(item => item.at(names[0] ?? '.')));
 }
 
-/** A list that has this entry has no other. */
+/** Returns a rule that a list with this entry has no other entries. */
 export function alone(entry: string): Rule {
   return list => {
     const { items } = list;
@@ -207,7 +207,7 @@ export function exactlyOne(text: string): Rule {
   return fields({ '.': [atLeastOne(text), atMostOne(text)] });
 }
 
-/** Without values: if the other field is set. */
+/** Returns a rule that depends on whether a sibling field has one of the values or, without values, is set. */
 function siblingRule(name: string, values: string | undefined, check: (field: Field, holds: boolean) => void): Rule {
   return field => {
     const other = field.sibling(name);
@@ -238,12 +238,15 @@ export function onlyIf(name: string, values?: string): Rule {
   );
 }
 
-/** The field is set if, and only if, another one has one of these values. */
+/** Returns a rule that the field is set if, and only if, a sibling has one of these values. */
 export function exactlyIf(name: string, values?: string): Rule {
   return fields({ '.': [requiredIf(name, values), onlyIf(name, values)] });
 }
 
-/** One field says which of the others is set: `members` has their names by its values. */
+/**
+ * Returns the rules of a union, in which the field `name` says which other field is set.
+ * @param members The name of that other field, for each value of `name`.
+ */
 export function union(name: string, members: Readonly<Record<string, string>>): FieldRules {
   return {
     [name]: [required, oneOf(Object.keys(members))],

@@ -10,7 +10,7 @@ import { objectMetadata } from './kinds/metadataRules';
 import { checkEntries, checkedName, checkMessage } from './messageRules';
 import type { Refusal, Validation } from './refusal';
 
-/** For the fields of one object, and again for its expressions. Real ones take a few milliseconds. */
+/** The time limit for the fields of one object, and again for its expressions. Real objects take a few milliseconds. */
 const maxMilliseconds = { builtIn: 10_000, custom: 2000 };
 
 /** How the objects of a kind are checked. */
@@ -48,7 +48,7 @@ function checkerOf(root: JsonObject, definition: JsonObject | undefined): Checke
   };
 }
 
-/** Returns false if a job ended at a limit of time or of the stack, or at a map with an entry `toString` in place of a string. */
+/** Runs a job. Returns false if it exceeds the time limit or the stack, or fails on a value that cannot be converted to a string. */
 function completes(job: () => void, milliseconds: number): boolean {
   try {
     return withTimeLimit(() => [job()], milliseconds) !== undefined;
@@ -126,7 +126,7 @@ function newRefusals(found: readonly Finding[], stored: readonly Finding[]): Ref
   });
 }
 
-/** Keeps one finding of each sort for a field. */
+/** Keeps one finding of each kind for each field. */
 function distinct<Item extends Pick<Refusal, 'path'>>(items: readonly Item[], sortOf: (item: Item) => string): Item[] {
   return [...new Map(items.map(item => [JSON.stringify([item.path, sortOf(item)]), item])).values()];
 }

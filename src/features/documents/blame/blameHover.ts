@@ -1,4 +1,4 @@
-/** The hover at the end of a line, with every value that its field had, and what its links do. */
+/** The hover at the end of a line, which lists every value of its field, and the commands of its links. */
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import {
@@ -24,7 +24,7 @@ import { revisionText } from '../../../report/revisionText';
 import { findOpenDocument } from '../openDocuments';
 import { type BlamedDocuments, blameLine } from './blamedDocuments';
 
-/** The arguments of a link. They name a value, because VS Code shows them in a tooltip. */
+/** The arguments of a link. They identify a value instead of containing it, because VS Code shows them in a tooltip. */
 type FieldLink = readonly [uri: string, version: number, line: number, revision: string];
 
 const maxValues = 12;
@@ -37,7 +37,7 @@ export async function blameHover(
 ): Promise<vscode.Hover | undefined> {
   const { uri, version } = document;
   const { end } = document.lineAt(line).range;
-  // The hovers of names and values are about what they mean.
+  // Blame appears only at the ends of a line. Names and values have their own hovers, which explain the field.
   const fields =
     character >= end.character || (hasColumn && character === 0) ? await documents.fields(document) : undefined;
   const found = fields?.lines.has(line) ? await documents.history(uri) : undefined;
@@ -80,7 +80,7 @@ export async function blameHover(
   return new vscode.Hover(text, new vscode.Range(line, character, line, character));
 }
 
-/** Returns what a link is about, or says that it is outdated. */
+/** Resolves a link. If the document has changed, tells the user and returns undefined. */
 async function linked(documents: BlamedDocuments, [uri, version, line, revision]: readonly unknown[]) {
   const document = typeof uri === 'string' ? findOpenDocument(uri) : undefined;
   const [found, fields] = document

@@ -1,4 +1,4 @@
-/** The text at the end of the current line, and the column before all lines. */
+/** Draws blame: the text at the end of the current line, and the column in front of all lines. */
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type FieldWrite, fieldWrites, lineText } from '../../../capabilities/blame/blameTexts';
@@ -16,7 +16,7 @@ import { type BlamedDocuments, type BlamedLine, blameLine, type ParsedFields } f
 /** Milliseconds without a keystroke before a text is parsed again. */
 const typingPause = 300;
 const maxLines = 5000;
-/** In characters: the name of a writer, and the column with it and its age. */
+/** The widths of a writer's name and of the whole column, in characters. */
 const [maxName, columnWidth] = [17, 24];
 
 /** The color of the bar beside a line, by the maximum age in milliseconds. */
@@ -40,7 +40,7 @@ export class BlameMarks implements Disposable {
   );
   /** The URIs of the documents in which all lines are marked. */
   private readonly whole = new Set<string>();
-  /** By editor, what identifies its latest drawing of each kind. Earlier ones end when they notice. */
+  /** The token of the latest render of each editor. An earlier render stops when its token is replaced. */
   private readonly drawings = { ends: new WeakMap<object, object>(), column: new WeakMap<object, object>() };
   private typing: NodeJS.Timeout | undefined;
 
@@ -78,7 +78,7 @@ export class BlameMarks implements Disposable {
     return this.whole.has(uri.toString());
   }
 
-  /** Marks all lines of a document, or only the current one again. */
+  /** Switches between marking all lines of a document and marking only the current line. */
   async toggle(document: vscode.TextDocument): Promise<void> {
     if (!this.whole.delete(document.uri.toString())) {
       const [found, fields] = await Promise.all([
@@ -127,7 +127,7 @@ export class BlameMarks implements Disposable {
     this.drawings[kind].set(editor, drawing);
     const isLatest = () => this.drawings[kind].get(editor) === drawing;
     const { line } = selection.active;
-    // A document opens in its first line, which has the code lens: until the cursor moves, nothing is parsed and no history is read.
+    // The first line is not marked, because it has the code lens. So opening a document parses nothing and reads no history.
     const isShown = kind === 'column' ? this.isWhole(document) : showsBlame() && selection.isEmpty && line > 0;
     const show = async (found: KeyStates | undefined, fields: ParsedFields | undefined) => {
       const marks =
@@ -141,7 +141,7 @@ export class BlameMarks implements Disposable {
     const run = async () => {
       const fields = isShown ? await documents.fields(document) : undefined;
       if (fields && !documents.hasHistory(document.uri)) {
-        // Over a slow connection, the whole history takes seconds.
+        // The last write is shown first, because the whole history takes seconds over a slow connection.
         await show(await documents.lastWrite(document.uri), fields);
       }
       await show(fields && (await documents.history(document.uri)), fields);
@@ -170,7 +170,7 @@ function endText({ story, isSaved }: BlamedLine): string | undefined {
   if (!isSaved || !write) {
     return write?.value === undefined ? l10n.t('not saved') : l10n.t('not saved · stored: {0}', write.value);
   }
-  // An object or a list has no manager.
+  // An object or a list has no manager, so it is marked only if it has changed.
   return story?.isLeaf || former ? lineText(write, former) : undefined;
 }
 
@@ -185,7 +185,7 @@ async function columnOf(
     await yieldIfDue();
     const { story, isSaved = true } = (await blameLine(found, fields, line)) ?? {};
     const [write] = isSaved && story?.isLeaf ? fieldWrites(story) : [];
-    // "or earlier" can be any age.
+    // A write that is only known as "or earlier" gets no color, because it can have any age.
     const age = write?.isExact && write.time ? Date.now() - write.time.from : Number.POSITIVE_INFINITY;
     const [, color = 'editorIndentGuide.background1'] = ages.find(([most]) => age <= most) ?? [];
     const before = {
@@ -206,7 +206,7 @@ function cellText({ writers, isLikely, isExact, time }: FieldWrite): string {
   return name.padEnd(maxName) + age.padStart(columnWidth - maxName - 1);
 }
 
-/** VS Code puts the text into CSS, where spaces would collapse. */
+/** Replaces spaces with non-breaking ones. VS Code puts the text into CSS, where spaces would collapse. */
 function unbroken(text: string): string {
   return text.replaceAll(/\s/g, '\u00a0');
 }

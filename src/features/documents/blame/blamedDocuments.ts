@@ -26,7 +26,7 @@ import { onDidCloseEditors } from '../openDocuments';
 /** What is known about a line of a document. */
 export interface BlamedLine {
   readonly field: FieldLine;
-  /** Of the stored field; undefined if only the text has it. */
+  /** The history of the stored field; undefined if the field exists only in the edited text. */
   readonly story: Story | undefined;
   /** False if the text differs from the stored field. */
   readonly isSaved: boolean;
@@ -44,15 +44,15 @@ interface Reading {
   readonly ended: AbortController;
   brief?: Promise<KeyStates | undefined>;
   whole?: Promise<KeyStates | undefined>;
-  /** The result of `whole`, or of that of the reading before. */
+  /** The result of `whole`, or else that of the previous reading. */
   known?: KeyStates | undefined;
   isWhole?: boolean;
   hasFailed?: boolean;
-  /** The same for `brief`. */
+  /** The result of `brief`, or else that of the previous reading. */
   last?: WrittenState | undefined;
 }
 
-/** More than are visible at once: an evicted one is read again with the next lens. Each can keep some megabytes. */
+/** The maximum number of cached documents, which can take a few megabytes each. It exceeds the number of visible editors. */
 const maxDocuments = 32;
 
 /** Reads the history of documents when it is first needed, and keeps it until their keys or the open files change. Never connects. */
@@ -88,7 +88,7 @@ export class BlamedDocuments implements Disposable {
       ),
     );
     this.disposables.add(bases.onDidChange(() => this.changes.fire()));
-    // The values can be decrypted ones.
+    // The history is dropped when its document closes, because it can contain decrypted values.
     this.disposables.add(onDidCloseEditors(uri => this.forget(uri.toString())));
   }
 
@@ -110,13 +110,16 @@ export class BlamedDocuments implements Disposable {
     return reading?.brief;
   }
 
-  /** Begins to read the last write. Until {@link onDidRead} fires, returns the one before it, so that the text below a lens does not jump. */
+  /**
+   * Starts reading the last write. Until {@link onDidRead} fires, it returns the previous result, so that the lens does not disappear and
+   * move the text.
+   */
   knownLastWrite(uri: vscode.Uri): WrittenState | undefined {
     void this.lastWrite(uri);
     return this.readingOf(uri)?.last;
   }
 
-  /** Returns what all open sources have. Undefined if the key cannot be read now. */
+  /** Returns the history of a key from all open sources; undefined if it cannot be read now. */
   async history(uri: vscode.Uri): Promise<KeyStates | undefined> {
     const reading = this.readingOf(uri);
     if (reading) {
@@ -175,7 +178,7 @@ export class BlamedDocuments implements Disposable {
       return await readStatesOfUri(this.services, uri, { signal: ended.signal, isBrief, earlier: known?.states });
     } catch (error) {
       reading.hasFailed = true;
-      // Blame is an addition to a document, which reports an outage itself.
+      // The error is only logged, because the document itself reports an outage.
       if (!hasCode(error, 'cancelled')) {
         this.services.log.error('Reading the history of a document', error);
       }
@@ -184,7 +187,7 @@ export class BlamedDocuments implements Disposable {
   }
 }
 
-/** Returns undefined if the connection of the document is not connected. */
+/** Reads the states of a document's key. Returns undefined if its connection is not connected. */
 async function readStatesOfUri(
   services: Pick<Services, 'connections' | 'atRest'>,
   uri: vscode.Uri,
@@ -227,7 +230,7 @@ export async function blameLine(
   return { field, story: path && fieldStory(states, path), isSaved };
 }
 
-/** Returns true for managedFields, which have no story of their own. */
+/** Returns true for managedFields, for which no blame is shown. */
 function isManagedFields({ path: [first, second] }: FieldLine): boolean {
   return first === 'metadata' && second === 'managedFields';
 }

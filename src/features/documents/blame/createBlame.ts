@@ -18,7 +18,7 @@ import { BlameMarks } from './blameMarks';
 export type Blame = Disposable &
   Record<'showBlame' | 'compareField' | 'restoreField', (given: readonly unknown[]) => Promise<void>>;
 
-/** Milliseconds after which ages are written again. That reads nothing. */
+/** The interval at which ages are redrawn, in milliseconds. Redrawing sends no request. */
 const ageInterval = 30_000;
 
 /** Shows who changed documents and their fields: in a code lens, at the end of lines, and in hovers. */
@@ -45,7 +45,7 @@ export function createBlame(services: Services, bases: DocumentStates): Blame {
       { scheme: keyScheme },
       {
         onDidChangeCodeLenses: lenses.event,
-        // Other lenses say what has happened since the text was read.
+        // If the key has changed since the text was read, other lenses report that instead.
         provideCodeLenses: ({ uri }) => (showsBlame() && !bases.newsOf(uri.toString()) ? lensOf(documents, uri) : []),
       },
     ),
@@ -78,7 +78,10 @@ export function createBlame(services: Services, bases: DocumentStates): Blame {
   };
 }
 
-/** Does not wait for the cluster: VS Code shows no lens until all providers have answered, also not the one that reports an outage. */
+/**
+ * Returns the lens without waiting for the cluster. VS Code shows no lens until all providers have answered, not even the one that reports
+ * an outage.
+ */
 function lensOf(documents: BlamedDocuments, uri: vscode.Uri): vscode.CodeLens[] {
   const state = documents.knownLastWrite(uri);
   if (!state) {

@@ -70,7 +70,7 @@ export async function provideCompletion(
 
 function itemOf({ label, insertion, field }: Proposal, { place, text, isNew }: Cursor): vscode.CompletionItem {
   const item = { label: shortened(label), insertText: insertion, range: rangeOf(place) };
-  // VS Code compares the text with all that it replaces.
+  // VS Code filters items by the whole text that they replace, which in JSON includes the quotes.
   const filterText = text.isJson ? `"${label}"` : label;
   if (!field) {
     return { ...item, filterText, kind: vscode.CompletionItemKind.EnumMember };
@@ -97,7 +97,7 @@ export async function provideFieldHover(
   return field && new vscode.Hover(fieldText(String(cursor.path.at(-1)), field), rangeOf(cursor.place));
 }
 
-/** Everything from a definition is shown as plain text, never as Markdown. */
+/** Describes a field. Text from a definition is untrusted, so it is appended as plain text and never as Markdown. */
 function fieldText(name: string, field: FieldShape): vscode.MarkdownString {
   const { type, isRequired, values, description } = field;
   const isSimple = field.default !== undefined && typeof field.default !== 'object';
@@ -147,7 +147,7 @@ export async function provideQuickFixes(
       action.edit.replace(shown.document.uri, rangeOf(fix.place), fix.text);
       action.diagnostics = [diagnostic];
       action.isPreferred = fixes.length === 1;
-      // One mistake can cause several problems.
+      // Equal fixes are merged, because one mistake can cause several problems.
       actions.set(JSON.stringify(fix), action);
     }
   }

@@ -13,7 +13,7 @@ import { aboutValue } from './renderDocument';
 
 type EntryTools = Pick<typeof import('../../../core/kubernetes'), 'decodeValue' | 'textOfBytes'>;
 
-/** Returns how an entry opens: as text only if an editor can show it, and loses nothing of it. */
+/** Decides how an entry opens: as text only if an editor can show it without losing a byte. */
 export function shownEntry(name: string, bytes: Uint8Array): ShownEntry {
   return { name, isBinary: !isEditableAsText(bytes) || hasTooManyBrackets(bytes) };
 }

@@ -7,8 +7,8 @@ import { kubernetesSource } from '../../../host/ids';
 const ofNames: readonly string[] = ['unknownField', 'forbidden', 'onlyWith'];
 
 /**
- * Returns the remarks as problems. None is an error, because the user can still save the text.
- * @param text undefined for the document of an entry, which has none of the fields.
+ * Converts remarks to diagnostics. None is an error, because the user can still save the text.
+ * @param text Undefined for the document of a single entry, which does not contain the fields.
  */
 export function remarkDiagnostics(remarks: readonly Remark[], text: string | undefined): readonly vscode.Diagnostic[] {
   const fields = new ObjectText(remarks.length > 0 ? (text ?? '') : '');

@@ -8,7 +8,10 @@ import { describeRegistryKey } from '../../../core/kubernetes/registryPath';
 import type { Connections } from '../../../host/connections/connection';
 import { quoted } from '../../../report/keyInput';
 
-/** For these, kubectl compares the generation with status.observedGeneration (kubectl, pkg/polymorphichelpers/rollout_status.go). */
+/**
+ * The resources for which kubectl compares the generation with status.observedGeneration (kubectl,
+ * pkg/polymorphichelpers/rollout_status.go).
+ */
 const rolledOut: ReadonlySet<string> = new Set(['deployments', 'statefulsets', 'daemonsets']);
 
 /** Returns what it means for this key and this edit to bypass the API server. */

@@ -16,7 +16,7 @@ import type { EditingParts } from '../saving/backupNotice';
 
 /**
  * Opens one entry of a Secret or a ConfigMap in a text editor.
- * @param name asks for the entry if this is not a string.
+ * @param name The name of the entry. If it is not a string, the user picks one.
  */
 export async function editEntry(
   services: DocumentServices,
@@ -54,7 +54,10 @@ async function pickEntry(names: readonly string[]): Promise<string> {
   return picked.label;
 }
 
-/** @throws EtcdscopeError `cancelled` if the user declines. */
+/**
+ * Warns once that the text of an editor is not private.
+ * @throws EtcdscopeError `cancelled` if the user declines.
+ */
 async function explainEditors(notice: OnceNotice): Promise<void> {
   if (!notice.isNeeded) {
     return;

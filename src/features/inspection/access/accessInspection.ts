@@ -37,7 +37,7 @@ export function accessInspection(services: Services): ReportKind<AccessReport> {
       const isEnabled = capability === changes.enableCapability;
       const isOwn = capability === changes.passwordCapability && input.name === cluster.configuration.username;
       if (outcome?.level === 'good' && (isEnabled || isOwn)) {
-        // What the connection has signed in with is no longer valid, so nothing can be read.
+        // The credentials of the connection are no longer valid, so the report cannot be read again.
         await connections.disconnect(connectionId);
         show({ ...content, canChange: false, isOutdated: true });
       } else {
@@ -115,7 +115,10 @@ async function askChange(action: string, { access }: AccessReport): Promise<Chos
   }
 }
 
-/** @throws EtcdscopeError `cancelled` if the user has closed a question. */
+/**
+ * Returns an answer.
+ * @throws EtcdscopeError `cancelled` if the user has closed the question.
+ */
 function answered<T>(answer: T | undefined): T {
   if (answer === undefined) {
     throw new EtcdscopeError('cancelled');

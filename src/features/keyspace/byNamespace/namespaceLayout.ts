@@ -1,9 +1,9 @@
 /**
  * Shows a keyspace as *namespace › resource › object*.
  *
- * The first level of the tree is then a flat list of real directories in key order: `/registry/pods/shop/` for each namespace that was
- * expanded, `/registry/minions/`, and so on. So commands, refreshing and following changes treat them as any other directory. The row of a
- * namespace only groups them for display. Like the row of a group of connections, it has no prefix and is no target of a command.
+ * The first level of the tree is then a flat list of real directories in key order: `/registry/pods/shop/` for each expanded namespace,
+ * `/registry/minions/`, and so on. Commands, refreshing and following changes treat them like any other directory. The row of a namespace
+ * only groups them for display: it has no prefix, and is not the target of any command.
  */
 import { knownRegistries } from '../../../capabilities/knownRegistries';
 import { bytesFromText, compareBytes, concatBytes, startsWithBytes } from '../../../core/base/bytes';
@@ -20,7 +20,7 @@ import { maxRowsOfLevel, rowsOfChildren } from '../levelPages';
 import { bytesOfNode, type GroupNode, type LevelNode, type Scope, type TreeNode } from '../treeNode';
 import { namespaceIn, type RegistryOutline, readOutline, readRanges } from './registryOutline';
 
-/** What people look for first. The other resources follow by name. */
+/** The resources that are listed first, because people look for them most often. The others follow by name. */
 const commonResources = `deployments statefulsets daemonsets cronjobs jobs pods services ingresses configmaps secrets
   persistentvolumeclaims nodes namespaces persistentvolumes storageclasses customresourcedefinitions`.split(/\s+/);
 
@@ -37,7 +37,7 @@ export class NamespaceLayout {
   /** Undefined if the keyspace cannot be grouped, and is shown as it is stored. */
   private listing: Listing | undefined;
   private readonly opened = new Set<string>();
-  /** VS Code identifies a row by its object. */
+  /** The rows of groups are reused, because VS Code identifies a row by its object. */
   private readonly groups = new Map<string, GroupNode>();
 
   constructor(private readonly tree: ConnectionTree) {}
@@ -64,10 +64,10 @@ export class NamespaceLayout {
     return { children: children.sort((a, b) => compareBytes(a.key, b.key)), revision };
   }
 
-  /** Returns the first registries that have namespaces; undefined if there are none that the user can read. */
+  /** Reads the namespaces of the first registries that have any; undefined if the user can read none. */
   private async readNamespaces() {
     const { reader, source, delimiter, signal } = this.tree;
-    // The API servers of OpenShift share their namespaces. Those of several tenants do not, and are not grouped.
+    // The API servers of OpenShift share their namespaces. Several tenants do not, so their keys are not grouped.
     const others = (await knownRegistries(source)).filter(prefix => !registryPrefixes.includes(prefix));
     for (const prefixes of delimiter === '/' ? [registryPrefixes, others.length === 1 ? others : []] : []) {
       const namespaceDirectories = prefixes.map(prefix => bytesFromText(`${prefix}/namespaces/`));
@@ -108,7 +108,7 @@ export class NamespaceLayout {
     return { children: children.filter(({ count }) => count > 0), revision: counts[0]?.revision ?? 0n };
   }
 
-  /** Returns the rows to show below the connection; undefined if they are those of the first level. */
+  /** Returns the rows to show below the connection; undefined if the keyspace is not grouped. */
   topRows(): readonly TreeNode[] | undefined {
     if (!this.listing) {
       return undefined;
@@ -170,7 +170,7 @@ export class NamespaceLayout {
     );
   }
 
-  /** Returns true for a key of a namespace that nobody has expanded, so that no row depends on it. */
+  /** Returns true for a key in a namespace that was never expanded, so that no row depends on it. */
   ignores(key: Uint8Array): boolean {
     const namespace = this.namespaceOf(key);
     return namespace !== undefined && !this.opened.has(namespace);
@@ -184,7 +184,7 @@ export class NamespaceLayout {
   /** Adds the directories of a namespace to the first level, without listing the rest again. */
   private async open(namespace: string): Promise<void> {
     const { tree } = this;
-    // Every listing that begins from now on includes it.
+    // This comes first, so that every listing that starts from now on includes the namespace.
     this.opened.add(namespace);
     await tree.level(tree.root);
     const { listing } = this;
@@ -202,7 +202,7 @@ export class NamespaceLayout {
 
   private group(kind: Scope['kind'], name = ''): GroupNode {
     const { root } = this.tree;
-    // No group of connections has such a name.
+    // The NUL keeps this id apart from the names of groups of connections.
     const id = `\0${root.connectionId} ${kind} ${keyText(bytesFromText(name))}`;
     const isGone = () =>
       kind === 'namespace' && this.listing?.hasAllNamespaces === true && !this.listing.namespaces.has(name);
@@ -224,7 +224,7 @@ export class NamespaceLayout {
     const { tree } = this;
     const { kind, name } = group.scope as Scope;
     const ending = bytesFromText(`/${name}/`);
-    // Rules out the rows of other namespaces cheaply: there can be thousands.
+    // This is a cheap first filter, because there can be thousands of rows of other namespaces.
     const mayBeInside = (bytes: Uint8Array) =>
       kind !== 'namespace' || startsWithBytes(bytes.subarray(-ending.length), ending);
     const rank = (row: LevelNode) => commonResources.indexOf(row.name) + 1 || commonResources.length + 1;

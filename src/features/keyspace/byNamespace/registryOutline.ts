@@ -16,7 +16,7 @@ export interface RegistryOutline {
   readonly clusterWide: readonly LevelChild[];
   /** Everything else in the keyspace, named by its whole text. */
   readonly others: readonly LevelChild[];
-  /** The namespaces of the first objects of each resource. Their Namespace can be gone. */
+  /** The namespaces of the first objects of each resource. Their Namespace objects may no longer exist. */
   readonly seenNamespaces: ReadonlySet<string>;
   /** False if a level had too many children. */
   readonly isComplete: boolean;
@@ -26,7 +26,7 @@ export interface RegistryOutline {
 const maxChildren = 1000;
 const maxDirectories = 3000;
 const maxCallsAtOnce = 4;
-/** Keys that are read of each resource: most have no more, and a transaction of them stays below 2 MB. */
+/** The number of keys that are read of each resource. Most resources have fewer, and a transaction of them stays below 2 MB. */
 const firstKeys = 100;
 const slash = 0x2f;
 
@@ -36,7 +36,10 @@ const sharedDirectories = new Set([
   ...[...knownResources.keys()].filter(path => path.includes('/')).map(path => path.split('/')[0]),
 ]);
 
-/** @param registries Prefixes with a slash at the end. */
+/**
+ * Finds the resources of some registries, and whether each has namespaces.
+ * @param registries Prefixes with a slash at the end.
+ */
 export async function readOutline(
   reader: KeyspaceReader,
   registries: readonly Uint8Array[],
@@ -79,7 +82,7 @@ export async function readOutline(
         ? undefined
         : namespaceIn(directory.key, key),
     );
-    // One key without a namespace would have no row otherwise.
+    // A resource counts as namespaced only if all of these keys are. A key without a namespace would otherwise have no row.
     const isNamespaced = namespaces.length > 0 && !namespaces.includes(undefined);
     (isNamespaced ? namespaced : clusterWide).push({
       ...directory,
@@ -94,18 +97,18 @@ export async function readOutline(
 
 /** Returns the namespace of a key or a directory below the directory of its resource; undefined if it is in none. */
 export function namespaceIn(directory: Uint8Array, key: Uint8Array): string | undefined {
-  // By its position: the directory of a namespace of a custom resource looks like an object without a namespace.
+  // The namespace is taken by its position, because the directory of a custom resource's namespace looks like a cluster-scoped object.
   const end = key.indexOf(slash, directory.length);
   return end > directory.length ? textFromBytes(key.subarray(directory.length, end)) : undefined;
 }
 
-/** Custom resources have their group, because two groups can use the same plural. */
+/** Returns the label of a resource. Custom resources include their group, because two groups can use the same plural. */
 function resourceName({ key, name }: LevelChild, etcdPrefixes: EtcdPrefixes): string {
   const { resource, group, what } = describeGroupedKey(key, etcdPrefixes) ?? {};
   return resource ? keyText(bytesFromText(what === 'customResource' ? `${resource}.${group}` : resource)) : name;
 }
 
-/** As `reader.ranges`, for any number of them. */
+/** Like `reader.ranges`, but for any number of requests. */
 export async function readRanges(
   reader: KeyspaceReader,
   requests: readonly RangeRequest[],

@@ -74,7 +74,7 @@ const runsForever = {
   'template.spec.activeDeadlineSeconds': forbidden,
 };
 
-/** Without both, a rollout could not begin. */
+/** Refuses `maxUnavailable` and `maxSurge` if both are 0, because a rollout could not begin. */
 const canProgress: Rule = field =>
   amountOf(field) === 0 && amountOf(field.sibling('maxSurge')) === 0
     ? field.refuse('tooSmall', { min: 0, isExclusive: true })
@@ -97,7 +97,7 @@ const jobTemplateUpdate: Rule = template => {
   (template.sibling('suspend').stored === true ? immutableExcept(mutable) : immutable)(template);
 };
 
-/** The API server has generated these, together with the selector. */
+/** The API server generates these labels together with the selector, so they cannot change. */
 const generatedLabels: Rule = given => {
   for (const name of words('job-name controller-uid').flatMap(each => [each, `batch.kubernetes.io/${each}`])) {
     immutableOnceSet(given.child(name));
@@ -127,7 +127,7 @@ const failureContainers: Rule = spec =>
 
 const indexedOnly = onlyIf('completionMode', 'Indexed');
 
-/** Only a ReplicationController can be scaled in the core group. */
+/** `apiVersion` must have a group, except for a ReplicationController, the only scalable kind of the core group. */
 const scalableVersion = when(
   version => !version.sibling('kind').is('ReplicationController'),
   required,
