@@ -223,7 +223,8 @@ describe('bringing back what was deleted', function () {
       assert.match(view.verdict.sentence, /^'kubernetes\.db' has \d+ keys that this cluster does not have$/);
       assert.match(view.verdict.detail, /before this cluster was set up anew, or it is from a different cluster/);
       const found = view.sections[0]?.findings?.map(({ level, action }) => [level, action?.label]);
-      assert.deepEqual(found?.[1], ['warning', 'Compare With the Cluster…']);
+      // The count includes four keys that only the history of the snapshot has, which a comparison would not list.
+      assert.deepEqual(found?.[1], ['warning', 'Show Deleted Keys']);
     } finally {
       Object.assign(vscode.window, { showInputBox });
       await store.delete(key);

@@ -42,7 +42,7 @@ describe('the warning before the first save on a connection', function () {
       assert.equal(refused.result, false);
       assert.equal((await cluster.get(key))?.modRevision, before?.modRevision);
       assert.match(refused.dialogs[0]?.detail ?? '', /Admission and validation are skipped/);
-      assert.match(refused.dialogs[0]?.detail ?? '', connectionId === 'production' ? /production/ : /Writable/);
+      assert.match(refused.dialogs[0]?.detail ?? '', connectionId === 'production' ? /PRODUCTION/ : /Writable/);
       assert.equal((await answering(this, ['Save'], async () => document.save())).result, true);
       await setSize(6);
       const again = await answering(this, [], async () => document.save());
