@@ -19,7 +19,14 @@ import type { Source } from '../source';
 import type { RestorationOutcome } from './keysRestoration';
 import { likelyText, remnantText, restoreNotes } from './restoreNotes';
 import { restoreObstacleTexts } from './restoreObstacleTexts';
-import { corruptionLines, existingLeases, isFromOtherCluster, sidesOf, sourceLine, withCorruption } from './restoreSource';
+import {
+  corruptionLines,
+  existingLeases,
+  isFromOtherCluster,
+  sidesOf,
+  sourceLine,
+  withCorruption,
+} from './restoreSource';
 
 /** A key of a source, in the state that is to be restored. */
 export interface FormerState {

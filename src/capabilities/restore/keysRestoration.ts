@@ -24,7 +24,14 @@ import type { Source } from '../source';
 import { likelyText, remnantText } from './restoreNotes';
 import { restoreObstacleTexts } from './restoreObstacleTexts';
 import { leftOutTexts, planOf, planWithout, type RestorePlan } from './restorePlan';
-import { corruptionLines, existingLeases, isFromOtherCluster, sidesOf, sourceLine, withCorruption } from './restoreSource';
+import {
+  corruptionLines,
+  existingLeases,
+  isFromOtherCluster,
+  sidesOf,
+  sourceLine,
+  withCorruption,
+} from './restoreSource';
 
 export interface ComparedKeys extends Pick<ComparisonRequest, 'prefix' | 'findsDeletedKeys'> {
   readonly differences: readonly ListedDifference[];
