@@ -45,8 +45,9 @@ describe('blame @anyEtcd', () => {
     const etcd = await startEtcd();
     undo.push(() => etcd.stop());
     const store = await openEtcd({ endpoints: etcd.endpoints });
-    undo.push(() => store.close());
-    const put = (object: object, to = key) => store.put(bytesFromText(to), bytesFromText(JSON.stringify(object)));
+    const other = await openEtcd({ endpoints: etcd.endpoints });
+    undo.push(() => [store.close(), other.close()]);
+    const put = (object: object, to = key) => other.put(bytesFromText(to), bytesFromText(JSON.stringify(object)));
     await put({ apiVersion: 'v1', kind: 'Namespace', metadata: { uid } }, '/registry/namespaces/kube-system');
     for (const object of objects) {
       await put(object);
