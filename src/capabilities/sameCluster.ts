@@ -1,5 +1,5 @@
 import { bytesFromText } from '../core/base/bytes';
-import { isJsonObject } from '../core/kubernetes/json';
+import { textAt } from '../core/kubernetes/json';
 import { loadKubernetes } from '../core/lazy';
 import { knownRegistries } from './knownRegistries';
 import type { Source } from './source';
@@ -55,9 +55,9 @@ async function uidsOf({ reader }: Source): Promise<Ids> {
   for (const [index, { keyValues }] of results.entries()) {
     const [found] = keyValues;
     const object = found && decodeValue(found.key, found.value).object;
-    const metadata = isJsonObject(object) ? object.metadata : undefined;
-    if (isJsonObject(metadata) && typeof metadata.uid === 'string') {
-      ids.set(registries[index] ?? '', metadata.uid);
+    const uid = textAt(object, 'metadata', 'uid');
+    if (uid !== undefined) {
+      ids.set(registries[index] ?? '', uid);
     }
   }
   return ids;

@@ -7,7 +7,7 @@ import { findRegistries } from '../../core/health/kubernetes/findRegistries';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { readTogether } from '../../core/keyspace/limitedReader';
 import type { DecodedValue } from '../../core/kubernetes';
-import { isJsonObject, type JsonValue } from '../../core/kubernetes/json';
+import { type JsonValue, objectsAt, textAt } from '../../core/kubernetes/json';
 import { loadKubernetes } from '../../core/lazy';
 import { numberText } from '../../report/numberText';
 import { jsonText } from '../../report/writers/dataFormats';
@@ -92,12 +92,8 @@ export async function imageOfEtcd(
  * same names. The kubelet adds the annotation to the pods that run from a manifest on its node, and kubeadm the label.
  */
 function imagesOfEtcd({ object }: DecodedValue): readonly (JsonValue | undefined)[] {
-  const { metadata, spec } = isJsonObject(object) ? object : {};
-  const { annotations, labels } = isJsonObject(metadata) ? metadata : {};
-  const isMirrorPod = isJsonObject(annotations) && annotations['kubernetes.io/config.mirror'] !== undefined;
-  if (!isMirrorPod || !isJsonObject(labels) || labels.component !== 'etcd') {
-    return [];
-  }
-  const containers = isJsonObject(spec) && Array.isArray(spec.containers) ? spec.containers : [];
-  return containers.filter(isJsonObject).flatMap(({ name, image }) => (name === 'etcd' ? [image] : []));
+  const isMirrorPod = textAt(object, 'metadata', 'annotations', 'kubernetes.io/config.mirror') !== undefined;
+  const isEtcd = isMirrorPod && textAt(object, 'metadata', 'labels', 'component') === 'etcd';
+  const containers = isEtcd ? objectsAt(object, 'spec', 'containers') : [];
+  return containers.flatMap(({ name, image }) => (name === 'etcd' ? [image] : []));
 }

@@ -8,7 +8,7 @@ import { type CallOptions, type KeyValue, prefixRange } from '../../core/base/ke
 import type { TimeSpan } from '../../core/keyspace/history/revisionClock';
 import { type KeyspaceReader, maxRangesTogether } from '../../core/keyspace/keyspaceReader';
 import type { decodeValue } from '../../core/kubernetes';
-import { isJsonObject } from '../../core/kubernetes/json';
+import { timeAt } from '../../core/kubernetes/json';
 import { registryPrefixes } from '../../core/kubernetes/registryPath';
 import { knownRegistries } from '../knownRegistries';
 
@@ -97,8 +97,5 @@ function newestOf(leases: readonly RenewedLease[]): number {
 
 /** Returns the time in milliseconds since 1970 at which a Kubernetes Lease was renewed; undefined for all other values. */
 export function renewTime({ key, value }: KeyValue, decode: typeof decodeValue): number | undefined {
-  const { object } = decode(key, value);
-  const spec = isJsonObject(object) ? object.spec : undefined;
-  const time = isJsonObject(spec) && typeof spec.renewTime === 'string' ? Date.parse(spec.renewTime) : Number.NaN;
-  return Number.isFinite(time) ? time : undefined;
+  return timeAt(decode(key, value).object, 'spec', 'renewTime');
 }

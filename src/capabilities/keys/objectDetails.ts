@@ -1,6 +1,7 @@
 import type { decodeValue, decodeValueMetadata, JsonValue } from '../../core/kubernetes';
 import { isReadableAtRest } from '../../core/kubernetes/atRest/atRestLabel';
 import { corruptedObjectAt, looksCutOff } from '../../core/kubernetes/corruption';
+import { objectsAt, textAt } from '../../core/kubernetes/json';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { describeRegistryKey } from '../../core/kubernetes/registryPath';
 import type { ConnectionKey } from '../../report/connectionConfiguration';
@@ -70,13 +71,8 @@ export function detailsOfValue(
 }
 
 function controllerOf(owners: JsonValue | undefined): string | undefined {
-  const list: readonly JsonValue[] = Array.isArray(owners) ? owners : [];
-  for (const owner of list) {
-    if (typeof owner === 'object' && owner !== null && 'controller' in owner && owner.controller === true) {
-      return `${owner.kind}/${owner.name}`;
-    }
-  }
-  return undefined;
+  const owner = objectsAt(owners).find(({ controller }) => controller === true);
+  return owner && `${textAt(owner, 'kind')}/${textAt(owner, 'name')}`;
 }
 
 /**

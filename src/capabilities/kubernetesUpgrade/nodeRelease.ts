@@ -2,6 +2,7 @@ import { bytesFromText } from '../../core/base/bytes';
 import { prefixRange } from '../../core/base/keyValue';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { readTogether } from '../../core/keyspace/limitedReader';
+import { textAt } from '../../core/kubernetes/json';
 import { loadKubernetes } from '../../core/lazy';
 
 /**
@@ -16,10 +17,7 @@ export async function nodeRelease(reader: KeyspaceReader, registries: readonly s
   if (node === undefined) {
     return undefined;
   }
-  const { decodeValue, isJsonObject } = await loadKubernetes();
+  const { decodeValue } = await loadKubernetes();
   const { object } = decodeValue(node.key, node.value);
-  const status = isJsonObject(object) ? object.status : undefined;
-  const info = isJsonObject(status) ? status.nodeInfo : undefined;
-  const version = isJsonObject(info) ? info.kubeletVersion : undefined;
-  return typeof version === 'string' ? /^v(1\.\d{1,3})\./.exec(version)?.[1] : undefined;
+  return /^v(1\.\d{1,3})\./.exec(textAt(object, 'status', 'nodeInfo', 'kubeletVersion') ?? '')?.[1];
 }

@@ -2,7 +2,7 @@
 import * as l10n from '@vscode/l10n';
 import type { KeyValue } from '../../core/base/keyValue';
 import type { DecodedValue } from '../../core/kubernetes';
-import { isJsonObject } from '../../core/kubernetes/json';
+import { isJsonObject, objectAt, textAt } from '../../core/kubernetes/json';
 import { corruptions } from '../../core/kubernetes/problem';
 import { isKnownKind } from '../../core/kubernetes/references/objectKinds';
 
@@ -55,8 +55,7 @@ export function restoreNotes(restoration: Restoration): readonly string[] {
 }
 
 function isBeingDeleted({ object }: DecodedValue): boolean {
-  const metadata = isJsonObject(object) ? object.metadata : undefined;
-  return isJsonObject(metadata) && metadata.deletionTimestamp !== undefined;
+  return objectAt(object, 'metadata').deletionTimestamp !== undefined;
 }
 
 function leaseNote({ from, current, keepsLease }: Restoration): string | undefined {
@@ -80,8 +79,8 @@ function encryptionNote({ encryption }: Restoration): string | undefined {
 
 /** The preview shows the former uid. Other keys are not written, so their references stay as they are. */
 function uidNote({ decoded: { object }, current, uids }: Restoration): string | undefined {
-  const uid = isJsonObject(object) && isJsonObject(object.metadata) ? object.metadata.uid : undefined;
-  if (typeof uid !== 'string' || !uids?.has(uid)) {
+  const uid = textAt(object, 'metadata', 'uid');
+  if (uid === undefined || !uids?.has(uid)) {
     return undefined;
   }
   return current

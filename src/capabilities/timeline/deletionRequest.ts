@@ -1,6 +1,6 @@
 import type { CallOptions } from '../../core/base/keyValue';
 import { readPast } from '../../core/keyspace/readKey';
-import { isJsonObject } from '../../core/kubernetes/json';
+import { timeAt } from '../../core/kubernetes/json';
 import { loadKubernetes } from '../../core/lazy';
 import type { FileSource } from '../source';
 
@@ -41,7 +41,5 @@ export async function deletionRequest(
 /** Returns the `deletionTimestamp` of an object, in milliseconds since 1970; undefined if it is not being deleted. */
 export async function deletionTime(key: Uint8Array, value: Uint8Array): Promise<number | undefined> {
   const { object } = (await loadKubernetes()).decodeValue(key, value);
-  const metadata = isJsonObject(object) ? object.metadata : undefined;
-  const time = Date.parse(String(isJsonObject(metadata) && metadata.deletionTimestamp));
-  return Number.isNaN(time) ? undefined : time;
+  return timeAt(object, 'metadata', 'deletionTimestamp');
 }

@@ -2,7 +2,7 @@ import type { CallOptions, KeyValue } from '../base/keyValue';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import { readPast } from '../keyspace/readKey';
 import { type DecodedValue, decodeValue } from '../kubernetes';
-import { isJsonObject } from '../kubernetes/json';
+import { textAt } from '../kubernetes/json';
 
 /** The maximum number of writes to go back. After a request for deletion, each finalizer costs a write or two. */
 const maxWrites = 50;
@@ -40,6 +40,5 @@ export async function beforeDeletion(
 
 /** Returns true if the deletion of an object was requested. It then waits for its finalizers. */
 export function isBeingDeleted({ object }: Pick<DecodedValue, 'object'>): boolean {
-  const metadata = isJsonObject(object) ? object.metadata : undefined;
-  return isJsonObject(metadata) && typeof metadata.deletionTimestamp === 'string';
+  return textAt(object, 'metadata', 'deletionTimestamp') !== undefined;
 }

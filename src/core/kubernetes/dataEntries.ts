@@ -1,7 +1,6 @@
 /** The entries of Secrets and ConfigMaps, as bytes. */
 import { bytesFromText, textFromBytes } from '../base/bytes';
-import { isJsonObject, type JsonObject, type JsonValue } from './json';
-import { objectIn } from './manifests/storedObject';
+import { isJsonObject, type JsonObject, type JsonValue, objectAt } from './json';
 
 /** An entry, and how a document shows it. */
 export interface ShownEntry {
@@ -29,7 +28,7 @@ export function entriesOf(object: JsonValue | undefined): ReadonlyMap<string, Ui
   const entries = new Map<string, Uint8Array>();
   if (isJsonObject(object) && hasEntries(object)) {
     for (const [field, isBase64] of dataFields.get(object.kind) ?? []) {
-      for (const [name, value] of Object.entries(objectIn(object, field))) {
+      for (const [name, value] of Object.entries(objectAt(object, field))) {
         const bytes = entryName.test(name) && !entries.has(name) ? bytesOf(value ?? '', isBase64) : undefined;
         if (bytes) {
           entries.set(name, bytes);
@@ -75,11 +74,11 @@ export function withEntry(object: JsonValue | undefined, name: string, bytes: Ui
   const fields = dataFields.get(object.kind) ?? [];
   const fits = ([, isBase64]: (typeof fields)[number]) => isBase64 || text !== undefined;
   // An entry never moves to a different field.
-  const found = fields.find(([field]) => Object.hasOwn(objectIn(object, field), name)) ?? fields.find(fits);
+  const found = fields.find(([field]) => Object.hasOwn(objectAt(object, field), name)) ?? fields.find(fits);
   if (!found || !fits(found)) {
     return undefined;
   }
   const [field, isBase64] = found;
   const value = isBase64 ? Buffer.from(bytes).toString('base64') : (text ?? '');
-  return { ...object, [field]: { ...objectIn(object, field), [name]: value } };
+  return { ...object, [field]: { ...objectAt(object, field), [name]: value } };
 }

@@ -1,4 +1,4 @@
-import { isJsonObject, type JsonObject, type JsonValue } from './json';
+import { isJsonObject, type JsonValue, listAt, objectAt } from './json';
 
 /**
  * Returns true if an edit removed the last finalizer of an object that is being deleted. An API server removes such an object only while it
@@ -23,20 +23,14 @@ export function hasLostNamespaceFinalizer(before: JsonValue | undefined, after: 
 
 /** Returns true if the deletion of an object waits only for its finalizers. A Pod also waits for its containers to stop. */
 function isWaiting(object: JsonValue | undefined): boolean {
-  const { deletionTimestamp, deletionGracePeriodSeconds } = partOf(object, 'metadata');
+  const { deletionTimestamp, deletionGracePeriodSeconds } = objectAt(object, 'metadata');
   return typeof deletionTimestamp === 'string' && Number(deletionGracePeriodSeconds ?? 0) === 0;
+}
+
+function finalizersIn(object: JsonValue | undefined, part: 'metadata' | 'spec'): number {
+  return listAt(object, part, 'finalizers').length;
 }
 
 function isNamespace(object: JsonValue | undefined): boolean {
   return isJsonObject(object) && object.apiVersion === 'v1' && object.kind === 'Namespace';
-}
-
-function finalizersIn(object: JsonValue | undefined, part: 'metadata' | 'spec'): number {
-  const { finalizers } = partOf(object, part);
-  return Array.isArray(finalizers) ? finalizers.length : 0;
-}
-
-function partOf(object: JsonValue | undefined, name: string): JsonObject {
-  const part = isJsonObject(object) ? object[name] : undefined;
-  return isJsonObject(part) ? part : {};
 }

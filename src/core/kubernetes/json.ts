@@ -19,8 +19,38 @@ export function childOf(value: JsonValue | undefined, part: string | number): Js
   return isJsonObject(value) && Object.hasOwn(value, part) ? value[part] : undefined;
 }
 
+/** Returns the value at a path; undefined if there is none. Like the functions below, it accepts a value of any shape. */
 export function fieldAt(value: JsonValue | undefined, path: FieldPath): JsonValue | undefined {
   return path.reduce(childOf, value);
+}
+
+/** Returns the object at a path; an empty one if there is none. */
+export function objectAt(value: JsonValue | undefined, ...path: FieldPath): JsonObject {
+  const found = fieldAt(value, path);
+  return isJsonObject(found) ? found : {};
+}
+
+/** Returns the list at a path; an empty one if there is none. */
+export function listAt(value: JsonValue | undefined, ...path: FieldPath): readonly JsonValue[] {
+  const found = fieldAt(value, path);
+  return Array.isArray(found) ? found : [];
+}
+
+/** Returns the objects in the list at a path. */
+export function objectsAt(value: JsonValue | undefined, ...path: FieldPath): readonly JsonObject[] {
+  return listAt(value, ...path).filter(isJsonObject);
+}
+
+/** Returns the string at a path; undefined if there is none. */
+export function textAt(value: JsonValue | undefined, ...path: FieldPath): string | undefined {
+  const found = fieldAt(value, path);
+  return typeof found === 'string' ? found : undefined;
+}
+
+/** Returns the timestamp at a path, in milliseconds since 1970; undefined if there is none. */
+export function timeAt(value: JsonValue | undefined, ...path: FieldPath): number | undefined {
+  const time = Date.parse(textAt(value, ...path) ?? '');
+  return Number.isNaN(time) ? undefined : time;
 }
 
 /** Sets a property whose name comes from a cluster. `__proto__` is treated like any other name. */

@@ -1,16 +1,17 @@
 /** Pods, Secrets and port forwards through the kubectl program, with the user's own kubeconfig and its plugins. */
 import { EtcdscopeError } from '../../core/base/errors';
+import type { JsonValue } from '../../core/kubernetes/json';
+import { listAt } from '../../core/kubernetes/json';
 import type { EtcdPods } from '../../report/connectionConfiguration';
 import {
   checkedName,
-  fieldAt,
   type Invocation,
   jsonOf,
   outputOf,
   type ProgramTools,
   programError,
   superviseProgram,
-  textAt,
+  textOrEmpty,
 } from './programs';
 import type { Forwarder } from './tunnels';
 
@@ -58,7 +59,7 @@ export async function getObjects(
   names: readonly string[],
   tools: ProgramTools,
   signal: AbortSignal,
-): Promise<readonly unknown[]> {
+): Promise<readonly JsonValue[]> {
   const args = ['get', '--output=json', '--', kind, ...names.map(name => checkedName('kubectl', name, nameGrammar))];
   const found = await jsonOf(invocation(scope, args), tools, signal);
   return names.length === 1 ? [found] : listAt(found, 'items');
@@ -87,12 +88,7 @@ export async function listEtcdPods(
   return pods;
 }
 
-export function listAt(value: unknown, ...path: readonly string[]): readonly unknown[] {
-  const found = fieldAt(value, ...path);
-  return Array.isArray(found) ? found.slice(0, maxItems) : [];
-}
-
-async function listPods(scope: EtcdPods, tools: ProgramTools, signal: AbortSignal): Promise<readonly unknown[]> {
+async function listPods(scope: EtcdPods, tools: ProgramTools, signal: AbortSignal): Promise<readonly JsonValue[]> {
   const selector = `--selector=${checkedName('kubectl', scope.selector, selectorGrammar)}`;
   return listAt(await jsonOf(invocation(scope, ['get', '--output=json', selector, 'pods']), tools, signal), 'items');
 }
@@ -104,7 +100,7 @@ export async function readReferences(
   tools: ProgramTools,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
-  const objects = new Map<string, readonly unknown[]>();
+  const objects = new Map<string, readonly JsonValue[]>();
   const contents: string[] = [];
   for (const reference of references) {
     const [, kind = '', name = '', key = ''] =
@@ -116,7 +112,7 @@ export async function readReferences(
         throw error.facts?.reason === 'noPod' ? notFound : error;
       }));
     objects.set(`${kind}/${name}`, found);
-    const content = textAt(found[0], 'data', key);
+    const content = textOrEmpty(found[0], 'data', key);
     if (content === '') {
       throw notFound;
     }
@@ -126,7 +122,7 @@ export async function readReferences(
 }
 
 /** Returns the client URL that the member in a pod advertises, which its certificate contains. Undefined if the pod does not show it. */
-export function advertisedUrlOf(pod: unknown): string | undefined {
+export function advertisedUrlOf(pod: JsonValue | undefined): string | undefined {
   const containers = listAt(pod, 'spec', 'containers');
   const variables = new Map<string, string>();
   // Kubernetes replaces $(NAME), and a shell in the container ${NAME}.
@@ -136,13 +132,16 @@ export function advertisedUrlOf(pod: unknown): string | undefined {
       .replace(/\$[({](\w+)[)}]/g, (all, name) => variables.get(name) ?? all)
       .slice(0, 1000);
   for (const variable of containers.flatMap(container => listAt(container, 'env'))) {
-    const field = textAt(variable, 'valueFrom', 'fieldRef', 'fieldPath').split('.', 2);
-    variables.set(textAt(variable, 'name'), expanded(textAt(variable, 'value') || textAt(pod, ...field)));
+    const field = textOrEmpty(variable, 'valueFrom', 'fieldRef', 'fieldPath').split('.', 2);
+    variables.set(
+      textOrEmpty(variable, 'name'),
+      expanded(textOrEmpty(variable, 'value') || textOrEmpty(pod, ...field)),
+    );
   }
   const words = containers.flatMap(container => [...listAt(container, 'command'), ...listAt(container, 'args')]);
   const command = words.filter(word => typeof word === 'string').join(' ');
   return [
-    textAt(pod, 'metadata', 'annotations', 'kubeadm.kubernetes.io/etcd.advertise-client-urls'),
+    textOrEmpty(pod, 'metadata', 'annotations', 'kubeadm.kubernetes.io/etcd.advertise-client-urls'),
     /--advertise-client-urls[= ]"?([^\s"]+)/.exec(command)?.[1] ?? '',
     variables.get('ETCD_ADVERTISE_CLIENT_URLS') ?? '',
   ]
@@ -156,12 +155,14 @@ export function kubectlForwarder(pods: EtcdPods, tools: ProgramTools): Forwarder
     ...destination,
     forward: async ({ url, host, port }, listener, signal) => {
       // The Pod is looked up for each start of the tunnel, because Pods are replaced.
-      const running = (await listPods(pods, tools, signal)).filter(pod => textAt(pod, 'status', 'phase') === 'Running');
-      const nameOf = (pod: unknown) => textAt(pod, 'metadata', 'name');
+      const running = (await listPods(pods, tools, signal)).filter(
+        pod => textOrEmpty(pod, 'status', 'phase') === 'Running',
+      );
+      const nameOf = (pod: JsonValue | undefined) => textOrEmpty(pod, 'metadata', 'name');
       const pod =
         running.find(each => host.split('.')[0] === nameOf(each)) ??
         running.find(each => advertisedUrlOf(each) === url) ??
-        running.find(each => textAt(each, 'status', 'podIP') === host);
+        running.find(each => textOrEmpty(each, 'status', 'podIP') === host);
       if (pod === undefined) {
         throw programError(destination, 'noPod');
       }

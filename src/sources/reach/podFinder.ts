@@ -1,7 +1,10 @@
 /** Finds the etcd clusters that run in Kubernetes, and the Secrets with their certificates. Reads no Secret. */
-import { advertisedUrlOf, getObjects, listAt, nameGrammar } from './kubectl';
+
+import type { JsonValue } from '../../core/kubernetes/json';
+import { fieldAt, listAt, objectAt } from '../../core/kubernetes/json';
+import { advertisedUrlOf, getObjects, nameGrammar } from './kubectl';
 import type { FoundEtcd, Reach } from './nodeFinder';
-import { fieldAt, type ProgramTools, textAt } from './programs';
+import { type ProgramTools, textOrEmpty } from './programs';
 
 export interface FoundPods extends FoundEtcd {
   /** The name of the StatefulSet. */
@@ -35,11 +38,11 @@ export async function findInNamespace(
   tools: ProgramTools,
   signal: AbortSignal,
 ): Promise<readonly FoundPods[]> {
-  const groups = new Map<string, unknown[]>();
+  const groups = new Map<string, JsonValue[]>();
   for (const pod of await getObjects(scope, 'pods', names.slice(0, maxPods), tools, signal)) {
     const [owner] = listAt(pod, 'metadata', 'ownerReferences');
-    const name = /^(Node)?$/.test(textAt(owner, 'kind')) ? 'etcd' : textAt(owner, 'name');
-    if (textAt(owner, 'kind') !== 'Job') {
+    const name = /^(Node)?$/.test(textOrEmpty(owner, 'kind')) ? 'etcd' : textOrEmpty(owner, 'name');
+    if (textOrEmpty(owner, 'kind') !== 'Job') {
       groups.set(name, [...(groups.get(name) ?? []), pod].slice(0, maxMembers));
     }
   }
@@ -61,16 +64,16 @@ export async function findInNamespace(
       ...(certificates && { tls: { source: 'kubectl', caFile, certificateFile, keyFile } }),
       ...(passwordFrom && { username: 'root' }),
     };
-    const nodes = isOnNode ? pods.map(pod => textAt(pod, 'spec', 'nodeName')) : undefined;
+    const nodes = isOnNode ? pods.map(pod => textOrEmpty(pod, 'spec', 'nodeName')) : undefined;
     found.push({ system, name, reach, ...(nodes && { nodes }) });
   }
   return found;
 }
 
 /** Returns the labels that all pods have. */
-function selectorOf(pods: readonly unknown[]): string {
-  return Object.entries(fieldAt(pods[0], 'metadata', 'labels') ?? {})
-    .filter(([name, value]) => pods.every(pod => fieldAt(pod, 'metadata', 'labels', name) === value))
+function selectorOf(pods: readonly JsonValue[]): string {
+  return Object.entries(objectAt(pods[0], 'metadata', 'labels'))
+    .filter(([name, value]) => pods.every(pod => fieldAt(pod, ['metadata', 'labels', name]) === value))
     .map(([name, value]) => `${name}=${value}`)
     .filter(label => /^\w[\w./-]{0,99}=[\w.-]{1,63}$/.test(label) && !unstableLabel.test(label.split('=')[0] ?? ''))
     .slice(0, 5)
@@ -78,9 +81,9 @@ function selectorOf(pods: readonly unknown[]): string {
 }
 
 /** Returns the name of a pod in the Service of its StatefulSet, which outlasts its address. */
-function hostOf(pod: unknown): string {
-  const [subdomain, address] = [textAt(pod, 'spec', 'subdomain'), textAt(pod, 'status', 'podIP')];
-  const [name, namespace] = [textAt(pod, 'metadata', 'name'), textAt(pod, 'metadata', 'namespace')];
+function hostOf(pod: JsonValue | undefined): string {
+  const [subdomain, address] = [textOrEmpty(pod, 'spec', 'subdomain'), textOrEmpty(pod, 'status', 'podIP')];
+  const [name, namespace] = [textOrEmpty(pod, 'metadata', 'name'), textOrEmpty(pod, 'metadata', 'namespace')];
   if (subdomain !== '' || address === '') {
     return [name, subdomain, namespace, 'svc'].filter(part => part !== '').join('.');
   }
@@ -88,14 +91,18 @@ function hostOf(pod: unknown): string {
 }
 
 /** Recognizes a system by the names in its charts and operators, which docs/reaching.md lists. */
-async function recognize(pod: unknown, name: string, getEtcd: () => Promise<readonly unknown[]>): Promise<Recognized> {
-  const label = (key: string) => textAt(pod, 'metadata', 'labels', key);
-  const secrets = listAt(pod, 'spec', 'volumes').map(volume => textAt(volume, 'secret', 'secretName'));
+async function recognize(
+  pod: JsonValue | undefined,
+  name: string,
+  getEtcd: () => Promise<readonly JsonValue[]>,
+): Promise<Recognized> {
+  const label = (key: string) => textOrEmpty(pod, 'metadata', 'labels', key);
+  const secrets = listAt(pod, 'spec', 'volumes').map(volume => textOrEmpty(volume, 'secret', 'secretName'));
   const pair = (secret: string) => [`secret/${secret}/tls.crt`, `secret/${secret}/tls.key`] as const;
-  if (textAt(pod, 'metadata', 'namespace') === 'openshift-etcd') {
+  if (textOrEmpty(pod, 'metadata', 'namespace') === 'openshift-etcd') {
     return { system: 'OpenShift', certificates: ['configmap/etcd-ca-bundle/ca-bundle.crt', ...pair('etcd-client')] };
   }
-  if (textAt(listAt(pod, 'metadata', 'ownerReferences')[0], 'kind') === 'Node') {
+  if (textOrEmpty(listAt(pod, 'metadata', 'ownerReferences')[0], 'kind') === 'Node') {
     return { system: 'Kubernetes', isOnNode: true };
   }
   if (label('app') === 'vcluster-etcd') {
@@ -104,9 +111,9 @@ async function recognize(pod: unknown, name: string, getEtcd: () => Promise<read
     return { system: 'vcluster', certificates: [file('etcd-ca.crt'), file(`${client}.crt`), file(`${client}.key`)] };
   }
   if (label('app.kubernetes.io/managed-by') === 'etcd-druid') {
-    const tls = fieldAt((await getEtcd())[0], 'spec', 'etcd', 'clientUrlTls');
-    const ca = `secret/${textAt(tls, 'tlsCASecretRef', 'name')}/${textAt(tls, 'tlsCASecretRef', 'dataKey') || 'ca.crt'}`;
-    const client = textAt(tls, 'clientTLSSecretRef', 'name');
+    const tls = fieldAt((await getEtcd())[0], ['spec', 'etcd', 'clientUrlTls']);
+    const ca = `secret/${textOrEmpty(tls, 'tlsCASecretRef', 'name')}/${textOrEmpty(tls, 'tlsCASecretRef', 'dataKey') || 'ca.crt'}`;
+    const client = textOrEmpty(tls, 'clientTLSSecretRef', 'name');
     return { system: 'etcd-druid', ...(client && { certificates: [ca, ...pair(client)] }) };
   }
   if (secrets.includes(`${name}-server-tls`)) {
@@ -114,9 +121,9 @@ async function recognize(pod: unknown, name: string, getEtcd: () => Promise<read
     return { system: 'etcd-operator', certificates: [`secret/${client}/ca.crt`, ...pair(client)] };
   }
   const variables = listAt(pod, 'spec', 'containers').flatMap(container => listAt(container, 'env'));
-  const variable = (key: string) => variables.find(each => textAt(each, 'name') === key);
+  const variable = (key: string) => variables.find(each => textOrEmpty(each, 'name') === key);
   if (variable('BITNAMI_DEBUG')) {
-    const from = (key: string) => textAt(variable('ETCD_ROOT_PASSWORD'), 'valueFrom', 'secretKeyRef', key);
+    const from = (key: string) => textOrEmpty(variable('ETCD_ROOT_PASSWORD'), 'valueFrom', 'secretKeyRef', key);
     const passwordFrom = `secret/${from('name') || name}/${from('key') || 'etcd-root-password'}`;
     const hasPassword = variable('ETCD_ROOT_PASSWORD') ?? variable('ETCD_ROOT_PASSWORD_FILE');
     return { system: 'Bitnami', ...(hasPassword !== undefined && { passwordFrom }) };

@@ -6,6 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { EtcdscopeError } from '../../core/base/errors';
 import { throwIfAborted } from '../../core/base/limiter';
+import type { JsonValue } from '../../core/kubernetes/json';
+import { textAt } from '../../core/kubernetes/json';
 import type { TunnelReason } from '../../report/errors/texts/tunnelTexts';
 import { shortened } from '../../report/messageText';
 import { type Asking, serveQuestions } from './askpass';
@@ -119,19 +121,13 @@ export async function outputOf(call: Invocation, tools: ProgramTools, signal: Ab
   }
 }
 
-/** Returns the value at a path in JSON of any shape. */
-export function fieldAt(value: unknown, ...path: readonly string[]): unknown {
-  return path.reduce((outer, name) => (outer as Record<string, unknown> | null | undefined)?.[name], value);
-}
-
-/** Returns the string at a path in JSON of any shape; empty if there is none. */
-export function textAt(value: unknown, ...path: readonly string[]): string {
-  const found = fieldAt(value, ...path);
-  return typeof found === 'string' ? found : '';
+/** Returns the string at a path in the output of a program; an empty one if there is none. */
+export function textOrEmpty(value: JsonValue | undefined, ...path: readonly string[]): string {
+  return textAt(value, ...path) ?? '';
 }
 
 /** Like {@link outputOf}, for a program that prints JSON. */
-export async function jsonOf(call: Invocation, tools: ProgramTools, signal: AbortSignal): Promise<unknown> {
+export async function jsonOf(call: Invocation, tools: ProgramTools, signal: AbortSignal): Promise<JsonValue> {
   const output = await outputOf(call, tools, signal);
   try {
     return JSON.parse(output);

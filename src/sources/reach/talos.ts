@@ -1,5 +1,5 @@
 /** Talos has no ssh. Its API returns the certificates of etcd (siderolabs/talos, pkg/machinery/resources/secrets). */
-import { checkedName, type Invocation, jsonOf, type ProgramTools, programError, textAt } from './programs';
+import { checkedName, type Invocation, jsonOf, type ProgramTools, programError, textOrEmpty } from './programs';
 import { memberHostGrammar } from './ssh';
 
 const reasons: Invocation['reasons'] = [
@@ -19,9 +19,9 @@ export async function readFromTalos(
   const get = (type: string) =>
     jsonOf({ ...destination, reasons, args: () => ['get', `--nodes=${node}`, '--output=json', type] }, tools, signal);
   // This resource also contains the private key of the CA, which is discarded.
-  const ca = textAt(await get('etcdrootsecrets'), 'spec', 'etcdCA', 'crt');
+  const ca = textOrEmpty(await get('etcdrootsecrets'), 'spec', 'etcdCA', 'crt');
   const secrets = await get('etcdsecrets');
-  const contents = [ca, ...['crt', 'key'].map(part => textAt(secrets, 'spec', 'etcdAdmin', part))];
+  const contents = [ca, ...['crt', 'key'].map(part => textOrEmpty(secrets, 'spec', 'etcdAdmin', part))];
   if (contents.includes('')) {
     throw programError(destination, 'notFound', 'etcdsecrets');
   }

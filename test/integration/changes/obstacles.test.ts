@@ -3,7 +3,7 @@ import { bytesFromText, equalBytes } from '../../../src/core/base/bytes';
 import { carryOutRestoration, findObstacles, planRestoration } from '../../../src/core/changes';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { decodeValue, type JsonObject } from '../../../src/core/kubernetes';
-import { objectIn } from '../../../src/core/kubernetes/manifests/storedObject';
+import { objectAt } from '../../../src/core/kubernetes/json';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { storedKeys } from '../../support/kubernetesA';
 
@@ -62,7 +62,7 @@ describe('restoring Kubernetes objects that have obstacles @anyEtcd', function (
     const [written] = (await store.range({ key: claim })).keyValues;
     const object = decodeValue(claim, written?.value ?? assert.fail()).object as JsonObject;
     assert.deepEqual(object.status, { phase: 'Pending' });
-    assert.equal(objectIn(object, 'spec').volumeName, undefined);
-    assert.equal(objectIn(object, 'metadata').annotations, undefined);
+    assert.equal(objectAt(object, 'spec').volumeName, undefined);
+    assert.equal(objectAt(object, 'metadata').annotations, undefined);
   });
 });

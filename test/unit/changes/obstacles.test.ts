@@ -4,7 +4,7 @@ import { type AddressConflict, type FormerKey, findObstacles, planRestoration } 
 import { type Binding, type ClaimBinding, withBinding } from '../../../src/core/changes/restoration/binding';
 import { keyText } from '../../../src/core/keyspace/keyText';
 import { decodeValue, encodeEdit, encodeNew, type JsonObject, renderJson } from '../../../src/core/kubernetes';
-import { objectIn } from '../../../src/core/kubernetes/manifests/storedObject';
+import { objectAt } from '../../../src/core/kubernetes/json';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { storedKeys } from '../../support/kubernetesA';
 import { MemoryReader } from '../../support/memoryReader';
@@ -30,7 +30,7 @@ function edited(key: string, change: (object: JsonObject) => JsonObject): Uint8A
 
 const withSpec = (fields: JsonObject) => (object: JsonObject) => ({
   ...object,
-  spec: { ...objectIn(object, 'spec'), ...fields },
+  spec: { ...objectAt(object, 'spec'), ...fields },
 });
 
 /** Returns the value of an object with a different name and other fields. */
@@ -244,9 +244,9 @@ describe('obstacles to the return of Kubernetes objects', () => {
 describe('a volume claim that is written without its volume', () => {
   const key = bytesFromText(claim);
   const bound = edited(claim, object => {
-    const metadata = objectIn(object, 'metadata');
+    const metadata = objectAt(object, 'metadata');
     const annotations = {
-      ...objectIn(metadata, 'annotations'),
+      ...objectAt(metadata, 'annotations'),
       'pv.kubernetes.io/bound-by-controller': 'yes',
       'volume.kubernetes.io/selected-node': 'worker-1',
       'example.test/a': 'b',
@@ -269,12 +269,12 @@ describe('a volume claim that is written without its volume', () => {
 
   it('has a new uid if its volume has the name of a new one', async () => {
     const written = objectOf(await withBinding(key, bound, { uid: otherUid }));
-    assert.equal(objectIn(written, 'metadata').uid, otherUid);
+    assert.equal(objectAt(written, 'metadata').uid, otherUid);
   });
 
   it('keeps its status if it only gets a different volume', async () => {
     const written = objectOf(await withBinding(key, bound, { volumeName: 'pv-new' }));
-    assert.equal(objectIn(written, 'spec').volumeName, 'pv-new');
+    assert.equal(objectAt(written, 'spec').volumeName, 'pv-new');
     assert.deepEqual(written.status, objectOf(bound).status);
   });
 });

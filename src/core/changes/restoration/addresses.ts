@@ -4,7 +4,7 @@ import type { CallOptions } from '../../base/keyValue';
 import { keyText } from '../../keyspace/keyText';
 import { walkValues } from '../../keyspace/walkValues';
 import type { JsonObject } from '../../kubernetes';
-import { objectIn, objectsIn } from '../../kubernetes/manifests/storedObject';
+import { objectAt, objectsAt } from '../../kubernetes/json';
 import { placeOfStoredKey, type StoredPlace } from '../../kubernetes/registryObjects';
 import type { Returning } from './claimedVolumes';
 import { factsIn, nameIn, type ObjectSource } from './readObjects';
@@ -44,13 +44,13 @@ export function addressesOf(object: JsonObject): readonly Address[] {
 }
 
 function addressesOfService(object: JsonObject): readonly Address[] {
-  const spec = objectIn(object, 'spec');
+  const spec = objectAt(object, 'spec');
   const { clusterIPs, clusterIP, healthCheckNodePort } = spec;
   // A headless Service has the cluster IP "None".
   const ips = (Array.isArray(clusterIPs) ? clusterIPs : [clusterIP]).filter(
     ip => typeof ip === 'string' && /^[\da-f.:]{2,45}$/i.test(ip),
   );
-  const ports = [...objectsIn(spec, 'ports').map(({ nodePort }) => nodePort), healthCheckNodePort].filter(
+  const ports = [...objectsAt(spec, 'ports').map(({ nodePort }) => nodePort), healthCheckNodePort].filter(
     port => typeof port === 'number' && port > 0,
   );
   return [
@@ -60,11 +60,11 @@ function addressesOfService(object: JsonObject): readonly Address[] {
 }
 
 function hostsOf(object: JsonObject): readonly Address[] {
-  const spec = objectIn(object, 'spec');
-  const annotations = objectIn(objectIn(object, 'metadata'), 'annotations');
+  const spec = objectAt(object, 'spec');
+  const annotations = objectAt(object, 'metadata', 'annotations');
   const ingressClass = nameIn(spec, 'ingressClassName') ?? nameIn(annotations, 'kubernetes.io/ingress.class');
-  const places = objectsIn(spec, 'rules').flatMap(rule => {
-    const paths = objectsIn(objectIn(rule, 'http'), 'paths');
+  const places = objectsAt(spec, 'rules').flatMap(rule => {
+    const paths = objectsAt(rule, 'http', 'paths');
     return (paths.length > 0 ? paths : [{}]).map(path => ({ rule, path }));
   });
   // Joined after the limit: a rule can have a long host and many paths.

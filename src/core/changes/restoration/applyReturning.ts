@@ -6,7 +6,8 @@
 import { batchesOf } from '../../base/collections';
 import type { EtcdStore } from '../../etcd';
 import { decodeValue, isEditError, isJsonObject, renderJson } from '../../kubernetes';
-import { objectIn, without } from '../../kubernetes/manifests/storedObject';
+import { objectAt } from '../../kubernetes/json';
+import { without } from '../../kubernetes/manifests/storedObject';
 import { encodeEditInThread } from '../../kubernetes/thread';
 import {
   type AppliedChange,
@@ -166,10 +167,10 @@ function withoutOwners(codec: ValueCodec, { key, value = new Uint8Array() }: Pla
   return changedValue(codec, { key, value }, async plaintext => {
     const decoded = decodeValue(key, plaintext);
     const { object } = decoded;
-    if (!isJsonObject(object) || objectIn(object, 'metadata').ownerReferences === undefined) {
+    if (!isJsonObject(object) || objectAt(object, 'metadata').ownerReferences === undefined) {
       return plaintext;
     }
-    const metadata = without(objectIn(object, 'metadata'), 'ownerReferences');
+    const metadata = without(objectAt(object, 'metadata'), 'ownerReferences');
     try {
       const text = renderJson({ ...decoded, object: { ...object, metadata } });
       return await encodeEditInThread(decoded, text, 'json');

@@ -1,5 +1,6 @@
 import { decodeValue, isJsonObject, type JsonObject, renderJson } from '../../kubernetes';
-import { objectIn, withField, without } from '../../kubernetes/manifests/storedObject';
+import { objectAt } from '../../kubernetes/json';
+import { withField, without } from '../../kubernetes/manifests/storedObject';
 import { encodeEditInThread } from '../../kubernetes/thread';
 import { replaceUids } from './replaceUids';
 
@@ -41,16 +42,16 @@ export async function withBinding(key: Uint8Array, value: Uint8Array, binding: B
   const object = isJsonObject(decoded.object) ? decoded.object : {};
   const bound = 'claimRef' in binding ? boundVolume(object, binding) : boundClaim(object, binding);
   const written = await encodeEditInThread(decoded, renderJson({ ...decoded, object: bound }), 'json');
-  const { uid } = objectIn(object, 'metadata');
+  const { uid } = objectAt(object, 'metadata');
   return 'uid' in binding && binding.uid !== undefined && typeof uid === 'string'
     ? replaceUids(written, new Map([[uid, binding.uid]]))
     : written;
 }
 
 function boundClaim(object: JsonObject, { volumeName }: ClaimBinding): JsonObject {
-  const metadata = objectIn(object, 'metadata');
-  const annotations = without(objectIn(metadata, 'annotations'), ...bindingAnnotations);
-  const spec = without(objectIn(object, 'spec'), 'volumeName');
+  const metadata = objectAt(object, 'metadata');
+  const annotations = without(objectAt(metadata, 'annotations'), ...bindingAnnotations);
+  const spec = without(objectAt(object, 'spec'), 'volumeName');
   return {
     ...object,
     metadata: withField(metadata, 'annotations', annotations),
@@ -60,5 +61,5 @@ function boundClaim(object: JsonObject, { volumeName }: ClaimBinding): JsonObjec
 }
 
 function boundVolume(object: JsonObject, { claimRef }: VolumeBinding): JsonObject {
-  return { ...object, spec: withField(objectIn(object, 'spec'), 'claimRef', claimRef ?? {}) };
+  return { ...object, spec: withField(objectAt(object, 'spec'), 'claimRef', claimRef ?? {}) };
 }

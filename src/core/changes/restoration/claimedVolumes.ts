@@ -8,7 +8,7 @@ import { bytesFromText } from '../../base/bytes';
 import type { CallOptions } from '../../base/keyValue';
 import { keyText } from '../../keyspace/keyText';
 import type { JsonObject } from '../../kubernetes';
-import { objectIn } from '../../kubernetes/manifests/storedObject';
+import { objectAt } from '../../kubernetes/json';
 import { type ObjectName, placesOf } from '../../kubernetes/references/objectKinds';
 import type { StoredPlace } from '../../kubernetes/registryObjects';
 import type { Binding, ClaimBinding } from './binding';
@@ -67,21 +67,21 @@ export interface Returning<Facts> {
 }
 
 export function claimFacts(object: JsonObject): ClaimFacts {
-  const uid = nameIn(objectIn(object, 'metadata'), 'uid');
-  const volume = nameIn(objectIn(object, 'spec'), 'volumeName');
+  const uid = nameIn(objectAt(object, 'metadata'), 'uid');
+  const volume = nameIn(objectAt(object, 'spec'), 'volumeName');
   return { ...(uid && { uid }), ...(volume && { volume }) };
 }
 
 export function volumeFacts(object: JsonObject): VolumeFacts {
-  const spec = objectIn(object, 'spec');
-  const claimRef = objectIn(spec, 'claimRef');
+  const spec = objectAt(object, 'spec');
+  const claimRef = objectAt(spec, 'claimRef');
   const [namespace = '', name = '', uid] = ['namespace', 'name', 'uid'].map(field => nameIn(claimRef, field));
-  const { phase } = objectIn(object, 'status');
+  const { phase } = objectAt(object, 'status');
   return {
     ...(spec.claimRef !== undefined && { claimRef, claim: { namespace, name, ...(uid && { uid }) } }),
     deletesData: spec.persistentVolumeReclaimPolicy === 'Delete' || spec.persistentVolumeReclaimPolicy === 'Recycle',
     isReleased: phase === 'Released' || phase === 'Failed',
-    isTerminating: objectIn(object, 'metadata').deletionTimestamp !== undefined,
+    isTerminating: objectAt(object, 'metadata').deletionTimestamp !== undefined,
   };
 }
 

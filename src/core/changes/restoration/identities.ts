@@ -2,9 +2,9 @@
 import { randomUUID } from 'node:crypto';
 import { equalBytes } from '../../base/bytes';
 import { yieldIfDue } from '../../base/yieldIfDue';
-import { corruptedAt, decodeValue, isEditError, isJsonObject, type JsonObject, renderJson } from '../../kubernetes';
+import { corruptedAt, decodeValue, isEditError, isJsonObject, renderJson } from '../../kubernetes';
 import { placeOfKey } from '../../kubernetes/encode/checkIdentity';
-import { objectIn } from '../../kubernetes/manifests/storedObject';
+import { objectAt } from '../../kubernetes/json';
 import { describeStoredKey } from '../../kubernetes/registryObjects';
 import type { EtcdPrefixes } from '../../kubernetes/registryPath';
 import { encodeEditInThread, encodeNewInThread } from '../../kubernetes/thread';
@@ -82,11 +82,11 @@ async function withUid(
   if (!decoded || !isJsonObject(decoded.object) || corruptedAt(decoded) !== undefined) {
     return value;
   }
-  const metadata = objectIn(decoded.object, 'metadata');
+  const metadata = objectAt(decoded.object, 'metadata');
   if (metadata.uid) {
     return value;
   }
-  const { uid, creationTimestamp } = current ? metadataOf(key, current) : {};
+  const { uid, creationTimestamp } = current ? objectAt(decodeValue(key, current).object, 'metadata') : {};
   const creation = { uid: randomUUID(), time: new Date().toISOString().replace(/\.\d+/, '') };
   const identity = uid
     ? { uid, ...(creationTimestamp && { creationTimestamp }) }
@@ -107,9 +107,4 @@ async function withUid(
     }
   }
   return value;
-}
-
-function metadataOf(key: Uint8Array, value: Uint8Array): JsonObject {
-  const { object } = decodeValue(key, value);
-  return isJsonObject(object) ? objectIn(object, 'metadata') : {};
 }

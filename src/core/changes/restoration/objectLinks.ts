@@ -1,6 +1,7 @@
-import type { JsonObject, JsonValue } from '../../kubernetes';
-import { decodeValueMetadata, isJsonObject } from '../../kubernetes';
+import type { JsonValue } from '../../kubernetes';
+import { decodeValueMetadata } from '../../kubernetes';
 import { isEncryptedAtRest } from '../../kubernetes/atRest/atRestNames';
+import { objectAt, textAt } from '../../kubernetes/json';
 
 /** An entry of `metadata.ownerReferences`. */
 export interface OwnerLink {
@@ -44,8 +45,8 @@ export function linksOf(value: Uint8Array): ObjectLinks {
   }
   const { uid, ownerReferences, labels, annotations, deletionTimestamp } = decodeValueMetadata(value) ?? {};
   const isManaged =
-    managerLabels.some(label => /controller/.test(textIn(labels, label))) ||
-    textIn(annotations, triggerAnnotation) !== '';
+    managerLabels.some(label => /controller/.test(textAt(labels, label) ?? '')) ||
+    Boolean(textAt(annotations, triggerAnnotation));
   return {
     ...(typeof uid === 'string' && isUid(uid) && { uid }),
     owners: Array.isArray(ownerReferences) ? ownerReferences.slice(0, maxOwners).flatMap(ownerOf) : [],
@@ -61,16 +62,11 @@ function isUid(text: string): boolean {
 }
 
 function ownerOf(reference: JsonValue): readonly OwnerLink[] {
-  const { apiVersion, kind, name, uid, controller } = isJsonObject(reference) ? reference : {};
+  const { apiVersion, kind, name, uid, controller } = objectAt(reference);
   return typeof apiVersion === 'string' &&
     typeof kind === 'string' &&
     typeof name === 'string' &&
     typeof uid === 'string'
     ? [{ apiVersion, kind, name, uid, isController: controller === true }]
     : [];
-}
-
-function textIn(object: JsonValue | undefined, name: string): string {
-  const value = isJsonObject(object) ? (object as JsonObject)[name] : undefined;
-  return typeof value === 'string' ? value : '';
 }

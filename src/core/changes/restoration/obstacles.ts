@@ -2,7 +2,7 @@
 import type { CallOptions } from '../../base/keyValue';
 import { keyText } from '../../keyspace/keyText';
 import type { JsonObject } from '../../kubernetes';
-import { objectIn, objectsIn } from '../../kubernetes/manifests/storedObject';
+import { objectAt, objectsAt } from '../../kubernetes/json';
 import { placeOfStoredKey } from '../../kubernetes/registryObjects';
 import { type AddressConflict, addressesOf, findConflicts } from './addresses';
 import { type ClaimedVolumes, claimFacts, findReclaimed, findVolumes, volumeFacts } from './claimedVolumes';
@@ -65,7 +65,7 @@ export async function findObstacles(
   const volumes = await read('persistentvolumes', volumeFacts);
   const addressed = [...(await read('services', addressesOf)), ...(await read('ingresses', addressesOf))];
   const jobs = await read('jobs', isUnfinished);
-  const cronJobs = await read('cronjobs', object => objectIn(object, 'spec').suspend !== true);
+  const cronJobs = await read('cronjobs', object => objectAt(object, 'spec').suspend !== true);
   const claimed = await findVolumes(target, claims, volumes, options);
   const ownersIn = new Set(
     planned.flatMap(({ place, exists }) =>
@@ -91,9 +91,9 @@ export async function findObstacles(
 const endings: ReadonlySet<unknown> = new Set(['Complete', 'Failed', 'SuccessCriteriaMet', 'FailureTarget']);
 
 function isUnfinished(object: JsonObject): boolean {
-  const conditions = objectsIn(objectIn(object, 'status'), 'conditions');
+  const conditions = objectsAt(object, 'status', 'conditions');
   return (
-    objectIn(object, 'spec').suspend !== true &&
+    objectAt(object, 'spec').suspend !== true &&
     !conditions.some(({ type, status }) => endings.has(type) && status === 'True')
   );
 }

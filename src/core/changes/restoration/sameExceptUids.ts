@@ -4,7 +4,7 @@ import { yieldIfDue } from '../../base/yieldIfDue';
 import type { KeyDifference } from '../../keyspace/compare/compareKeyspaces';
 import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
 import { decodeValue, isJsonObject } from '../../kubernetes';
-import { objectIn } from '../../kubernetes/manifests/storedObject';
+import { objectAt } from '../../kubernetes/json';
 import { placeOfStoredKey } from '../../kubernetes/registryObjects';
 import type { EtcdPrefixes } from '../../kubernetes/registryPath';
 import { linksOf } from './objectLinks';
@@ -74,7 +74,7 @@ function claimUid(key: Uint8Array, value: Uint8Array, etcdPrefixes: EtcdPrefixes
     return undefined;
   }
   const { object } = decodeValue(key, value);
-  const { uid } = isJsonObject(object) ? objectIn(objectIn(object, 'spec'), 'claimRef') : {};
+  const { uid } = isJsonObject(object) ? objectAt(object, 'spec', 'claimRef') : {};
   return typeof uid === 'string' ? uid : undefined;
 }
 

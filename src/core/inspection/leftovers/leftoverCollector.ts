@@ -1,10 +1,11 @@
 import { textFromBytes } from '../../base/bytes';
 import type { Summary } from '../../keyspace/kept/keptPage';
+import { timeAt } from '../../kubernetes/json';
 import { internalRecords, isResourceName, type ObjectKey, objectOfKey } from '../../kubernetes/registryObjects';
 import { resourceNameOf } from '../../kubernetes/registryPath';
 import { isDirectlyIn } from '../isDirectlyIn';
 import type { Leftover, LeftoverReason, LeftoverReport, TerminatingNamespace } from './findLeftovers';
-import { maxOwners, type ObjectDetails, type Owner, timeOf, traits } from './objectFacts';
+import { maxOwners, type ObjectDetails, type Owner, traits } from './objectFacts';
 import { LeftoverGroups, ObjectGroup, objectGroups, type StoredObject } from './objectGroup';
 
 /** Objects that wait for the end of the read, some 300 bytes each. Those beyond that are not checked. */
@@ -113,7 +114,12 @@ export class LeftoverCollector {
     if (owners) {
       this.addDependent(object, owners);
     } else if (deletion && what !== 'namespace' && this.hasRoom(this.deleted.length)) {
-      this.deleted.push({ ...object, key: key.slice(), finalizers: deletion.cause, since: timeOf(deletion.since) });
+      this.deleted.push({
+        ...object,
+        key: key.slice(),
+        finalizers: deletion.cause,
+        since: timeAt(deletion.since) ?? 0,
+      });
     } else if (deletion && what === 'namespace' && this.hasRoom(this.terminating.size, maxTerminating)) {
       const { since, finalizers, messages } = deletion;
       this.terminating.set(nameOf(key), { name: nameOf(key), key: key.slice(), since, finalizers, messages });
@@ -164,7 +170,7 @@ export class LeftoverCollector {
       terminating: [...this.terminating.values()].map(namespace => ({
         ...namespace,
         ...(contents.get(namespace.name) ?? shared),
-        isStuck: isStuck(timeOf(namespace.since)),
+        isStuck: isStuck(timeAt(namespace.since) ?? 0),
         waiting: waiting.get(namespace.name)?.list() ?? [],
       })),
       encrypted: this.encrypted.found(),

@@ -4,7 +4,16 @@ import type { Summary } from '../../keyspace/kept/keptPage';
 import { corruptedAt, isForeign } from '../../kubernetes/corruption';
 import type { DecodedValue } from '../../kubernetes/decodedValue';
 import { decodeValue } from '../../kubernetes/decodeValue';
-import { isJsonObject, type JsonObject, type JsonValue } from '../../kubernetes/json';
+import {
+  childOf,
+  isJsonObject,
+  type JsonObject,
+  type JsonValue,
+  listAt,
+  objectsAt,
+  textAt,
+  timeAt,
+} from '../../kubernetes/json';
 
 const maxTexts = 10;
 /** Characters of what the API server reports about a namespace. */
@@ -46,7 +55,8 @@ export function summarizeObject({ key, lease }: KeyValue, plaintext: Uint8Array 
     return { numbers: [traits.locked, 0, 0], text: '' };
   }
   const decoded = decodeValue(key, plaintext);
-  const metadata = metadataOf(decoded);
+  const found = childOf(decoded.object, 'metadata');
+  const metadata = isJsonObject(found) ? found : undefined;
   const uid = typeof metadata?.uid === 'string' ? shortUid(metadata.uid) : undefined;
   const bits =
     (corruptedAt(decoded) === undefined ? 0 : traits.corrupted) |
@@ -56,17 +66,17 @@ export function summarizeObject({ key, lease }: KeyValue, plaintext: Uint8Array 
     (uid === undefined ? 0 : traits.uid);
   const details = metadata && detailsOf(decoded, metadata);
   return {
-    numbers: [bits, uid ?? 0, timeOf(metadata?.creationTimestamp)],
+    numbers: [bits, uid ?? 0, timeAt(metadata, 'creationTimestamp') ?? 0],
     text: details ? JSON.stringify(details) : '',
   };
 }
 
 function detailsOf(decoded: DecodedValue, metadata: JsonObject): ObjectDetails | undefined {
   const { ownerReferences, finalizers, deletionTimestamp } = metadata;
-  const { spec } = isJsonObject(decoded.object) ? decoded.object : {};
-  const scope = isJsonObject(spec) && spec.scope === 'Cluster' ? ({ isClusterScoped: true } as const) : undefined;
+  const scope =
+    textAt(decoded.object, 'spec', 'scope') === 'Cluster' ? ({ isClusterScoped: true } as const) : undefined;
   if (typeof deletionTimestamp === 'string') {
-    const names = Array.isArray(finalizers) ? finalizers : [];
+    const names = listAt(finalizers);
     const deletion = {
       since: deletionTimestamp.slice(0, maxCause),
       finalizers: textsIn(names),
@@ -75,7 +85,7 @@ function detailsOf(decoded: DecodedValue, metadata: JsonObject): ObjectDetails |
     };
     return { ...scope, deletion };
   }
-  const owners = listOf(ownerReferences).slice(0, maxOwners + 1);
+  const owners = objectsAt(ownerReferences).slice(0, maxOwners + 1);
   return owners.length > 0 ? { ...scope, owners: owners.map(ownerOf) } : scope;
 }
 
@@ -88,16 +98,9 @@ function textOf(value: JsonValue | undefined): string {
   return typeof value === 'string' ? value.slice(0, maxCause) : '';
 }
 
-/** Returns the metadata of an object; undefined if it has none that is readable. */
-function metadataOf({ object }: DecodedValue): JsonObject | undefined {
-  const metadata = isJsonObject(object) ? object.metadata : undefined;
-  return isJsonObject(metadata) ? metadata : undefined;
-}
-
 /** Returns what the API server reports about a deleted namespace (k8s.io/kubernetes, pkg/controller/namespace/deletion). */
 function messagesOf({ object }: DecodedValue): readonly string[] {
-  const status = isJsonObject(object) ? object.status : undefined;
-  const conditions = isJsonObject(status) ? listOf(status.conditions) : [];
+  const conditions = objectsAt(object, 'status', 'conditions');
   return textsIn(conditions.filter(condition => condition.status === 'True').map(({ message }) => message));
 }
 
@@ -116,14 +119,4 @@ function textsIn(values: readonly (JsonValue | undefined)[]): readonly string[] 
 function shortUid(uid: string): number {
   const bits = Number.parseInt(uid.replaceAll('-', '').slice(0, 12), 16);
   return Number.isNaN(bits) ? -1 : bits;
-}
-
-/** Returns the objects in a list; none for any other value. */
-function listOf(value: JsonValue | undefined): readonly JsonObject[] {
-  return Array.isArray(value) ? value.filter(isJsonObject) : [];
-}
-
-/** Returns a time in milliseconds since 1970; 0 if the value is none. */
-export function timeOf(value: JsonValue | undefined): number {
-  return typeof value === 'string' ? Date.parse(value) || 0 : 0;
 }

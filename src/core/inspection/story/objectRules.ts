@@ -9,7 +9,7 @@ import type { Write } from '../../keyspace/history/writeHistory';
 import { writeOrigin } from '../../kubernetes/changes';
 import { shownValue, wholeObject } from '../../kubernetes/changes/shownValue';
 import type { DecodedValue } from '../../kubernetes/decodedValue';
-import { equalJson, type JsonObject } from '../../kubernetes/json';
+import { equalJson, fieldAt, type JsonObject, listAt, textAt, timeAt } from '../../kubernetes/json';
 import { resourceNameOf } from '../../kubernetes/registryPath';
 import { type ObjectWrite, ownerOf, takeEndpoints, takeReadiness } from './readinessRules';
 import {
@@ -24,18 +24,7 @@ import {
   settle,
 } from './storyDraft';
 import { type Line, periodicTimes, weights } from './storyLines';
-import {
-  changedPart,
-  decodedIn,
-  differsOnlyInStatus,
-  fieldOf,
-  listAt,
-  objectIn,
-  readinessOf,
-  textAt,
-  timeIn,
-  without,
-} from './writtenObject';
+import { changedPart, decodedIn, differsOnlyInStatus, objectIn, readinessOf, without } from './writtenObject';
 
 /** The field managers of Kubernetes itself. An API server writes as `kube` if its binary has that name. */
 export const systemWriter = /^(kube(let|-controller-manager|-scheduler|-apiserver)?|k3s|api-priority-and-fairness-.*)$/;
@@ -63,7 +52,7 @@ export function takeObject(draft: StoryDraft, subject: Subject, write: Write): v
   const object = after ?? before;
   const kind = kindOf(place, textAt(object, 'kind'));
   const seen = { draft, subject, place, write, kind, id: idOf(subject, kind), before, after, object };
-  const isRequested = fieldOf(after, 'metadata', 'deletionTimestamp') !== undefined;
+  const isRequested = fieldAt(after, ['metadata', 'deletionTimestamp']) !== undefined;
   if (isDerived(seen)) {
     draft.routine.bookkeeping++;
   } else if (write.action === 'deleted' || (isRequested && write.action === 'changed')) {
@@ -86,7 +75,7 @@ export function takeObject(draft: StoryDraft, subject: Subject, write: Write): v
  */
 function creatorOf(object: JsonObject | undefined): Pick<Opening, 'lastManager' | 'time'> {
   const entry = listAt(object, 'metadata', 'managedFields').find(each => !textAt(each, 'subresource'));
-  return { lastManager: textAt(entry, 'manager'), time: timeIn(fieldOf(object, 'metadata', 'creationTimestamp')) };
+  return { lastManager: textAt(entry, 'manager'), time: timeAt(object, 'metadata', 'creationTimestamp') };
 }
 
 /**
@@ -95,8 +84,10 @@ function creatorOf(object: JsonObject | undefined): Pick<Opening, 'lastManager' 
  */
 function isDerived({ place, object }: ObjectWrite): boolean {
   if (place.resource === 'apiservices') {
-    const isLocal = !fieldOf(object, 'spec', 'service');
-    return isLocal && fieldOf(object, 'metadata', 'labels', 'kube-aggregator.kubernetes.io/automanaged') !== undefined;
+    const isLocal = !fieldAt(object, ['spec', 'service']);
+    return (
+      isLocal && fieldAt(object, ['metadata', 'labels', 'kube-aggregator.kubernetes.io/automanaged']) !== undefined
+    );
   }
   return (
     place.namespace !== undefined &&
@@ -231,14 +222,14 @@ function isCleanedUp({ kind, object }: ObjectWrite, old: Uint8Array | undefined)
   const isOwned = ownerOf(object) !== undefined;
   return (
     (/^(Pod|Job)$/.test(kind) && old !== undefined && readinessOf(old).isFinished) ||
-    (isOwned && (/^(ControllerRevision|EndpointSlice)$/.test(kind) || fieldOf(object, 'spec', 'replicas') === 0)) ||
+    (isOwned && (/^(ControllerRevision|EndpointSlice)$/.test(kind) || fieldAt(object, ['spec', 'replicas']) === 0)) ||
     /^(CertificateSigningRequest|VolumeAttachment|Endpoints)$/.test(kind)
   );
 }
 
 function openDeletion({ draft, subject, place, write, kind, object }: ObjectWrite, isOwned: boolean): Line {
-  const end = timeIn(fieldOf(object, 'metadata', 'deletionTimestamp'));
-  const grace = fieldOf(object, 'metadata', 'deletionGracePeriodSeconds');
+  const end = timeAt(object, 'metadata', 'deletionTimestamp');
+  const grace = fieldAt(object, ['metadata', 'deletionGracePeriodSeconds']);
   const time = end === undefined ? undefined : end - (typeof grace === 'number' ? grace * 1000 : 0);
   const opening = (weight: number): Opening => ({ action: 'deleted', kind, weight, time });
   if (/^(Namespace|CustomResourceDefinition|Node)$/.test(kind)) {
@@ -287,7 +278,7 @@ function takeChange(seen: ObjectWrite, old: Uint8Array, value: Uint8Array): void
     return;
   }
   const isScheduled =
-    kind === 'Pod' && !equalJson(fieldOf(before, 'spec', 'nodeName'), fieldOf(after, 'spec', 'nodeName'));
+    kind === 'Pod' && !equalJson(fieldAt(before, ['spec', 'nodeName']), fieldAt(after, ['spec', 'nodeName']));
   if (part === undefined || isScheduled || (kind === 'Pod' && part === 'annotations')) {
     takeStatus(draft, subject, write, old, value);
     return;
@@ -336,13 +327,13 @@ function isReaction({ cause }: Line, removals: number): boolean {
 
 /** Returns how many deletions of dependents a change explains. */
 function removalsOf({ kind, before, after }: ObjectWrite): number {
-  const differs = (name: string) => !equalJson(fieldOf(before, 'spec', name), fieldOf(after, 'spec', name));
+  const differs = (name: string) => !equalJson(fieldAt(before, ['spec', name]), fieldAt(after, ['spec', name]));
   if (kind === 'Node') {
-    const repels = fieldOf(after, 'spec', 'unschedulable') === true || listAt(after, 'spec', 'taints').length > 0;
-    const hasOtherLabels = !equalJson(fieldOf(before, 'metadata', 'labels'), fieldOf(after, 'metadata', 'labels'));
+    const repels = fieldAt(after, ['spec', 'unschedulable']) === true || listAt(after, 'spec', 'taints').length > 0;
+    const hasOtherLabels = !equalJson(fieldAt(before, ['metadata', 'labels']), fieldAt(after, ['metadata', 'labels']));
     return repels || hasOtherLabels ? Number.POSITIVE_INFINITY : 0;
   }
-  const [from, to] = [before, after].map(each => fieldOf(each, 'spec', 'replicas'));
+  const [from, to] = [before, after].map(each => fieldAt(each, ['spec', 'replicas']));
   // Scaling down explains only as many deletions as there are fewer replicas.
   const isOnlyScaled =
     typeof from === 'number' && typeof to === 'number' && differs('replicas') && !differs('template');

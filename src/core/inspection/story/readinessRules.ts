@@ -1,11 +1,12 @@
 /** Finds out why Pods, nodes and other objects are not ready, and why a Service has no endpoints. */
 import type { Write } from '../../keyspace/history/writeHistory';
 import type { JsonObject, JsonValue } from '../../kubernetes/json';
+import { fieldAt, listAt, textAt, timeAt } from '../../kubernetes/json';
 import { referencesOf } from '../../kubernetes/references/referencesOf';
 import { renewalTime } from './storyClock';
 import { idOf, kindOf, type StoryDraft, type Subject, settle } from './storyDraft';
 import { type Line, weights } from './storyLines';
-import { fieldOf, listAt, objectIn, readinessOf, readyEndpoints, textAt, timeIn } from './writtenObject';
+import { objectIn, readinessOf, readyEndpoints } from './writtenObject';
 
 /** A write of a Kubernetes object, with its decoded values. */
 export interface ObjectWrite {
@@ -24,7 +25,7 @@ export interface ObjectWrite {
 
 export function ownerOf(object: JsonObject | undefined): JsonValue | undefined {
   const owners = listAt(object, 'metadata', 'ownerReferences');
-  return owners.find(each => fieldOf(each, 'controller') === true) ?? owners[0];
+  return owners.find(each => fieldAt(each, ['controller']) === true) ?? owners[0];
 }
 
 /** Handles a write that changes whether an object is ready. Returns false if it does not. */
@@ -90,7 +91,7 @@ export function takeReadiness(
 
 function failedAt(object: JsonObject | undefined): number | undefined {
   const ready = listAt(object, 'status', 'conditions').find(each => textAt(each, 'type') === 'Ready');
-  return timeIn(fieldOf(ready, 'lastTransitionTime'));
+  return timeAt(ready, 'lastTransitionTime');
 }
 
 /** The minimum pause of a node's Lease that is reported, in milliseconds. By default, a kubelet renews its Lease every ten seconds. */

@@ -4,11 +4,12 @@
  */
 import { equalBytes, indexOfBytes } from '../../base/bytes';
 import type { Write } from '../../keyspace/history/writeHistory';
+import { textAt } from '../../kubernetes/json';
 import { systemWriter } from './objectRules';
 import { renewalTime } from './storyClock';
 import { idOf, remember, type StoryDraft, type Subject } from './storyDraft';
 import { type Line, weights } from './storyLines';
-import { objectIn, reasonIn, textAt, without } from './writtenObject';
+import { objectIn, reasonIn, without } from './writtenObject';
 
 /** The length of a burst, in milliseconds. The next line has the numbers of writes and of Events that make one. */
 const burstSpan = 30_000;

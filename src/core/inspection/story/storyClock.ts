@@ -1,7 +1,8 @@
 import type { RevisionClock } from '../../keyspace/history/revisionClock';
 import type { Write } from '../../keyspace/history/writeHistory';
+import { timeAt } from '../../kubernetes/json';
 import type { StoryLine } from './changeStory';
-import { fieldOf, objectIn, timeIn, without } from './writtenObject';
+import { objectIn, without } from './writtenObject';
 
 /** The first 2,000 renewals are decoded, and then every 256th. */
 const [allRead, stride] = [2000, 256];
@@ -98,5 +99,5 @@ export class StoryClock {
 }
 
 export function renewalTime(write: Write): number | undefined {
-  return timeIn(fieldOf(objectIn(write.value(), without.metadata), 'spec', 'renewTime'));
+  return timeAt(objectIn(write.value(), without.metadata), 'spec', 'renewTime');
 }

@@ -3,7 +3,7 @@
 import { wholeObject } from '../../kubernetes/changes/shownValue';
 import type { DecodedValue } from '../../kubernetes/decodedValue';
 import { decodePartly } from '../../kubernetes/decodeValue';
-import { equalJson, isJsonObject, type JsonObject, type JsonValue } from '../../kubernetes/json';
+import { equalJson, fieldAt, type JsonObject, listAt, textAt } from '../../kubernetes/json';
 import { ProblemError } from '../../kubernetes/problem';
 import { managedFieldsBytes, type OmitsField } from '../../kubernetes/protobuf/decodeMessage';
 import { hasEnvelope, readerOfMessage } from '../../kubernetes/protobuf/envelope';
@@ -33,28 +33,6 @@ export function objectIn(
   return wholeObject(decodedIn(value, omits));
 }
 
-export function fieldOf(value: JsonValue | undefined, ...path: readonly string[]): JsonValue | undefined {
-  return path.reduce((inner, name) => (isJsonObject(inner) ? inner[name] : undefined), value);
-}
-
-export function textAt(value: JsonValue | undefined, ...path: readonly string[]): string | undefined {
-  const text = fieldOf(value, ...path);
-  return typeof text === 'string' ? text : undefined;
-}
-
-/** The maximum number of elements to read. An EndpointSlice has at most 1,000. */
-const maxElements = 1000;
-
-export function listAt(value: JsonValue | undefined, ...path: readonly string[]): readonly JsonValue[] {
-  const list = fieldOf(value, ...path);
-  return Array.isArray(list) ? list.slice(0, maxElements) : [];
-}
-
-export function timeIn(value: JsonValue | undefined): number | undefined {
-  const time = typeof value === 'string' ? Date.parse(value) : Number.NaN;
-  return Number.isFinite(time) ? time : undefined;
-}
-
 /** Returns a reason if it is a single word, as the reasons of Kubernetes are. Free text is dropped, because it can quote secrets. */
 export function reasonIn(text: string | undefined): string | undefined {
   return text !== undefined && /^[A-Za-z]{1,60}$/.test(text) ? text : undefined;
@@ -67,7 +45,7 @@ export function changedPart(before: JsonObject, after: JsonObject): 'content' | 
     return 'content';
   }
   return (['labels', 'annotations'] as const).find(
-    name => !equalJson(fieldOf(before, 'metadata', name), fieldOf(after, 'metadata', name)),
+    name => !equalJson(fieldAt(before, ['metadata', name]), fieldAt(after, ['metadata', name])),
   );
 }
 
@@ -160,6 +138,6 @@ export function readinessOfObject(object: JsonObject | undefined): Readiness {
 /** Returns the names of the Pods that receive traffic through an EndpointSlice. An endpoint that is not a Pod has an empty name. */
 export function readyEndpoints(slice: JsonObject | undefined): readonly string[] {
   return listAt(slice, 'endpoints')
-    .filter(each => fieldOf(each, 'conditions', 'ready') !== false)
+    .filter(each => fieldAt(each, ['conditions', 'ready']) !== false)
     .map(each => textAt(each, 'targetRef', 'name') ?? '');
 }

@@ -1,5 +1,5 @@
 import { decodeValue } from '../../kubernetes/decodeValue';
-import { isJsonObject, type JsonObject, type JsonValue } from '../../kubernetes/json';
+import { objectAt, objectsAt } from '../../kubernetes/json';
 
 /** A version of a custom resource in its definition. */
 export interface DefinedVersion {
@@ -23,14 +23,14 @@ export interface Definition {
 /** Returns undefined for a value that is no readable definition. */
 export function definitionFrom(key: Uint8Array, value: Uint8Array): Definition | undefined {
   const { object } = decodeValue(key, value);
-  const spec = objectIn(object, 'spec');
-  const names = objectIn(spec, 'names');
+  const spec = objectAt(object, 'spec');
+  const names = objectAt(spec, 'names');
   const { group, versions, version } = spec;
   if (typeof group !== 'string' || typeof names.plural !== 'string') {
     return undefined;
   }
-  const listed = (Array.isArray(versions) ? versions : []).filter(isJsonObject);
-  const { storedVersions } = objectIn(object, 'status');
+  const listed = objectsAt(versions);
+  const { storedVersions } = objectAt(object, 'status');
   return {
     key,
     group,
@@ -48,9 +48,4 @@ export function definitionFrom(key: Uint8Array, value: Uint8Array): Definition |
           : [],
     storedVersions: Array.isArray(storedVersions) ? storedVersions.filter(name => typeof name === 'string') : [],
   };
-}
-
-function objectIn(value: JsonValue | undefined, name: string): JsonObject {
-  const found = isJsonObject(value) ? value[name] : undefined;
-  return isJsonObject(found) ? found : {};
 }

@@ -17,7 +17,7 @@
  * from history has the entries of earlier writes.
  */
 import type { DecodedValue } from '../decodedValue';
-import { isJsonObject, type JsonObject, type JsonValue } from '../json';
+import { isJsonObject, type JsonObject, type JsonValue, textAt, timeAt } from '../json';
 import { compareObjects } from './fieldChanges';
 import { type ChangePath, type PathPart, pathText, shownValue, wholeObject } from './shownValue';
 
@@ -73,7 +73,7 @@ const maxRequest = 60_000;
 
 /** Returns true if an object that did not exist before was changed since its creation, and so was restored. */
 function isRestored({ metadata }: JsonObject, entry: FieldsEntry): boolean {
-  const created = isJsonObject(metadata) ? Date.parse(textOf(metadata.creationTimestamp)) : Number.NaN;
+  const created = timeAt(metadata, 'creationTimestamp') ?? Number.NaN;
   return (timeOf(entry) ?? 0) - created > maxRequest;
 }
 
@@ -153,19 +153,15 @@ export function fieldsEntries({ metadata }: JsonObject): readonly FieldsEntry[] 
 }
 
 function entryOf({ manager, operation, apiVersion, subresource, time, fieldsV1 }: JsonObject): FieldsEntry {
-  const name = textOf(manager);
-  const part = textOf(subresource);
+  const name = textAt(manager) ?? '';
+  const part = textAt(subresource) ?? '';
   return {
     manager: part === '' ? { name } : { name, subresource: part },
-    time: textOf(time),
+    time: textAt(time) ?? '',
     // The entry of an apply stays the same across API versions.
     identity: [name, operation, part, operation === 'Apply' ? '' : apiVersion].join('\n'),
     fields: fieldsV1 !== undefined && isJsonObject(fieldsV1) ? fieldsV1 : {},
   };
-}
-
-function textOf(value: JsonValue | undefined): string {
-  return typeof value === 'string' ? value : '';
 }
 
 /** Returns true if a manager owns a field, either directly or as part of a field that it owns as a whole. */

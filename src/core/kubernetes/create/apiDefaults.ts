@@ -6,8 +6,7 @@
  * omitted.
  */
 import { fieldsByName } from '../encode/readObject';
-import { isJsonObject, type JsonObject, type JsonValue } from '../json';
-import { objectIn } from '../manifests/storedObject';
+import { isJsonObject, type JsonObject, type JsonValue, objectAt } from '../json';
 import { isZero, zeroOf } from '../protobuf/goTime';
 import type { FieldType, MessageType } from '../schema/schema';
 
@@ -83,7 +82,7 @@ const defaultsOfMessages: Readonly<Record<string, Defaults>> = {
   'core.v1.Probe': { failureThreshold: 3, periodSeconds: 10, successThreshold: 1, timeoutSeconds: 1 },
   'core.v1.ProjectedVolumeSource': fileMode,
   'core.v1.ReplicationControllerSpec': spec => {
-    const { labels } = objectIn(objectIn(spec, 'template'), 'metadata');
+    const { labels } = objectAt(spec, 'template', 'metadata');
     return { replicas: 1, ...(labels !== undefined && { selector: labels }) };
   },
   'core.v1.Secret': { type: 'Opaque' },

@@ -4,8 +4,7 @@
  * Source: k8s.io/apiserver, pkg/registry/rest/create.go, and the functions PrepareForCreate in k8s.io/kubernetes, pkg/registry.
  */
 import type { ObjectPlace } from '../encode/checkIdentity';
-import { isJsonObject, type JsonObject, type JsonValue } from '../json';
-import { objectIn, objectsIn } from '../manifests/storedObject';
+import { isJsonObject, type JsonObject, type JsonValue, objectAt, objectsAt } from '../json';
 import type { MessageType } from '../schema/schema';
 import { withDefaults } from './apiDefaults';
 
@@ -32,7 +31,7 @@ export function completeObject(
   place: ObjectPlace,
   creation: Creation,
 ): JsonObject {
-  const metadata = { ...withoutUnset(objectIn(object, 'metadata')), ...placeFields(place) };
+  const metadata = { ...withoutUnset(objectAt(object, 'metadata')), ...placeFields(place) };
   if (metadata.uid !== undefined) {
     return { ...object, metadata };
   }
@@ -132,7 +131,7 @@ const fieldsOfCreation: Readonly<Record<string, FieldsOfCreation>> = {
  * has created, and creates more.
  */
 function fieldsOfJob(object: JsonObject, { uid, name }: CreatedObject): JsonObject {
-  const { completions, parallelism, backoffLimitPerIndex, podFailurePolicy, manualSelector } = objectIn(object, 'spec');
+  const { completions, parallelism, backoffLimitPerIndex, podFailurePolicy, manualSelector } = objectAt(object, 'spec');
   const selector = { 'batch.kubernetes.io/controller-uid': uid };
   const labels = { ...selector, 'batch.kubernetes.io/job-name': name, 'controller-uid': uid, 'job-name': name };
   const defaults = {
@@ -154,7 +153,7 @@ function fieldsOfJson(object: JsonObject): JsonObject {
   if (String(apiVersion).startsWith('apiregistration.k8s.io/')) {
     return {};
   }
-  const versions = objectsIn(objectIn(object, 'spec'), 'versions').filter(({ storage }) => storage === true);
+  const versions = objectsAt(object, 'spec', 'versions').filter(({ storage }) => storage === true);
   return {
     metadata: { generation: 1 },
     ...(kind === 'CustomResourceDefinition' && {

@@ -2,9 +2,9 @@ import { emptyBytes } from '../../base/bytes';
 import type { DecodedValue } from '../decodedValue';
 import { placeOfKey, type TypeMeta } from '../encode/checkIdentity';
 import type { EditLanguage } from '../encode/readYamlText';
-import { isJsonObject, type JsonObject } from '../json';
+import { isJsonObject, type JsonObject, objectAt, objectsAt } from '../json';
 import { currentDefinition } from '../manifests/currentDefinition';
-import { groupOf, objectIn, objectsIn } from '../manifests/storedObject';
+import { groupOf } from '../manifests/storedObject';
 import { kindOfResource } from '../references/objectKinds';
 import { objectOfKey } from '../registryObjects';
 import type { EtcdPrefixes } from '../registryPath';
@@ -50,9 +50,9 @@ export function newObjectText(
  * other value.
  */
 export function definedType({ object }: Pick<DecodedValue, 'object'>): TypeMeta | undefined {
-  const spec = objectIn(currentDefinition(isJsonObject(object) ? object : {}), 'spec');
-  const { kind } = objectIn(spec, 'names');
-  const stored = objectsIn(spec, 'versions').find(({ storage }) => storage === true);
+  const spec = objectAt(currentDefinition(isJsonObject(object) ? object : {}), 'spec');
+  const { kind } = objectAt(spec, 'names');
+  const stored = objectsAt(spec, 'versions').find(({ storage }) => storage === true);
   return typeof kind === 'string' && typeof spec.group === 'string' && typeof stored?.name === 'string'
     ? { apiVersion: `${spec.group}/${stored.name}`, kind }
     : undefined;

@@ -2,9 +2,9 @@
 import { withDefaults } from '../create/apiDefaults';
 import { fieldsByName } from '../encode/readObject';
 import type { FieldPath } from '../json';
-import { isJsonObject, type JsonObject, type JsonValue } from '../json';
+import { isJsonObject, type JsonObject, type JsonValue, objectAt, objectsAt } from '../json';
 import { currentDefinition } from '../manifests/currentDefinition';
-import { objectIn, objectsIn, without } from '../manifests/storedObject';
+import { without } from '../manifests/storedObject';
 import { type FieldType, findKind, findMessage, type MessageType } from '../schema/schema';
 import { fieldFacts } from '../validation/messageRules';
 
@@ -102,9 +102,9 @@ function elementShape({ message, type }: FieldType): FieldShape {
 }
 
 function schemaOf(definition: JsonObject, apiVersion: string): JsonObject {
-  const spec = objectIn(currentDefinition(definition), 'spec');
-  const version = objectsIn(spec, 'versions').find(({ name }) => isText(name) && apiVersion.endsWith(`/${name}`));
-  return objectIn(objectIn(version ?? {}, 'schema'), 'openAPIV3Schema');
+  const spec = objectAt(currentDefinition(definition), 'spec');
+  const version = objectsAt(spec, 'versions').find(({ name }) => isText(name) && apiVersion.endsWith(`/${name}`));
+  return objectAt(version, 'schema', 'openAPIV3Schema');
 }
 
 const isText = (value: JsonValue | undefined): value is string => typeof value === 'string';
@@ -129,7 +129,7 @@ function schemaShape(schema: JsonObject): FieldShape {
   if (isText(type) && type !== 'object') {
     return { type, form: 'scalar', ...facts };
   }
-  const properties = objectIn(schema, 'properties');
+  const properties = objectAt(schema, 'properties');
   const requiredNames = new Set(Array.isArray(required) ? required : []);
   return {
     type: 'object',
@@ -140,7 +140,7 @@ function schemaShape(schema: JsonObject): FieldShape {
       if (typeof part !== 'string' || !Object.hasOwn(properties, part)) {
         return undefined;
       }
-      const shape = schemaShape(objectIn(properties, part));
+      const shape = schemaShape(objectAt(properties, part));
       return { ...shape, isRequired: requiredNames.has(part) && shape.default === undefined };
     },
   };

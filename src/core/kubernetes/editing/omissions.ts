@@ -1,7 +1,7 @@
 /** Finds what an API server would have added to an edit, and what is missing if the edit is written directly to etcd. */
 import type { FieldPath } from '../json';
-import { equalJson, type JsonObject } from '../json';
-import { objectIn, objectsIn, without } from '../manifests/storedObject';
+import { equalJson, type JsonObject, objectAt, objectsAt } from '../json';
+import { without } from '../manifests/storedObject';
 
 export interface Omission {
   /** `unallocated`: an address or a port is missing. `unreserved`: the user chose one. */
@@ -19,7 +19,7 @@ export function omissionsOf(object: JsonObject, stored: JsonObject | undefined):
     ...(stored && keepsGeneration(object, stored)
       ? [{ code: 'generation', path: ['metadata', 'generation'] } as const]
       : []),
-    ...(isService ? allocations(objectIn(object, 'spec'), stored && objectIn(stored, 'spec')) : []),
+    ...(isService ? allocations(objectAt(object, 'spec'), stored && objectAt(stored, 'spec')) : []),
   ];
 }
 
@@ -28,11 +28,11 @@ export function omissionsOf(object: JsonObject, stored: JsonObject | undefined):
  * (kubernetes, pkg/registry, PrepareForUpdate).
  */
 function keepsGeneration(object: JsonObject, stored: JsonObject): boolean {
-  const { generation } = objectIn(stored, 'metadata');
+  const { generation } = objectAt(stored, 'metadata');
   const desired = (each: JsonObject) => without(each, 'apiVersion', 'metadata', 'status');
   return (
     Boolean(generation) &&
-    generation === objectIn(object, 'metadata').generation &&
+    generation === objectAt(object, 'metadata').generation &&
     !equalJson(desired(object), desired(stored))
   );
 }
@@ -58,7 +58,7 @@ function allocated(spec: JsonObject): readonly { readonly path: FieldPath; reado
   return [
     ...(type === 'ExternalName' ? [] : [{ path: ['spec', 'clusterIP'], value: clusterIP }]),
     ...(needsCheck ? [{ path: ['spec', 'healthCheckNodePort'], value: healthCheckNodePort }] : []),
-    ...objectsIn(spec, 'ports').flatMap(({ nodePort }, index) =>
+    ...objectsAt(spec, 'ports').flatMap(({ nodePort }, index) =>
       needsPorts || nodePort ? [{ path: ['spec', 'ports', index, 'nodePort'], value: nodePort }] : [],
     ),
   ];

@@ -2,8 +2,7 @@ import { bytesFromText } from '../../base/bytes';
 import { checkCborNumbers, editCbor } from '../cbor/editCbor';
 import { type Creation, completeObject } from '../create/createdObject';
 import type { DecodedValue, ValueFormat } from '../decodedValue';
-import { equalJson, isJsonObject, type JsonObject, type JsonValue } from '../json';
-import { objectIn } from '../manifests/storedObject';
+import { equalJson, isJsonObject, type JsonObject, type JsonValue, objectAt } from '../json';
 import { corruptions } from '../problem';
 import { describeStoredKey } from '../registryObjects';
 import type { EtcdPrefixes } from '../registryPath';
@@ -170,7 +169,7 @@ function checkPlaces(
   { key, etcdPrefixes, creation, keepsIdentity, mustHaveUid = false }: EditOptions,
   problems: ProblemList,
 ): void {
-  const metadata = objectIn(before, 'metadata');
+  const metadata = objectAt(before, 'metadata');
   const [name, namespace] = [metadata.name, metadata.namespace].map(text =>
     typeof text === 'string' ? text : undefined,
   );
@@ -197,11 +196,11 @@ function isServed({ key, etcdPrefixes }: EditOptions): boolean {
  */
 function withStoredMetadata(after: JsonObject, before: JsonObject, options: EditOptions): JsonObject {
   const { hideManagedFields } = options;
-  const stored = objectIn(before, 'metadata');
+  const stored = objectAt(before, 'metadata');
   if (!isJsonObject(after.metadata) && !(after.metadata === undefined && isServed(options))) {
     return after;
   }
-  const { resourceVersion: _given, ...metadata } = objectIn(after, 'metadata');
+  const { resourceVersion: _given, ...metadata } = objectAt(after, 'metadata');
   return {
     ...after,
     metadata: {

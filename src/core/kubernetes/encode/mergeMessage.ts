@@ -4,7 +4,7 @@
  * written again, and the lengths of the messages around them.
  */
 import { joinBytes } from '../../base/bytes';
-import { equalJson, isJsonObject, type JsonObject, type JsonValue } from '../json';
+import { equalJson, type JsonObject, type JsonValue, listAt, objectAt } from '../json';
 import { wireType } from '../protobuf/wireReader';
 import type { FieldType, MessageType } from '../schema/schema';
 import { ByteWriter, readSpans, type WireSpan } from './byteWriter';
@@ -92,10 +92,10 @@ function replace(
     return { whole, inPlace: new Map() };
   }
   if (field.shape === 'list') {
-    return { whole, inPlace: replaceList(field, bytes, spans, listOf(before), listOf(after)) };
+    return { whole, inPlace: replaceList(field, bytes, spans, listAt(before), listAt(after)) };
   }
   if (field.shape === 'map') {
-    return { whole, inPlace: replaceMap(field, bytes, spans, mapOf(before), mapOf(after)) };
+    return { whole, inPlace: replaceMap(field, bytes, spans, objectAt(before), objectAt(after)) };
   }
   const writer = new ByteWriter();
   if (after === undefined || after === null || first.wire !== wireType.bytes || !isMessage(field)) {
@@ -262,12 +262,4 @@ function mergeMapEntry(
     encodeElement(field, 2, after, writer);
   }
   return writer.finish();
-}
-
-function listOf(value: JsonValue | undefined): readonly JsonValue[] {
-  return Array.isArray(value) ? value : [];
-}
-
-function mapOf(value: JsonValue | undefined): JsonObject {
-  return isJsonObject(value) ? value : {};
 }

@@ -2,7 +2,7 @@
  * Reads the object of a text as the API server would read it into the Go struct of its kind, and returns it in the form
  * in which `decodeMessage` returns a stored object. The two are equal exactly if they have the same content.
  */
-import { isJsonObject, type JsonObject, type JsonValue, setProperty } from '../json';
+import { childOf, type JsonObject, type JsonValue, setProperty } from '../json';
 import { emptyList, isZero, onlyField, printAbsent, zeroOf } from '../protobuf/goTime';
 import { canonicalQuantity } from '../protobuf/quantity';
 import type { FieldType, MessageType } from '../schema/schema';
@@ -48,9 +48,9 @@ class ObjectReader {
       const field = fields.get(name);
       if (field !== undefined) {
         this.problems.path.push(name);
-        this.field(field, value, propertyOf(before, name), object);
+        this.field(field, value, childOf(before, name), object);
         this.problems.path.pop();
-      } else if (!otherNames.includes(name) && propertyOf(before, name) === undefined) {
+      } else if (!otherNames.includes(name) && childOf(before, name) === undefined) {
         const suggestion = this.problems.hasRoom ? nearestName(name, [...fields.keys()]) : undefined;
         this.problems.add('unknownField', range, { name, ...(suggestion !== undefined && { suggestion }) });
       }
@@ -102,7 +102,7 @@ class ObjectReader {
     const map: MutableObject = {};
     for (const { name, value } of node.entries) {
       this.problems.path.push(name);
-      setProperty(map, name, this.element(field, value, propertyOf(before, name)));
+      setProperty(map, name, this.element(field, value, childOf(before, name)));
       this.problems.path.pop();
     }
     return node.entries.length === 0 ? undefined : map;
@@ -242,10 +242,6 @@ function takes(field: FieldType, node: TextNode): boolean {
 
 function orElse<T>(value: T | undefined, otherwise: () => undefined): T | undefined {
   return value === undefined ? otherwise() : value;
-}
-
-function propertyOf(value: JsonValue | undefined, name: string): JsonValue | undefined {
-  return isJsonObject(value) && Object.hasOwn(value, name) ? value[name] : undefined;
 }
 
 const fieldsOf = new WeakMap<MessageType, ReadonlyMap<string, FieldType>>();

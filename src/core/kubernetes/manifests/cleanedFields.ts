@@ -1,7 +1,8 @@
 /** Removes what Kubernetes filled into the fields of single kinds, and what refers to objects that no longer exist. */
 import type { JsonObject, JsonValue } from '../json';
+import { objectAt, objectsAt } from '../json';
 import { yamlText } from '../render/yamlScalar';
-import { fieldsThat, objectIn, objectsIn, withField, without } from './storedObject';
+import { fieldsThat, withField, without } from './storedObject';
 
 export interface CleanedObject {
   readonly object: JsonObject;
@@ -29,7 +30,7 @@ export function cleanedFields(object: JsonObject, kind: string): CleanedObject {
 }
 
 function withoutInSpec(object: JsonObject, ...names: readonly string[]): JsonObject {
-  return withField(object, 'spec', without(objectIn(object, 'spec'), ...names));
+  return withField(object, 'spec', without(objectAt(object, 'spec'), ...names));
 }
 
 /** Labels that tie the Pods of a Job to it (k8s.io/kubernetes, pkg/registry/batch/job/strategy.go, generateSelector). */
@@ -42,26 +43,26 @@ const jobLabels = new Set([
 
 /** The API server selects the Pods of a Job by its uid, and refuses a Job that already has a selector. */
 function jobWithoutUid(object: JsonObject): JsonObject {
-  const spec = objectIn(object, 'spec');
+  const spec = objectAt(object, 'spec');
   if (spec.manualSelector === true) {
     return object;
   }
-  const template = objectIn(spec, 'template');
-  const metadata = objectIn(template, 'metadata');
-  const labels = fieldsThat(objectIn(metadata, 'labels'), name => !jobLabels.has(name));
+  const template = objectAt(spec, 'template');
+  const metadata = objectAt(template, 'metadata');
+  const labels = fieldsThat(objectAt(metadata, 'labels'), name => !jobLabels.has(name));
   const cleaned = withField(template, 'metadata', withField(metadata, 'labels', labels));
   return withField(object, 'spec', withField(without(spec, 'selector'), 'template', cleaned));
 }
 
 /** Without the uid of its claim, a volume waits for a new claim with the same name. */
 function unboundVolume(object: JsonObject): JsonObject {
-  const spec = objectIn(object, 'spec');
-  const claim = without(objectIn(spec, 'claimRef'), 'uid', 'resourceVersion');
+  const spec = objectAt(object, 'spec');
+  const claim = without(objectAt(spec, 'claimRef'), 'uid', 'resourceVersion');
   return withField(object, 'spec', withField(spec, 'claimRef', claim));
 }
 
 function volumeNotes(object: JsonObject): readonly string[] {
-  const { volumeName } = objectIn(object, 'spec');
+  const { volumeName } = objectAt(object, 'spec');
   return typeof volumeName === 'string' && volumeName !== ''
     ? [
         `The data is in the volume ${yamlText(volumeName)}. If it still exists, remove spec.claimRef.uid from it, so that it can be bound again.`,
@@ -72,9 +73,9 @@ function volumeNotes(object: JsonObject): readonly string[] {
 
 /** Names the addresses that Kubernetes will choose again, because load balancers and firewalls can depend on the old ones. */
 function addressNotes(object: JsonObject, cleaned: JsonObject): readonly string[] {
-  const [before, after] = [objectIn(object, 'spec'), objectIn(cleaned, 'spec')];
-  const ports = objectsIn(before, 'ports').flatMap(({ nodePort }, index) =>
-    nodePort !== undefined && !('nodePort' in (objectsIn(after, 'ports')[index] ?? {})) ? [numberOf(nodePort)] : [],
+  const [before, after] = [objectAt(object, 'spec'), objectAt(cleaned, 'spec')];
+  const ports = objectsAt(before, 'ports').flatMap(({ nodePort }, index) =>
+    nodePort !== undefined && !('nodePort' in (objectsAt(after, 'ports')[index] ?? {})) ? [numberOf(nodePort)] : [],
   );
   const dropped = [
     ...(typeof before.clusterIP === 'string' && !('clusterIP' in after)
@@ -97,9 +98,9 @@ function tokenWithoutData(object: JsonObject): JsonObject {
  * address of the cluster's DNS.
  */
 function serviceWithoutAddresses(object: JsonObject): JsonObject {
-  const spec = objectIn(object, 'spec');
+  const spec = objectAt(object, 'spec');
   const chosen = fieldsChosen(object);
-  const ports = objectsIn(spec, 'ports').map(port =>
+  const ports = objectsAt(spec, 'ports').map(port =>
     chosen.some(fields => 'f:nodePort' in portFields(fields, port)) ? port : without(port, 'nodePort'),
   );
   const dropped = ['clusterIP', 'healthCheckNodePort'].filter(name => !chosen.some(fields => `f:${name}` in fields));
@@ -109,15 +110,13 @@ function serviceWithoutAddresses(object: JsonObject): JsonObject {
 
 /** Returns the fields of the spec that clients wrote, by the names of managedFields. */
 function fieldsChosen(object: JsonObject): readonly JsonObject[] {
-  return objectsIn(objectIn(object, 'metadata'), 'managedFields').map(entry =>
-    objectIn(objectIn(entry, 'fieldsV1'), 'f:spec'),
-  );
+  return objectsAt(object, 'metadata', 'managedFields').map(entry => objectAt(entry, 'fieldsV1', 'f:spec'));
 }
 
 /** The entries of a list of ports are named `k:{"port":80,"protocol":"TCP"}`. */
 function portFields(fields: JsonObject, { port, protocol }: JsonObject): JsonObject {
   const name = `k:{"port":${numberOf(port)},"protocol":${JSON.stringify(protocol ?? 'TCP')}}`;
-  return objectIn(objectIn(fields, 'f:ports'), name);
+  return objectAt(fields, 'f:ports', name);
 }
 
 function numberOf(value: JsonValue | undefined): string {

@@ -3,7 +3,8 @@
  * 1.22. Source: k8s.io/apiextensions-apiserver, pkg/apis/apiextensions/v1/conversion.go and defaults.go.
  */
 import type { JsonObject } from '../json';
-import { objectIn, objectsIn, withField, without } from './storedObject';
+import { objectAt, objectsAt } from '../json';
+import { withField, without } from './storedObject';
 
 /** Fields that v1beta1 has once for all versions, and v1 for each. */
 const fieldsOfVersions = ['additionalPrinterColumns', 'subresources', 'validation', 'selectableFields'];
@@ -13,8 +14,8 @@ export function currentDefinition(object: JsonObject): JsonObject {
   if (object.apiVersion !== 'apiextensions.k8s.io/v1beta1') {
     return object;
   }
-  const spec = objectIn(object, 'spec');
-  const stored = objectsIn(spec, 'versions');
+  const spec = objectAt(object, 'spec');
+  const stored = objectsAt(spec, 'versions');
   const named = stored.length > 0 ? stored : [{ name: spec.version ?? '', served: true, storage: true }];
   const current = withField(
     withField(
@@ -23,20 +24,20 @@ export function currentDefinition(object: JsonObject): JsonObject {
       named.map(version => versionOf(version, spec)),
     ),
     'conversion',
-    conversionOf(objectIn(spec, 'conversion')),
+    conversionOf(objectAt(spec, 'conversion')),
   );
   // v1 has no such setting for the whole definition, only inside each schema.
   return { ...object, apiVersion: 'apiextensions.k8s.io/v1', spec: without(current, 'preserveUnknownFields') };
 }
 
 function versionOf(version: JsonObject, spec: JsonObject): JsonObject {
-  const columns = [objectsIn(version, 'additionalPrinterColumns'), objectsIn(spec, 'additionalPrinterColumns')].find(
+  const columns = [objectsAt(version, 'additionalPrinterColumns'), objectsAt(spec, 'additionalPrinterColumns')].find(
     list => list.length > 0,
   );
-  const schema = 'schema' in version ? objectIn(version, 'schema') : objectIn(spec, 'validation');
+  const schema = 'schema' in version ? objectAt(version, 'schema') : objectAt(spec, 'validation');
   const subresources = version.subresources ?? spec.subresources;
   const selectable = version.selectableFields ?? spec.selectableFields;
-  const root = 'openAPIV3Schema' in schema ? objectIn(schema, 'openAPIV3Schema') : { type: 'object' };
+  const root = 'openAPIV3Schema' in schema ? objectAt(schema, 'openAPIV3Schema') : { type: 'object' };
   return {
     ...without(version, 'additionalPrinterColumns'),
     schema: {

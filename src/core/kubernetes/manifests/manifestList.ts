@@ -1,10 +1,10 @@
 import { EtcdscopeError } from '../../base/errors';
 import type { DecodedValue } from '../decodedValue';
+import { objectAt } from '../json';
 import { writeYaml } from '../render/writeYaml';
 import { isHelmConfigMap } from '../secretContent';
 import { type Manifest, madeNamespaces, manifestOf, type OmissionReason } from './manifestOf';
 import { placeOfKind } from './manifestOrder';
-import { objectIn } from './storedObject';
 
 /** The maximum number of characters of all manifests together. A cluster with 50,000 objects has about 100 million. */
 const maxCharacters = 256 * 1024 * 1024;
@@ -79,7 +79,7 @@ export class ManifestList {
     } else {
       this.documents.set(place, [document]);
     }
-    const { name, namespace } = objectIn(manifest.object, 'metadata');
+    const { name, namespace } = objectAt(manifest.object, 'metadata');
     if (manifest.kind === 'Namespace' && typeof name === 'string') {
       this.defined.add(name);
     } else if (typeof namespace === 'string') {

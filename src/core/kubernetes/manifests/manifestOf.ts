@@ -5,12 +5,12 @@
  */
 import { textFromBytes } from '../../base/bytes';
 import type { DecodedValue } from '../decodedValue';
-import { isJsonObject, type JsonObject } from '../json';
+import { isJsonObject, type JsonObject, objectAt, objectsAt } from '../json';
 import { placesOf } from '../references/objectKinds';
 import { cleanedFields } from './cleanedFields';
 import { currentDefinition } from './currentDefinition';
 import { isBuiltIn } from './manifestOrder';
-import { fieldsThat, groupOf, objectIn, objectsIn, withField, without } from './storedObject';
+import { fieldsThat, groupOf, withField, without } from './storedObject';
 
 /** A manifest for `kubectl apply`. */
 export interface Manifest {
@@ -63,7 +63,7 @@ export function manifestOf(
   if (isFinished(object, kind)) {
     return { omitted: 'finished' };
   }
-  if (Array.isArray(object.items) || !isInPlace(key, { apiVersion, kind, metadata: objectIn(object, 'metadata') })) {
+  if (Array.isArray(object.items) || !isInPlace(key, { apiVersion, kind, metadata: objectAt(object, 'metadata') })) {
     return { omitted: 'deceptive' };
   }
   const current = kind === 'CustomResourceDefinition' ? currentDefinition(object) : object;
@@ -140,9 +140,9 @@ function isMadeAnew(object: JsonObject, group: string, kind: string): boolean {
   if (!isBuiltIn(group)) {
     return false;
   }
-  const metadata = objectIn(object, 'metadata');
-  const labels = objectIn(metadata, 'labels');
-  const annotations = objectIn(metadata, 'annotations');
+  const metadata = objectAt(object, 'metadata');
+  const labels = objectAt(metadata, 'labels');
+  const annotations = objectAt(metadata, 'annotations');
   const { name, namespace } = metadata;
   const isOfApiServer = name === 'kubernetes' && (namespace === 'default' || namespace === undefined);
   switch (kind) {
@@ -178,7 +178,7 @@ function isMadeAnew(object: JsonObject, group: string, kind: string): boolean {
 }
 
 function isOwned(metadata: JsonObject, kind: string): boolean {
-  const owner = objectsIn(metadata, 'ownerReferences').find(({ controller }) => controller === true);
+  const owner = objectsAt(metadata, 'ownerReferences').find(({ controller }) => controller === true);
   if (!owner || typeof owner.apiVersion !== 'string') {
     return false;
   }
@@ -192,16 +192,16 @@ function isOwned(metadata: JsonObject, kind: string): boolean {
 }
 
 function isWrittenBy(metadata: JsonObject, manager: string): boolean {
-  return objectsIn(metadata, 'managedFields').some(entry => entry.manager === manager);
+  return objectsAt(metadata, 'managedFields').some(entry => entry.manager === manager);
 }
 
 function isFinished(object: JsonObject, kind: string): boolean {
-  const status = objectIn(object, 'status');
+  const status = objectAt(object, 'status');
   if (kind === 'Pod') {
     return status.phase === 'Succeeded' || status.phase === 'Failed';
   }
   const isOver = ({ type, status }: JsonObject) => status === 'True' && (type === 'Complete' || type === 'Failed');
-  return kind === 'Job' && objectsIn(status, 'conditions').some(isOver);
+  return kind === 'Job' && objectsAt(status, 'conditions').some(isOver);
 }
 
 /** What describes the object; everything else is its identity and its history. */
@@ -223,8 +223,8 @@ const droppedAnnotations = new Set([
  * (k8s.io/kubernetes, pkg/controller/garbagecollector).
  */
 function metadataOf(object: JsonObject): JsonObject {
-  const metadata = fieldsThat(objectIn(object, 'metadata'), name => keptMetadata.has(name));
-  const annotations = fieldsThat(objectIn(metadata, 'annotations'), name => !droppedAnnotations.has(name));
+  const metadata = fieldsThat(objectAt(object, 'metadata'), name => keptMetadata.has(name));
+  const annotations = fieldsThat(objectAt(metadata, 'annotations'), name => !droppedAnnotations.has(name));
   const finalizers = Array.isArray(metadata.finalizers) ? metadata.finalizers.filter(isOfUser) : [];
   return withField(
     withField(metadata, 'annotations', annotations),

@@ -1,17 +1,5 @@
 import { isJsonObject, type JsonObject, type JsonValue } from '../json';
 
-/** Returns the object in a field; an empty one if there is none. */
-export function objectIn(object: JsonObject, name: string): JsonObject {
-  const value = Object.hasOwn(object, name) ? object[name] : undefined;
-  return isJsonObject(value) ? value : {};
-}
-
-/** Returns the objects in the list of a field; none if there is no list. */
-export function objectsIn(object: JsonObject, name: string): readonly JsonObject[] {
-  const value = Object.hasOwn(object, name) ? object[name] : undefined;
-  return Array.isArray(value) ? value.filter(isJsonObject) : [];
-}
-
 /** Returns a copy without some fields. */
 export function without(object: JsonObject, ...names: readonly string[]): JsonObject {
   return fieldsThat(object, name => !names.includes(name));

@@ -1,5 +1,4 @@
-import { fieldAt, isJsonObject, type JsonValue } from '../json';
-import { objectIn } from '../manifests/storedObject';
+import { fieldAt, isJsonObject, type JsonValue, objectAt } from '../json';
 import { isKnownKind } from './objectKinds';
 import type { Reference } from './referencesOf';
 
@@ -18,6 +17,6 @@ export function isExpected(object: JsonValue, { path, kind, isGuess }: Reference
     return path[0] === 'metadata';
   }
   // A static volume is bound by the name of its storage class, which need not exist.
-  const isBound = object.kind === 'PersistentVolume' || Boolean(objectIn(object, 'spec').volumeName);
+  const isBound = object.kind === 'PersistentVolume' || Boolean(objectAt(object, 'spec').volumeName);
   return fieldAt(object, [...path.slice(0, -1), 'optional']) !== true && !(kind === 'StorageClass' && isBound);
 }

@@ -1,5 +1,5 @@
 import { bytesFromText, equalBytes, textFromBytes } from '../../base/bytes';
-import { type FieldPath, isJsonObject, type JsonObject, type JsonValue } from '../json';
+import { type FieldPath, isJsonObject, type JsonObject, type JsonValue, textAt } from '../json';
 import type { EtcdPrefixes } from '../registryPath';
 import { describeRegistryKey, registryOfKey } from '../registryPath';
 import { isKnownKind, kindOfResource, type ObjectName, placesOf } from './objectKinds';
@@ -162,7 +162,7 @@ class ReferenceCollector {
     if (name === undefined || kind === undefined || kind === 'Group') {
       return;
     }
-    const group = groupOfVersion(textOf(object.apiVersion)) ?? stringOf(object.apiGroup) ?? stringOf(object.group);
+    const group = groupOfVersion(textOf(object.apiVersion)) ?? textAt(object.apiGroup) ?? textAt(object.group);
     const isOwn = group === undefined && !isKnownKind(kind);
     const meant =
       kind === 'User'
@@ -230,8 +230,4 @@ function groupOfVersion(apiVersion: string | undefined): string | undefined {
 
 function textOf(value: JsonValue | undefined): string | undefined {
   return typeof value === 'string' && value !== '' ? value : undefined;
-}
-
-function stringOf(value: JsonValue | undefined): string | undefined {
-  return typeof value === 'string' ? value : undefined;
 }

@@ -1,6 +1,6 @@
 import { nodesOfJson } from '../encode/jsonText';
 import { entryOf, type TextRange } from '../encode/textNode';
-import { isJsonObject, type JsonValue } from '../json';
+import { type JsonValue, textAt } from '../json';
 import { parseJson } from '../parseJson';
 
 const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration';
@@ -13,10 +13,7 @@ const maxCopy = 256 * 1024;
  * object.
  */
 export function copiedNames(yaml: string, object: JsonValue | undefined): readonly TextRange[] {
-  const metadata = isJsonObject(object) ? object.metadata : undefined;
-  const annotations = isJsonObject(metadata) ? metadata.annotations : undefined;
-  const annotation = isJsonObject(annotations) ? annotations[lastApplied] : undefined;
-  const copy = typeof annotation === 'string' ? annotation.trimEnd() : '';
+  const copy = textAt(object, 'metadata', 'annotations', lastApplied)?.trimEnd() ?? '';
   const start = yaml.indexOf('{', yaml.indexOf(`\n    ${lastApplied}: `));
   // With escaped characters, the copy is not in the text as it is.
   if (copy === '' || copy.length > maxCopy || !yaml.startsWith(copy, start)) {

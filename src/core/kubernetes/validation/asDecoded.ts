@@ -1,7 +1,7 @@
 import { withDefaults } from '../create/apiDefaults';
 import { fieldsByName } from '../encode/readObject';
-import { isJsonObject, type JsonObject, type JsonValue, setProperty } from '../json';
-import { objectIn, objectsIn, without } from '../manifests/storedObject';
+import { isJsonObject, type JsonObject, type JsonValue, objectAt, objectsAt, setProperty } from '../json';
+import { without } from '../manifests/storedObject';
 import { isZero } from '../protobuf/goTime';
 import { canonicalQuantity } from '../protobuf/quantity';
 import type { FieldType, MessageType } from '../schema/schema';
@@ -34,17 +34,17 @@ function impliedIn({ name }: MessageType, object: JsonObject): JsonObject {
 
 /** Adds the defaults that the API server applies to a Pod, but not to a Pod template. */
 function withPodDefaults(pod: JsonObject): JsonObject {
-  const spec = objectIn(pod, 'spec');
+  const spec = objectAt(pod, 'spec');
   const completed = (container: JsonObject) => {
-    const resources = objectIn(container, 'resources');
-    const requests = { ...objectIn(resources, 'limits'), ...objectIn(resources, 'requests') };
-    const ports = objectsIn(container, 'ports').map(port =>
+    const resources = objectAt(container, 'resources');
+    const requests = { ...objectAt(resources, 'limits'), ...objectAt(resources, 'requests') };
+    const ports = objectsAt(container, 'ports').map(port =>
       spec.hostNetwork ? { hostPort: port.containerPort ?? 0, ...port } : port,
     );
     return { ...container, resources: { ...resources, requests }, ports };
   };
-  const lists = ['containers', 'initContainers'].map(name => [name, objectsIn(spec, name).map(completed)]);
-  const volumes = objectsIn(spec, 'volumes').map(each =>
+  const lists = ['containers', 'initContainers'].map(name => [name, objectsAt(spec, name).map(completed)]);
+  const volumes = objectsAt(spec, 'volumes').map(each =>
     Object.keys(each).length > 1 ? each : { ...each, emptyDir: {} },
   );
   // `serviceAccount` is an alias, which the API server overwrites.

@@ -1,6 +1,15 @@
 /** Checks a custom resource against the schema of its definition. Source: kubernetes.io, "Extend the Kubernetes API with CustomResourceDefinitions". */
-import { childOf, equalJson, isJsonObject, type JsonObject, type JsonValue, setProperty } from '../json';
-import { objectIn, objectsIn } from '../manifests/storedObject';
+import {
+  childOf,
+  equalJson,
+  isJsonObject,
+  type JsonObject,
+  type JsonValue,
+  listAt,
+  objectAt,
+  objectsAt,
+  setProperty,
+} from '../json';
 import { type Field, newFindings } from './checkedField';
 import { type FormatName, formats } from './formats';
 import { goPattern } from './goPattern';
@@ -15,8 +24,8 @@ export interface DefinedVersion {
 
 /** Returns the schema and the subresources of a version. In v1beta1, the parts that all versions share are in the spec itself. */
 export function definedVersion(definition: JsonObject, apiVersion: string): DefinedVersion | undefined {
-  const spec = objectIn(definition, 'spec');
-  const version = objectsIn(spec, 'versions').find(({ name }) =>
+  const spec = objectAt(definition, 'spec');
+  const version = objectsAt(spec, 'versions').find(({ name }) =>
     equalJson(apiVersion.split('/'), [spec.group ?? '', name ?? '']),
   );
   const schema = version && childOf(version.schema ?? spec.validation, 'openAPIV3Schema');
@@ -24,7 +33,7 @@ export function definedVersion(definition: JsonObject, apiVersion: string): Defi
     ? {
         schema,
         prunes: spec.preserveUnknownFields !== true,
-        subresources: { ...objectIn(spec, 'subresources'), ...objectIn(version ?? {}, 'subresources') },
+        subresources: { ...objectAt(spec, 'subresources'), ...objectAt(version, 'subresources') },
       }
     : undefined;
 }
@@ -51,7 +60,7 @@ export function withSchemaDefaults(schema: JsonObject, value: JsonValue): JsonVa
     return value;
   }
   const result: Record<string, JsonValue> = {};
-  for (const name of Object.keys({ ...value, ...objectIn(schema, 'properties') })) {
+  for (const name of Object.keys({ ...value, ...objectAt(schema, 'properties') })) {
     const inner = innerSchema(schema, name);
     const given = childOf(value, name);
     const kept = given === undefined || (given === null && inner && !inner.nullable) ? inner?.default : given;
@@ -85,9 +94,6 @@ function hasType(schema: JsonObject, field: Field): boolean {
 }
 
 const numberIn = (schema: JsonObject, name: string) => Number(schema[name] ?? Number.NaN);
-const listIn = (schema: JsonObject, name: string): readonly JsonValue[] =>
-  Array.isArray(schema[name]) ? schema[name] : [];
-
 function checkNumber(schema: JsonObject, field: Field): void {
   const [min, max, factor] = [numberIn(schema, 'minimum'), numberIn(schema, 'maximum'), numberIn(schema, 'multipleOf')];
   const { number } = field;
@@ -160,7 +166,7 @@ interface Mode {
 function checkList(schema: JsonObject, list: Field, mode: Mode): void {
   checkSize(schema, list, 'Items');
   const type = schema['x-kubernetes-list-type'];
-  const keys = type === 'map' ? listIn(schema, 'x-kubernetes-list-map-keys').map(String) : [];
+  const keys = type === 'map' ? listAt(schema, 'x-kubernetes-list-map-keys').map(String) : [];
   if (type === 'set' || keys.length > 0) {
     unique(...keys)(list);
   }
@@ -179,7 +185,7 @@ function checkList(schema: JsonObject, list: Field, mode: Mode): void {
 function checkObject(schema: JsonObject, object: Field, mode: Mode): void {
   checkSize(schema, object, 'Properties');
   const isEmbedded = schema['x-kubernetes-embedded-resource'] === true;
-  for (const name of [...listIn(schema, 'required'), ...(isEmbedded ? ['apiVersion', 'kind'] : [])]) {
+  for (const name of [...listAt(schema, 'required'), ...(isEmbedded ? ['apiVersion', 'kind'] : [])]) {
     const field = object.child(String(name));
     if (!field.isSet) {
       field.refuse('required', {});
@@ -206,7 +212,7 @@ function checkAlternatives(schema: JsonObject, field: Field): void {
     isCertain &&= findings.unchecked.length === 0;
     return findings.refusals.length === 0;
   };
-  const [anyOf, oneOf] = [objectsIn(schema, 'anyOf'), objectsIn(schema, 'oneOf')];
+  const [anyOf, oneOf] = [objectsAt(schema, 'anyOf'), objectsAt(schema, 'oneOf')];
   const keyword =
     (anyOf.length > 0 && !anyOf.some(fits) && 'anyOf') ||
     (oneOf.length > 0 && oneOf.filter(fits).length !== 1 && 'oneOf') ||
@@ -216,7 +222,7 @@ function checkAlternatives(schema: JsonObject, field: Field): void {
   } else if (isCertain && keyword) {
     field.refuse('alternatives', { keyword });
   }
-  for (const each of objectsIn(schema, 'allOf')) {
+  for (const each of objectsAt(schema, 'allOf')) {
     checkAgainstSchema(each, field, mode);
   }
 }
@@ -231,7 +237,7 @@ export function checkAgainstSchema(
   if ((value === null && schema.nullable) || !hasType(schema, field)) {
     return;
   }
-  const values = listIn(schema, 'enum');
+  const values = listAt(schema, 'enum');
   if (values.length > 0 && !values.some(each => equalJson(each, value))) {
     field.refuse('notSupported', { values: values.map(each => (typeof each === 'string' ? each : identityOf(each))) });
   }
@@ -245,7 +251,7 @@ export function checkAgainstSchema(
     checkNumber(schema, field);
   }
   checkAlternatives(schema, field);
-  const rules = objectsIn(schema, 'x-kubernetes-validations');
+  const rules = objectsAt(schema, 'x-kubernetes-validations');
   if (rules.length > 0 && value !== null && !equalJson(value, field.stored)) {
     field.withCel(({ checkRules }) => checkRules(rules, schema, mode.isPaired ? field : field.paired(undefined)));
   }
@@ -253,7 +259,7 @@ export function checkAgainstSchema(
 
 /** Checks that the number of replicas is valid for the subresource `scale`. */
 export function checkScale({ subresources }: DefinedVersion, object: Field): void {
-  const { specReplicasPath } = objectIn(subresources, 'scale');
+  const { specReplicasPath } = objectAt(subresources, 'scale');
   if (typeof specReplicasPath === 'string') {
     range(0, 2 ** 31 - 1)(object.at(specReplicasPath.slice(1)));
   }

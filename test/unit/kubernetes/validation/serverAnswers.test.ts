@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { decodeValue, isJsonObject, type JsonObject } from '../../../../src/core/kubernetes';
-import { objectIn } from '../../../../src/core/kubernetes/manifests/storedObject';
+import { objectAt } from '../../../../src/core/kubernetes/json';
 import { type Refusal, validateObject } from '../../../../src/core/kubernetes/validation';
 import { refusalText } from '../../../../src/report/refusalText';
 import { storedKeys } from '../../../support/kubernetesA';
@@ -49,8 +49,7 @@ describe('validation, compared with a real API server', function () {
 
   async function refusalsOf(object: JsonObject, before?: JsonObject): Promise<readonly Refusal[]> {
     const definition = stored.find(
-      each =>
-        each.kind === 'CustomResourceDefinition' && objectIn(objectIn(each, 'spec'), 'names').kind === object.kind,
+      each => each.kind === 'CustomResourceDefinition' && objectAt(each, 'spec', 'names').kind === object.kind,
     );
     return (await validateObject(object, before, definition, noLimit)).refusals;
   }
@@ -91,7 +90,7 @@ describe('validation, compared with a real API server', function () {
     const objects = [...stored, ...smallestObjects().flatMap(({ sent, returned }) => [sent, returned])];
     assert.ok(objects.length > 800);
     for (const object of objects) {
-      assert.deepEqual(await refusalsOf(object), [], `${object.kind} ${objectIn(object, 'metadata').name}`);
+      assert.deepEqual(await refusalsOf(object), [], `${object.kind} ${objectAt(object, 'metadata').name}`);
     }
   });
 });
