@@ -11,10 +11,15 @@ const maxGrowth = 4;
 /** Calculates how many keys to request for a page of about 2 MiB, from the average size of recent values. */
 export class PageSize {
   private average = 0;
-  private current = firstLimit;
 
-  /** @param most The maximum number of keys of a page, however small they are. */
-  constructor(private readonly most = maxKeys) {}
+  /**
+   * @param most The maximum number of keys of a page, however small they are.
+   * @param current The number of keys of the first page.
+   */
+  constructor(
+    private readonly most = maxKeys,
+    private current = firstLimit,
+  ) {}
 
   get limit(): number {
     return this.current;

@@ -52,8 +52,8 @@ export interface ValuesPage {
  * cut first.
  */
 const maxPagesOfRange = 4;
-/** Without values, keys are small enough for pages as large as those of `walkKeys`. */
-const maxKeysWithoutValues = 5_000;
+/** The number of keys of a first page without values, which a user may be waiting for, and of later pages: 5 MB with keys of 1 kB. */
+const [firstKeysWithoutValues, maxKeysWithoutValues] = [1_000, 5_000];
 /** See `readsAhead`: the number of ranges that are read at once, and of the pages of each. */
 const [rangesAhead, pagesAhead] = [2, 3];
 const maxFruitlessMoves = 3;
@@ -99,7 +99,7 @@ export async function* walkSpans(
   whole: readonly Span[],
   options: WalkValuesOptions = {},
 ): AsyncGenerator<ValuesPage, void, undefined> {
-  const size = new PageSize(options.keysOnly ? maxKeysWithoutValues : undefined);
+  const size = options.keysOnly ? new PageSize(maxKeysWithoutValues, firstKeysWithoutValues) : new PageSize();
   let spans = (options.except ?? []).map(prefixRange).reduce(without, whole);
   let walked = 0;
   let moves = 0;

@@ -18,7 +18,7 @@ import { describeRegistryKey, registryPrefixes } from '../../../core/kubernetes/
 import type { ConnectionTree } from '../connectionTree';
 import { maxRowsOfLevel, rowsOfChildren } from '../levelPages';
 import { bytesOfNode, type GroupNode, type LevelNode, type Scope, type TreeNode } from '../treeNode';
-import { namespaceIn, type RegistryOutline, readOutline, readRanges } from './registryOutline';
+import { namespaceIn, type RegistryOutline, readOutline } from './registryOutline';
 
 /** The resources that are listed first, because people look for them most often. The others follow by name. */
 const commonResources = `deployments statefulsets daemonsets cronjobs jobs pods services ingresses configmaps secrets
@@ -76,7 +76,7 @@ export class NamespaceLayout {
         limit: maxRowsOfLevel,
         keysOnly: true,
       }));
-      const results = await readRanges(reader, requests, { signal });
+      const results = await readTogether(reader, requests, { signal });
       const revision = results.find(({ count }) => count > 0)?.revision;
       if (revision !== undefined) {
         const keys = results.flatMap(({ keyValues }) => keyValues);
@@ -103,7 +103,7 @@ export class NamespaceLayout {
       outline.namespaced.map(each => ({ ...each, key: concatBytes(each.key, bytesFromText(`${namespace}/`)) })),
     );
     const requests = all.map(({ key }) => ({ ...prefixRange(key), countOnly: true }));
-    const counts = await readRanges(at ? readerAtRevision(reader, at) : reader, requests, { signal });
+    const counts = await readTogether(at ? readerAtRevision(reader, at) : reader, requests, { signal });
     const children = all.map((each, index): LevelChild => ({ ...each, count: counts[index]?.count ?? 0 }));
     return { children: children.filter(({ count }) => count > 0), revision: counts[0]?.revision ?? 0n };
   }

@@ -1,8 +1,8 @@
 /** Finds the namespaces and the directories of resources, with a number of small reads that does not depend on the number of keys. */
 import { bytesFromText, emptyBytes, equalBytes, startsWithBytes, textFromBytes } from '../../../core/base/bytes';
-import { type CallOptions, prefixRange, type RangeRequest, type RangeResult } from '../../../core/base/keyValue';
+import { type CallOptions, prefixRange } from '../../../core/base/keyValue';
 import { Limiter } from '../../../core/base/limiter';
-import { type KeyspaceReader, maxRangesTogether } from '../../../core/keyspace/keyspaceReader';
+import { type KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { LevelChild } from '../../../core/keyspace/level';
 import { listLevel } from '../../../core/keyspace/listLevel';
@@ -72,7 +72,7 @@ export async function readOutline(
   };
   await descend(emptyBytes, 'outside');
   const requests = resources.map(({ key }) => ({ ...prefixRange(key), limit: firstKeys, keysOnly: true }));
-  const firsts = await readRanges(reader, requests, { signal });
+  const firsts = await readTogether(reader, requests, { signal });
   const namespaced: LevelChild[] = [];
   const clusterWide: LevelChild[] = [];
   const seenNamespaces = new Set<string>();
@@ -106,17 +106,4 @@ export function namespaceIn(directory: Uint8Array, key: Uint8Array): string | un
 function resourceName({ key, name }: LevelChild, etcdPrefixes: EtcdPrefixes): string {
   const { resource, group, what } = describeGroupedKey(key, etcdPrefixes) ?? {};
   return resource ? keyText(bytesFromText(what === 'customResource' ? `${resource}.${group}` : resource)) : name;
-}
-
-/** Like `reader.ranges`, but for any number of requests. */
-export async function readRanges(
-  reader: KeyspaceReader,
-  requests: readonly RangeRequest[],
-  options: CallOptions,
-): Promise<readonly RangeResult[]> {
-  const results: RangeResult[] = [];
-  for (let start = 0; start < requests.length; start += maxRangesTogether) {
-    results.push(...(await reader.ranges(requests.slice(start, start + maxRangesTogether), options)));
-  }
-  return results;
 }
