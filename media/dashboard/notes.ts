@@ -1,5 +1,5 @@
 import type { NoteView } from '../../src/report/membersView';
-import type { Level } from '../../src/report/reportView';
+import type { Level } from '../../src/report/verdict';
 import { element } from '../ui/element';
 import { levelMark } from '../ui/levelNames';
 

@@ -1,6 +1,7 @@
 /** The parts of which the pages with a verdict consist, so that all of them look alike. Their styles are in report.css. */
-import type { Level, Prose } from '../../src/report/reportView';
+import type { Prose } from '../../src/report/reportView';
 import { sentencesOf, withoutPeriod } from '../../src/report/sentences';
+import type { Level } from '../../src/report/verdict';
 import { iconButton } from './controls';
 import { element, icon, setText } from './element';
 import { icons } from './icons';

@@ -3,7 +3,8 @@
 import * as l10n from '@vscode/l10n';
 import type { KeyRange } from '../core/base/keyValue';
 import { numberText } from '../report/numberText';
-import type { Level, ReportSection, ReportView } from '../report/reportView';
+import type { ReportSection, ReportView } from '../report/reportView';
+import type { Level } from '../report/verdict';
 import type { RunContext } from './capability';
 import type { UndoableWrite } from './keys/undoableWrite';
 import { type ChangeExtent, type ChangeTarget, textToType, typingPrompt } from './typedConfirmation';

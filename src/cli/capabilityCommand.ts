@@ -11,11 +11,14 @@ import { corruptionSentence } from '../capabilities/sourceFacts';
 import { isCorruptedSnapshot } from '../capabilities/sourceGaps';
 import { bytesFromText } from '../core/base/bytes';
 import { notWrittenSentence } from '../report/notWrittenSentence';
-import type { Level } from '../report/reportView';
+import type { Level } from '../report/verdict';
 import { jsonText } from '../report/writers/dataFormats';
 import { textOfReport } from '../report/writers/reportText';
 import { exitCodes, type Session } from './session';
 import { type Terminal, UsageError } from './terminal';
+
+/** For each command, the function that loads its capability and adds its options. It runs only when the command is used. */
+export type Definitions = ReadonlyMap<Command, () => Promise<void>>;
 
 interface Options extends Readonly<Record<string, unknown>> {
   readonly output?: string;

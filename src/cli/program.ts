@@ -2,6 +2,7 @@
 import { Command, CommanderError } from 'commander';
 import { version } from '../../package.json';
 import { capabilities, capabilityNames } from '../capabilities';
+import type { Definitions } from './capabilityCommand';
 import { collect, defineCommand } from './capabilityCommand';
 import { exitCodes, type Session } from './session';
 import { UsageError } from './terminal';
@@ -41,9 +42,6 @@ const habits: readonly (readonly [RegExp, string])[] = [
   [/^compaction\b/, 'compact'],
   [/^snapshot restore( |$)/, 'snapshot restore-plan FILE'],
 ];
-
-/** For each command, the function that loads its capability and adds its options. It runs only when the command is used. */
-export type Definitions = ReadonlyMap<Command, () => Promise<void>>;
 
 export function createProgram(session: Session): { readonly program: Command; readonly definitions: Definitions } {
   const { terminal } = session;

@@ -49,8 +49,9 @@ export {
   storedVersions,
   whatChanged,
 } from './inspection';
-export type { DifferenceKind, KeyDifference, KeyNumbers } from './keyspace/compare/compareKeyspaces';
+export type { DifferenceKind, KeyDifference } from './keyspace/compare/compareKeyspaces';
 export { type CompareOptions, type CompareProgress, compareKeyspaces } from './keyspace/compare/compareKeyspaces';
+export type { KeyNumbers } from './keyspace/compare/sharedHistory';
 export { countKeys, sampleKeys } from './keyspace/countKeys';
 export type { HistoryEnd, HistoryReader, KeyHistory } from './keyspace/history/liveHistory';
 export { type LiveHistoryOptions, liveHistory } from './keyspace/history/liveHistory';

@@ -2,8 +2,10 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../core/base/disposable';
 import { hasCode } from '../core/base/errors';
+import type { CommandId, CommandName } from '../manifest/commands';
+import { commands } from '../manifest/commands';
+import type { ContextKey } from '../manifest/ids';
 import { showErrorMessage } from './dialogs/dialogs';
-import { type CommandId, type CommandName, type ContextKey, commands } from './ids';
 import type { Services } from './services';
 
 /**

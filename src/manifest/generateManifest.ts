@@ -1,6 +1,7 @@
 import { toolDefinitions } from '../agents/toolList';
-import { type CommandName, panels, twinSuffix } from '../host/ids';
 import { commandList } from './commandList';
+import type { CommandName } from './commands';
+import { panels, twinSuffix } from './ids';
 import { type CommandEntry, keyspace, type MenuPlace, submenus } from './menuPlaces';
 import { onlyInAllTasks, userWords } from './paletteList';
 

@@ -1,5 +1,6 @@
 /** The helpers with which commandList.ts says where a command appears. */
-import { type ContextKey, panels, views } from '../host/ids';
+import type { ContextKey } from './ids';
+import { panels, views } from './ids';
 
 export interface CommandEntry {
   readonly title: string;

@@ -1,5 +1,5 @@
 /** Selects the commands of the Command Palette, and adds search words to them. A test limits their number. */
-import type { CommandName } from '../host/ids';
+import type { CommandName } from './commands';
 
 /** The commands that are not in the palette, but only in All Tasks…. */
 export const onlyInAllTasks: readonly CommandName[] = [

@@ -4,7 +4,7 @@
  */
 import type { AuditSeverity } from '../core/encryption';
 import type { CheckStatus } from '../core/health';
-import type { Level } from './reportView';
+import type { Level } from './verdict';
 
 const levels = {
   ok: 'good',

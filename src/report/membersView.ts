@@ -1,5 +1,5 @@
 /** The members of a cluster as the dashboard shows them. */
-import type { Level } from './reportView';
+import type { Level } from './verdict';
 
 /** The maximum number of members to display. etcd recommends at most seven (etcd.io, FAQ, "maximum cluster size"). */
 export const maxMembers = 32;

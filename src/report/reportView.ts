@@ -1,8 +1,6 @@
 /** A report: a verdict, findings, figures. The health check and the status of a snapshot file show theirs in this form. */
 import type { Unit } from './quantityText';
-import type { Verdict } from './verdict';
-
-export type Level = 'good' | 'information' | 'warning' | 'bad';
+import type { Level, Verdict } from './verdict';
 
 /** A sentence in which names, keys and commands are marked. Each part can come from a cluster: none is markup. */
 export type Prose = readonly (string | { readonly code: string } | { readonly strong: string })[];

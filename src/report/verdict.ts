@@ -1,5 +1,6 @@
 /** The headline of a report. It is good only as far as everything was examined. */
-import type { Level } from './reportView';
+
+export type Level = 'good' | 'information' | 'warning' | 'bad';
 
 interface Wording {
   readonly sentence: string;

@@ -3,7 +3,8 @@ import { exec } from 'node:child_process';
 import { promisify } from 'node:util';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../src/core/base/bytes';
-import { commands, settings } from '../../src/host/ids';
+import { commands } from '../../src/manifest/commands';
+import { settings } from '../../src/manifest/ids';
 import { acceptUntilEnd } from './quickInput';
 import { closeEditors, startTestCluster, type TestCluster } from './testCluster';
 

@@ -9,7 +9,7 @@ import { askComparison } from '../../src/features/compare/askComparison';
 import type { DifferenceNode } from '../../src/features/compare/differenceTree';
 import { snapshotEntry } from '../../src/features/snapshot/snapshotEntry';
 import type { Connection, Connections } from '../../src/host/connections/connection';
-import { commands } from '../../src/host/ids';
+import { commands } from '../../src/manifest/commands';
 import { assertSome, eventually } from '../support/eventually';
 import { skip } from '../support/skip';
 import { readerSource } from '../support/sources';

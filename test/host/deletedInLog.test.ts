@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import * as vscode from 'vscode';
 import { bytesFromText, emptyBytes } from '../../src/core/base/bytes';
 import { snapshotEntry } from '../../src/features/snapshot/snapshotEntry';
-import { commands } from '../../src/host/ids';
+import { commands } from '../../src/manifest/commands';
 import type { ReportView } from '../../src/report/reportView';
 import { LogWriter, message, put } from '../unit/snapshot/logWriter';
 import {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../src/core/base/bytes';
-import { commands } from '../../src/host/ids';
 import { documentFormats, targetFromUri, uriFromKey } from '../../src/host/keys/keyUri';
+import { commands } from '../../src/manifest/commands';
 import { eventually } from '../support/eventually';
 import { storedKeys } from '../support/kubernetesA';
 import { seededRandom } from '../support/seededRandom';

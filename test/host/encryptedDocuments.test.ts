@@ -9,7 +9,8 @@ import { decryptAtRest, parseAtRest, parseEncryptionConfiguration, sealAtRest } 
 import { type EtcdStore, openEtcd, openKmsPlugin } from '../../src/core/etcd';
 import { OnceNotice } from '../../src/features/documents/onceNotice';
 import { explainBackups } from '../../src/features/documents/saving/backupNotice';
-import { commands, extensionId, settings } from '../../src/host/ids';
+import { commands } from '../../src/manifest/commands';
+import { extensionId, settings } from '../../src/manifest/ids';
 import { startDemoEtcd } from '../support/demo/demoEtcd';
 import type { RunningEtcd } from '../support/etcd';
 import { assertSome, eventually } from '../support/eventually';

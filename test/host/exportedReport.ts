@@ -3,7 +3,7 @@ import { mkdtemp, readFile, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as vscode from 'vscode';
-import { commands } from '../../src/host/ids';
+import { commands } from '../../src/manifest/commands';
 
 /**
  * Exports the last health report of a connection, and returns the content of the file. Dialogs can only be answered for an

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../src/core/base/bytes';
-import { commands } from '../../src/host/ids';
+import { commands } from '../../src/manifest/commands';
 import { answering, startTestCluster, type TestCluster } from './testCluster';
 import { setConnections, untilConnected } from './testConnections';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import { commands } from '../../src/host/ids';
+import { commands } from '../../src/manifest/commands';
 import { watchersOf } from '../support/etcd/watchers';
 import { assertIncludes, assertSome, eventually } from '../support/eventually';
 import {

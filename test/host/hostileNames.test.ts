@@ -21,9 +21,10 @@ import {
   showInputBox,
   showQuickPick,
 } from '../../src/host/dialogs/dialogs';
-import { type CommandName, commands } from '../../src/host/ids';
 import { uriFromKey } from '../../src/host/keys/keyUri';
 import { commandList } from '../../src/manifest/commandList';
+import type { CommandName } from '../../src/manifest/commands';
+import { commands } from '../../src/manifest/commands';
 import { changeWords } from '../../src/report/changeWords';
 import { assertSome, eventually } from '../support/eventually';
 import { repositoryRoot } from '../support/repositoryRoot';

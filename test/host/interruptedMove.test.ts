@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { countKeys } from '../../src/core/keyspace/countKeys';
-import { commands } from '../../src/host/ids';
+import { commands } from '../../src/manifest/commands';
 import { eventually } from '../support/eventually';
 import { startWork } from '../support/startWork';
 import { answering, startTestCluster, type TestCluster } from './testCluster';

@@ -4,7 +4,7 @@ import { bytesFromText } from '../../src/core/base/bytes';
 import { prefixRange } from '../../src/core/base/keyValue';
 import { applyChanges, planChanges } from '../../src/core/changes';
 import { linksOf } from '../../src/core/changes/restoration/objectLinks';
-import { commands } from '../../src/host/ids';
+import { commands } from '../../src/manifest/commands';
 import { eventually } from '../support/eventually';
 import { ownedObjects } from '../support/ownedObjects';
 import { skip } from '../support/skip';

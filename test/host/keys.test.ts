@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../src/core/base/bytes';
-import { commands } from '../../src/host/ids';
+import { commands } from '../../src/manifest/commands';
 import { eventually } from '../support/eventually';
 import { acceptUntilEnd } from './quickInput';
 import {

@@ -2,7 +2,7 @@ import { setImmediate } from 'node:timers/promises';
 import * as vscode from 'vscode';
 import { LevelRequests } from '../../src/features/keyspace/levelRequests';
 import { setContext } from '../../src/host/commandRegistry';
-import { contextKeys, views } from '../../src/host/ids';
+import { contextKeys, views } from '../../src/manifest/ids';
 import { assertIncludes, eventually } from '../support/eventually';
 
 describe('the requests of a tree for its levels', () => {

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { openEtcd } from '../../src/core/etcd';
-import { commands } from '../../src/host/ids';
+import { commands } from '../../src/manifest/commands';
 import { type RunningEtcd, startEtcd } from '../support/etcd';
 import { assertSome, eventually } from '../support/eventually';
 import { skip } from '../support/skip';

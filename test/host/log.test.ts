@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as vscode from 'vscode';
-import { commands } from '../../src/host/ids';
+import { commands } from '../../src/manifest/commands';
 import { eventually } from '../support/eventually';
 import { startTestCluster, type TestCluster } from './testCluster';
 

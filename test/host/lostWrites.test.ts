@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../src/core/base/bytes';
-import { commands, settings } from '../../src/host/ids';
+import { commands } from '../../src/manifest/commands';
+import { settings } from '../../src/manifest/ids';
 import { assertSome, eventually } from '../support/eventually';
 import { startTcpProxy, type TcpProxy } from '../support/tcpProxy';
 import { answering, startTestCluster, type TestCluster, valueText } from './testCluster';

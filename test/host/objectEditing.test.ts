@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { decodeValue, encodeNew, type JsonObject } from '../../src/core/kubernetes';
 import { registryPrefixes } from '../../src/core/kubernetes/registryPath';
-import { commands } from '../../src/host/ids';
+import { commands } from '../../src/manifest/commands';
 import { assertIncludes, assertSome, eventually } from '../support/eventually';
 import {
   answering,

@@ -7,7 +7,7 @@ import * as vscode from 'vscode';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { openEtcd } from '../../src/core/etcd';
 import { snapshotEntry } from '../../src/features/snapshot/snapshotEntry';
-import { commands } from '../../src/host/ids';
+import { commands } from '../../src/manifest/commands';
 import type { ReportView } from '../../src/report/reportView';
 import { temporaryParent } from '../../src/sources/files/temporaryFolder';
 import { eventually } from '../support/eventually';

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { commands } from '../../src/host/ids';
+import { commands } from '../../src/manifest/commands';
 import { repeatUntilEnd } from './quickInput';
 
 /** Searches for a text in values as a person does. */

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { prefixRange } from '../../src/core/base/keyValue';
-import { commands, keyScheme } from '../../src/host/ids';
+import { commands } from '../../src/manifest/commands';
+import { keyScheme } from '../../src/manifest/ids';
 import { applyReplacements, replaceInValues } from './replaceInValues';
 import { answering, closeEditors, startTestCluster, type TestCluster, valueText } from './testCluster';
 

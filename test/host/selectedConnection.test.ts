@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import { commands } from '../../src/host/ids';
+import { commands } from '../../src/manifest/commands';
 import { eventually } from '../support/eventually';
 import { acceptUntilEnd, quickPickOf } from './quickInput';
 import { closeEditors, openEditor, startTestCluster, type TestCluster, uriOf } from './testCluster';

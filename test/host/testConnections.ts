@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import { commands, settings } from '../../src/host/ids';
+import { commands } from '../../src/manifest/commands';
+import { settings } from '../../src/manifest/ids';
 import { eventually } from '../support/eventually';
 
 /** Writes the setting; undefined removes it. */

@@ -5,13 +5,13 @@ import { createAtRestValues } from '../../src/host/atRest/createAtRestValues';
 import { PlaintextSecrets } from '../../src/host/atRest/plaintextSecrets';
 import { ClusterStatus } from '../../src/host/connections/clusterStatus';
 import type { Connection, Connections } from '../../src/host/connections/connection';
-import { extensionId } from '../../src/host/ids';
 import { IncidentJournal } from '../../src/host/incidentJournal';
 import { HeldValues } from '../../src/host/keys/heldValues';
 import { createKeyChanges } from '../../src/host/keys/keyChanges';
 import { RecentWrites } from '../../src/host/keys/recentWrites';
 import type { Log } from '../../src/host/log';
 import type { Services } from '../../src/host/services';
+import { extensionId } from '../../src/manifest/ids';
 import { connectedTo, sourceOver } from '../support/sources';
 
 export function servicesOver(

@@ -1,6 +1,7 @@
 import { compareBytes, equalBytes, textFromBytes } from '../../core/base/bytes';
 import { firstNotBefore } from '../../core/base/collections';
-import type { DifferenceKind, KeyDifference, KeyNumbers } from '../../core/keyspace/compare/compareKeyspaces';
+import type { DifferenceKind, KeyDifference } from '../../core/keyspace/compare/compareKeyspaces';
+import type { KeyNumbers } from '../../core/keyspace/compare/sharedHistory';
 import { keyText } from '../../core/keyspace/keyText';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { keyQuery } from '../search/keyQuery';

@@ -1,7 +1,6 @@
 /** What an audit of encryption at rest shows, as data. None of it contains a secret value. */
 
-import type { Level } from '../../report/reportView';
-import type { Verdict } from '../../report/verdict';
+import type { Level, Verdict } from '../../report/verdict';
 
 /** The maximum numbers of items that the panel displays at a time. The rest is summarized. */
 export const maxResources = 500;

@@ -7,7 +7,6 @@ import { nameText } from '../../report/messageText';
 import { numberText } from '../../report/numberText';
 import { againAction, exportAction } from '../../report/reportActions';
 import {
-  type Level,
   type Prose,
   prose,
   type ReportFinding,
@@ -15,6 +14,7 @@ import {
   type ReportStep,
   type ReportView,
 } from '../../report/reportView';
+import type { Level } from '../../report/verdict';
 import { goodIfSeen } from '../../report/verdict';
 import { obstacleFinding } from './obstacleTexts';
 

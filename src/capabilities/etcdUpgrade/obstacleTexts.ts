@@ -3,7 +3,8 @@ import type { RefusedFlag, UpgradeObstacle } from '../../core/operations';
 import { counted } from '../../report/foundObjects';
 import { nameText } from '../../report/messageText';
 import { numberText } from '../../report/numberText';
-import { type Level, type Prose, prose, type ReportFinding } from '../../report/reportView';
+import { type Prose, prose, type ReportFinding } from '../../report/reportView';
+import type { Level } from '../../report/verdict';
 
 /** The releases of an upgrade or a downgrade. */
 interface Change {

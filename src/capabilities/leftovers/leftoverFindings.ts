@@ -14,7 +14,8 @@ import { resourceNameOf } from '../../core/kubernetes/registryPath';
 import { counted, keyItems } from '../../report/foundObjects';
 import { nameText, quotedText } from '../../report/messageText';
 import { numberText } from '../../report/numberText';
-import { type Level, type Prose, prose, type ReportFinding } from '../../report/reportView';
+import { type Prose, prose, type ReportFinding } from '../../report/reportView';
+import type { Level } from '../../report/verdict';
 
 type Finding = Omit<ReportFinding, 'action'>;
 

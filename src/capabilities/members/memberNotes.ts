@@ -5,8 +5,8 @@ import { problemText } from '../../report/errors/problemText';
 import { levelRanks } from '../../report/levels';
 import type { NoteView } from '../../report/membersView';
 import { shortened } from '../../report/messageText';
-import type { Level } from '../../report/reportView';
 import { rootOnlyText } from '../../report/rootOnlyText';
+import type { Level } from '../../report/verdict';
 import { memberIdText, memberName, readProblemOf } from './memberFacts';
 import type { ViewContext } from './viewContext';
 

@@ -6,7 +6,7 @@ import type { FactName, FactView, MemberView } from '../../report/membersView';
 import { shortened } from '../../report/messageText';
 import { textLanguage } from '../../report/numberText';
 import { quantityText, shareText } from '../../report/quantityText';
-import type { Level } from '../../report/reportView';
+import type { Level } from '../../report/verdict';
 import { isRefused, memberIdText, memberKey, memberName, readProblemOf } from './memberFacts';
 import { memberNotes } from './memberNotes';
 import { quotaText } from './quotaText';

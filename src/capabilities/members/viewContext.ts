@@ -2,7 +2,7 @@ import type { HealthThresholds, Limit } from '../../core/health';
 import { grade } from '../../core/health/checks/checkTools';
 import type { KnownConnections } from '../../report/errors/knownConnections';
 import { levelOfStatus } from '../../report/levels';
-import type { Level } from '../../report/reportView';
+import type { Level } from '../../report/verdict';
 
 /** What is needed to convert facts to text. */
 export interface ViewContext {

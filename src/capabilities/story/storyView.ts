@@ -2,8 +2,9 @@ import * as l10n from '@vscode/l10n';
 import type { ChangeStory, StoryLine } from '../../core/inspection';
 import { nameText } from '../../report/messageText';
 import { atRevision, numberText } from '../../report/numberText';
-import type { Level, ReportAction, ReportFinding, ReportView } from '../../report/reportView';
+import type { ReportAction, ReportFinding, ReportView } from '../../report/reportView';
 import { causeText, effectTexts, isHarm, routineTexts } from '../../report/storyTexts';
+import type { Level } from '../../report/verdict';
 import { utcSpanText } from '../history/historyStart';
 import { type SourceFacts, sourceHeader } from '../sourceFacts';
 

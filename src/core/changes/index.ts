@@ -30,7 +30,6 @@ export { renamedCopies } from './renamedCopies';
 export type { Address, AddressConflict } from './restoration/addresses';
 export { hasApiServer } from './restoration/apiServers';
 export {
-  type CheckOptions,
   checkRestored,
   mustStay,
   type RestorationCheck,
@@ -40,7 +39,7 @@ export {
 } from './restoration/checkRestored';
 export type { ReturningClaim, VolumeState } from './restoration/claimedVolumes';
 export { withIdentities } from './restoration/identities';
-export type { LossCause } from './restoration/lossCauses';
+export type { CheckOptions, LossCause } from './restoration/lossCauses';
 export { findObstacles, type Obstacles } from './restoration/obstacles';
 export type { ObjectSource } from './restoration/readObjects';
 export {

@@ -10,6 +10,7 @@ export type {
   AuditSeverity,
   AuditVerdict,
   NamespaceCount,
+  PolicyResult,
   ProviderCount,
   ResourceAudit,
   SecretTypeCount,
@@ -19,7 +20,7 @@ export type {
 export { unreadableEvidence } from './audit/auditReport';
 export type { Verification } from './audit/classTally';
 export { currentKeyIds } from './audit/pluginSample';
-export type { EncryptionPolicy, PolicyResult } from './audit/policy';
+export type { EncryptionPolicy } from './audit/policy';
 export {
   type ConfigurationError,
   type ConfigurationProblem,
@@ -57,12 +58,12 @@ export { parseEncryptionConfiguration } from './configuration/parseEncryptionCon
 export { type DecryptedValue, type DecryptOptions, decryptAtRest } from './decryptAtRest';
 export type {
   AtRestEnvelope,
+  EncryptedObject,
   EnvelopePart,
   EnvelopePartName,
   EnvelopeProblem,
   EnvelopeProblemCode,
 } from './envelope/atRestEnvelope';
-export type { EncryptedObject } from './envelope/encryptedObject';
 export { type ParseAtRestOptions, parseAtRest } from './envelope/parseAtRest';
 export type { KmsDecrypt, KmsDecryptRequest, KmsKeyId } from './kmsDecrypt';
 export { type LocalProviderKind, localProviderKinds, localProviders } from './localProviders';

@@ -1,4 +1,3 @@
-import type { AuditFindingCode } from './audit/auditReport';
 import {
   type OpenResult,
   openAesCbc,
@@ -31,7 +30,7 @@ export interface LocalProviderFacts {
   /** The number of writes after which a key must be replaced. */
   readonly maxWrites?: number;
   /** What the audit reports of objects that are encrypted with it. */
-  readonly weakness?: AuditFindingCode;
+  readonly weakness?: 'aescbcUnauthenticated' | 'aesgcmRotation';
   /** The parts of a value after its names, in order, with their lengths in bytes. The ciphertext has no fixed length. */
   readonly layout: readonly (readonly [name: EnvelopePartName, length?: number])[];
   /** Bytes. The ciphertext has at least one block, and only whole ones. Absent for a stream cipher. */

@@ -1,6 +1,10 @@
 import { request } from 'node:https';
-import type { ReachOptions } from './reach';
 import { requestAddressOf, type Target } from './way';
+
+export interface ReachOptions {
+  readonly timeoutMilliseconds: number;
+  readonly signal?: AbortSignal;
+}
 
 /** Bytes. The answers that are recognized have a few hundred. */
 const maxBytes = 4096;

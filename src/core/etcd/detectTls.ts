@@ -1,6 +1,7 @@
 import { hasCode, isEtcdscopeError } from '../base/errors';
+import type { ReachOptions } from './apiServer';
 import { parseEndpoints } from './endpoint';
-import { type ReachOptions, reach } from './reach';
+import { reach } from './reach';
 
 /**
  * Detects whether the server at `host:port` uses TLS. Sends a TLS handshake without a client certificate and, if the

@@ -17,7 +17,7 @@ import { AccessControl } from './accessControl';
 import type { CallSettings, Cluster } from './cluster';
 import { type ClusterHistory, type HistoryMark, isHistoryContinued } from './clusterHistory';
 import { type ClusterMember, type MemberStatus, memberListMethod, statusMethod } from './clusterMessages';
-import { type GuardedResult, type GuardedWrite, GuardedWrites, latestOf } from './guardedWrites';
+import { type GuardedResult, GuardedWrites, latestOf } from './guardedWrites';
 import {
   type Comparison,
   deleteRangeMethod,
@@ -33,7 +33,7 @@ import {
 } from './keyValueMessages';
 import { Leases } from './leases';
 import { isLost, sendOnce } from './lostResponse';
-import type { LostWrite } from './lostWrites';
+import type { GuardedWrite, LostWrite } from './lostWrites';
 import { Maintenance } from './members/maintenance';
 import type { MemberAccess } from './members/memberAccess';
 import { streamRange } from './rangeStream';

@@ -7,23 +7,7 @@ import type { CallSettings } from './cluster';
 import type { ClusterHistory } from './clusterHistory';
 import { type Comparison, rangeOf, type TransactionRequest, type TransactionResponse } from './keyValueMessages';
 import { isLost, sendOnce } from './lostResponse';
-import type { LostWrite } from './lostWrites';
-
-/** The write of one key, on the condition that nobody else has written it. */
-export interface GuardedWrite {
-  readonly key: Uint8Array;
-  /** The mod revision that the key must have; 0n if it must not exist. */
-  readonly expectedModRevision: bigint;
-  /**
-   * The value of the key at that revision, byte for byte as it is stored. Pass it whenever it was read: a cluster that was set up again
-   * can have the same revisions with different values.
-   */
-  readonly expectedValue?: Uint8Array | undefined;
-  /** Absent to delete the key. */
-  readonly value?: Uint8Array;
-  /** The lease to attach, 0n for none. If omitted, an existing key keeps its lease. */
-  readonly lease?: bigint | undefined;
-}
+import type { GuardedWrite, LostWrite } from './lostWrites';
 
 export interface GuardedResult {
   /** The revision of the writes; absent if nothing was written. */

@@ -15,11 +15,10 @@ export type {
   StatusOptions,
   Timeouts,
 } from './etcdStore';
-export type { GuardedWrite } from './guardedWrites';
 export type { ResponseHeader } from './header';
 export type { KmsCiphertext, KmsStatus } from './kms/kmsMessages';
 export { type KmsPlugin, type KmsPluginOptions, openKmsPlugin } from './kms/kmsPlugin';
-export type { LostWrite } from './lostWrites';
+export type { GuardedWrite, LostWrite } from './lostWrites';
 export type { UnusableAddress } from './members/advertisedAddress';
 export type { CertificateDetails } from './members/handshake';
 export type { HttpAnswer } from './members/httpGet';

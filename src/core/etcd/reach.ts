@@ -10,14 +10,10 @@ import { connect as connectTls, type DetailedPeerCertificate, type TLSSocket } f
 import { type ErrorFacts, EtcdscopeError } from '../base/errors';
 import { throwIfAborted } from '../base/limiter';
 import { onAbort } from './abort';
+import type { ReachOptions } from './apiServer';
 import { isApiServer } from './apiServer';
 import type { TlsMaterial } from './tlsMaterial';
 import { addressOf, type Target } from './way';
-
-export interface ReachOptions {
-  readonly timeoutMilliseconds: number;
-  readonly signal?: AbortSignal;
-}
 
 /** The last stage that a connection reached. */
 type Stage = 'tcp' | 'tls' | 'http2';

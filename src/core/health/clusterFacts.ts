@@ -12,9 +12,11 @@ import {
   notAsked,
   type RevisionGap,
 } from './healthFacts';
-import type { MemberStanding } from './members/collectMembers';
 import type { Deadline } from './members/deadline';
 import { leaderOf } from './members/quorum';
+
+/** A member's status, or the reason why it has none; further answers are pending. */
+export type MemberStanding = Pick<MemberFacts, 'id' | 'endpoint' | 'status'>;
 
 export interface HashOptions {
   readonly access: MemberAccess;

@@ -1,5 +1,6 @@
 import { throwIfAborted } from '../base/limiter';
 import type { EtcdStore } from '../etcd';
+import type { MemberStanding } from './clusterFacts';
 import { authenticationFacts, compactionFacts, findRevisionGap, hashMembers } from './clusterFacts';
 import {
   type AlarmFacts,
@@ -12,7 +13,7 @@ import {
   notAsked,
 } from './healthFacts';
 import { type SampledKeyspace, sampleKeyspace, withKeyspace } from './kubernetes/keyspaceFacts';
-import { type MemberStanding, type ReachedMember, surveyMembers } from './members/collectMembers';
+import { type ReachedMember, surveyMembers } from './members/collectMembers';
 import { Deadline } from './members/deadline';
 import { MemberProbing } from './members/probeMember';
 import { alarmType } from './members/statusAlarms';

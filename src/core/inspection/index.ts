@@ -12,13 +12,8 @@ export {
   inspect,
   type ReadOptions,
 } from './inspect';
-export {
-  findLeftovers,
-  type Leftover,
-  type LeftoverReason,
-  type LeftoverReport,
-  type TerminatingNamespace,
-} from './leftovers/findLeftovers';
+export { findLeftovers } from './leftovers/findLeftovers';
+export type { Leftover, LeftoverReason, LeftoverReport, TerminatingNamespace } from './leftovers/leftoverReport';
 export { type NamespaceContent, namespaceContent } from './namespaceContent';
 export { type ObjectUser, type ObjectUsers, objectUsers } from './objectUsers';
 export { RawFilter } from './search/rawFilter';

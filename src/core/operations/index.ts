@@ -12,7 +12,7 @@ export {
 } from './etcdUpgrade/checkEtcdUpgrade';
 export type { RefusedFlag } from './etcdUpgrade/etcdFlags';
 export { type MemberRecords, readMemberRecords } from './etcdUpgrade/memberRecords';
-export type { MemberStart } from './memberStart';
+export type { MemberChange, MemberStart } from './memberStart';
 export { type Plan, type PlanMember, type PlanStep, type PlanStepKind, votesOf } from './plan';
 export {
   defragmentations,
@@ -26,12 +26,7 @@ export {
   type SpaceCause,
   type SpaceForecast,
 } from './planFreeSpace';
-export {
-  type MemberChange,
-  type MemberObstacle,
-  type MemberPlan,
-  planMemberChange,
-} from './planMembers';
+export { type MemberObstacle, type MemberPlan, planMemberChange } from './planMembers';
 export { interruptedRun, type JournalEntry } from './runJournal';
 export { type PlanEvent, type PlanReport, type RunPlanOptions, runPlan, type StepReport } from './runPlan';
 export {

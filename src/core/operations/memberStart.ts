@@ -1,7 +1,28 @@
 import type { ClusterFacts, MemberFacts } from '../health';
 import { spaceOf } from '../health/members/memberSpace';
 import type { PlanStep } from './plan';
-import type { MemberChange } from './planMembers';
+
+/** What is to change about the members of a cluster. `member` is the id of an existing one. */
+export type MemberChange =
+  /** As a learner, the new member is promoted when it has caught up. */
+  | {
+      readonly kind: 'add';
+      readonly name: string;
+      readonly peerUrls: readonly string[];
+      readonly isLearner: boolean;
+      /** The id of the new member, if an earlier run has added it. The plan continues from there. */
+      readonly joined?: bigint;
+    }
+  | {
+      readonly kind: 'replace';
+      readonly member: bigint;
+      readonly name: string;
+      readonly peerUrls: readonly string[];
+      readonly joined?: bigint;
+    }
+  | { readonly kind: 'remove'; readonly member: bigint }
+  | { readonly kind: 'promote'; readonly member: bigint }
+  | { readonly kind: 'updatePeerUrls'; readonly member: bigint; readonly peerUrls: readonly string[] };
 
 /** How to start a new member. */
 export interface MemberStart {

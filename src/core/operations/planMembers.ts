@@ -1,30 +1,9 @@
 import type { ClusterFacts, HealthFacts, MemberFacts } from '../health';
 import { wasNotAsked } from '../health/members/quorum';
 import { isSilent } from './conditions';
+import type { MemberChange } from './memberStart';
 import { type MemberStart, startOf } from './memberStart';
 import { membersAfter, type Plan, type PlanMember, type PlanStep, votesOf } from './plan';
-
-/** What is to change about the members of a cluster. `member` is the id of an existing one. */
-export type MemberChange =
-  /** As a learner, the new member is promoted when it has caught up. */
-  | {
-      readonly kind: 'add';
-      readonly name: string;
-      readonly peerUrls: readonly string[];
-      readonly isLearner: boolean;
-      /** The id of the new member, if an earlier run has added it. The plan continues from there. */
-      readonly joined?: bigint;
-    }
-  | {
-      readonly kind: 'replace';
-      readonly member: bigint;
-      readonly name: string;
-      readonly peerUrls: readonly string[];
-      readonly joined?: bigint;
-    }
-  | { readonly kind: 'remove'; readonly member: bigint }
-  | { readonly kind: 'promote'; readonly member: bigint }
-  | { readonly kind: 'updatePeerUrls'; readonly member: bigint; readonly peerUrls: readonly string[] };
 
 /** Why a change is not possible. `member` is the one concerned. */
 export interface MemberObstacle {

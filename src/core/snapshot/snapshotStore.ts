@@ -8,11 +8,11 @@ import type { PastValues, PastValuesOptions } from '../keyspace/history/pastValu
 import type { KeySize, ScannedPage } from '../keyspace/keyspaceReader';
 import { IndexedStore, namingPath } from './indexedStore';
 import type { DigestCheck } from './jobs/digest';
-import type { JobFile } from './jobs/jobs';
 import { type JobOptions, runJob } from './jobs/runJob';
 import type { KeyIndex } from './keyIndex/keyIndex';
 import type { DamageReport } from './pages/damage';
 import { type DatabaseLayout, hasNewTransaction } from './pages/databaseLayout';
+import type { JobFile } from './pages/fileReads';
 import { loadExactly } from './pages/fileReads';
 import { RecordReader } from './recordReader';
 import type { Remnant, RemnantValue } from './survey/remnants';

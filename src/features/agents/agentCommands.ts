@@ -14,15 +14,20 @@ import {
   showQuickPick,
   showWarningMessage,
 } from '../../host/dialogs/dialogs';
-import { settings } from '../../host/ids';
 import { givenTarget } from '../../host/keys/commandTarget';
 import { isPrefixTarget } from '../../host/keys/keyTarget';
 import { writeLauncher } from '../../host/launcher';
+import type { Services } from '../../host/services';
 import { delimiterOf } from '../../host/settings';
+import { settings } from '../../manifest/ids';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { shellWord } from '../../report/etcdctlCommand';
 import { shortened } from '../../report/messageText';
-import type { AgentServices } from './register';
+
+export interface AgentServices extends Services {
+  /** The storage folder of the extension, whose path does not change with an update. */
+  readonly storageUri: vscode.Uri;
+}
 
 /** How long a message stays in the status bar, in milliseconds. */
 const statusTime = 4000;

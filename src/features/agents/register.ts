@@ -1,13 +1,8 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { registerCommands } from '../../host/commandRegistry';
-import { agentTools } from '../../host/ids';
-import type { Services } from '../../host/services';
-
-export interface AgentServices extends Services {
-  /** The storage folder of the extension, whose path does not change with an update. */
-  readonly storageUri: vscode.Uri;
-}
+import { agentTools } from '../../manifest/ids';
+import type { AgentServices } from './agentCommands';
 
 /** Registers the tools for agents, and the commands that lead to the command line. */
 export function register(services: AgentServices): Disposable {

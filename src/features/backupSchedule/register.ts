@@ -1,7 +1,7 @@
 import type { Disposable } from '../../core/base/disposable';
 import { registerCommand } from '../../host/commandRegistry';
-import { commands } from '../../host/ids';
 import type { Services } from '../../host/services';
+import { commands } from '../../manifest/commands';
 
 /** Registers the command that writes the files for regular backups, which run without VS Code. */
 export function register(services: Services): Disposable {

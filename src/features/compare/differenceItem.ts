@@ -6,7 +6,7 @@ import { hexFromBytes } from '../../core/base/bytes';
 import type { DifferenceKind } from '../../core/keyspace/compare/compareKeyspaces';
 import { pathFromKey } from '../../core/keyspace/keyPath';
 import { keyText } from '../../core/keyspace/keyText';
-import { commands } from '../../host/ids';
+import { commands } from '../../manifest/commands';
 import { shortened } from '../../report/messageText';
 import { numberText } from '../../report/numberText';
 import type { DifferenceNode, DifferenceTreeNode, DirectoryNode, KindCounts, MoreNode } from './differenceTree';

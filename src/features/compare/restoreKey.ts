@@ -8,12 +8,12 @@ import { adoptPrefixes } from '../../capabilities/restore/restoreSource';
 import { emptyBytes } from '../../core/base/bytes';
 import { differenceOf } from '../../core/keyspace/compare/compareKeyspaces';
 import { connectedSource } from '../../host/connections/connectedSource';
-import { commands } from '../../host/ids';
 import { changeCluster, clusterToChange } from '../../host/keys/clusterChanges';
 import { untilUnchanged } from '../../host/keys/keyChanges';
 import type { KeyTarget } from '../../host/keys/keyTarget';
 import type { Services } from '../../host/services';
 import { loadDescribeChange } from '../../host/values/messageTypes';
+import { commands } from '../../manifest/commands';
 import { closeDifference, openDifference } from './openDifference';
 import { followRestoration } from './restoreCheck';
 

@@ -4,7 +4,7 @@ import * as vscode from 'vscode';
 import { hasCode } from '../../core/base/errors';
 import { showErrorMessage, showInformationMessage } from '../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../host/dialogs/progress';
-import { commands } from '../../host/ids';
+import { commands } from '../../manifest/commands';
 import { errorSentence } from '../../report/errors/errorSentences';
 import { shortened } from '../../report/messageText';
 import { listContexts, listEtcdPods, nameGrammar } from '../../sources/reach/kubectl';

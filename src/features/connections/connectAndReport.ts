@@ -2,9 +2,9 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { hasCode } from '../../core/base/errors';
 import { showErrorMessage, showWarningMessage } from '../../host/dialogs/dialogs';
-import { commands } from '../../host/ids';
 import type { ConnectionTarget } from '../../host/keys/keyTarget';
 import type { Services } from '../../host/services';
+import { commands } from '../../manifest/commands';
 
 /**
  * Connects, and returns true if the connection is established. An error message offers to correct the connection; the function

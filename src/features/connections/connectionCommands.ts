@@ -7,22 +7,19 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { isRecord } from '../../core/base/isRecord';
 import type { Connection, Connections } from '../../host/connections/connection';
-import type { ConnectionServices } from '../../host/connections/createConnections';
 import { type ConnectionQuestion, connectionOfRow, pickConnection } from '../../host/dialogs/chooseConnection';
 import { confirmDanger } from '../../host/dialogs/confirmation';
-import { commands, extensionId, keyScheme, views } from '../../host/ids';
 import { targetFromUri } from '../../host/keys/keyUri';
 import type { Services } from '../../host/services';
+import { commands } from '../../manifest/commands';
+import { extensionId, keyScheme, views } from '../../manifest/ids';
 import { isCluster } from '../../report/connectionConfiguration';
 import { andMore } from '../../report/firstTexts';
 import { quoted } from '../../report/keyInput';
 import { connectAndReport } from './connectAndReport';
 import { fieldsOf } from './connectionDraft';
+import type { ConnectionFeatureServices } from './connectionServices';
 import { acceptedValue } from './stepSequence';
-
-/** The services of this feature. It is the only one that changes the configuration of connections. */
-export type ConnectionFeatureServices = Services &
-  Omit<ConnectionServices, 'dispose'> & { readonly memory?: vscode.Memento };
 
 /** Set in `memory` once the user has added a connection, and has seen its Overview. */
 const hasAddedKey = 'hasAddedConnection';

@@ -6,7 +6,8 @@ import type { EncryptionConfiguration, KmsProvider } from '../../core/encryption
 import { askConfigurationFile } from '../../host/atRest/askConfigurationFile';
 import type { Connection } from '../../host/connections/connection';
 import type { SnapshotKeys } from '../../host/connections/snapshot/snapshotList';
-import { type ConnectionFeatureServices, chosenConnection } from './connectionCommands';
+import { chosenConnection } from './connectionCommands';
+import type { ConnectionFeatureServices } from './connectionServices';
 import {
   askPluginName,
   askSocket,

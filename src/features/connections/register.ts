@@ -1,7 +1,8 @@
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { registerCommand, registerCommands } from '../../host/commandRegistry';
-import { type CommandId, commands } from '../../host/ids';
-import type { ConnectionFeatureServices } from './connectionCommands';
+import type { CommandId } from '../../manifest/commands';
+import { commands } from '../../manifest/commands';
+import type { ConnectionFeatureServices } from './connectionServices';
 
 /** Each runs the function of its name. */
 const connectionCommands = [

@@ -6,13 +6,14 @@ import { readRegularFile } from '../../core/base/regularFile';
 import { showInformationMessage, showInputBox, showQuickPick, showWarningMessage } from '../../host/dialogs/dialogs';
 import { saveText } from '../../host/dialogs/saveText';
 import { showPreview } from '../../host/dialogs/showPreview';
-import { views } from '../../host/ids';
 import { confirmed } from '../../host/keys/clusterChanges';
+import { views } from '../../manifest/ids';
 import { isCluster } from '../../report/connectionConfiguration';
 import { shortened } from '../../report/messageText';
 import { numberText } from '../../report/numberText';
 import { connectionsFileText, maxImported, planImport } from '../../sources/settings/connectionsFile';
-import { type ConnectionFeatureServices, chosenConnection } from './connectionCommands';
+import { chosenConnection } from './connectionCommands';
+import type { ConnectionFeatureServices } from './connectionServices';
 import { importQuestion } from './importQuestion';
 
 const maxFileBytes = 1024 * 1024;

@@ -2,10 +2,10 @@ import * as vscode from 'vscode';
 import type { ObjectForm } from '../../capabilities/values/documentFormat';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import type { KeyValue } from '../../core/base/keyValue';
-import { keyScheme, settings } from '../../host/ids';
 import type { DocumentOptions } from '../../host/keys/keyUri';
-import type { Services } from '../../host/services';
+import { keyScheme, settings } from '../../manifest/ids';
 import type { Blame } from './blame/createBlame';
+import type { DocumentServices } from './documentServices';
 import { DocumentStates } from './documentStates';
 import { assistEditing } from './editing/assistEditing';
 import { KeyFileSystem } from './fileSystem/keyFileSystem';
@@ -31,10 +31,6 @@ import { completeNewObjects } from './saving/completeNewObjects';
 import type { DocumentSaver } from './saving/documentSaver';
 import { EditPermissions } from './saving/editPermissions';
 import { explainMissingPermission } from './saving/missingPermission';
-import type { Memory } from './saving/saveWarning';
-
-/** `memory` persists for which connections the user turned off warnings. Without it, that option is not offered. */
-export type DocumentServices = Services & { readonly memory?: Memory; readonly storageUri: vscode.Uri };
 
 /** The file system for keys, and everything that its open documents require. */
 export interface Documents extends Disposable {

@@ -1,9 +1,12 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { registerCommand } from '../../host/commandRegistry';
-import { type CommandId, commands, keyScheme, rawBytesScheme } from '../../host/ids';
 import { registerTabs } from '../../host/panels/registerTabs';
-import type { DocumentServices, Documents } from './createDocuments';
+import type { CommandId } from '../../manifest/commands';
+import { commands } from '../../manifest/commands';
+import { keyScheme, rawBytesScheme } from '../../manifest/ids';
+import type { Documents } from './createDocuments';
+import type { DocumentServices } from './documentServices';
 import { LazyFileSystem } from './fileSystem/lazyFileSystem';
 
 /** Registers the file system and the commands for key documents. Everything else loads with the first document. */

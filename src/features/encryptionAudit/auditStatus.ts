@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import type { KeptVerdict } from '../../capabilities/encryptionAudit/keptVerdict';
 import type { ClusterVerdict } from '../../host/connections/clusterStatus';
-import { commands } from '../../host/ids';
-import type { Level } from '../../report/reportView';
+import { commands } from '../../manifest/commands';
+import type { Level } from '../../report/verdict';
 
 const icons: Readonly<Record<Level, string>> = {
   good: 'shield',

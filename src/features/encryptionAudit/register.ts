@@ -1,10 +1,11 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { registerCommand } from '../../host/commandRegistry';
-import { commands, memoryKeys, rawBytesScheme } from '../../host/ids';
 import { registerTabs } from '../../host/panels/registerTabs';
 import type { Services } from '../../host/services';
-import type { RawBytes } from './rawBytes';
+import { commands } from '../../manifest/commands';
+import { memoryKeys, rawBytesScheme } from '../../manifest/ids';
+import { RawBytes } from './rawBytes';
 import type { Memory } from './verdictMemory';
 
 /**

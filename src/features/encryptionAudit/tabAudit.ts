@@ -5,9 +5,9 @@ import type { AuditRequest, AuditRun } from '../../capabilities/encryptionAudit/
 import { finishedView, runningView, unfinishedView } from '../../capabilities/encryptionAudit/auditTabView';
 import type { KeptVerdict } from '../../capabilities/encryptionAudit/keptVerdict';
 import { viewOfReport } from '../../capabilities/encryptionAudit/viewOfReport';
-import { extensionId } from '../../host/ids';
 import type { ReportTab } from '../../host/panels/reportTabs';
 import type { Services } from '../../host/services';
+import { extensionId } from '../../manifest/ids';
 import { errorSentence } from '../../report/errors/errorSentences';
 import { etcdctlCommand } from '../../report/etcdctlCommand';
 import { numberText, textLanguage } from '../../report/numberText';

@@ -1,8 +1,8 @@
 import type * as vscode from 'vscode';
 import type { KeptVerdict } from '../../capabilities/encryptionAudit/keptVerdict';
-import { memoryKeys } from '../../host/ids';
+import { memoryKeys } from '../../manifest/ids';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
-import type { Level } from '../../report/reportView';
+import type { Level } from '../../report/verdict';
 
 /** The maximum number of figures to keep. Clusters have about a hundred resources. */
 const maxFigures = 500;

@@ -6,7 +6,7 @@ import type { EtcdscopeError } from '../../core/base/errors';
 import type { CheckId, CheckStatus } from '../../core/health/healthReport';
 import type { ClusterVerdict } from '../../host/connections/clusterStatus';
 import type { Connection } from '../../host/connections/connection';
-import { commands } from '../../host/ids';
+import { commands } from '../../manifest/commands';
 import { problemText } from '../../report/errors/problemText';
 import { numberText } from '../../report/numberText';
 

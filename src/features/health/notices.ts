@@ -7,7 +7,8 @@ import { isThresholdName, type ThresholdProblem } from '../../capabilities/healt
 import type { CheckId } from '../../core/health/healthReport';
 import { defaultThresholds } from '../../core/health/thresholds';
 import { showErrorMessage, showWarningMessage } from '../../host/dialogs/dialogs';
-import { commands, settings } from '../../host/ids';
+import { commands } from '../../manifest/commands';
+import { settings } from '../../manifest/ids';
 import { problemText } from '../../report/errors/problemText';
 import { shortened } from '../../report/messageText';
 import { numberText } from '../../report/numberText';

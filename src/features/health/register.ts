@@ -1,9 +1,9 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
-import { settings } from '../../host/ids';
 import { registerTabs } from '../../host/panels/registerTabs';
 import type { Services } from '../../host/services';
 import { healthIntervalMinutes } from '../../host/settings';
+import { settings } from '../../manifest/ids';
 
 /** Registers the Overview of a cluster, and the health check behind it with its optional interval. */
 export function register(services: Services): Disposable {

@@ -2,11 +2,13 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { registerCommand, registerCommands } from '../../host/commandRegistry';
-import { type CommandId, commands, keyScheme } from '../../host/ids';
 import { isConnectionTarget } from '../../host/keys/keyTarget';
 import type { Services } from '../../host/services';
+import type { CommandId } from '../../manifest/commands';
+import { commands } from '../../manifest/commands';
+import { keyScheme } from '../../manifest/ids';
 import { numberText } from '../../report/numberText';
-import type { HistoryView } from './historyView';
+import { HistoryView } from './historyView';
 
 /** Each runs the function of its name. */
 const historyCommands = ['showHistory', 'openRevision', 'compareWithPrevious', 'compareWithCurrent'] as const;

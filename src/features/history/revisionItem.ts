@@ -6,7 +6,7 @@ import { leaseText } from '../../core/base/keyValue';
 import type { KeyRevision } from '../../core/keyspace/history/liveHistory';
 import type { TimeSpan } from '../../core/keyspace/history/revisionClock';
 import type { FieldManager, ValueChange, WriteOrigin } from '../../core/kubernetes/changes';
-import { commands } from '../../host/ids';
+import { commands } from '../../manifest/commands';
 import { changeWords, withPathEnds } from '../../report/changeWords';
 import { nameText, shortened } from '../../report/messageText';
 import { numberText, textLanguage } from '../../report/numberText';

@@ -3,8 +3,9 @@ import * as vscode from 'vscode';
 import type { Area } from '../../core/inspection';
 import { isLive, isReadOnly } from '../../host/connections/connection';
 import { showQuickPick } from '../../host/dialogs/dialogs';
-import { type CommandId, commands } from '../../host/ids';
 import type { Services } from '../../host/services';
+import type { CommandId } from '../../manifest/commands';
+import { commands } from '../../manifest/commands';
 import { shownKey } from '../../report/shownKey';
 
 interface Choice {

@@ -1,9 +1,10 @@
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { registerCommands } from '../../host/commandRegistry';
-import type { CommandName, PanelName } from '../../host/ids';
+import type { PanelName } from '../../host/panels/pageList';
 import { registerReport } from '../../host/panels/registerTabs';
 import type { ReportKind } from '../../host/panels/reportTabs';
 import type { Services } from '../../host/services';
+import type { CommandName } from '../../manifest/commands';
 import type { ValueSearches } from './search/valueSearches';
 
 /** Each runs the method of its name. */

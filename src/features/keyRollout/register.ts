@@ -1,9 +1,10 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { registerCommand } from '../../host/commandRegistry';
-import { commands, rolloutScheme } from '../../host/ids';
 import { registerTabs } from '../../host/panels/registerTabs';
 import type { Services } from '../../host/services';
+import { commands } from '../../manifest/commands';
+import { rolloutScheme } from '../../manifest/ids';
 
 /**
  * Registers the creation of EncryptionConfigurations, and the pages that follow their rollout.

@@ -1,6 +1,6 @@
 import type * as vscode from 'vscode';
 import { list, optional, record, text } from '../../core/base/shape';
-import { memoryKeys } from '../../host/ids';
+import { memoryKeys } from '../../manifest/ids';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 
 /** A rollout that a user follows, possibly for days. Its progress is that of the cluster. */

@@ -11,10 +11,10 @@ import type { ChangePlan } from '../../core/changes';
 import { loadChanges } from '../../core/lazy';
 import { showInformationMessage } from '../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../host/dialogs/progress';
-import { commands } from '../../host/ids';
 import { changeCluster, clusterToChange } from '../../host/keys/clusterChanges';
 import { connectionIdOf, type KeysRow, keyRowsOf, rangeOfRow, readerOfRows } from '../../host/keys/selectedRows';
 import type { Services } from '../../host/services';
+import { commands } from '../../manifest/commands';
 import { quoted } from '../../report/keyInput';
 import { keysText } from '../../report/numberText';
 

@@ -2,8 +2,9 @@
 import * as vscode from 'vscode';
 import { concatBytes, startsWithBytes } from '../../core/base/bytes';
 import type { MoveReport, MoveRequest } from '../../core/changes';
-import { commands, keyScheme } from '../../host/ids';
 import { targetFromUri } from '../../host/keys/keyUri';
+import { commands } from '../../manifest/commands';
+import { keyScheme } from '../../manifest/ids';
 
 interface KeyEditor {
   readonly key: Uint8Array;

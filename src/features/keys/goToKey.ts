@@ -7,10 +7,10 @@ import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { keyText } from '../../core/keyspace/keyText';
 import { shownSource } from '../../host/connections/connectedSource';
 import { chooseConnection } from '../../host/dialogs/chooseConnection';
-import { commands } from '../../host/ids';
 import { isKeyTarget, isPrefixTarget, type KeyTarget, type PrefixTarget } from '../../host/keys/keyTarget';
 import { isObjectSearch, type SearchTarget } from '../../host/keys/objectSearch';
 import type { Services } from '../../host/services';
+import { commands } from '../../manifest/commands';
 import { shortened } from '../../report/messageText';
 import { KeyPathPick } from './keyPathPick';
 

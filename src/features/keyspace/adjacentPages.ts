@@ -1,5 +1,5 @@
 import { compareBytes } from '../../core/base/bytes';
-import type { LoadedLevel } from './connectionTree';
+import type { LoadedLevel } from './treeNode';
 import { bytesOfNode } from './treeNode';
 
 export type AdjacentPage = 'previous' | 'next';

@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import { allClustersText } from '../../capabilities/overview/clusterStanding';
 import type { Disposable } from '../../core/base/disposable';
 import type { ClusterStatus } from '../../host/connections/clusterStatus';
-import { commands } from '../../host/ids';
+import { commands } from '../../manifest/commands';
 
 /** The row above several clusters, which names the one that needs attention first. */
 export class AllClustersRow implements Disposable {

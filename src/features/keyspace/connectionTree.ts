@@ -14,8 +14,8 @@ import { type KeyspaceReader, maxRangesTogether, readerAtRevision } from '../../
 import type { LevelChild, LevelCursor } from '../../core/keyspace/level';
 import { isInRange } from '../../core/keyspace/partition';
 import { type AdjacentPage, hasPage } from './adjacentPages';
-import type { NamespaceLayout } from './byNamespace/namespaceLayout';
 import type { PageSource } from './levelPages';
+import type { LoadedLevel, TreeLayout } from './treeNode';
 import { type ConnectionNode, type LevelNode, nodeId, type ParentNode, type PrefixNode } from './treeNode';
 
 export interface ConnectionTreeOptions extends Pick<PageSource, 'delimiter' | 'readableParts'> {
@@ -31,21 +31,6 @@ export interface ConnectionTreeOptions extends Pick<PageSource, 'delimiter' | 'r
   listedMore?(parent: ParentNode, rows: readonly LevelNode[]): void;
 }
 
-export interface LoadedLevel {
-  readonly parent: ParentNode;
-  rows: readonly LevelNode[];
-  /** The first key of the rows if there are other rows before them; otherwise undefined. */
-  start: Uint8Array | undefined;
-  /** Undefined if there are no rows after these. */
-  next: LevelCursor | undefined;
-  isStale: boolean;
-  /** The revision at which the rows were listed. Further pages are listed at the revision of the first one. */
-  revision: bigint;
-  /** True if keys beyond the loaded rows have changed since. The next page, at the same revision, is then outdated. */
-  hasChangedBeyond: boolean;
-  loading: Promise<void> | undefined;
-}
-
 /** Maximum number of rows in all levels. The least recently used levels are removed, and listed again when they are requested. */
 const maxRowsKept = 100_000;
 
@@ -58,7 +43,7 @@ export class ConnectionTree implements Disposable {
   private readonly parents = new WeakMap<LevelNode, ParentNode>();
   readonly reader: KeyspaceReader;
   /** Set if the rows are grouped by namespace. */
-  layout: NamespaceLayout | undefined;
+  layout: TreeLayout | undefined;
 
   constructor(
     readonly root: ConnectionNode,

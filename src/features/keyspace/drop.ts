@@ -3,11 +3,11 @@ import * as vscode from 'vscode';
 import { concatBytes, emptyBytes, equalBytes } from '../../core/base/bytes';
 import { commonDirectory, type Delimiters, delimitersFrom, parentOf } from '../../core/keyspace/delimiters';
 import { showInformationMessage } from '../../host/dialogs/dialogs';
-import { commands } from '../../host/ids';
 import type { CopyTarget } from '../../host/keys/copyTarget';
 import { connectionIdOf } from '../../host/keys/selectedRows';
 import type { Services } from '../../host/services';
 import { delimiterOf } from '../../host/settings';
+import { commands } from '../../manifest/commands';
 import { shortened } from '../../report/messageText';
 import type { TreeNode } from './treeNode';
 

@@ -13,9 +13,9 @@ import type { ConnectionConfiguration } from '../../report/connectionConfigurati
 import { type AdjacentPage, hasPage } from './adjacentPages';
 import type { NamespaceLayout } from './byNamespace/namespaceLayout';
 import { ChangeFollower, recountPath } from './changeFollower';
-import { ConnectionTree, type LoadedLevel, setCount } from './connectionTree';
+import { ConnectionTree, setCount } from './connectionTree';
 import { RowDetails } from './rowDetails';
-import type { ConnectionNode, KeyNode, LevelNode, LoadMoreNode, ParentNode, TreeNode } from './treeNode';
+import type { ConnectionNode, KeyNode, LevelNode, LoadedLevel, LoadMoreNode, ParentNode, TreeNode } from './treeNode';
 
 export interface KeyspaceModelOptions {
   delimiterOf(configuration: ConnectionConfiguration): string;

@@ -9,8 +9,8 @@ import type { Span } from '../../core/keyspace/partition';
 import { possibleRegistryOf } from '../../core/kubernetes/registryObjects';
 import { addEtcdPrefixes, registryOfKey } from '../../core/kubernetes/registryPath';
 import type { AdjacentPage } from './adjacentPages';
-import type { ConnectionTree, LoadedLevel } from './connectionTree';
 import { listTopLevel } from './topLevel';
+import type { LoadedLevel, TreeLayout } from './treeNode';
 import { bytesOfNode, type LevelNode, type ParentNode } from './treeNode';
 
 export { rowsOfChildren } from './levelRows';
@@ -30,7 +30,7 @@ export interface PageSource {
   /** Maximum number of rows per page. */
   readonly limit: number;
   readonly signal: AbortSignal;
-  readonly layout?: ConnectionTree['layout'];
+  readonly layout?: TreeLayout | undefined;
   /** Returns the parts of the keyspace that the user can currently read; undefined for the whole keyspace. */
   readableParts?(options: CallOptions): Promise<readonly Span[] | undefined>;
 }

@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import { bytesFromText } from '../../core/base/bytes';
 import { keyText } from '../../core/keyspace/keyText';
 import type { Connection, Connections } from '../../host/connections/connection';
-import { commands } from '../../host/ids';
+import { commands } from '../../manifest/commands';
 import { errorSentence, errorSummary, failureSentence } from '../../report/errors/errorSentences';
 import { nameText, shortened } from '../../report/messageText';
 import { numberText } from '../../report/numberText';

@@ -4,8 +4,8 @@ import { hasGap } from '../../capabilities/sourceGaps';
 import { EtcdscopeError, hasCode, isEtcdscopeError, isOutage } from '../../core/base/errors';
 import type { Connection } from '../../host/connections/connection';
 import type { Log } from '../../host/log';
-import type { ConnectionTree, LoadedLevel } from './connectionTree';
-import type { ActionNode, ParentNode, Scope, TreeNode } from './treeNode';
+import type { ConnectionTree } from './connectionTree';
+import type { ActionNode, LoadedLevel, ParentNode, Scope, TreeNode } from './treeNode';
 
 /** Actions for a cluster that cannot be reached, and for a file that cannot be read. */
 const recoveryActions = {

@@ -8,6 +8,24 @@ import type { ObjectDetails } from '../../capabilities/keys/objectDetails';
 import { compareBytes, equalBytes, hexFromBytes, startsWithBytes } from '../../core/base/bytes';
 import { firstNotBefore } from '../../core/base/collections';
 import type { EtcdscopeError } from '../../core/base/errors';
+import type { KeyRange } from '../../core/base/keyValue';
+import type { LevelCursor } from '../../core/keyspace/level';
+import type { LevelPage } from '../../core/keyspace/listLevel';
+
+export interface LoadedLevel {
+  readonly parent: ParentNode;
+  rows: readonly LevelNode[];
+  /** The first key of the rows if there are other rows before them; otherwise undefined. */
+  start: Uint8Array | undefined;
+  /** Undefined if there are no rows after these. */
+  next: LevelCursor | undefined;
+  isStale: boolean;
+  /** The revision at which the rows were listed. Further pages are listed at the revision of the first one. */
+  revision: bigint;
+  /** True if keys beyond the loaded rows have changed since. The next page, at the same revision, is then outdated. */
+  hasChangedBeyond: boolean;
+  loading: Promise<void> | undefined;
+}
 
 /** VS Code's type for dragged rows of this view: its id, which must be in lower case. */
 export const rowMimeType = 'application/vnd.code.tree.etcdscope.keyspace';
@@ -171,4 +189,14 @@ export function rowOfKey(rows: readonly LevelNode[], key: Uint8Array): LevelNode
   const row = rows[next - 1];
   const isRow = row && (row.kind === 'key' ? equalBytes(row.key, key) : startsWithBytes(key, row.prefix));
   return isRow ? row : undefined;
+}
+
+/** Groups the rows of the first level for display. `NamespaceLayout` implements and documents it. */
+export interface TreeLayout {
+  listTop(): Promise<LevelPage | undefined>;
+  topRows(): readonly TreeNode[] | undefined;
+  groupOf(row: TreeNode): GroupNode | undefined;
+  prepareFor(kind: LevelNode['kind'], bytes: Uint8Array): Promise<boolean>;
+  changesGroups(range: KeyRange): boolean;
+  ignores(key: Uint8Array): boolean;
 }

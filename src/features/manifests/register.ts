@@ -1,7 +1,7 @@
 import type { Disposable } from '../../core/base/disposable';
 import { registerCommand } from '../../host/commandRegistry';
-import { commands } from '../../host/ids';
 import type { Services } from '../../host/services';
+import { commands } from '../../manifest/commands';
 
 /** Registers the export of Kubernetes objects for `kubectl apply`. */
 export function register(services: Services): Disposable {

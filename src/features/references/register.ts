@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
-import { keyScheme } from '../../host/ids';
 import type { Services } from '../../host/services';
+import { keyScheme } from '../../manifest/ids';
 
 /** Registers what follows the references between objects. Its code loads with the first document of a key. */
 export function register(services: Services): Disposable {

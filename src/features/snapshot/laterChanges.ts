@@ -3,7 +3,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { loadSnapshot } from '../../core/lazy';
 import { showInformationMessage } from '../../host/dialogs/dialogs';
-import { commands } from '../../host/ids';
+import { commands } from '../../manifest/commands';
 import { shortened } from '../../report/messageText';
 
 /** Says that a full backup is not the newest state if there are incremental ones after it, and offers to open them together. */

@@ -13,7 +13,7 @@ import { connectedSource } from '../../host/connections/connectedSource';
 import { confirmDanger } from '../../host/dialogs/confirmation';
 import { showErrorMessage, showInformationMessage } from '../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../host/dialogs/progress';
-import { commands } from '../../host/ids';
+import { commands } from '../../manifest/commands';
 import { shortened } from '../../report/messageText';
 import { guardedFolder } from './guardedFolder';
 import { chooseSnapshot } from './snapshotCommands';

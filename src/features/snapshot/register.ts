@@ -1,7 +1,8 @@
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { registerCommand } from '../../host/commandRegistry';
-import { type CommandId, commands } from '../../host/ids';
 import { registerReport } from '../../host/panels/registerTabs';
+import type { CommandId } from '../../manifest/commands';
+import { commands } from '../../manifest/commands';
 import type { SnapshotServices } from './snapshotEntry';
 
 /** Registers the commands for snapshot files: opening, closing, and showing their status. */

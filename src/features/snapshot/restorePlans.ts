@@ -7,8 +7,8 @@ import { connectedCluster, connectedSource } from '../../host/connections/connec
 import type { Connection } from '../../host/connections/connection';
 import { showInputBox, showQuickPick } from '../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../host/dialogs/progress';
-import { commands } from '../../host/ids';
 import type { ReportKind } from '../../host/panels/reportTabs';
+import { commands } from '../../manifest/commands';
 import { isCluster } from '../../report/connectionConfiguration';
 import { shortened } from '../../report/messageText';
 import { chooseSnapshot } from './snapshotCommands';

@@ -6,7 +6,8 @@ import * as vscode from 'vscode';
 import { bytesFromText } from '../../core/base/bytes';
 import { replacePrivateFile } from '../../core/base/partialFiles';
 import { readRegularFile, statRegularFile } from '../../core/base/regularFile';
-import { commands, views } from '../../host/ids';
+import { commands } from '../../manifest/commands';
+import { views } from '../../manifest/ids';
 import { type SnapshotServices, snapshotEntry } from './snapshotEntry';
 
 const maxBytes = 2 ** 20;

@@ -18,8 +18,8 @@ import {
 } from '../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../host/dialogs/progress';
 import { askForFile } from '../../host/dialogs/saveText';
-import { commands } from '../../host/ids';
 import type { Services } from '../../host/services';
+import { commands } from '../../manifest/commands';
 import { isCluster } from '../../report/connectionConfiguration';
 import { errorSentence } from '../../report/errors/errorSentences';
 import { shortened } from '../../report/messageText';

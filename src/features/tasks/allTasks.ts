@@ -2,8 +2,8 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { contextValues } from '../../host/commandRegistry';
 import { createQuickPick, showQuickPick } from '../../host/dialogs/dialogs';
-import { commands } from '../../host/ids';
 import { isConnectionTarget } from '../../host/keys/keyTarget';
+import { commands } from '../../manifest/commands';
 import { type DeclaredCommand, offeredTasks } from './taskList';
 
 interface TaskItem extends vscode.QuickPickItem {

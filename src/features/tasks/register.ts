@@ -1,8 +1,9 @@
 import * as vscode from 'vscode';
 import type { Disposable } from '../../core/base/disposable';
 import { registerCommand } from '../../host/commandRegistry';
-import { commands, twinSuffix } from '../../host/ids';
 import type { Services } from '../../host/services';
+import { commands } from '../../manifest/commands';
+import { twinSuffix } from '../../manifest/ids';
 import type { DeclaredCommand } from './taskList';
 
 /** Registers All Tasks…, and the aliases that represent commands in the Command Palette (`src/manifest/paletteList.ts`). */

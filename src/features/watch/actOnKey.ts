@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { commands } from '../../host/ids';
 import type { KeyTarget } from '../../host/keys/keyTarget';
 import { missingUri, uriFromKey } from '../../host/keys/keyUri';
 import type { Services } from '../../host/services';
+import { commands } from '../../manifest/commands';
 import type { KeyAction } from '../../protocol/watch';
 import { lastSegment } from '../../report/keyInput';
 import { numberText } from '../../report/numberText';

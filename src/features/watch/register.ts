@@ -1,8 +1,8 @@
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { registerCommand } from '../../host/commandRegistry';
-import { commands } from '../../host/ids';
 import { registerTabs } from '../../host/panels/registerTabs';
 import type { Services } from '../../host/services';
+import { commands } from '../../manifest/commands';
 
 /** The commands in the context menu of an event. */
 const eventCommands = [

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { showQuickPick } from '../../host/dialogs/dialogs';
-import { commands } from '../../host/ids';
 import type { Services } from '../../host/services';
+import { commands } from '../../manifest/commands';
 
 /**
  * Opens the copy of a write-ahead log like a snapshot, and shows its timeline. Returns true if it is open.

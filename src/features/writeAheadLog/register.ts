@@ -1,8 +1,8 @@
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { registerCommand } from '../../host/commandRegistry';
-import { commands } from '../../host/ids';
 import { registerReport } from '../../host/panels/registerTabs';
 import type { Services } from '../../host/services';
+import { commands } from '../../manifest/commands';
 
 /** Registers the commands that find what was deleted or changed hours ago, in the write-ahead log of a member. */
 export function register(services: Services): Disposable {

@@ -18,11 +18,11 @@ import { connectedSource } from '../../host/connections/connectedSource';
 import type { Connections } from '../../host/connections/connection';
 import { chooseConnection } from '../../host/dialogs/chooseConnection';
 import { withCancellableProgress } from '../../host/dialogs/progress';
-import { commands } from '../../host/ids';
 import type { DeletionTarget } from '../../host/keys/keyTarget';
 import type { ReportKind, ReportTab } from '../../host/panels/reportTabs';
 import type { Services } from '../../host/services';
 import { delimiterOf } from '../../host/settings';
+import { commands } from '../../manifest/commands';
 import { type ConnectionConfiguration, isFile } from '../../report/connectionConfiguration';
 import { shortened } from '../../report/messageText';
 

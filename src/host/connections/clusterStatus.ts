@@ -17,6 +17,7 @@ import {
 } from '../../capabilities/overview/keptResults';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { Emitter } from '../../core/base/emitter';
+import { commands } from '../../manifest/commands';
 import { type ConnectionConfiguration, isCluster } from '../../report/connectionConfiguration';
 import { ageText } from '../../report/durationText';
 import { errorSummary } from '../../report/errors/errorSentences';
@@ -27,7 +28,6 @@ import { timeText } from '../../report/timeText';
 import { commandLink } from '../dialogs/commandLink';
 import { StatusBarEntry } from '../dialogs/dialogs';
 import { appendPlainText } from '../dialogs/inertText';
-import { commands } from '../ids';
 import type { Connection, Connections } from './connection';
 
 export interface ClusterVerdict extends CheckResult {

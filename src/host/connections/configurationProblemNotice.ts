@@ -1,11 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { commands } from '../../manifest/commands';
 import { connectionColors } from '../../report/connectionConfiguration';
 import { shortened } from '../../report/messageText';
 import { numberText } from '../../report/numberText';
-import type { ConfigurationProblem, ParsedConnections } from '../../sources/settings/parseConnections';
+import type { ConfigurationProblem } from '../../sources/settings/connectionEntry';
+import type { ParsedConnections } from '../../sources/settings/parseConnections';
 import { showWarningMessage } from '../dialogs/dialogs';
-import { commands } from '../ids';
 
 /** Reports problems in the setting when there are new ones, with a button that opens the settings. */
 export class ConfigurationProblemNotice {

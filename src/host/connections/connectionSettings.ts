@@ -3,9 +3,9 @@ import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { Emitter } from '../../core/base/emitter';
 import { EtcdscopeError } from '../../core/base/errors';
 import { isRecord } from '../../core/base/isRecord';
+import { settings } from '../../manifest/ids';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { makeConnectionId, type ParsedConnections, parseConnections } from '../../sources/settings/parseConnections';
-import { settings } from '../ids';
 
 /** The fields of a connection that can be changed. Fields that are present but undefined are removed. */
 export type ConnectionPatch = {

@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { EtcdscopeError } from '../../core/base/errors';
+import { commands } from '../../manifest/commands';
 import { isFile, placeOf } from '../../report/connectionConfiguration';
 import { shortened } from '../../report/messageText';
 import type { Connection, Connections } from '../connections/connection';
-import { commands } from '../ids';
 import { selectedTarget } from '../keys/commandTarget';
 import { isConnectionTarget } from '../keys/keyTarget';
 import { connectionOfActiveTab } from '../panels/openTabs';

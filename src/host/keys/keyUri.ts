@@ -3,7 +3,7 @@ import type { Disposable } from '../../core/base/disposable';
 import { EtcdscopeError } from '../../core/base/errors';
 import { keyFromPath, maxDocumentKey, pathFromKey, prefixFromFolder } from '../../core/keyspace/keyPath';
 import type { ShownEntry } from '../../core/kubernetes/dataEntries';
-import { keyScheme } from '../ids';
+import { keyScheme } from '../../manifest/ids';
 import type { KeyTarget, PrefixTarget } from './keyTarget';
 
 /** Formats that show a value in addition to the document that can be edited. */

@@ -5,8 +5,8 @@ import { equalBytes } from '../../core/base/bytes';
 import { Emitter } from '../../core/base/emitter';
 import type { KeyRange } from '../../core/base/keyValue';
 import { FormerStates } from '../../core/changes/formerStates';
+import { commands } from '../../manifest/commands';
 import { showInformationMessage } from '../dialogs/dialogs';
-import { commands } from '../ids';
 
 /** A write of this window that can be undone. */
 export interface RecentWrite extends UndoableWrite {

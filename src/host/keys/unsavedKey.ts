@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import type { KeyRange } from '../../core/base/keyValue';
 import { isInRange } from '../../core/keyspace/partition';
-import { keyScheme } from '../ids';
+import { keyScheme } from '../../manifest/ids';
 import { targetFromUri } from './keyUri';
 
 /**

@@ -1,10 +1,10 @@
 /** The pages about a connection, and the kinds of tab that they share. */
 import * as l10n from '@vscode/l10n';
+import type { CommandName } from '../../manifest/commands';
 import type { Navigation } from '../../protocol/navigation';
 import { isCluster, isFile, sourceKind } from '../../report/connectionConfiguration';
 import { shortened } from '../../report/messageText';
 import { type Connection, isKine } from '../connections/connection';
-import type { CommandName } from '../ids';
 
 export interface PageEntry {
   /** The pages of one kind share a tab for each connection. */
@@ -83,3 +83,6 @@ export function navigationOf(
     back: back && link(back),
   };
 }
+
+/** Also the names of the panels' bundles in dist/media, except for reports, which share one. */
+export type PanelName = PageName | 'secretData' | 'watch';

@@ -9,8 +9,8 @@ import type { PagePlace } from '../../protocol/navigation';
 import { Peer } from '../../protocol/peer';
 import { errorSentence } from '../../report/errors/errorSentences';
 import { textLanguage } from '../../report/numberText';
-import type { PanelName } from '../ids';
 import type { Services } from '../services';
+import type { PanelName } from './pageList';
 import { panelPage } from './panelPage';
 import { mediaFolder, Tab, type TabPage } from './tab';
 

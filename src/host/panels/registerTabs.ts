@@ -2,11 +2,13 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { isRecord } from '../../core/base/isRecord';
+import type { CommandName } from '../../manifest/commands';
+import { panels } from '../../manifest/ids';
 import { shortened } from '../../report/messageText';
 import { registerCommands } from '../commandRegistry';
 import { showInformationMessage } from '../dialogs/dialogs';
-import { type CommandName, type PanelName, panels } from '../ids';
 import type { Services } from '../services';
+import type { PanelName } from './pageList';
 import type { ReportKind } from './reportTabs';
 
 /** The object that manages the tabs of one kind. */

@@ -18,8 +18,8 @@ import { unconfirmed } from '../../report/verdict';
 import { visible } from '../../report/writers/markdownText';
 import { showError } from '../commandRegistry';
 import { saveResult } from '../dialogs/saveReport';
-import type { PanelName } from '../ids';
 import type { Services } from '../services';
+import type { PanelName } from './pageList';
 import { isPageName, pageList } from './pageList';
 import { Panel, type PanelOptions } from './panel';
 

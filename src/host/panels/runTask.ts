@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import type { OverviewSubject } from '../../capabilities/overview/overviewTasks';
-import { commandOfAction } from '../ids';
+import { commandOfAction } from '../../manifest/commands';
 
 /** Runs the command of an action of an Overview. */
 export async function runTask(action: string, connectionId: string, subject: OverviewSubject): Promise<void> {

@@ -9,10 +9,12 @@
  */
 import * as vscode from 'vscode';
 import { isRecord } from '../../core/base/isRecord';
+import { commands } from '../../manifest/commands';
+import { panels } from '../../manifest/ids';
 import { navigateMessage, type PagePlace } from '../../protocol/navigation';
-import { commands, type PanelName, panels } from '../ids';
 import type { Services } from '../services';
 import { openTabs } from './openTabs';
+import type { PanelName } from './pageList';
 import { isPageName, navigationOf, pageList } from './pageList';
 
 /** What a tab needs of its pages. */
@@ -182,7 +184,7 @@ export function mediaFolder({ extensionUri }: Services): vscode.Uri {
 }
 
 function tabsOf(connectionId: string): readonly Tab[] {
-  return [...openTabs].filter(tab => tab.connectionId === connectionId);
+  return [...openTabs].filter(tab => tab instanceof Tab).filter(tab => tab.connectionId === connectionId);
 }
 
 function kindOf(name = ''): string | undefined {

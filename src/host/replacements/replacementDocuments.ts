@@ -3,13 +3,26 @@ import * as vscode from 'vscode';
 import { DisposableStore } from '../../core/base/disposable';
 import type { KeyValue } from '../../core/base/keyValue';
 import { keyText } from '../../core/keyspace/keyText';
+import { keyScheme, replacementScheme } from '../../manifest/ids';
 import { shortened } from '../../report/messageText';
-import { keyScheme, replacementScheme } from '../ids';
 import { targetFromUri, uriFromKey } from '../keys/keyUri';
 import type { Services } from '../services';
+import type { PlannedReplacements } from './planReplacements';
 import { type LeftOut, wantedIn } from './planReplacements';
+import type { ValueReplacer } from './replaceInValue';
 import { replaceAll } from './replaceInValue';
-import type { Review } from './reviewReplacements';
+
+export interface Review {
+  readonly connectionId: string;
+  /** What is done, for the title of the view. */
+  readonly title: string;
+  readonly planned: PlannedReplacements;
+  readonly replacer: ValueReplacer;
+  /** Returns the name of the key that gets the new value, if it is a copy. */
+  readonly newName?: (key: Uint8Array) => Uint8Array;
+  /** Asks and writes. Returns false if the user declines: the view then stays. */
+  readonly apply: (leftOut: LeftOut) => Promise<boolean>;
+}
 
 /** Distinguishes the documents of each review, because VS Code keeps those of earlier ones for a while. */
 let reviews = 0;

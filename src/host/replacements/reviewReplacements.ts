@@ -4,30 +4,18 @@ import { hexFromBytes } from '../../core/base/bytes';
 import { DisposableStore } from '../../core/base/disposable';
 import { keyText } from '../../core/keyspace/keyText';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
+import { contextKeys, views } from '../../manifest/ids';
 import { shortened } from '../../report/messageText';
 import { keysText, numberText } from '../../report/numberText';
 import { visible } from '../../report/writers/markdownText';
 import { setContext } from '../commandRegistry';
 import { etcdPrefixesOf } from '../connections/connection';
-import { contextKeys, views } from '../ids';
 import { appearanceOfKey } from '../keys/keyAppearance';
 import type { Services } from '../services';
 import type { Excerpt } from './excerpts';
-import { chosenPlace, type LeftOut, type PlannedReplacements, type PlannedValue } from './planReplacements';
-import type { ValueReplacer } from './replaceInValue';
+import { chosenPlace, type PlannedValue } from './planReplacements';
+import type { Review } from './replacementDocuments';
 import { ReplacementDocuments } from './replacementDocuments';
-
-export interface Review {
-  readonly connectionId: string;
-  /** What is done, for the title of the view. */
-  readonly title: string;
-  readonly planned: PlannedReplacements;
-  readonly replacer: ValueReplacer;
-  /** Returns the name of the key that gets the new value, if it is a copy. */
-  readonly newName?: (key: Uint8Array) => Uint8Array;
-  /** Asks and writes. Returns false if the user declines: the view then stays. */
-  readonly apply: (leftOut: LeftOut) => Promise<boolean>;
-}
 
 interface ValueNode {
   readonly kind: 'value';

@@ -11,8 +11,8 @@ import type { SchemaFile } from '../../core/kubernetes/messages/readSchemaFile';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { describeRegistryKey } from '../../core/kubernetes/registryPath';
 import { loadKubernetes, loadKubernetesThread } from '../../core/lazy';
+import { settings } from '../../manifest/ids';
 import { showWarningMessage } from '../dialogs/dialogs';
-import { settings } from '../ids';
 
 export interface MessageTypeEntry {
   /** See `matchesPrefix`. */

@@ -1,4 +1,5 @@
-import type { Level, ReportView } from '../reportView';
+import type { ReportView } from '../reportView';
+import type { Level } from '../verdict';
 import { terminalText, textOfReport } from './reportText';
 
 /**

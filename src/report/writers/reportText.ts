@@ -1,5 +1,6 @@
 import { levelSymbols } from '../levels';
-import type { Level, Prose, ReportFinding, ReportSection, ReportStep, ReportTable, ReportView } from '../reportView';
+import type { Prose, ReportFinding, ReportSection, ReportStep, ReportTable, ReportView } from '../reportView';
+import type { Level } from '../verdict';
 import { stepSymbols, treemapTable } from './reportMarkdown';
 
 export interface TextOptions {

@@ -7,8 +7,34 @@ import {
   connectionColors,
   type EtcdPods,
 } from '../../report/connectionConfiguration';
+import type { EndpointProblem } from './endpointInput';
 import { parseEndpoint, type Scheme, schemeOf } from './endpointInput';
-import type { ConfigurationProblem } from './parseConnections';
+
+/** A problem at one place of the setting. Never repeats a value that the user wrote, except the name: it could be a password. */
+export interface ConfigurationProblem {
+  /** The place inside the setting, such as `connections[2].tls.caFile`. */
+  readonly path: string;
+  /** The name of the connection, if it has one. */
+  readonly name?: string;
+  readonly kind:
+    | EndpointProblem
+    | 'notAList'
+    | 'notAnObject'
+    | 'notAText'
+    | 'notABoolean'
+    | 'missing'
+    | 'empty'
+    | 'badId'
+    | 'duplicateId'
+    | 'relativePath'
+    | 'certificateWithoutKey'
+    | 'keyWithoutCertificate'
+    | 'unclearWay'
+    | 'unknownColor'
+    | 'unknownField';
+  /** True if the whole connection is ignored because of the problem, false if only this field is. */
+  readonly isIgnored: boolean;
+}
 
 /** The id is the authority of URIs and part of the names of secrets, so it is limited to characters that are safe in both. */
 const idPattern = /^[a-z0-9][a-z0-9-]{0,62}$/;

@@ -1,7 +1,7 @@
 import { isRecord } from '../../core/base/isRecord';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+import type { ConfigurationProblem } from './connectionEntry';
 import { parseEntry } from './connectionEntry';
-import type { EndpointProblem } from './endpointInput';
 
 export interface ParsedConnections {
   /** In the order of the setting, with unique ids. */
@@ -78,30 +78,4 @@ export function makeConnectionId(name: string, isTaken: (id: string) => boolean)
     id = `${base.slice(0, maxIdLength - ending.length)}${ending}`;
   }
   return id;
-}
-
-/** A problem at one place of the setting. Never repeats a value that the user wrote, except the name: it could be a password. */
-export interface ConfigurationProblem {
-  /** The place inside the setting, such as `connections[2].tls.caFile`. */
-  readonly path: string;
-  /** The name of the connection, if it has one. */
-  readonly name?: string;
-  readonly kind:
-    | EndpointProblem
-    | 'notAList'
-    | 'notAnObject'
-    | 'notAText'
-    | 'notABoolean'
-    | 'missing'
-    | 'empty'
-    | 'badId'
-    | 'duplicateId'
-    | 'relativePath'
-    | 'certificateWithoutKey'
-    | 'keyWithoutCertificate'
-    | 'unclearWay'
-    | 'unknownColor'
-    | 'unknownField';
-  /** True if the whole connection is ignored because of the problem, false if only this field is. */
-  readonly isIgnored: boolean;
 }

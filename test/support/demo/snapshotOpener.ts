@@ -1,6 +1,6 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { commands } from '../../../src/host/ids';
+import { commands } from '../../../src/manifest/commands';
 
 /**
  * Installs an extension that opens a snapshot once the window is ready, by the command that the Explorer's menu has. VS Code

@@ -5,7 +5,7 @@ import { agentsMayUse } from '../../../src/agents/agentAccess';
 import { agentFields, tools } from '../../../src/agents/toolList';
 import { capabilities, capabilityNames } from '../../../src/capabilities';
 import { keyWord, optionName } from '../../../src/capabilities/commandText';
-import { agentTools } from '../../../src/host/ids';
+import { agentTools } from '../../../src/manifest/ids';
 import { keyFromInput } from '../../../src/report/keyInput';
 import { runCommandLine } from '../../support/commandLine';
 import { repositoryRoot } from '../../support/repositoryRoot';

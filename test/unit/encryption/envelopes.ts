@@ -1,7 +1,8 @@
 import { createHmac, randomBytes } from 'node:crypto';
 import { bytesFromText, concatBytes } from '../../../src/core/base/bytes';
 import { sealAesCbc, sealAesGcm, sealExtendedNonceGcm, sealSecretbox } from '../../../src/core/encryption/ciphers';
-import { type EncryptedObject, writeEncryptedObject } from '../../../src/core/encryption/envelope/encryptedObject';
+import type { EncryptedObject } from '../../../src/core/encryption/envelope/atRestEnvelope';
+import { writeEncryptedObject } from '../../../src/core/encryption/envelope/encryptedObject';
 
 /** Encrypted values made by hand, for what the real cluster's state lacks. */
 

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { commands, extensionId, keyScheme, replacementScheme, settings, views } from '../../../src/host/ids';
+import { commands } from '../../../src/manifest/commands';
 import { generateManifest, generateTexts, type MenuItem } from '../../../src/manifest/generateManifest';
+import { extensionId, keyScheme, replacementScheme, settings, views } from '../../../src/manifest/ids';
 import { repositoryRoot } from '../../support/repositoryRoot';
 
 interface Manifest {

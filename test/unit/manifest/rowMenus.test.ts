@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { contextKeys } from '../../../src/host/ids';
+import { contextKeys } from '../../../src/manifest/ids';
 import { submenus as declaredSubmenus } from '../../support/declaredCommands';
 import { assertGolden } from '../../support/goldenFile';
 import { repositoryRoot } from '../../support/repositoryRoot';

@@ -6,7 +6,7 @@ import { repositoryRoot } from '../../support/repositoryRoot';
 const base = ['src/core/base'];
 const sources = [...base, 'src/core/keyspace', 'src/core/kubernetes'];
 const judges = [...sources, 'src/core/etcd', 'src/core/snapshot'];
-const belowHost = ['src/core', 'src/report', 'src/capabilities', 'src/sources', 'src/protocol'];
+const belowHost = ['src/core', 'src/report', 'src/capabilities', 'src/sources', 'src/protocol', 'src/manifest'];
 /** A page has neither Node nor the translations of `@vscode/l10n`. */
 const forPages = [
   'src/protocol',
@@ -36,11 +36,10 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   'src/protocol': ['src/core', 'src/report'],
   'src/agents': ['src/core', 'src/report', 'src/capabilities', 'src/sources'],
   'src/cli': ['src/core', 'src/report', 'src/capabilities', 'src/sources', 'src/agents', 'package.json'],
-  'src/host': [...belowHost, 'src/manifest'],
-  'src/manifest': ['src/host/ids', 'src/agents/toolList'],
+  'src/host': belowHost,
+  'src/manifest': ['src/agents/toolList'],
   // Features do not import each other; they share through host.
   'src/features/*': [...belowHost, 'src/host', 'src/agents'],
-  'src/features/tasks': ['src/core', 'src/host', 'src/manifest'],
   src: ['src'],
   'media/ui': forPages,
   'media/*': [...forPages, 'media/ui'],
@@ -114,7 +113,7 @@ describe('the imports', () => {
 
   it('take only types from the list of commands, so that only All Tasks… loads it', () => {
     const wrong = imports.filter(
-      ({ from, to = '', isType }) => isIn(to, 'src/manifest') && !isIn(from, 'src/manifest') && !isType,
+      ({ from, to = '', isType }) => to === 'src/manifest/commandList' && !isIn(from, 'src/manifest') && !isType,
     );
     assert.deepEqual(wrong.map(described), ['src/features/tasks/taskList.ts imports ../../manifest/commandList']);
   });
@@ -127,12 +126,12 @@ describe('the imports', () => {
     assert.deepEqual(wrong.map(described), []);
   });
 
-  it('have no circles, but for types', () => {
+  it('have no circles, not even of types', () => {
     const files = new Set(imports.map(({ from }) => from));
     const next = new Map<string, string[]>();
-    for (const { from, to, isType } of imports) {
+    for (const { from, to } of imports) {
       const file = [`${to}.ts`, `${to}/index.ts`].find(name => files.has(name));
-      if (file && !isType) {
+      if (file) {
         next.set(from, [...(next.get(from) ?? []), file]);
       }
     }

@@ -5,7 +5,7 @@
 import { emptyBytes } from '../../base/bytes';
 import { type BatchLimits, batchesOf } from '../../base/collections';
 import { type EtcdscopeError, isEtcdscopeError } from '../../base/errors';
-import type { CallOptions, KeyValue } from '../../base/keyValue';
+import type { KeyValue } from '../../base/keyValue';
 import { throwIfAborted } from '../../base/limiter';
 import { yieldIfDue } from '../../base/yieldIfDue';
 import type { EtcdStore } from '../../etcd';
@@ -19,6 +19,7 @@ import type { AppliedChange } from '../applyChanges';
 import { isBeingDeleted } from '../beforeDeletion';
 import { readTogether } from '../changePlan';
 import { type GoneKey, lastRevisions } from './lastRevisions';
+import type { CheckOptions } from './lossCauses';
 import { type ExplainedLoss, lossCauses } from './lossCauses';
 import type { ValueCodec } from './valueCodec';
 
@@ -33,13 +34,6 @@ export interface RestoredKey {
   readonly isNew?: boolean;
   /** The volume to which the former claim was bound. */
   readonly volume?: string;
-}
-
-export interface CheckOptions extends CallOptions {
-  /** Decrypts values, so that encrypted objects can be explained as well. */
-  readonly plaintextOf?: ValueCodec['plaintextOf'];
-  /** The uids that no object had before the restoration. The garbage collector does not know them. */
-  readonly newUids?: ReadonlySet<string>;
 }
 
 /**

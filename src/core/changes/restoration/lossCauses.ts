@@ -5,7 +5,7 @@
 import { bytesFromText } from '../../base/bytes';
 import { batchesOf } from '../../base/collections';
 import { hasCode, isEtcdscopeError } from '../../base/errors';
-import type { KeyValue } from '../../base/keyValue';
+import type { CallOptions, KeyValue } from '../../base/keyValue';
 import type { EtcdStore } from '../../etcd';
 import { keyText } from '../../keyspace/keyText';
 import { readPastKeys } from '../../keyspace/readKey';
@@ -14,9 +14,16 @@ import { placeOfStoredKey, type StoredPlace } from '../../kubernetes/registryObj
 import type { EtcdPrefixes } from '../../kubernetes/registryPath';
 import { isBeingDeleted } from '../beforeDeletion';
 import { readTogether } from '../changePlan';
-import type { CheckOptions } from './checkRestored';
 import { linksOf, type ObjectLinks, type OwnerLink } from './objectLinks';
 import { keysOfOwner } from './planReturn';
+import type { ValueCodec } from './valueCodec';
+
+export interface CheckOptions extends CallOptions {
+  /** Decrypts values, so that encrypted objects can be explained as well. */
+  readonly plaintextOf?: ValueCodec['plaintextOf'];
+  /** The uids that no object had before the restoration. The garbage collector does not know them. */
+  readonly newUids?: ReadonlySet<string>;
+}
 
 /**
  * `namespace`: its namespace is being deleted. `definition`: so is the definition of a custom resource. `ownerMissing`: none of its owners exists. `ownerRemembered`: its owner was restored with the

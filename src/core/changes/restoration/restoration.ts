@@ -10,8 +10,8 @@ import { placeOfStoredKey } from '../../kubernetes/registryObjects';
 import type { AppliedChange, ApplyOptions } from '../applyChanges';
 import { type DesiredKey, type PlannedChange, planChanges } from '../changePlan';
 import { applyReturning } from './applyReturning';
+import type { ClaimedVolumes } from './claimedVolumes';
 import { linksOf, type ObjectLinks } from './objectLinks';
-import type { Obstacles } from './obstacles';
 import { planReturn, type ReturningKey, type ReturnPlan } from './planReturn';
 import { readAtOnce, readStates, usableStates } from './usableStates';
 import type { ValueCodec } from './valueCodec';
@@ -112,7 +112,7 @@ interface NextChanges {
 export async function carryOutRestoration(
   source: RestorationSource,
   store: EtcdStore,
-  plan: Pick<RestorationPlan, 'parts' | 'uids'> & Partial<Pick<Obstacles, 'bindings'>>,
+  plan: Pick<RestorationPlan, 'parts' | 'uids'> & Partial<Pick<ClaimedVolumes, 'bindings'>>,
   { signal, onProgress }: ApplyOptions = {},
 ): Promise<RestorationReport> {
   let applied: readonly AppliedChange[] = [];
@@ -164,7 +164,7 @@ async function changesOf(
   { reader, codec }: RestorationSource,
   store: EtcdStore,
   batch: readonly PlannedKey[],
-  { uids, bindings, signal }: Pick<RestorationPlan, 'uids'> & Partial<Pick<Obstacles, 'bindings'>> & CallOptions,
+  { uids, bindings, signal }: Pick<RestorationPlan, 'uids'> & Partial<Pick<ClaimedVolumes, 'bindings'>> & CallOptions,
 ): Promise<NextChanges> {
   const missing = batch.filter(({ state }) => !state);
   const read = new Map<PlannedKey, KeyValue | undefined | 'compacted'>();

@@ -2,10 +2,35 @@ import { textFromBytes } from '../../base/bytes';
 import { registryPrefixes } from '../../kubernetes/registryPath';
 import { groupResourceFrom } from '../configuration/encryptionConfiguration';
 import type { LoggedPlaintext } from './loggedPlaintext';
-import type { PolicyResult } from './policy';
 /** The result of an audit: counts, findings as codes, and details of individual objects. Never contains a value. */
 
 import type { ErrorCode } from '../../base/errors';
+
+export interface PolicyRule {
+  readonly resource: string;
+  readonly providers: readonly string[];
+  /** Objects to which the rule applies. */
+  readonly total: number;
+  /** Objects that are plaintext, invalid, or encrypted with a different provider. */
+  readonly violations: number;
+  /**
+   * Objects that are labeled with a permitted provider, but cannot be decrypted with the configuration or the KMS plugin of the audit. If the
+   * API servers use a different one, these objects are intact.
+   */
+  readonly unproven: number;
+  /** Whether all objects of the resource were audited, as far as keys can prove it. False for a resource that does not exist. */
+  readonly isComplete: boolean;
+  /** False for a name such as `deployments` instead of `deployments.apps`. */
+  readonly isKnown: boolean;
+}
+
+export interface PolicyResult {
+  /** True if all rules were checked completely, without a violation. */
+  readonly isMet: boolean;
+  /** True if there is a violation. If neither is true, not everything could be checked. */
+  readonly isViolated: boolean;
+  readonly rules: readonly PolicyRule[];
+}
 
 /** Represents all resources, keys or namespaces beyond a limit. */
 export const others = '*';

@@ -8,6 +8,7 @@ import {
   providersOf,
 } from '../configuration/encryptionConfiguration';
 import { findLocalProvider } from '../localProviders';
+import type { PolicyResult } from './auditReport';
 import {
   type AuditFinding,
   type AuditScope,
@@ -19,7 +20,6 @@ import {
 } from './auditReport';
 import type { ClassTally } from './classTally';
 import type { LoggedPlaintext } from './loggedPlaintext';
-import type { PolicyResult } from './policy';
 import type { ExampleKind, ResourceTally } from './resourceTally';
 
 export interface Audited {

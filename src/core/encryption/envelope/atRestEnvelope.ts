@@ -1,6 +1,16 @@
 /** The envelope of a value that the API server encrypted before storing it (k8s.io/apiserver, pkg/storage/value/encrypt). */
 import type { AtRestNames } from '../../kubernetes/atRest/atRestNames';
-import type { EncryptedObject } from './encryptedObject';
+
+export interface EncryptedObject {
+  readonly encryptedData: Uint8Array;
+  /** The plugin's ID of the key that encrypted the data key. */
+  readonly keyId: string;
+  readonly encryptedDekSource: Uint8Array;
+  /** One of {@link dekSourceTypes}, or a number from a newer API server. */
+  readonly dekSourceType: number;
+  /** Data that the plugin needs to decrypt, by name. */
+  readonly annotations: ReadonlyMap<string, Uint8Array>;
+}
 
 export interface AtRestEnvelope extends AtRestNames {
   /** The position after the names. */

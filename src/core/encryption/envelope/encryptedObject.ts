@@ -1,20 +1,15 @@
 /** The body of a kms v2 value (k8s.io/apiserver, encrypt/envelope/kmsv2/v2/api.proto), with the position of each field. */
 import { concatBytes, emptyBytes, textFromBytes } from '../../base/bytes';
-import type { EnvelopePart, EnvelopePartName, EnvelopeProblem, EnvelopeProblemCode } from './atRestEnvelope';
+import type {
+  EncryptedObject,
+  EnvelopePart,
+  EnvelopePartName,
+  EnvelopeProblem,
+  EnvelopeProblemCode,
+} from './atRestEnvelope';
 
 /** What the plugin has encrypted (field 5). */
 export const dekSourceTypes = { aesGcmKey: 0, hkdfSha256ExtendedNonceSeed: 1 } as const;
-
-export interface EncryptedObject {
-  readonly encryptedData: Uint8Array;
-  /** The plugin's ID of the key that encrypted the data key. */
-  readonly keyId: string;
-  readonly encryptedDekSource: Uint8Array;
-  /** One of {@link dekSourceTypes}, or a number from a newer API server. */
-  readonly dekSourceType: number;
-  /** Data that the plugin needs to decrypt, by name. */
-  readonly annotations: ReadonlyMap<string, Uint8Array>;
-}
 
 export interface ReadEncryptedObject {
   readonly object: EncryptedObject;

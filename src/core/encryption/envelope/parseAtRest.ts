@@ -2,6 +2,7 @@ import { bytesFromText } from '../../base/bytes';
 import { atRestPrefix } from '../../kubernetes/atRest/atRestLabel';
 import { type AtRestNames, type NamePlaces, otherNames, readAtRestNames } from '../../kubernetes/atRest/atRestNames';
 import { findLocalProvider, type LocalProviderFacts, localProviders } from '../localProviders';
+import type { EncryptedObject } from './atRestEnvelope';
 import {
   type AtRestEnvelope,
   aesBlockLength,
@@ -10,7 +11,7 @@ import {
   type EnvelopeProblem,
   infoLength,
 } from './atRestEnvelope';
-import { dekSourceTypes, type EncryptedObject, readEncryptedObject } from './encryptedObject';
+import { dekSourceTypes, readEncryptedObject } from './encryptedObject';
 
 export interface ParseAtRestOptions {
   /** The key names of the current configuration. They prove where a name with colons ends. */

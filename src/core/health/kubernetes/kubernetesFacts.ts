@@ -8,7 +8,7 @@ import type { LevelChild } from '../../keyspace/level';
 import { readTogether } from '../../keyspace/limitedReader';
 import { listLevel } from '../../keyspace/listLevel';
 import { describeRegistryKey, registryPrefixes, resourceNameOf } from '../../kubernetes/registryPath';
-import type { KubernetesFacts, ResourceFacts } from '../index';
+import type { KubernetesFacts, ResourceFacts } from '../healthFacts';
 import { findRegistries } from './findRegistries';
 import { type Directory, isSecrets, readsAtOnce, Sampling, type SamplingOptions } from './sampling';
 

@@ -3,7 +3,7 @@ import { prefixRange } from '../../base/keyValue';
 import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
 import { keyText } from '../../keyspace/keyText';
 import { listLevel } from '../../keyspace/listLevel';
-import type { ResourceFacts } from '../index';
+import type { ResourceFacts } from '../healthFacts';
 import { estimateBytes } from './estimateBytes';
 import { Sampling, type SamplingOptions } from './sampling';
 

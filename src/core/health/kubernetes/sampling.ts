@@ -3,7 +3,7 @@ import { type KeyRange, type KeyValue, prefixRange } from '../../base/keyValue';
 import { Limiter } from '../../base/limiter';
 import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
 import { isReadableAtRest } from '../../kubernetes/atRest/atRestLabel';
-import type { KubernetesFacts, LargeObject, ResourceFacts } from '../index';
+import type { KubernetesFacts, LargeObject, ResourceFacts } from '../healthFacts';
 import { estimateBytes } from './estimateBytes';
 import { placesBelow } from './kubernetesPlaces';
 

@@ -4,7 +4,7 @@ import { hasCode } from '../../base/errors';
 import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
 import { keyText } from '../../keyspace/keyText';
 import { type WalkValuesOptions, walkValues } from '../../keyspace/walkValues';
-import type { KubernetesFacts, LargeObject, ValueSizeFacts } from '../index';
+import type { KubernetesFacts, LargeObject, ValueSizeFacts } from '../healthFacts';
 import { resourceOf } from './kubernetesFacts';
 
 export interface ValueSizesOptions {

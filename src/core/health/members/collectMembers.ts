@@ -1,5 +1,6 @@
 import { throwIfAborted } from '../../base/limiter';
 import type { ClusterMember, EtcdStore, UnusableAddress } from '../../etcd';
+import type { MemberStanding } from '../clusterFacts';
 import { findRevisionGap } from '../clusterFacts';
 import {
   type ClusterFacts,
@@ -76,9 +77,6 @@ export interface ReachedMember {
   readonly endpoint: string;
   readonly status: MemberFacts['status'];
 }
-
-/** A member's status, or the reason why it has none; further answers are pending. */
-export type MemberStanding = Pick<MemberFacts, 'id' | 'endpoint' | 'status'>;
 
 /** Receives intermediate results, so that the caller can send further requests while the survey is running. */
 export interface SurveyListeners {

@@ -4,7 +4,7 @@ import { timeAt } from '../../kubernetes/json';
 import { internalRecords, isResourceName, type ObjectKey, objectOfKey } from '../../kubernetes/registryObjects';
 import { resourceNameOf } from '../../kubernetes/registryPath';
 import { isDirectlyIn } from '../isDirectlyIn';
-import type { Leftover, LeftoverReason, LeftoverReport, TerminatingNamespace } from './findLeftovers';
+import type { Leftover, LeftoverReason, LeftoverReport, TerminatingNamespace } from './leftoverReport';
 import { maxOwners, type ObjectDetails, type Owner, traits } from './objectFacts';
 import { LeftoverGroups, ObjectGroup, objectGroups, type StoredObject } from './objectGroup';
 

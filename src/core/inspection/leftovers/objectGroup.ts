@@ -1,5 +1,5 @@
 import { BoundedMap } from '../../base/collections';
-import type { FoundObjects, Leftover, LeftoverReason } from './findLeftovers';
+import type { FoundObjects, Leftover, LeftoverReason } from './leftoverReport';
 
 /** The keys that a group keeps. A cluster can have ten thousand namespaces, and each is a group until the end. */
 const maxKeys = 50;

@@ -4,6 +4,7 @@ import { throwIfAborted } from '../../base/limiter';
 import { addLeases } from '../addLeases';
 import type { KeyspaceReader } from '../keyspaceReader';
 import { ComparedSide, KeySequence, ValueComparison } from './comparedSide';
+import type { KeyNumbers } from './sharedHistory';
 import { hasEqualRevisions, isContradiction, NewestKeys } from './sharedHistory';
 
 export interface CompareOptions extends CallOptions {
@@ -294,9 +295,6 @@ function keyOf([left, right]: Pair): Uint8Array {
 
 /** How a key changed from the left side to the right one. */
 export type DifferenceKind = 'created' | 'changed' | 'deleted';
-
-/** The metadata of a key on one side: everything except its value. */
-export type KeyNumbers = Pick<KeyValue, 'createRevision' | 'modRevision' | 'version' | 'lease'>;
 
 export interface KeyDifference {
   readonly kind: DifferenceKind;

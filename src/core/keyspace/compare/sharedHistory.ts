@@ -5,7 +5,10 @@
  * Therefore this compares the keys: two histories that diverged contradict each other at the first key that only one of
  * them wrote.
  */
-import type { KeyNumbers } from './compareKeyspaces';
+import type { KeyValue } from '../../base/keyValue';
+
+/** The metadata of a key on one side: everything except its value. */
+export type KeyNumbers = Pick<KeyValue, 'createRevision' | 'modRevision' | 'version' | 'lease'>;
 
 /**
  * The maximum number of keys with equal revisions whose values are read at the end, those that were written last. They

@@ -1,6 +1,6 @@
 /** Relates the lines of a document to the fields of its object. */
 import { firstNotBefore } from '../../base/collections';
-import type { FieldChange } from '../changes/fieldChanges';
+import type { FieldChange } from '../changes/lineChanges';
 import { pathText } from '../changes/shownValue';
 import type { EditLanguage } from '../encode/readYamlText';
 import { type TextNode, type TextRange, valueOfNode } from '../encode/textNode';

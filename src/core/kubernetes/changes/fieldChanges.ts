@@ -1,20 +1,9 @@
 import { identityOf, matchElements } from '../encode/matchElements';
 import { equalJson, isJsonObject, type JsonObject, type JsonValue } from '../json';
 import { isSecretObject } from '../secretContent';
+import type { FieldChange } from './lineChanges';
 import { changedLines, hasLines, type MatchingBudget, newMatchingBudget } from './lineChanges';
 import { hidesValues, type ChangePath as Path, type PathPart, pathText, shownPair, shownValue } from './shownValue';
-
-/** A field that changed. */
-export interface FieldChange {
-  /** Such as `spec.replicas` or `status.conditions[Ready].status`. */
-  readonly path: string;
-  /** The changed line of a multi-line string, counted from 1. */
-  readonly line?: number;
-  readonly what: 'added' | 'removed' | 'changed';
-  /** Present only if the value may be shown and is short enough. */
-  readonly before?: string;
-  readonly after?: string;
-}
 
 export interface FieldChanges {
   /** The most informative fields first. */

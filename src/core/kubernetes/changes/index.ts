@@ -7,7 +7,8 @@ export {
   describeDecryptedChange,
   type ValueChange,
 } from './describeChange';
-export type { FieldChange, FieldChanges } from './fieldChanges';
+export type { FieldChanges } from './fieldChanges';
+export type { FieldChange } from './lineChanges';
 export { type MergedChanges, mergeChanges } from './mergeChanges';
 export { containsSecretObject, isSecretByName } from './secretKeys';
 export { namesSecret } from './shownValue';

@@ -1,5 +1,16 @@
-import type { FieldChange } from './fieldChanges';
 import { namesSecret, shownPair } from './shownValue';
+
+/** A field that changed. */
+export interface FieldChange {
+  /** Such as `spec.replicas` or `status.conditions[Ready].status`. */
+  readonly path: string;
+  /** The changed line of a multi-line string, counted from 1. */
+  readonly line?: number;
+  readonly what: 'added' | 'removed' | 'changed';
+  /** Present only if the value may be shown and is short enough. */
+  readonly before?: string;
+  readonly after?: string;
+}
 
 /**
  * The work that is left to match lines that moved, in pairs of lines: enough for 400 changed lines of each text. Texts for

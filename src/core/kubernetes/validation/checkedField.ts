@@ -1,6 +1,18 @@
-import type { FieldPath } from '../json';
+import type { FieldPath, JsonObject } from '../json';
 import { childOf, equalJson, isJsonObject, type JsonValue } from '../json';
 import type { Refusal, RefusalCode, RefusalFacts, Unchecked, UncheckedReason } from './refusal';
+
+export type ResultType = 'bool' | 'string' | 'map' | 'list';
+
+/** Where an expression is used. */
+export interface ExpressionScope {
+  readonly variables: readonly string[];
+  readonly result: ResultType | undefined;
+  /** The fields of those variables whose fields are known. */
+  readonly members?: Readonly<Record<string, readonly string[]>>;
+  /** The schema of all variables. */
+  readonly schema?: JsonObject;
+}
 
 /** Maximum number of refusals, and of fields that were not checked, for one object. */
 export const maxFindings = 1000;
@@ -10,7 +22,13 @@ export interface Finding {
   readonly field: Field;
 }
 
-type CelJob = (cel: typeof import('./cel')) => void;
+/** The functions of `./cel`, which is loaded only for objects that need it. */
+interface Cel {
+  checkRules(rules: readonly JsonObject[], schema: JsonObject, field: Field): void;
+  compileProblem(text: string, scope: ExpressionScope): RefusalFacts['expression']['reason'] | undefined;
+}
+
+type CelJob = (cel: Cel) => void;
 
 export interface Findings {
   readonly refusals: Finding[];

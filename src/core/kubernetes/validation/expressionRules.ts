@@ -1,18 +1,7 @@
 /** The rules for fields that contain CEL. They are deferred until the library is loaded, which most objects never need. */
-import type { JsonObject } from '../json';
+
+import type { ExpressionScope } from './checkedField';
 import type { Rule } from './rules';
-
-export type ResultType = 'bool' | 'string' | 'map' | 'list';
-
-/** Where an expression is used. */
-export interface ExpressionScope {
-  readonly variables: readonly string[];
-  readonly result: ResultType | undefined;
-  /** The fields of those variables whose fields are known. */
-  readonly members?: Readonly<Record<string, readonly string[]>>;
-  /** The schema of all variables. */
-  readonly schema?: JsonObject;
-}
 
 /** Returns a rule that the field is an expression that compiles. Its types and its cost are not checked. */
 export function expression(scope: ExpressionScope): Rule {

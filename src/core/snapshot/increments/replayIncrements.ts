@@ -1,7 +1,7 @@
 import { noValue } from '../../base/keyValue';
 import { createPrivateFile } from '../../base/regularFile';
 import { notUnpacked, requireSpace, tooLarge } from '../archive/unpacking';
-import type { JobFile } from '../jobs/jobs';
+import type { JobFile } from '../pages/fileReads';
 import { startFromDatabase } from '../wal/databaseStart';
 import { type LoggedDatabase, readLoggedDatabase } from '../wal/loggedDatabase';
 import { buildRecordedIndex } from '../wal/recordedIndex';

@@ -6,10 +6,11 @@ import { type LogArchive, unpackLogFiles } from '../archive/unpackLogFiles';
 import { type IncrementFiles, type ReplayedIncrements, replayIncrements } from '../increments/replayIncrements';
 import { buildIndexPart, buildKeyIndex } from '../keyIndex/buildKeyIndex';
 import { joinParts } from '../keyIndex/joinParts';
-import type { KeyIndexData, ReadPart } from '../keyIndex/keyIndexData';
+import type { KeyIndexData, ReadPart, SharedPart, SortedShare } from '../keyIndex/keyIndexData';
 import { type RecoveredIndex, recoverKeyIndex } from '../keyIndex/recoverKeyIndex';
-import { type RowShare, type SharedPart, type SortedShare, sortShare } from '../keyIndex/sortShare';
+import { type RowShare, sortShare } from '../keyIndex/sortShare';
 import type { BucketShare } from '../pages/buckets';
+import type { JobFile } from '../pages/fileReads';
 import { countPastValues, type PastValuesFilter, type StoredValues } from '../survey/countPastValues';
 import { countLiveKeys, type LiveKeys } from '../survey/liveKeys';
 import { findRemnants, type Remnants } from '../survey/remnants';
@@ -34,13 +35,6 @@ export interface JobResults {
 }
 
 export type JobName = keyof JobResults;
-
-export interface JobFile {
-  /** An open file descriptor, which all threads of the process share. */
-  readonly file: number;
-  /** Bytes. */
-  readonly fileSize: number;
-}
 
 export interface JobInputs {
   readonly index: JobFile;

@@ -4,7 +4,8 @@ import { EtcdscopeError } from '../../base/errors';
 import { throwIfAborted } from '../../base/limiter';
 import { follow, sharedPart } from '../keyIndex/joinParts';
 import type { KeyIndexData } from '../keyIndex/keyIndexData';
-import { type Job, type JobFile, type JobInputs, type JobName, type JobResults, startJob } from './jobs';
+import type { JobFile } from '../pages/fileReads';
+import { type Job, type JobInputs, type JobName, type JobResults, startJob } from './jobs';
 import { JobThread } from './snapshotWorker';
 
 export interface JobOptions {

@@ -1,33 +1,8 @@
 import { free } from '../../base/freeMemory';
+import type { GroupedKeys, KeyList, RowGroups } from './keyIndexData';
 import { sharedBytes, sharedWords } from './keyIndexData';
-import type { KeyList, RowKeys } from './rowKeys';
+import type { RowKeys } from './rowKeys';
 import { SortingRoom, sortKeys } from './sortKeys';
-
-/**
- * Rows grouped by directory: those of directory `n` are in `rows` from `starts[n]` up to `starts[n + 1]`, in their original
- * order.
- */
-export interface RowGroups {
-  readonly rows: Uint32Array;
-  readonly starts: Uint32Array;
-  /** For each row, its position in `rows`. */
-  readonly places: Uint32Array;
-}
-
-/**
- * The keys of rows, with the names of each directory stored contiguously, so that processing a directory accesses memory
- * sequentially. Shared between threads.
- */
-export interface GroupedKeys {
-  readonly directories: KeyList;
-  /** The numbers of the directories, sorted by their bytes. */
-  readonly sortedDirectories: Uint32Array;
-  /** For each row, the number of its directory. */
-  readonly directory: Uint32Array;
-  readonly groups: RowGroups;
-  /** In the order of `groups.rows`. */
-  readonly names: KeyList;
-}
 
 /** Frees the names of `keys`, so that they do not add to the memory that sorting takes. */
 export function groupKeys(keys: RowKeys): GroupedKeys {

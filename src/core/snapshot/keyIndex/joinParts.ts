@@ -1,11 +1,16 @@
 import { EtcdscopeError } from '../../base/errors';
 import { Damage } from '../pages/damage';
 import { areApart } from '../pages/reachedPages';
-import type { GroupedKeys } from './groupedKeys';
-import type { KeyIndexData, ReadPart } from './keyIndexData';
+import type {
+  GroupedKeys,
+  JoinedDirectories,
+  KeyIndexData,
+  KeyList,
+  ReadPart,
+  SharedPart,
+  SortedShare,
+} from './keyIndexData';
 import { keyOrder } from './keyOrder';
-import type { KeyList } from './rowKeys';
-import type { SharedPart, SortedShare } from './sortShare';
 
 /**
  * Returns true if the second part begins where the first one ends, and no page is in both. Otherwise, only a single reader
@@ -52,16 +57,6 @@ export function joinParts(
     ...(inlinePage && { inlinePage }),
     damage: damage.report(),
   };
-}
-
-/** The directories of one or two parts, sorted by their bytes and without duplicates. */
-export interface JoinedDirectories extends KeyList {
-  readonly count: number;
-  /** For each directory, its number in the part plus 1; 0 if the part does not have it. */
-  readonly inFirst: Uint32Array;
-  readonly inSecond: Uint32Array;
-  /** The number of rows in all directories before each one; the last element is the total. */
-  readonly rowsBefore: Uint32Array;
 }
 
 const noDirectories = new Uint32Array(0);

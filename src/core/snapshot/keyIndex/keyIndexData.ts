@@ -1,6 +1,64 @@
 import type { DamagedPage, DamageReport } from '../pages/damage';
 import type { ReachedShare } from '../pages/reachedPages';
-import type { GroupedKeys, RowGroups } from './groupedKeys';
+
+/** The directories of one or two parts, sorted by their bytes and without duplicates. */
+export interface JoinedDirectories extends KeyList {
+  readonly count: number;
+  /** For each directory, its number in the part plus 1; 0 if the part does not have it. */
+  readonly inFirst: Uint32Array;
+  readonly inSecond: Uint32Array;
+  /** The number of rows in all directories before each one; the last element is the total. */
+  readonly rowsBefore: Uint32Array;
+}
+
+/** The data of a part that sorting requires. Shared between threads. */
+export interface SharedPart {
+  readonly keys: GroupedKeys;
+  /** For each row, 1 if it deletes its key. */
+  readonly isDeletion: Uint8Array;
+}
+
+/** The rows of a share of the directories. */
+export interface SortedShare {
+  /** All directories, not only those in the share. */
+  readonly directories: JoinedDirectories;
+  /** The rows of the directories in the share. Within each directory, they are sorted by name and flagged like in `sortKeys`. */
+  readonly rows: Uint32Array;
+  /** For each place in `rows`, the same as in `KeyIndexData`. */
+  readonly current: Uint32Array;
+}
+
+/** Concatenated keys: key `n` is in `bytes` from `starts[n]` up to `starts[n + 1]`. */
+export interface KeyList {
+  readonly bytes: Uint8Array;
+  readonly starts: Uint32Array;
+}
+
+/**
+ * Rows grouped by directory: those of directory `n` are in `rows` from `starts[n]` up to `starts[n + 1]`, in their original
+ * order.
+ */
+export interface RowGroups {
+  readonly rows: Uint32Array;
+  readonly starts: Uint32Array;
+  /** For each row, its position in `rows`. */
+  readonly places: Uint32Array;
+}
+
+/**
+ * The keys of rows, with the names of each directory stored contiguously, so that processing a directory accesses memory
+ * sequentially. Shared between threads.
+ */
+export interface GroupedKeys {
+  readonly directories: KeyList;
+  /** The numbers of the directories, sorted by their bytes. */
+  readonly sortedDirectories: Uint32Array;
+  /** For each row, the number of its directory. */
+  readonly directory: Uint32Array;
+  readonly groups: RowGroups;
+  /** In the order of `groups.rows`. */
+  readonly names: KeyList;
+}
 
 /** The rows of a share of the `key` bucket, in revision order. */
 export interface IndexPart {

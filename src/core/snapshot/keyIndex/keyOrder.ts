@@ -1,8 +1,5 @@
-import type { GroupedKeys } from './groupedKeys';
-import type { JoinedDirectories } from './joinParts';
-import type { KeyIndexData } from './keyIndexData';
+import type { GroupedKeys, JoinedDirectories, KeyIndexData, SortedShare } from './keyIndexData';
 import { sameKeyFlag } from './sortKeys';
-import type { SortedShare } from './sortShare';
 
 /**
  * Returns all rows in key order, and which of them contain the current value of their key.

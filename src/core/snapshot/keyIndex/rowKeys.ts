@@ -1,13 +1,8 @@
 import { EtcdscopeError } from '../../base/errors';
 import type { Page } from '../pages/boltPage';
+import type { KeyList } from './keyIndexData';
 import { sharedBytes, sharedWords } from './keyIndexData';
 import { KeyTable } from './keyTable';
-
-/** Concatenated keys: key `n` is in `bytes` from `starts[n]` up to `starts[n + 1]`. */
-export interface KeyList {
-  readonly bytes: Uint8Array;
-  readonly starts: Uint32Array;
-}
 
 /**
  * The keys of rows in two pieces: the directory, up to and including the last delimiter, and the name after it. There are

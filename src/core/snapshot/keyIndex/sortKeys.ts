@@ -2,7 +2,8 @@
  * Sorts keys four bytes at a time. The bytes after the common prefix of a range become numbers that also contain the
  * position of the key, because the JavaScript engine sorts numbers several times faster than any code here compares keys.
  */
-import type { KeyList } from './rowKeys';
+
+import type { KeyList } from './keyIndexData';
 import { bigEndian32 } from './storedRecord';
 
 /** Set in a sorted number whose key is the same as the previous one. The rows of a file are below 2^28. */

@@ -1,30 +1,13 @@
 import { EtcdscopeError } from '../../base/errors';
-import type { GroupedKeys } from './groupedKeys';
-import { type JoinedDirectories, joinDirectories, placesOf } from './joinParts';
-import { type KeyList, maxNameBytes } from './rowKeys';
+import { joinDirectories, placesOf } from './joinParts';
+import type { GroupedKeys, KeyList, SharedPart, SortedShare } from './keyIndexData';
+import { maxNameBytes } from './rowKeys';
 import { SortingRoom, sameKeyFlag, sortKeys } from './sortKeys';
 
 /** A share of the directories, as fractions of all rows. */
 export interface RowShare {
   readonly from: number;
   readonly to: number;
-}
-
-/** The data of a part that sorting requires. Shared between threads. */
-export interface SharedPart {
-  readonly keys: GroupedKeys;
-  /** For each row, 1 if it deletes its key. */
-  readonly isDeletion: Uint8Array;
-}
-
-/** The rows of a share of the directories. */
-export interface SortedShare {
-  /** All directories, not only those in the share. */
-  readonly directories: JoinedDirectories;
-  /** The rows of the directories in the share. Within each directory, they are sorted by name and flagged like in `sortKeys`. */
-  readonly rows: Uint32Array;
-  /** For each place in `rows`, the same as in `KeyIndexData`. */
-  readonly current: Uint32Array;
 }
 
 /**

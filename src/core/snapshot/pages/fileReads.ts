@@ -2,6 +2,13 @@ import { readSync } from 'node:fs';
 import type { FileHandle } from 'node:fs/promises';
 import { EtcdscopeError } from '../../base/errors';
 
+export interface JobFile {
+  /** An open file descriptor, which all threads of the process share. */
+  readonly file: number;
+  /** Bytes. */
+  readonly fileSize: number;
+}
+
 /**
  * Reads bytes from the file into `target` until it is full or the file ends. Returns the number of bytes read.
  * @throws EtcdscopeError `snapshot.unreadable` with fact `reason`, an errno code.

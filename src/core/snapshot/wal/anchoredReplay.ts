@@ -2,7 +2,12 @@ import { guardOf } from './guardedWrite';
 import { type LoggedRequest, type LoggedTransaction, putsIn } from './loggedRequest';
 import type { RecordedRows } from './recordedRows';
 import type { Replay, RequestSource } from './replay';
-import type { RevisionAnchor } from './revisionAnchors';
+
+/** The revision of the store after an entry. */
+export interface RevisionAnchor {
+  readonly entry: number;
+  readonly revision: number;
+}
 
 /**
  * Replays a log whose start is unknown, and corrects the revisions wherever one is proven. They can be wrong because a lease from

@@ -1,6 +1,6 @@
 import { fstatSync } from 'node:fs';
 import { isEtcdscopeError } from '../../base/errors';
-import type { JobFile } from '../jobs/jobs';
+import type { JobFile } from '../pages/fileReads';
 import { EarlierHistory } from './earlierHistory';
 import type { LoggedEntries } from './logEntries';
 import { type LoggedDatabase, readLoggedDatabase, visitRows } from './loggedDatabase';

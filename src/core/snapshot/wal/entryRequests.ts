@@ -1,4 +1,4 @@
-import type { JobFile } from '../jobs/jobs';
+import type { JobFile } from '../pages/fileReads';
 import type { LoggedEntries } from './logEntries';
 import type { LoggedRequest } from './loggedRequest';
 import type { RequestSource } from './replay';

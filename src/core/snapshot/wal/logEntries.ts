@@ -1,6 +1,6 @@
 import { EtcdscopeError } from '../../base/errors';
 import { WireReader } from '../../kubernetes/protobuf/wireReader';
-import type { JobFile } from '../jobs/jobs';
+import type { JobFile } from '../pages/fileReads';
 import type { Span } from './loggedRequest';
 import { LoggedVoters } from './loggedVoters';
 import { LogRecords, recordType } from './logRecords';

@@ -1,6 +1,5 @@
 import { equalBytes, textFromBytes } from '../../base/bytes';
 import { databaseSize } from '../jobs/digest';
-import type { JobFile } from '../jobs/jobs';
 import { withProgress } from '../jobs/withProgress';
 import { compactedRevision, maxMetaEntries } from '../keyIndex/buildKeyIndex';
 import { emptyRecord, isDeletion, isRevision, keyValueFrom, readRecord, signed64 } from '../keyIndex/storedRecord';
@@ -8,6 +7,7 @@ import { elementHeaderRange, elementRange } from '../pages/boltPage';
 import { type Bucket, bucketsIn, entriesOf, rootBucket, type Walk, walkBucket } from '../pages/buckets';
 import { Damage } from '../pages/damage';
 import { readDatabaseLayout } from '../pages/databaseLayout';
+import type { JobFile } from '../pages/fileReads';
 import { readExactly } from '../pages/fileReads';
 import { PageReader } from '../pages/pageReader';
 import { ReachedPages } from '../pages/reachedPages';

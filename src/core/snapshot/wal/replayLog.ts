@@ -1,9 +1,9 @@
 import { equalBytes } from '../../base/bytes';
 import { EtcdscopeError } from '../../base/errors';
 import { noValue } from '../../base/keyValue';
-import type { JobFile } from '../jobs/jobs';
 import type { KeyIndexData } from '../keyIndex/keyIndexData';
 import { hasNewTransaction } from '../pages/databaseLayout';
+import type { JobFile } from '../pages/fileReads';
 import { readExactly } from '../pages/fileReads';
 import { matchDatabase } from './databaseMatch';
 import { isWithin, readIfPossible, startFromDatabase } from './databaseStart';

@@ -5,16 +5,11 @@
 import { bytesFromText, equalBytes } from '../../base/bytes';
 import { firstNotBefore } from '../../base/collections';
 import { KeyTable } from '../keyIndex/keyTable';
+import type { RevisionAnchor } from './anchoredReplay';
 import type { EntryRange } from './entryRequests';
 import { guardOf } from './guardedWrite';
 import type { LoggedCompare, LoggedOperation, LoggedRequest, Span } from './loggedRequest';
 import type { KeyBytes } from './replayedKeys';
-
-/** The revision of the store after an entry. */
-export interface RevisionAnchor {
-  readonly entry: number;
-  readonly revision: number;
-}
 
 /** A key from before the log, as its first transaction describes it. */
 export interface NamedKey {

@@ -1,4 +1,4 @@
-import type { JobFile } from '../jobs/jobs';
+import type { JobFile } from '../pages/fileReads';
 import { readInto } from '../pages/fileReads';
 import { maxSegmentBytes } from './logFiles';
 

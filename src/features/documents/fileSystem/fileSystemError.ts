@@ -8,7 +8,7 @@ import { type EditError, isEditError } from '../../../core/kubernetes/encode/edi
 import type { Connections } from '../../../host/connections/connection';
 import { showErrorMessage, showInformationMessage } from '../../../host/dialogs/dialogs';
 import { withoutLinks } from '../../../host/dialogs/inertText';
-import { commands } from '../../../host/ids';
+import { commands } from '../../../manifest/commands';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import { shortened } from '../../../report/messageText';
 import { findOpenDocument, hasEditor } from '../openDocuments';

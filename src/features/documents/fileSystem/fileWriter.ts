@@ -7,9 +7,9 @@ import { type Disposable, DisposableStore } from '../../../core/base/disposable'
 import { hasCode } from '../../../core/base/errors';
 import { keyText } from '../../../core/keyspace/keyText';
 import { isEditError } from '../../../core/kubernetes/encode/editError';
-import { binaryLanguage } from '../../../host/ids';
 import type { DocumentTarget } from '../../../host/keys/keyUri';
 import type { Services } from '../../../host/services';
+import { binaryLanguage } from '../../../manifest/ids';
 import { quoted } from '../../../report/keyInput';
 import type { TextOrigin } from '../documentStates';
 import { findOpenDocument, openDocuments } from '../openDocuments';
@@ -17,7 +17,7 @@ import { AutomaticSaves } from '../saving/automaticSaves';
 import type { SaveRequest, SaveResult } from '../saving/documentSaver';
 import { digestOfContent, digestOfText, editionOf } from '../saving/edition';
 import { presentTarget, statOf } from './fileOfKey';
-import type { KeyFileSystemParts } from './keyFileSystem';
+import type { KeyFileSystemParts } from './fileSystemParts';
 
 /** Maximum number of connections that a single save uses. The cluster can be replaced while the user is being asked. */
 const maxSaveAttempts = 3;

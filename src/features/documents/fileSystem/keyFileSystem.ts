@@ -1,51 +1,23 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { errorAbout } from '../../../capabilities/keys/errorAbout';
-import type { ObjectForm } from '../../../capabilities/values/documentFormat';
 import { RecentMap } from '../../../core/base/collections';
 import type { Disposable } from '../../../core/base/disposable';
 import { hasCode, isOutage } from '../../../core/base/errors';
-import type { KeyValue } from '../../../core/base/keyValue';
 import { isEditError } from '../../../core/kubernetes/encode/editError';
-import type { DocumentOptions } from '../../../host/keys/keyUri';
 import type { Services } from '../../../host/services';
-import type { DocumentStates } from '../documentStates';
 import { findOpenDocument, isOpenAsNotebook } from '../openDocuments';
-import type { LoadedDocument } from '../opening/loadedDocument';
-import type { ObjectForms } from '../opening/objectForms';
-import type { EditProblems } from '../problems/editProblems';
-import type { DocumentSaver } from '../saving/documentSaver';
 import { digestOfText, editionOf } from '../saving/edition';
-import type { EditPermissions } from '../saving/editPermissions';
 import { fileContentOf, findTarget, isCopiedWhole, isReadByEditor, statOf } from './fileOfKey';
 import { copyFile, createFolder, deleteFile, renameFile, restoreFile } from './fileOperations';
 import { fileReader, requireConsent } from './fileReader';
 import { explainUnreadable } from './fileSystemError';
+import type { KeyFileSystemParts } from './fileSystemParts';
 import { FileWriter, type WriteOptions } from './fileWriter';
 import { isDirectory, readDirectory } from './keyDirectory';
 import type { LoadedFileSystem } from './lazyFileSystem';
-import type { PairedReads } from './pairedReads';
 import { CopiedFiles, DeletedFiles, EmptyFolders } from './rememberedFiles';
 import { UnreadFolders } from './unreadFolders';
-
-export interface KeyFileSystemParts {
-  readonly bases: DocumentStates;
-  /** Notifies VS Code of changed files. */
-  readonly changes: { fireChanges(changes: vscode.FileChangeEvent[]): void };
-  /** Resolves when the cluster of a folder that the user has just opened is connected, or cannot be. */
-  readonly connecting: Promise<void>;
-  readonly permissions: EditPermissions;
-  readonly reads: PairedReads<LoadedDocument | undefined>;
-  readonly problems: EditProblems;
-  loadSaver(): Promise<DocumentSaver>;
-  readonly forms: ObjectForms;
-  render(
-    connectionId: string,
-    keyValue: KeyValue,
-    form: ObjectForm,
-    options?: DocumentOptions,
-  ): Promise<LoadedDocument>;
-}
 
 /** Maximum number of files to remember that could not be read. */
 const maxUnavailable = 100;

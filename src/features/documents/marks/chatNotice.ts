@@ -6,7 +6,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { showWarningMessage } from '../../../host/dialogs/dialogs';
-import { rawBytesScheme } from '../../../host/ids';
+import { rawBytesScheme } from '../../../manifest/ids';
 import type { OnceNotice } from '../onceNotice';
 import { secretLanguages } from '../opening/documentLanguage';
 import { implicitContext, placesThatReadEditors } from './chatContext';

@@ -4,8 +4,8 @@ import { type Disposable, DisposableStore } from '../../../core/base/disposable'
 import { leaseText } from '../../../core/base/keyValue';
 import type { Lease } from '../../../core/etcd/leases';
 import { StatusBarEntry } from '../../../host/dialogs/dialogs';
-import { commands } from '../../../host/ids';
 import type { Services } from '../../../host/services';
+import { commands } from '../../../manifest/commands';
 import { durationText } from '../../../report/durationText';
 import type { DocumentStates } from '../documentStates';
 

@@ -5,8 +5,9 @@ import { type Disposable, DisposableStore } from '../../../core/base/disposable'
 import { hasCode } from '../../../core/base/errors';
 import { StatusBarEntry } from '../../../host/dialogs/dialogs';
 import { withoutIcons } from '../../../host/dialogs/inertText';
-import { commands, keyScheme } from '../../../host/ids';
 import { targetFromUri } from '../../../host/keys/keyUri';
+import { commands } from '../../../manifest/commands';
+import { keyScheme } from '../../../manifest/ids';
 import { nameText, shortened } from '../../../report/messageText';
 import type { DocumentStates } from '../documentStates';
 import { isKeyDocument } from '../openDocuments';

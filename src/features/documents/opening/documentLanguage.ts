@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import type { Disposable } from '../../../core/base/disposable';
 import { type GuessedLanguage, guessLanguage } from '../../../core/kubernetes/text/guessLanguage';
 import { maxEntries, type OutlineEntry, outlineOfText } from '../../../core/kubernetes/text/outlineOfText';
-import { binaryLanguage } from '../../../host/ids';
+import { binaryLanguage } from '../../../manifest/ids';
 import { shortened } from '../../../report/messageText';
 import { numberText } from '../../../report/numberText';
 import type { DocumentStates } from '../documentStates';

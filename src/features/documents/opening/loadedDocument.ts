@@ -3,7 +3,7 @@ import type { ObjectForm } from '../../../capabilities/values/documentFormat';
 import type { KeyValue } from '../../../core/base/keyValue';
 import type { AtRestNames, DecodedValue, LayerKind } from '../../../core/kubernetes';
 import type { ShownEntry } from '../../../core/kubernetes/dataEntries';
-import type { binaryLanguage } from '../../../host/ids';
+import type { binaryLanguage } from '../../../manifest/ids';
 import type { IdentityMismatch } from '../problems/identityMismatches';
 
 /**

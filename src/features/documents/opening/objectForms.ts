@@ -4,9 +4,8 @@ import type { ObjectForm } from '../../../capabilities/values/documentFormat';
 import { RecentMap } from '../../../core/base/collections';
 import { EtcdscopeError } from '../../../core/base/errors';
 import { showInformationMessage } from '../../../host/dialogs/dialogs';
-import { keyScheme } from '../../../host/ids';
 import { objectSettings } from '../../../host/values/objectSettings';
-import type { KeyFileSystem } from '../fileSystem/keyFileSystem';
+import { keyScheme } from '../../../manifest/ids';
 import { findOpenDocument, openDocuments } from '../openDocuments';
 
 /** Maximum number of documents, which are all open. One that is evicted uses the settings again. */
@@ -46,7 +45,7 @@ function idOf(uri: vscode.Uri): string {
 /** Shows or hides the managedFields in a document, which is that of an editor's title or the active one. */
 export function toggleManagedFields(
   forms: ObjectForms,
-  fileSystem: Pick<KeyFileSystem, 'fireChanges'>,
+  fileSystem: FileChanges,
   { hide, uri = vscode.window.activeTextEditor?.document.uri }: { readonly hide: boolean; readonly uri?: unknown },
 ): void {
   if (!(uri instanceof vscode.Uri) || uri.scheme !== keyScheme) {
@@ -59,12 +58,7 @@ export function toggleManagedFields(
  * Shows a document in another form. Returns false for a document with unsaved changes, which remains the same, because it would have to
  * be reloaded.
  */
-export function chooseForm(
-  forms: ObjectForms,
-  fileSystem: Pick<KeyFileSystem, 'fireChanges'>,
-  uri: vscode.Uri,
-  form: ChosenForm,
-): boolean {
+export function chooseForm(forms: ObjectForms, fileSystem: FileChanges, uri: vscode.Uri, form: ChosenForm): boolean {
   if (findOpenDocument(uri.with({ query: '' }).toString())?.isDirty) {
     void showInformationMessage(l10n.t('Save or revert your changes first: the document must be read again.'));
     return false;
@@ -76,4 +70,9 @@ export function chooseForm(
       .map(document => ({ type: vscode.FileChangeType.Changed, uri: document.uri })),
   );
   return true;
+}
+
+/** What makes VS Code read documents again. */
+export interface FileChanges {
+  fireChanges(changes: readonly vscode.FileChangeEvent[]): void;
 }

@@ -5,10 +5,10 @@ import { folderFromPrefix } from '../../../core/keyspace/keyPath';
 import { keyText } from '../../../core/keyspace/keyText';
 import { chooseConnection } from '../../../host/dialogs/chooseConnection';
 import { showInformationMessage, showWarningMessage } from '../../../host/dialogs/dialogs';
-import { keyScheme } from '../../../host/ids';
 import { isPrefixTarget } from '../../../host/keys/keyTarget';
+import { keyScheme } from '../../../manifest/ids';
 import { shortened } from '../../../report/messageText';
-import type { DocumentServices } from '../createDocuments';
+import type { DocumentServices } from '../documentServices';
 import { openDocuments } from '../openDocuments';
 import { rememberFolder } from './openedFolder';
 

@@ -1,7 +1,7 @@
 /** VS Code reloads the window when it opens a folder. The next window then connects, because the user has asked for this folder. */
 import * as vscode from 'vscode';
 import { isRecord } from '../../../core/base/isRecord';
-import type { DocumentServices } from '../createDocuments';
+import type { DocumentServices } from '../documentServices';
 
 const memoryKey = 'openedFolder';
 /** Milliseconds in which a window reloads. */

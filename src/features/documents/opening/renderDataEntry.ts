@@ -6,7 +6,7 @@ import { entriesOf, isEditableAsText, type ShownEntry } from '../../../core/kube
 import { invalidJsonAt } from '../../../core/kubernetes/invalidJson';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { guessLanguage } from '../../../core/kubernetes/text/guessLanguage';
-import { binaryLanguage } from '../../../host/ids';
+import { binaryLanguage } from '../../../manifest/ids';
 import type { RenderedValue } from './loadedDocument';
 import { hasTooManyBrackets } from './manyBrackets';
 import { aboutValue } from './renderDocument';

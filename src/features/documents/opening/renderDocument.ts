@@ -16,7 +16,7 @@ import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { describeRegistryKey } from '../../../core/kubernetes/registryPath';
 import { isHelmConfigMap, isSecretObject } from '../../../core/kubernetes/secretContent';
 import { mayBeEncodedText } from '../../../core/kubernetes/text/encodedText';
-import { binaryLanguage } from '../../../host/ids';
+import { binaryLanguage } from '../../../manifest/ids';
 import { nameText, shortened } from '../../../report/messageText';
 import { numberTexts } from '../../../report/numberText';
 import { identityMismatches } from '../problems/identityMismatches';

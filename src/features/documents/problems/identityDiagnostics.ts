@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { findEntry, type OutlineEntry, outlineOfText } from '../../../core/kubernetes/text/outlineOfText';
-import { keyScheme } from '../../../host/ids';
+import { keyScheme } from '../../../manifest/ids';
 import { shortened } from '../../../report/messageText';
 import type { IdentityMismatch } from './identityMismatches';
 

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { keyScheme } from '../../../host/ids';
+import { keyScheme } from '../../../manifest/ids';
 
 /** Characters of a word in JSON. */
 const word = /[^\s,:"{}[\]]+/;

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import type { Remark } from '../../../capabilities/values/reviewWrite';
 import { ObjectText } from '../../../core/kubernetes/editing/objectText';
-import { kubernetesSource } from '../../../host/ids';
+import { kubernetesSource } from '../../../manifest/ids';
 
 /** The refusals that are about a field itself, not about its value. */
 const ofNames: readonly string[] = ['unknownField', 'forbidden', 'onlyWith'];

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
-import { keyScheme } from '../../../host/ids';
+import { keyScheme } from '../../../manifest/ids';
 import type { DocumentStates } from '../documentStates';
 import { followDocuments, isKeyDocument } from '../openDocuments';
 import type { EditCheck, EditCheckParts } from './editCheck';

@@ -4,7 +4,7 @@ import * as vscode from 'vscode';
 import type { Disposable } from '../../../core/base/disposable';
 import { EtcdscopeError } from '../../../core/base/errors';
 import { showInformationMessage, showWarningMessage } from '../../../host/dialogs/dialogs';
-import { keyScheme } from '../../../host/ids';
+import { keyScheme } from '../../../manifest/ids';
 import type { DocumentStates } from '../documentStates';
 import type { KeyFileSystem } from '../fileSystem/keyFileSystem';
 import type { OnceNotice } from '../onceNotice';

@@ -4,7 +4,7 @@ import * as vscode from 'vscode';
 import type { Disposable } from '../../../core/base/disposable';
 import type { Connections } from '../../../host/connections/connection';
 import { canWriteKey } from '../../../host/connections/writePermissions';
-import { keyScheme } from '../../../host/ids';
+import { keyScheme } from '../../../manifest/ids';
 import { shortened } from '../../../report/messageText';
 import type { DocumentStates } from '../documentStates';
 import { findTarget, isCurrentDocument } from '../fileSystem/fileOfKey';

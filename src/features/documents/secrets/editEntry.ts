@@ -8,7 +8,7 @@ import { showInformationMessage, showQuickPick, showWarningMessage } from '../..
 import { givenTarget } from '../../../host/keys/commandTarget';
 import { nameOfDocument } from '../../../host/keys/documentTitle';
 import { uriFromKey } from '../../../host/keys/keyUri';
-import type { DocumentServices } from '../createDocuments';
+import type { DocumentServices } from '../documentServices';
 import type { OnceNotice } from '../onceNotice';
 import { readDecoded } from '../opening/readDecoded';
 import { shownEntry } from '../opening/renderDataEntry';

@@ -16,10 +16,10 @@ import type { MemberConfiguration, MemberRecords } from '../../../core/operation
 import { liveStore } from '../../../host/connections/connectedSource';
 import { showInformationMessage, showQuickPick } from '../../../host/dialogs/dialogs';
 import { withCancellableProgress } from '../../../host/dialogs/progress';
-import { commandOfAction } from '../../../host/ids';
 import { capabilityReport } from '../../../host/panels/capabilityReport';
 import type { ReportKind } from '../../../host/panels/reportTabs';
 import type { Services } from '../../../host/services';
+import { commandOfAction } from '../../../manifest/commands';
 import { shortened } from '../../../report/messageText';
 import { temporaryFolder } from '../../../sources/files/temporaryFolder';
 

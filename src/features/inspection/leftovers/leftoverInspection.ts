@@ -9,10 +9,10 @@ import {
 } from '../../../capabilities/leftovers/leftoverView';
 import type { Source } from '../../../capabilities/source';
 import type { Connection } from '../../../host/connections/connection';
-import { commands } from '../../../host/ids';
 import { capabilityReport, inspectedKeyspace, runWithProgress } from '../../../host/panels/capabilityReport';
 import type { ReportKind } from '../../../host/panels/reportTabs';
 import type { Services } from '../../../host/services';
+import { commands } from '../../../manifest/commands';
 import { shortened } from '../../../report/messageText';
 import { pickObject } from '../pickObject';
 

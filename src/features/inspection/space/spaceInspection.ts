@@ -7,11 +7,11 @@ import { spaceActions, targetOf } from '../../../capabilities/space/spaceView';
 import { RecentMap } from '../../../core/base/collections';
 import type { Totals } from '../../../core/inspection';
 import { pickConnection } from '../../../host/dialogs/chooseConnection';
-import { commands } from '../../../host/ids';
 import { capabilityReport, inspectedKeyspace, runWithProgress } from '../../../host/panels/capabilityReport';
 import type { ReportKind } from '../../../host/panels/reportTabs';
 import type { Services } from '../../../host/services';
 import { delimiterOf } from '../../../host/settings';
+import { commands } from '../../../manifest/commands';
 import { shortened } from '../../../report/messageText';
 import { offerActions } from '../keyMenu';
 

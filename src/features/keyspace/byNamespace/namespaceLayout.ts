@@ -12,11 +12,13 @@ import { type KeyRange, nextKey, prefixRange } from '../../../core/base/keyValue
 import { readerAtRevision } from '../../../core/keyspace/keyspaceReader';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { LevelChild } from '../../../core/keyspace/level';
+import { readTogether } from '../../../core/keyspace/limitedReader';
 import type { LevelPage } from '../../../core/keyspace/listLevel';
 import { isInRange } from '../../../core/keyspace/partition';
 import { describeRegistryKey, registryPrefixes } from '../../../core/kubernetes/registryPath';
 import type { ConnectionTree } from '../connectionTree';
 import { maxRowsOfLevel, rowsOfChildren } from '../levelPages';
+import type { TreeLayout } from '../treeNode';
 import { bytesOfNode, type GroupNode, type LevelNode, type Scope, type TreeNode } from '../treeNode';
 import { namespaceIn, type RegistryOutline, readOutline } from './registryOutline';
 
@@ -33,7 +35,7 @@ interface Listing extends RegistryOutline {
   readonly listed: Set<string>;
 }
 
-export class NamespaceLayout {
+export class NamespaceLayout implements TreeLayout {
   /** Undefined if the keyspace cannot be grouped, and is shown as it is stored. */
   private listing: Listing | undefined;
   private readonly opened = new Set<string>();

@@ -5,6 +5,7 @@ import { Limiter } from '../../../core/base/limiter';
 import { type KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { LevelChild } from '../../../core/keyspace/level';
+import { readTogether } from '../../../core/keyspace/limitedReader';
 import { listLevel } from '../../../core/keyspace/listLevel';
 import { describeGroupedKey } from '../../../core/kubernetes/registryObjects';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';

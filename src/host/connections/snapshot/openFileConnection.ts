@@ -4,6 +4,7 @@ import type { Corruption, FileChange } from '../../../capabilities/source';
 import { snapshotSource, walSource } from '../../../capabilities/source';
 import { EtcdscopeError, hasCode } from '../../../core/base/errors';
 import type { SnapshotStore } from '../../../core/snapshot';
+import { commands } from '../../../manifest/commands';
 import type { ConnectionConfiguration, ConnectionFile } from '../../../report/connectionConfiguration';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import { shortened } from '../../../report/messageText';
@@ -17,7 +18,6 @@ import type { OpenedConnection } from '../../../sources/openedConnection';
 import { confirmDanger } from '../../dialogs/confirmation';
 import { showWarningMessage } from '../../dialogs/dialogs';
 import { withCancellableProgress } from '../../dialogs/progress';
-import { commands } from '../../ids';
 import type { ConnectionLog } from '../connectionManager';
 import { followFile } from './followFile';
 

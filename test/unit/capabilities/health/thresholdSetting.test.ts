@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseThresholds } from '../../../../src/capabilities/health/thresholdSetting';
 import { defaultThresholds } from '../../../../src/core/health/thresholds';
-import { settings } from '../../../../src/host/ids';
+import { settings } from '../../../../src/manifest/ids';
 import { repositoryRoot } from '../../../support/repositoryRoot';
 
 interface Manifest {

@@ -1,4 +1,4 @@
-import type { Level } from '../../../../src/report/reportView';
+import type { Level } from '../../../../src/report/verdict';
 
 export interface Verdict {
   readonly level: Level;

@@ -1,8 +1,8 @@
 /** Finds errors that certainly prevent an expression from compiling in the API server. */
 import { type ASTNode, ParseError } from '@marcbachmann/cel-js';
 import type { JsonObject } from '../../json';
+import type { ExpressionScope } from '../checkedField';
 import { innerSchema, resourceFields } from '../customResource';
-import type { ExpressionScope } from '../expressionRules';
 import type { RefusalFacts } from '../refusal';
 import { environment, propertyOf, rewritten } from './celEnvironment';
 

@@ -1,6 +1,7 @@
 /** Webhooks and admission policies. Source: k8s.io/kubernetes, pkg/apis/admissionregistration/validation. */
 
-import { expression, type ResultType } from '../expressionRules';
+import type { ResultType } from '../checkedField';
+import { expression } from '../expressionRules';
 import {
   allowedIf,
   alone,

@@ -4,9 +4,9 @@
  */
 
 import { isJsonObject } from '../../json';
-import type { Field } from '../checkedField';
+import type { Field, ResultType } from '../checkedField';
 import { checkAgainstSchema, schemaTypes } from '../customResource';
-import { expression, type ResultType } from '../expressionRules';
+import { expression } from '../expressionRules';
 import {
   allowedIf,
   apply,

@@ -1,6 +1,4 @@
 /** The names that package.json and the code must agree on, defined only here. A test compares this file with package.json. */
-import type { commandList } from '../manifest/commandList';
-import type { PageName } from './panels/pageList';
 
 export const extensionId = 'etcdscope.etcdscope';
 
@@ -22,23 +20,8 @@ export const binaryLanguage = 'etcd-binary';
 /** Scheme of the read-only documents that explain how to roll out a new EncryptionConfiguration. */
 export const rolloutScheme = 'etcd-rollout';
 
-/** The name of a command in the code: `openKey` for `etcdscope.openKey`. */
-export type CommandName = keyof typeof commandList;
-
-/** The ids of the commands by name, such as `etcdscope.openKey` for `openKey`. Only its type knows the names, so it cannot be enumerated. */
-export const commands = new Proxy({}, { get: (_, name) => `etcdscope.${String(name)}` }) as {
-  readonly [Name in CommandName]: `etcdscope.${Name}`;
-};
-
 /** Ends the id of a command that only runs the one without this ending, under a longer title. */
 export const twinSuffix = '.inPalette';
-
-export type CommandId = (typeof commands)[keyof typeof commands];
-
-/** Returns the command for a button of a report, whose id is a name in {@link commands}. */
-export function commandOfAction(action: string): CommandId {
-  return commands[action as keyof typeof commands];
-}
 
 /** The names of the tools in src/agents/toolList.ts, which activation does not load. */
 export const agentTools = ['connections', 'read', 'find', 'changes', 'check', 'prepare_change'].map(
@@ -60,9 +43,6 @@ export const panels = {
   secretData: 'etcdscope.secretData',
   watch: 'etcdscope.watch',
 } as const;
-
-/** Also the names of the panels' bundles in dist/media, except for reports, which share one. */
-export type PanelName = PageName | 'secretData' | 'watch';
 
 export const contextKeys = {
   /**

@@ -1,0 +1,18 @@
+/** The names and ids of the commands. This imports only the type of their list, which activation does not load. */
+
+import type { commandList } from './commandList';
+
+/** The name of a command in the code: `openKey` for `etcdscope.openKey`. */
+export type CommandName = keyof typeof commandList;
+
+/** The ids of the commands by name, such as `etcdscope.openKey` for `openKey`. Only its type knows the names, so it cannot be enumerated. */
+export const commands = new Proxy({}, { get: (_, name) => `etcdscope.${String(name)}` }) as {
+  readonly [Name in CommandName]: `etcdscope.${Name}`;
+};
+
+export type CommandId = (typeof commands)[keyof typeof commands];
+
+/** Returns the command for a button of a report, whose id is a name in {@link commands}. */
+export function commandOfAction(action: string): CommandId {
+  return commands[action as keyof typeof commands];
+}
