@@ -1,37 +1,37 @@
 import * as vscode from 'vscode';
 import { RecentMap } from './core/base/collections';
 import { type Disposable, DisposableStore } from './core/base/disposable';
-import { register as registerAgents } from './features/agents/register';
-import { register as registerBackupSchedule } from './features/backupSchedule/register';
-import { register as registerCompare } from './features/compare/register';
-import { register as registerConnections } from './features/connections/register';
-import { register as registerDashboard } from './features/dashboard/register';
-import { register as registerDocuments } from './features/documents/register';
-import { register as registerEncryptionAudit } from './features/encryptionAudit/register';
-import { register as registerHealth } from './features/health/register';
-import { register as registerHistory } from './features/history/register';
-import { register as registerInspection } from './features/inspection/register';
-import { register as registerKeyRollout } from './features/keyRollout/register';
-import { register as registerKeys } from './features/keys/register';
-import { register as registerKeyspace } from './features/keyspace/register';
-import { register as registerLeases } from './features/leases/register';
-import { register as registerManifests } from './features/manifests/register';
-import { register as registerOperations } from './features/operations/register';
-import { register as registerReferences } from './features/references/register';
-import { register as registerSnapshot } from './features/snapshot/register';
-import { register as registerStory } from './features/story/register';
-import { register as registerTasks } from './features/tasks/register';
-import { register as registerWatch } from './features/watch/register';
-import { register as registerWriteAheadLog } from './features/writeAheadLog/register';
-import { createAtRestValues } from './host/atRest/createAtRestValues';
-import { PlaintextSecrets } from './host/atRest/plaintextSecrets';
-import { createConnections } from './host/connections/createConnections';
-import { HeldValues } from './host/keys/heldValues';
-import { createKeyChanges } from './host/keys/keyChanges';
-import { registerMissingDocuments } from './host/keys/keyUri';
-import { Log } from './host/log';
-import { restoreTabs } from './host/panels/registerTabs';
-import type { Services } from './host/services';
+import { register as registerAgents } from './vscode/agents/register';
+import { register as registerBackupSchedule } from './vscode/backups/schedule/register';
+import { register as registerCompare } from './vscode/recovery/compare/register';
+import { register as registerConnections } from './vscode/connections/register';
+import { register as registerDashboard } from './vscode/health/dashboard/register';
+import { register as registerDocuments } from './vscode/values/register';
+import { register as registerEncryptionAudit } from './vscode/encryption/audit/register';
+import { register as registerHealth } from './vscode/health/register';
+import { register as registerHistory } from './vscode/history/register';
+import { register as registerInspection } from './vscode/maintenance/register';
+import { register as registerKeyRollout } from './vscode/encryption/keyRollout/register';
+import { register as registerKeys } from './vscode/keys/register';
+import { register as registerKeyspace } from './vscode/browse/register';
+import { register as registerLeases } from './vscode/keys/leases/register';
+import { register as registerManifests } from './vscode/export/register';
+import { register as registerOperations } from './vscode/maintenance/operations/register';
+import { register as registerReferences } from './vscode/values/references/register';
+import { register as registerSnapshot } from './vscode/backups/register';
+import { register as registerStory } from './vscode/history/whatChanged/register';
+import { register as registerTasks } from './vscode/tasks/register';
+import { register as registerWatch } from './vscode/watch/register';
+import { register as registerWriteAheadLog } from './vscode/recovery/wal/register';
+import { createAtRestValues } from './vscode/shared/atRest/createAtRestValues';
+import { PlaintextSecrets } from './vscode/shared/atRest/plaintextSecrets';
+import { createConnections } from './vscode/shared/connections/createConnections';
+import { HeldValues } from './vscode/shared/values/heldValues';
+import { createKeyChanges } from './vscode/shared/writes/keyChanges';
+import { registerMissingDocuments } from './vscode/shared/targets/keyUri';
+import { Log } from './vscode/shared/log';
+import { restoreTabs } from './vscode/shared/panels/registerTabs';
+import type { Services } from './vscode/shared/services';
 import { setLanguage } from './report/numberText';
 
 /** The maximum number of new keys that are not saved yet. Each belongs to an open editor, and is removed when that closes. */
@@ -54,7 +54,7 @@ export function activate(context: vscode.ExtensionContext): void {
   own(registerMissingDocuments());
   let recentWrites: ReturnType<Services['recentWrites']> | undefined;
   let clusterStatus: ReturnType<Services['clusterStatus']> | undefined;
-  const incidents = import('./host/incidentJournal').then(part =>
+  const incidents = import('./vscode/shared/incidentJournal').then(part =>
     own(new part.IncidentJournal(connections, context.globalState)),
   );
   const services: Services = {
@@ -62,7 +62,7 @@ export function activate(context: vscode.ExtensionContext): void {
     log,
     connections,
     clusterStatus: () => {
-      clusterStatus ??= import('./host/connections/clusterStatus').then(part =>
+      clusterStatus ??= import('./vscode/shared/connections/clusterStatus').then(part =>
         own(new part.ClusterStatus(connections, context.globalState)),
       );
       return clusterStatus;
@@ -73,7 +73,7 @@ export function activate(context: vscode.ExtensionContext): void {
     plaintextSecrets: new PlaintextSecrets(),
     heldValues: new HeldValues(),
     recentWrites: () => {
-      recentWrites ??= import('./host/keys/recentWrites').then(part => new part.RecentWrites());
+      recentWrites ??= import('./vscode/shared/writes/recentWrites').then(part => new part.RecentWrites());
       return recentWrites;
     },
     pendingKeys: new RecentMap(maxPendingKeys),
@@ -105,8 +105,8 @@ export function activate(context: vscode.ExtensionContext): void {
   own(registerHealth(services));
   own(registerAgents({ ...services, storageUri: context.globalStorageUri }));
   own(restoreTabs(services));
-  void import('./host/earlierWindows')
+  void import('./vscode/shared/earlierWindows')
     .then(part => part.cleanUp(log, context.globalStorageUri.fsPath, context.extensionPath))
     .catch(error => log.error('Cleaning up after earlier windows', error));
-  void import('./features/keys/unfinishedChanges').then(part => own(part.followUnfinishedChanges(services)));
+  void import('./vscode/keys/unfinishedChanges').then(part => own(part.followUnfinishedChanges(services)));
 }

@@ -1,8 +1,8 @@
 /** Runs a tool for an agent. Nothing here can write to a cluster, and every value passes `concealValue`. */
 import { createHmac, randomBytes } from 'node:crypto';
 import { capabilities } from '../capabilities';
-import type { AtRest } from '../capabilities/atRest/atRestValues';
-import { decrypting } from '../capabilities/atRest/decrypting';
+import type { AtRest } from '../capabilities/encryption/atRest/atRestValues';
+import { decrypting } from '../capabilities/encryption/atRest/decrypting';
 import type { Capability, RunContext } from '../capabilities/capability';
 import { neededSource } from '../capabilities/capability';
 import type { ClusterChange } from '../capabilities/clusterChange';
@@ -12,7 +12,7 @@ import { corruptionSentence } from '../capabilities/sourceFacts';
 import { isCorruptedSnapshot } from '../capabilities/sourceGaps';
 import { isRecord } from '../core/base/isRecord';
 import { count } from '../core/base/shape';
-import { concealValue } from '../core/kubernetes/changes/concealValue';
+import { concealValue } from '../core/kubernetes/secrets/concealValue';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import { plainSentence } from '../report/errors/plainSentence';
 import { shortened } from '../report/messageText';

@@ -4,7 +4,7 @@ import { EtcdscopeError } from '../core/base/errors';
 import type { ReadOptions } from '../core/inspection';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import type { ReportView } from '../report/reportView';
-import type { AtRest } from './atRest/atRestValues';
+import type { AtRest } from './encryption/atRest/atRestValues';
 import type { InputShape } from './inputFields';
 import type { ClusterSource, FileSource, Source } from './source';
 

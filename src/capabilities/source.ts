@@ -1,6 +1,6 @@
 /** What capabilities read: an open cluster, snapshot or write-ahead log. `src/sources` opens them for all front ends. */
 import type { EtcdStore } from '../core/etcd';
-import type { KeptReadings } from '../core/keyspace/kept/keptReadings';
+import type { KeptReadings } from '../core/keyspace/cache/keyCache';
 import type { KeyspaceReader } from '../core/keyspace/keyspaceReader';
 import { readerAtRevision } from '../core/keyspace/keyspaceReader';
 import { ReadableKeyspace, WritableKeys } from '../core/keyspace/readableKeyspace';

@@ -213,7 +213,7 @@ async function checkFiles({ options: { out }, session }: Invocation): Promise<vo
     });
   }
   if (encryptionConfiguration !== undefined) {
-    const { readConfiguration } = await import('../capabilities/atRest/readConfiguration');
+    const { readConfiguration } = await import('../capabilities/encryption/atRest/readConfiguration');
     await readConfiguration(resolve(encryptionConfiguration));
   }
 }

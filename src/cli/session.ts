@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events';
-import type { AtRest } from '../capabilities/atRest/atRestValues';
-import { decrypting } from '../capabilities/atRest/decrypting';
+import type { AtRest } from '../capabilities/encryption/atRest/atRestValues';
+import { decrypting } from '../capabilities/encryption/atRest/decrypting';
 import type { Capability, RunContext } from '../capabilities/capability';
 import type { Source } from '../capabilities/source';
 import { type ErrorCode, hasCode, isEtcdscopeError } from '../core/base/errors';
@@ -72,9 +72,9 @@ export class Session {
     const { encryptionConfigurationFile: file } = source.configuration;
     if (file !== undefined) {
       // An invalid file fails the command. Otherwise, values would stay encrypted without an explanation.
-      await (await import('../capabilities/atRest/readConfiguration')).readConfiguration(file);
+      await (await import('../capabilities/encryption/atRest/readConfiguration')).readConfiguration(file);
     }
-    const atRest = (await import('../capabilities/atRest/openAtRest')).openAtRest(source);
+    const atRest = (await import('../capabilities/encryption/atRest/openAtRest')).openAtRest(source);
     this.disposables.push(atRest);
     return atRest;
   }

@@ -65,7 +65,7 @@ export async function flagConnection(options: SourceOptions, signal: AbortSignal
   if (ssh !== undefined && context !== undefined) {
     throw new UsageError('Give only one of --ssh and --kube-context.');
   }
-  const finders = () => import('../sources/reach/foundConnection');
+  const finders = () => import('../sources/tunnels/foundConnection');
   if (ssh !== undefined) {
     return (await finders()).connectionThroughSsh(ssh, { given, signal });
   }

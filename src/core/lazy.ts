@@ -38,8 +38,8 @@ export function loadInspection(): Promise<typeof import('./inspection')> {
   return import('./inspection');
 }
 
-export function loadChanges(): Promise<typeof import('./changes')> {
-  return import('./changes');
+export function loadChanges(): Promise<typeof import('./writes')> {
+  return import('./writes');
 }
 
 export function loadEncryption(): Promise<typeof import('./encryption')> {

@@ -38,7 +38,7 @@ export const views = {
 
 /** Types of webview panels, which VS Code restores after a reload. */
 export const panels = {
-  /** All pages of src/host/panels/pageList.ts: a tab can show any of them, and cannot change its type. */
+  /** All pages of src/vscode/shared/panels/pageList.ts: a tab can show any of them, and cannot change its type. */
   pages: 'etcdscope.pages',
   secretData: 'etcdscope.secretData',
   watch: 'etcdscope.watch',

@@ -7,7 +7,7 @@ import type {
   FieldManager,
   ValueChange,
   WriteOrigin,
-} from '../core/kubernetes/changes';
+} from '../core/kubernetes/diff';
 import { nameText, shortened } from './messageText';
 import { numberText } from './numberText';
 

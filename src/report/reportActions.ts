@@ -6,7 +6,7 @@ export const exportAction = 'export';
 
 const pagePrefix = 'page:';
 
-/** Returns the id of an action that opens a page of src/host/panels/pageList.ts in the same tab, as it was left or by its command. */
+/** Returns the id of an action that opens a page of src/vscode/shared/panels/pageList.ts in the same tab, as it was left or by its command. */
 export function pageAction(page: string): string {
   return pagePrefix + page;
 }

@@ -5,7 +5,7 @@ import { loadEtcd } from '../core/lazy';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import { createOpenConnection } from './openConnection';
 import type { OpenedConnection, SecretKind } from './openedConnection';
-import type { ProgramTools } from './reach/programs';
+import type { ProgramTools } from './tunnels/programs';
 
 export interface ClusterOpening {
   readonly signal?: AbortSignal;

@@ -8,7 +8,7 @@ import type { ClusterCondition } from '../core/health';
 import { loadHealth } from '../core/lazy';
 import { type ConnectionConfiguration, wayText } from '../report/connectionConfiguration';
 import type { OpenConnection, OpenedCluster, SecretKind } from './openedConnection';
-import type { RemoteAccess, RemoteTools } from './reach/openRemote';
+import type { RemoteAccess, RemoteTools } from './tunnels/openRemote';
 
 export interface SecretRequest {
   readonly kind: SecretKind;
@@ -54,7 +54,7 @@ export function createOpenConnection(tools: OpeningTools): OpenConnection<Opened
     if (!(wayText(configuration) ?? configuration.tls?.source)) {
       return opening(tools, {})(configuration, options);
     }
-    const { openRemote } = await import('./reach/openRemote');
+    const { openRemote } = await import('./tunnels/openRemote');
     const { signal, mayAsk = () => true } = options;
     const remote = (await tools.remoteTools?.(configuration)) ?? {};
     return openRemote(configuration, { signal, mayAsk }, remote, access =>

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { openEtcd } from '../../src/core/etcd';
-import { ClusterStatus, type ClusterVerdict } from '../../src/host/connections/clusterStatus';
-import { Log } from '../../src/host/log';
+import { ClusterStatus, type ClusterVerdict } from '../../src/vscode/shared/connections/clusterStatus';
+import { Log } from '../../src/vscode/shared/log';
 import { type RunningEtcd, startEtcd } from '../support/etcd';
 import { servicesOver } from './testServices';
 

@@ -3,9 +3,9 @@ import * as vscode from 'vscode';
 import { clusterSource } from '../../src/capabilities/source';
 import { openEtcd } from '../../src/core/etcd';
 import { collectMembers, conditionOf } from '../../src/core/health';
-import { connectionItem } from '../../src/features/keyspace/connectionItem';
-import { conditionItem } from '../../src/features/keyspace/otherItems';
-import type { Connection } from '../../src/host/connections/connection';
+import { connectionItem } from '../../src/vscode/browse/connectionItem';
+import { conditionItem } from '../../src/vscode/browse/otherItems';
+import type { Connection } from '../../src/vscode/shared/connections/connection';
 import { startEtcd } from '../support/etcd';
 import { connectedTo } from '../support/sources';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import { ConnectionSecrets } from '../../src/host/connections/connectionSecrets';
-import { offerToStore } from '../../src/host/connections/secretPrompts';
+import { ConnectionSecrets } from '../../src/vscode/shared/connections/connectionSecrets';
+import { offerToStore } from '../../src/vscode/shared/connections/secretPrompts';
 import { commands } from '../../src/manifest/commands';
 import { extensionId } from '../../src/manifest/ids';
 import { freePorts, type RunningEtcd, startEtcd } from '../support/etcd';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as vscode from 'vscode';
 import { bytesFromText, emptyBytes } from '../../src/core/base/bytes';
-import { snapshotEntry } from '../../src/features/snapshot/snapshotEntry';
+import { snapshotEntry } from '../../src/vscode/backups/snapshotEntry';
 import { commands } from '../../src/manifest/commands';
 import type { ReportView } from '../../src/report/reportView';
 import { LogWriter, message, put } from '../unit/snapshot/logWriter';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../src/core/base/bytes';
-import { documentFormats, targetFromUri, uriFromKey } from '../../src/host/keys/keyUri';
+import { documentFormats, targetFromUri, uriFromKey } from '../../src/vscode/shared/targets/keyUri';
 import { commands } from '../../src/manifest/commands';
 import { eventually } from '../support/eventually';
 import { storedKeys } from '../support/kubernetesA';

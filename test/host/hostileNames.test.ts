@@ -13,15 +13,15 @@ import { detailTexts } from '../../src/capabilities/keys/objectDetailTexts';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { describeChange } from '../../src/core/kubernetes';
 import { registryPrefixes } from '../../src/core/kubernetes/registryPath';
-import { snapshotEntry } from '../../src/features/snapshot/snapshotEntry';
+import { snapshotEntry } from '../../src/vscode/backups/snapshotEntry';
 import {
   createInputBox,
   createQuickPick,
   StatusBarEntry,
   showInputBox,
   showQuickPick,
-} from '../../src/host/dialogs/dialogs';
-import { uriFromKey } from '../../src/host/keys/keyUri';
+} from '../../src/vscode/shared/dialogs/dialogs';
+import { uriFromKey } from '../../src/vscode/shared/targets/keyUri';
 import { commandList } from '../../src/manifest/commandList';
 import type { CommandName } from '../../src/manifest/commands';
 import { commands } from '../../src/manifest/commands';

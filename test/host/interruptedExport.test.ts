@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as vscode from 'vscode';
 import { removeLeftFiles } from '../../src/core/base/partialFiles';
-import { cleanUp } from '../../src/host/earlierWindows';
-import { Log } from '../../src/host/log';
+import { cleanUp } from '../../src/vscode/shared/earlierWindows';
+import { Log } from '../../src/vscode/shared/log';
 import { startWork } from '../support/startWork';
 import { startTestCluster, type TestCluster } from './testCluster';
 

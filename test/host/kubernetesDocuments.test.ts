@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { bytesFromText, equalBytes } from '../../src/core/base/bytes';
 import { decodeValue, encodeEdit, type JsonObject, renderYaml } from '../../src/core/kubernetes';
-import { type DocumentFormat, uriFromKey } from '../../src/host/keys/keyUri';
+import { type DocumentFormat, uriFromKey } from '../../src/vscode/shared/targets/keyUri';
 import { commands } from '../../src/manifest/commands';
 import { settings } from '../../src/manifest/ids';
 import { assertIncludes, eventually } from '../support/eventually';

@@ -7,7 +7,7 @@ import { bytesFromText } from '../../src/core/base/bytes';
 import { type EtcdStore, openEtcd } from '../../src/core/etcd';
 import { listLevel } from '../../src/core/keyspace/listLevel';
 import { walkKeys } from '../../src/core/keyspace/walkKeys';
-import { uriFromKey } from '../../src/host/keys/keyUri';
+import { uriFromKey } from '../../src/vscode/shared/targets/keyUri';
 import { startDemoEtcd } from '../support/demo/demoEtcd';
 import type { RunningEtcd } from '../support/etcd';
 import { setConnections, untilConnected } from './testConnections';

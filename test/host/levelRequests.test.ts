@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import * as vscode from 'vscode';
-import { LevelRequests } from '../../src/features/keyspace/levelRequests';
-import { setContext } from '../../src/host/commandRegistry';
+import { LevelRequests } from '../../src/vscode/browse/levelRequests';
+import { setContext } from '../../src/vscode/shared/commandRegistry';
 import { contextKeys, views } from '../../src/manifest/ids';
 import { assertIncludes, eventually } from '../support/eventually';
 

@@ -6,7 +6,7 @@ import * as vscode from 'vscode';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { prefixRange } from '../../src/core/base/keyValue';
 import { keyText } from '../../src/core/keyspace/keyText';
-import { snapshotEntry } from '../../src/features/snapshot/snapshotEntry';
+import { snapshotEntry } from '../../src/vscode/backups/snapshotEntry';
 import { commands } from '../../src/manifest/commands';
 import { settings } from '../../src/manifest/ids';
 import { startEtcd } from '../support/etcd/startEtcd';

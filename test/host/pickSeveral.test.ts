@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as vscode from 'vscode';
-import { pickSeveral } from '../../src/host/dialogs/pickSeveral';
+import { pickSeveral } from '../../src/vscode/shared/dialogs/pickSeveral';
 import { acceptUntilEnd } from './quickInput';
 
 describe('choosing several items', () => {

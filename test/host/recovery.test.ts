@@ -6,7 +6,7 @@ import { gunzipSync } from 'node:zlib';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { openEtcd } from '../../src/core/etcd';
-import { snapshotEntry } from '../../src/features/snapshot/snapshotEntry';
+import { snapshotEntry } from '../../src/vscode/backups/snapshotEntry';
 import { commands } from '../../src/manifest/commands';
 import type { ReportView } from '../../src/report/reportView';
 import { temporaryParent } from '../../src/sources/files/temporaryFolder';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { type AuditRequest, AuditRun } from '../../src/capabilities/encryptionAudit/auditRun';
-import { auditInputs } from '../../src/features/encryptionAudit/chooseConfiguration';
-import { auditedCluster } from '../../src/features/encryptionAudit/tabAudit';
-import type { Services } from '../../src/host/services';
+import { type AuditRequest, AuditRun } from '../../src/capabilities/encryption/audit/auditRun';
+import { auditInputs } from '../../src/vscode/encryption/audit/chooseConfiguration';
+import { auditedCluster } from '../../src/vscode/encryption/audit/tabAudit';
+import type { Services } from '../../src/vscode/shared/services';
 
 /** Runs an audit as its tab does, and returns the result. */
 export async function runAudit(services: Services, request: AuditRequest) {

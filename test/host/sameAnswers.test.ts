@@ -8,7 +8,7 @@ import type { ClusterChange } from '../../src/capabilities/clusterChange';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { keyText } from '../../src/core/keyspace/keyText';
 import { isEncryptedAtRest } from '../../src/core/kubernetes/atRest/atRestNames';
-import { snapshotEntry } from '../../src/features/snapshot/snapshotEntry';
+import { snapshotEntry } from '../../src/vscode/backups/snapshotEntry';
 import { commands } from '../../src/manifest/commands';
 import { settings, views } from '../../src/manifest/ids';
 import { runCommandLine } from '../support/commandLine';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../src/core/base/bytes';
-import { type Memory, SaveWarning } from '../../src/features/documents/saving/saveWarning';
+import { type Memory, SaveWarning } from '../../src/vscode/values/saving/saveWarning';
 import { eventually } from '../support/eventually';
 import {
   answering,

@@ -4,7 +4,7 @@ import * as vscode from 'vscode';
 import { bytesFromText } from '../../src/core/base/bytes';
 import type { KeyValue } from '../../src/core/base/keyValue';
 import { type EtcdStore, openEtcd } from '../../src/core/etcd';
-import { uriFromKey } from '../../src/host/keys/keyUri';
+import { uriFromKey } from '../../src/vscode/shared/targets/keyUri';
 import { extensionId } from '../../src/manifest/ids';
 import { type RunningEtcd, startEtcd } from '../support/etcd';
 import { assertSome, eventually } from '../support/eventually';

@@ -1,16 +1,16 @@
 /** What `activate` gives a feature, over one store or file that a test opened: for the parts of a feature that have no command. */
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import { createAtRestValues } from '../../src/host/atRest/createAtRestValues';
-import { PlaintextSecrets } from '../../src/host/atRest/plaintextSecrets';
-import { ClusterStatus } from '../../src/host/connections/clusterStatus';
-import type { Connection, Connections } from '../../src/host/connections/connection';
-import { IncidentJournal } from '../../src/host/incidentJournal';
-import { HeldValues } from '../../src/host/keys/heldValues';
-import { createKeyChanges } from '../../src/host/keys/keyChanges';
-import { RecentWrites } from '../../src/host/keys/recentWrites';
-import type { Log } from '../../src/host/log';
-import type { Services } from '../../src/host/services';
+import { createAtRestValues } from '../../src/vscode/shared/atRest/createAtRestValues';
+import { PlaintextSecrets } from '../../src/vscode/shared/atRest/plaintextSecrets';
+import { ClusterStatus } from '../../src/vscode/shared/connections/clusterStatus';
+import type { Connection, Connections } from '../../src/vscode/shared/connections/connection';
+import { IncidentJournal } from '../../src/vscode/shared/incidentJournal';
+import { HeldValues } from '../../src/vscode/shared/values/heldValues';
+import { createKeyChanges } from '../../src/vscode/shared/writes/keyChanges';
+import { RecentWrites } from '../../src/vscode/shared/writes/recentWrites';
+import type { Log } from '../../src/vscode/shared/log';
+import type { Services } from '../../src/vscode/shared/services';
 import { extensionId } from '../../src/manifest/ids';
 import { connectedTo, sourceOver } from '../support/sources';
 

@@ -3,7 +3,7 @@ import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type CapabilityName, capabilities } from '../../src/capabilities';
-import { openAtRest } from '../../src/capabilities/atRest/openAtRest';
+import { openAtRest } from '../../src/capabilities/encryption/atRest/openAtRest';
 import type { RunContext } from '../../src/capabilities/capability';
 import { type ClusterChange, changeReport } from '../../src/capabilities/clusterChange';
 import { knownRegistries } from '../../src/capabilities/knownRegistries';

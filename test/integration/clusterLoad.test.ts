@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { loadOf, loadReport } from '../../src/capabilities/load/loadView';
+import { loadOf, loadReport } from '../../src/capabilities/health/load/loadView';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { prefixRange } from '../../src/core/base/keyValue';
 import { openEtcd } from '../../src/core/etcd';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { storyCapability } from '../../src/capabilities/story/storyCapability';
+import { storyCapability } from '../../src/capabilities/history/whatChanged/whatChangedCapability';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { openEtcd } from '../../src/core/etcd';
 import { textOfReport } from '../../src/report/writers/reportText';

@@ -1,16 +1,16 @@
 /** Everything that reads text or bytes from a cluster, a server or a file, as work on a text or a value. */
 
 import { FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt';
-import { schedules } from '../../src/capabilities/backupSchedule/backupScript';
-import { cronJobFiles } from '../../src/capabilities/backupSchedule/cronJob';
+import { schedules } from '../../src/capabilities/backups/schedule/backupScript';
+import { cronJobFiles } from '../../src/capabilities/backups/schedule/cronJob';
 import { keyQuery } from '../../src/capabilities/search/keyQuery';
 import { keepLineEndings } from '../../src/capabilities/values/lineEndings';
 import { positionOfByte } from '../../src/capabilities/values/textPosition';
 import { bytesFromText, emptyBytes } from '../../src/core/base/bytes';
 import { describeError, isEtcdscopeError } from '../../src/core/base/errors';
-import { linksOf } from '../../src/core/changes/restoration/objectLinks';
-import { replaceUids } from '../../src/core/changes/restoration/replaceUids';
-import { areSameExceptUids } from '../../src/core/changes/restoration/sameExceptUids';
+import { linksOf } from '../../src/core/writes/restoration/objectLinks';
+import { replaceUids } from '../../src/core/writes/restoration/replaceUids';
+import { areSameExceptUids } from '../../src/core/writes/restoration/sameExceptUids';
 import { parseAtRest, parseEncryptionConfiguration } from '../../src/core/encryption';
 import { parseEndpoints } from '../../src/core/etcd/endpoint';
 import { checkTlsMaterial } from '../../src/core/etcd/tlsMaterial';
@@ -54,14 +54,14 @@ import { maxAtOnce, maxRenderedAtOnce } from '../../src/core/kubernetes/thread';
 import { refusedFlags } from '../../src/core/operations/etcdUpgrade/etcdFlags';
 import { eventsIn } from '../../src/core/snapshot/increments/incrementEvents';
 import { RequestReader } from '../../src/core/snapshot/wal/requestReader';
-import { hasTooManyBrackets } from '../../src/features/documents/opening/manyBrackets';
-import { identityMismatches } from '../../src/features/documents/problems/identityMismatches';
-import { labelledPlaintext } from '../../src/features/encryptionAudit/byteLabels';
-import { watchOf } from '../../src/features/watch/keptWatch';
+import { hasTooManyBrackets } from '../../src/vscode/values/opening/manyBrackets';
+import { identityMismatches } from '../../src/vscode/values/problems/identityMismatches';
+import { labelledPlaintext } from '../../src/vscode/encryption/audit/byteLabels';
+import { watchOf } from '../../src/vscode/watch/savedWatch';
 import { keyFromInput } from '../../src/report/keyInput';
 import { markdownCode, markdownCodeBlock, markdownText } from '../../src/report/writers/markdownText';
-import { advertisedUrlOf } from '../../src/sources/reach/kubectl';
-import { etcdOfApiServer } from '../../src/sources/reach/nodeFinder';
+import { advertisedUrlOf } from '../../src/sources/tunnels/kubectl';
+import { etcdOfApiServer } from '../../src/sources/tunnels/nodeFinder';
 
 export interface HostileWork<Input> {
   readonly name: string;

@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { noteProcess } from '../../src/core/base/folderProcess';
 import { replacePrivateFile } from '../../src/core/base/partialFiles';
-import { applyChanges, journaled, moveKeys, planChanges } from '../../src/core/changes';
+import { applyChanges, journaled, moveKeys, planChanges } from '../../src/core/writes';
 import { openEtcd } from '../../src/core/etcd';
 import { exportFolder } from '../../src/core/inspection';
 import { saveSnapshot } from '../../src/core/operations';
-import { guardedFolder } from '../../src/features/snapshot/guardedFolder';
+import { guardedFolder } from '../../src/vscode/backups/guardedFolder';
 import { freePorts } from './etcd';
 
 export type WorkName =

@@ -1,4 +1,4 @@
-import type { ClusterKnowledge } from '../../src/capabilities/overview/overviewView';
+import type { ClusterKnowledge } from '../../src/capabilities/health/overview/overviewView';
 import type { EtcdStore } from '../../src/core/etcd';
 import { storedKeys } from './kubernetesA';
 

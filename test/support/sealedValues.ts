@@ -1,9 +1,9 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ConnectionVaults } from '../../src/capabilities/atRest/connectionVaults';
+import { ConnectionVaults } from '../../src/capabilities/encryption/atRest/connectionVaults';
 import { encryptAtRest, parseEncryptionConfiguration } from '../../src/core/encryption';
-import type { Connection } from '../../src/host/connections/connection';
+import type { Connection } from '../../src/vscode/shared/connections/connection';
 
 export interface SealedValues {
   readonly connectionId: string;

@@ -4,7 +4,7 @@ import type { EtcdStore } from '../../src/core/etcd/etcdStore';
 import type { KeyspaceReader } from '../../src/core/keyspace/keyspaceReader';
 import type { SnapshotStore } from '../../src/core/snapshot/snapshotStore';
 import type { WriteAheadLog } from '../../src/core/snapshot/wal/writeAheadLog';
-import type { Connection } from '../../src/host/connections/connection';
+import type { Connection } from '../../src/vscode/shared/connections/connection';
 import type { ConnectionConfiguration } from '../../src/report/connectionConfiguration';
 
 /** Sources and connections over what a test has opened. */

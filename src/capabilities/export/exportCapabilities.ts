@@ -15,7 +15,7 @@ import { atField, readerAt } from '../keyContent';
 import { knownRegistries, namespaceKeys } from '../knownRegistries';
 import type { Source } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
-import { deletionTime } from '../timeline/deletionRequest';
+import { deletionTime } from '../recovery/logActivity/deletionRequest';
 import { headerOf, omissionLines } from './manifestHeader';
 import { collectManifests, type ReadObjects } from './manifestSource';
 

@@ -1,10 +1,10 @@
 import { throwIfAborted } from '../../core/base/limiter';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { readPast } from '../../core/keyspace/readKey';
-import type { describeChange } from '../../core/kubernetes/changes/describeChange';
+import type { describeChange } from '../../core/kubernetes/diff/describeChange';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { loadKubernetes } from '../../core/lazy';
-import type { AtRestValues } from '../atRest/atRestValues';
+import type { AtRestValues } from '../encryption/atRest/atRestValues';
 import type { ConnectionKey, RevisionDetails, RevisionRow, SourcedRevision } from './revisionRow';
 
 /** Maximum number of rows with details. These are the newest rows, which users view most. */

@@ -1,6 +1,6 @@
 import type { KeyRevision } from '../../core/keyspace/history/liveHistory';
 import type { TimeSpan } from '../../core/keyspace/history/revisionClock';
-import type { FieldChange, ValueChange, WriteOrigin } from '../../core/kubernetes/changes';
+import type { FieldChange, ValueChange, WriteOrigin } from '../../core/kubernetes/diff';
 
 export interface ConnectionKey {
   readonly connectionId: string;

@@ -1,6 +1,6 @@
 import { isOutage } from '../../core/base/errors';
 import type { KeyRange } from '../../core/base/keyValue';
-import type { AppliedChange, ChangePlan } from '../../core/changes';
+import type { AppliedChange, ChangePlan } from '../../core/writes';
 import { keyText } from '../../core/keyspace/keyText';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { loadChanges } from '../../core/lazy';

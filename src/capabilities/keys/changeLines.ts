@@ -1,7 +1,7 @@
 /** Lines that the questions of several changes share. */
 
 import * as l10n from '@vscode/l10n';
-import type { DescribedChange } from '../../core/kubernetes/changes/describeChange';
+import type { DescribedChange } from '../../core/kubernetes/diff/describeChange';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { registryOfKey } from '../../core/kubernetes/registryPath';
 import { changeWords } from '../../report/changeWords';

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { textFromBytes } from '../../core/base/bytes';
 import { yieldIfDue } from '../../core/base/yieldIfDue';
-import type { PlannedChange } from '../../core/changes';
+import type { PlannedChange } from '../../core/writes';
 import { hostNamesIn } from '../../core/keyspace/compare/hostNames';
 import type { MessageType, MessageTypeOf } from '../../core/kubernetes/messages/messageType';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';

@@ -3,7 +3,7 @@ import { hexFromBytes, textFromBytes } from '../../core/base/bytes';
 import { EtcdscopeError } from '../../core/base/errors';
 import { readRegularFile } from '../../core/base/regularFile';
 import type { ShapeType } from '../../core/base/shape';
-import type { DesiredKey } from '../../core/changes';
+import type { DesiredKey } from '../../core/writes';
 import { readKeyRecord } from '../../core/keyspace/keyRecord';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { shortened } from '../../report/messageText';

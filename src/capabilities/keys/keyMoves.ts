@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { concatBytes, emptyBytes } from '../../core/base/bytes';
 import { type CallOptions, prefixRange } from '../../core/base/keyValue';
-import type { CopyRewrite, LeftKeys, MoveReport, MoveRequest } from '../../core/changes';
+import type { CopyRewrite, LeftKeys, MoveReport, MoveRequest } from '../../core/writes';
 import { sampleKeys } from '../../core/keyspace/countKeys';
 import { keyText } from '../../core/keyspace/keyText';
 import { loadChanges } from '../../core/lazy';

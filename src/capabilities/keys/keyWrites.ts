@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import type { CallOptions } from '../../core/base/keyValue';
-import type { DesiredKey, PlannedChange, ReturningChanges } from '../../core/changes';
+import type { DesiredKey, PlannedChange, ReturningChanges } from '../../core/writes';
 import { isEncryptedAtRest } from '../../core/kubernetes/atRest/atRestNames';
 import type { MessageTypeOf } from '../../core/kubernetes/messages/messageType';
 import { loadChanges } from '../../core/lazy';
 import { quoted } from '../../report/keyInput';
 import { keysText } from '../../report/numberText';
-import { valueCodec } from '../atRest/connectionCodec';
+import { valueCodec } from '../encryption/atRest/connectionCodec';
 import { type ClusterChange, noChange, questionOf, refusedChange } from '../clusterChange';
 import { applyingPlan, type PlanTexts } from './applyPlan';
 import { type ChangedCluster, undoLine } from './changedCluster';

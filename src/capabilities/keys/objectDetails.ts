@@ -5,7 +5,7 @@ import { objectsAt, textAt } from '../../core/kubernetes/json';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { describeRegistryKey } from '../../core/kubernetes/registryPath';
 import type { ConnectionKey } from '../../report/connectionConfiguration';
-import type { AtRestValues, OpenOptions } from '../atRest/atRestValues';
+import type { AtRestValues, OpenOptions } from '../encryption/atRest/atRestValues';
 
 /** What a short line shows about a Kubernetes object, from its metadata alone. */
 export interface ObjectDetails {

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { AppliedChange } from '../../core/changes';
+import type { AppliedChange } from '../../core/writes';
 import { quoted } from '../../report/keyInput';
 import { keysText } from '../../report/numberText';
 

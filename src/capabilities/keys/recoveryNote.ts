@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { KeyValue } from '../../core/base/keyValue';
 import { yieldIfDue } from '../../core/base/yieldIfDue';
-import type { AppliedChange } from '../../core/changes';
+import type { AppliedChange } from '../../core/writes';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { describeRegistryKey, resourceNameOf } from '../../core/kubernetes/registryPath';
 import { loadKubernetes } from '../../core/lazy';

@@ -9,7 +9,7 @@ import type {
   RewriteReport,
   RewriteRequest,
   SparedKeys,
-} from '../../core/changes';
+} from '../../core/writes';
 
 /** The maximum number of bytes to keep for Undo. The last 20 writes of a window are kept. */
 export const maxUndoBytes = 8 * 1024 * 1024;

@@ -1,6 +1,6 @@
 /** What every search of keys understands: parts of a key (`keyPattern`), and the language of kubectl (`parseObjectQuery`). */
 import { bytesFromText, concatBytes } from '../../core/base/bytes';
-import { type Clues, clueOf } from '../../core/keyspace/kept/keptPage';
+import { type Clues, clueOf } from '../../core/keyspace/cache/cachedPage';
 import { keyPattern, literalParts } from '../../core/keyspace/keyPattern';
 import { keyText } from '../../core/keyspace/keyText';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';

@@ -1,8 +1,8 @@
 import { prefixRange } from '../../core/base/keyValue';
 import { yieldIfDue } from '../../core/base/yieldIfDue';
-import type { KeptPage } from '../../core/keyspace/kept/keptPage';
-import type { KeptReading } from '../../core/keyspace/kept/keptReadings';
-import { clipped } from '../../core/keyspace/kept/readKept';
+import type { KeptPage } from '../../core/keyspace/cache/cachedPage';
+import type { KeptReading } from '../../core/keyspace/cache/keyCache';
+import { clipped } from '../../core/keyspace/cache/readCached';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { describeRegistryKey } from '../../core/kubernetes/registryPath';
 import { type KeyMatch, type KeyQuery, keyQuery } from './keyQuery';

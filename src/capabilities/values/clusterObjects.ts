@@ -9,7 +9,7 @@ import { isJsonObject, type JsonObject } from '../../core/kubernetes/json';
 import { describeRegistryKey, registryOfKey } from '../../core/kubernetes/registryPath';
 import { loadKubernetes } from '../../core/lazy';
 import type { ConnectionKey } from '../../report/connectionConfiguration';
-import type { AtRestValues } from '../atRest/atRestValues';
+import type { AtRestValues } from '../encryption/atRest/atRestValues';
 
 export interface ObjectSource {
   /** Undefined while the cluster is not connected. */

@@ -2,7 +2,7 @@ import type { DecodedValue, Notation } from '../../core/kubernetes';
 import type { MessageType } from '../../core/kubernetes/messages/messageType';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { describeRegistryKey } from '../../core/kubernetes/registryPath';
-import { isHelmConfigMap } from '../../core/kubernetes/secretContent';
+import { isHelmConfigMap } from '../../core/kubernetes/secrets/secretContent';
 
 /**
  * Maximum size of a value that is shown completely, in bytes. Editors are slow with larger ones; etcd accepts 1.5 MiB by default.

@@ -1,5 +1,5 @@
 import { request } from 'node:https';
-import { requestAddressOf, type Target } from './way';
+import { requestAddressOf, type Target } from './transport';
 
 export interface ReachOptions {
   readonly timeoutMilliseconds: number;

@@ -14,7 +14,7 @@ import type { Endpoint } from './endpoint';
 import { type MemberStream, openMemberStream, type StreamCall } from './memberStream';
 import { reach } from './reach';
 import type { TlsMaterial } from './tlsMaterial';
-import { addressOf, type Target, type Way } from './way';
+import { addressOf, type Target, type Way } from './transport';
 import type { EncodedRequest } from './wire';
 
 export interface ChannelOptions {

@@ -12,7 +12,7 @@ import { KineStore } from './kineStore';
 import { MemberChannel } from './memberChannel';
 import { MemberAccess } from './members/memberAccess';
 import { checkTlsMaterial, type TlsOptions } from './tlsMaterial';
-import type { Way } from './way';
+import type { Way } from './transport';
 
 export interface EtcdOptions extends CallOptions {
   /** One or more members of one cluster, as `http(s)://host:port`. */

@@ -13,7 +13,7 @@ import { onAbort } from './abort';
 import type { ReachOptions } from './apiServer';
 import { isApiServer } from './apiServer';
 import type { TlsMaterial } from './tlsMaterial';
-import { addressOf, type Target } from './way';
+import { addressOf, type Target } from './transport';
 
 /** The last stage that a connection reached. */
 type Stage = 'tcp' | 'tls' | 'http2';

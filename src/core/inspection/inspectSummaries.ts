@@ -1,9 +1,9 @@
 import { emptyBytes } from '../base/bytes';
 import type { KeyValue } from '../base/keyValue';
-import type { Summary } from '../keyspace/kept/keptPage';
-import type { KeptReadings } from '../keyspace/kept/keptReadings';
-import { readKept } from '../keyspace/kept/readKept';
-import type { Summarizer } from '../keyspace/kept/updatePage';
+import type { Summary } from '../keyspace/cache/cachedPage';
+import type { KeptReadings } from '../keyspace/cache/keyCache';
+import { readKept } from '../keyspace/cache/readCached';
+import type { Summarizer } from '../keyspace/cache/updatePage';
 import { isIncompleteAt, type KeyspaceReader } from '../keyspace/keyspaceReader';
 import { disjointSpans } from '../keyspace/walkValues';
 import { isEncryptedAtRest } from '../kubernetes/atRest/atRestNames';

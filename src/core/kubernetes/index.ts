@@ -1,7 +1,7 @@
 /** Decodes, describes and renders Kubernetes values. Loaded on first use; only `registryPath.ts` is cheap to load. */
 
 export type { AtRestNames } from './atRest/atRestNames';
-export * from './changes';
+export * from './diff';
 export { corruptedAt } from './corruption';
 export type { Creation } from './create/createdObject';
 export { definedType, newObjectText } from './create/newObjectText';

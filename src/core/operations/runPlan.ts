@@ -4,7 +4,7 @@ import type { EtcdStore } from '../etcd';
 import { type ClusterFacts, factOf } from '../health';
 import { type MemberSpace, spaceOf } from '../health/members/memberSpace';
 import { awaitCluster, type PlanInProgress, stopped } from './awaitCluster';
-import { callMilliseconds, changeCluster, compact, endpointOf } from './changeCluster';
+import { callMilliseconds, changeCluster, compact, endpointOf } from './runStep';
 import { type Condition, conditionOfStep, isSilent, type Surprise, surpriseOf } from './conditions';
 import { membersAfter, type Plan, type PlanMember, type PlanStep } from './plan';
 import { RunJournal } from './runJournal';

@@ -6,8 +6,8 @@
  *   npm run bench -- overview [turns] [milliseconds that each call is delayed]
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { healthCapability } from '../../../src/capabilities/health/healthCapability';
-import { overviewView } from '../../../src/capabilities/overview/overviewView';
+import { healthCapability } from '../../../src/capabilities/health/checks/healthCapability';
+import { overviewView } from '../../../src/capabilities/health/overview/overviewView';
 import { clusterSource } from '../../../src/capabilities/source';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { collectMembers } from '../../../src/core/health';

@@ -6,8 +6,8 @@
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { listLevel } from '../../../src/core/keyspace/listLevel';
-import { sshForwarder } from '../../../src/sources/reach/ssh';
-import { Tunnels } from '../../../src/sources/reach/tunnels';
+import { sshForwarder } from '../../../src/sources/tunnels/ssh';
+import { Tunnels } from '../../../src/sources/tunnels/tunnels';
 import { startEtcd } from '../../support/etcd';
 import { startSshServer } from '../../support/reach/sshServer';
 

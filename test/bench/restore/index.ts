@@ -18,8 +18,8 @@ import {
   findObstacles,
   planChanges,
   planRestoration,
-} from '../../../src/core/changes';
-import { plainCodec } from '../../../src/core/changes/restoration/valueCodec';
+} from '../../../src/core/writes';
+import { plainCodec } from '../../../src/core/writes/restoration/valueCodec';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { readPastKeys } from '../../../src/core/keyspace/readKey';
 import { startEtcd } from '../../support/etcd';

@@ -1,8 +1,8 @@
 import type { KeyRange } from '../../../src/core/base/keyValue';
 import type { EtcdStore } from '../../../src/core/etcd';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import { WatchModel } from '../../../src/features/watch/watchModel';
-import { WatchRun } from '../../../src/features/watch/watchRun';
+import { WatchModel } from '../../../src/vscode/watch/watchModel';
+import { WatchRun } from '../../../src/vscode/watch/watchRun';
 
 /** What a panel's watch holds by default. */
 const limits = { entries: 10_000, bytes: 64 * 1024 * 1024 };

@@ -13,7 +13,7 @@ import {
   undoChanges,
   undoDeletion,
   undoOf,
-} from '../../../src/core/changes';
+} from '../../../src/core/writes';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import type { KeyspaceReader } from '../../../src/core/keyspace/keyspaceReader';
 import { type RunningEtcd, rejectsWith, startEtcd } from '../../support/etcd';

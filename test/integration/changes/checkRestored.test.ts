@@ -7,7 +7,7 @@ import {
   type RestorationCheck,
   type RestoredKey,
   restoredKeys,
-} from '../../../src/core/changes';
+} from '../../../src/core/writes';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { keyText } from '../../../src/core/keyspace/keyText';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';

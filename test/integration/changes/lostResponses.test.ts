@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { bytesFromText, textFromBytes } from '../../../src/core/base/bytes';
 import { isEtcdscopeError } from '../../../src/core/base/errors';
 import { prefixRange } from '../../../src/core/base/keyValue';
-import { applyChanges, moveKeys, planChanges, undoChanges, undoDeletion, undoMove } from '../../../src/core/changes';
+import { applyChanges, moveKeys, planChanges, undoChanges, undoDeletion, undoMove } from '../../../src/core/writes';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { type RunningEtcd, rejectsWith, startEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';

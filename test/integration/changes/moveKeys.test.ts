@@ -11,7 +11,7 @@ import {
   planChanges,
   undoChanges,
   undoMove,
-} from '../../../src/core/changes';
+} from '../../../src/core/writes';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { walkValues } from '../../../src/core/keyspace/walkValues';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';

@@ -19,12 +19,12 @@ import {
   sameExceptUids,
   undoChanges,
   undoDeletion,
-} from '../../../src/core/changes';
-import { watchedWith } from '../../../src/core/changes/distinctRevisions';
-import { linksOf } from '../../../src/core/changes/restoration/objectLinks';
-import { planReturn } from '../../../src/core/changes/restoration/planReturn';
-import { takenClaims } from '../../../src/core/changes/restoration/takenClaims';
-import { plainCodec, type ValueCodec } from '../../../src/core/changes/restoration/valueCodec';
+} from '../../../src/core/writes';
+import { watchedWith } from '../../../src/core/writes/distinctRevisions';
+import { linksOf } from '../../../src/core/writes/restoration/objectLinks';
+import { planReturn } from '../../../src/core/writes/restoration/planReturn';
+import { takenClaims } from '../../../src/core/writes/restoration/takenClaims';
+import { plainCodec, type ValueCodec } from '../../../src/core/writes/restoration/valueCodec';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { compareKeyspaces, type KeyDifference } from '../../../src/core/keyspace/compare/compareKeyspaces';
 import { keyText } from '../../../src/core/keyspace/keyText';
@@ -35,7 +35,7 @@ import { eventually } from '../../support/eventually';
 import { storedKeys } from '../../support/kubernetesA';
 import { ownedObjects } from '../../support/ownedObjects';
 
-/** What garbage collection and controllers do is described in src/core/changes/restoration/planReturn.ts. */
+/** What garbage collection and controllers do is described in src/core/writes/restoration/planReturn.ts. */
 describe('restoring Kubernetes objects @anyEtcd', function () {
   this.timeout(120_000);
   let etcd: RunningEtcd;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, emptyBytes, textFromBytes } from '../../../src/core/base/bytes';
 import type { KeyValue } from '../../../src/core/base/keyValue';
-import { moveKeys, type RewriteRequest, rewriteValues, undoMove, undoRewrite } from '../../../src/core/changes';
+import { moveKeys, type RewriteRequest, rewriteValues, undoMove, undoRewrite } from '../../../src/core/writes';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { walkValues } from '../../../src/core/keyspace/walkValues';
 import { type RunningEtcd, rejectsWith, startEtcd } from '../../support/etcd';

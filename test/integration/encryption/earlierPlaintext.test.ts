@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expectationOf } from '../../../src/capabilities/encryptionAudit/atRestState';
-import { verdictText } from '../../../src/capabilities/encryptionAudit/auditVerdict';
+import { expectationOf } from '../../../src/capabilities/encryption/audit/atRestState';
+import { verdictText } from '../../../src/capabilities/encryption/audit/auditVerdict';
 import { bytesFromText, concatBytes } from '../../../src/core/base/bytes';
 import {
   type AuditReport,

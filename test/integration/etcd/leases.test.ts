@@ -6,8 +6,8 @@ import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { compareKeyspaces } from '../../../src/core/keyspace/compare/compareKeyspaces';
 import { keyText } from '../../../src/core/keyspace/keyText';
 import { findLocks, isElection } from '../../../src/core/keyspace/locks';
-import type { LiveCluster } from '../../../src/features/leases/liveCluster';
-import { readClients } from '../../../src/features/leases/lockClients';
+import type { LiveCluster } from '../../../src/vscode/keys/leases/liveCluster';
+import { readClients } from '../../../src/vscode/keys/leases/lockClients';
 import { type RunningEtcd, rejectsWith, startEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';
 

@@ -10,7 +10,7 @@ import {
   undoChanges,
   undoDeletion,
   undoMove,
-} from '../../../src/core/changes';
+} from '../../../src/core/writes';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { deleteSampled, sampleKeys } from '../../../src/core/keyspace/countKeys';
 import { type RestorableEtcd, rejectsWith, startRestorableEtcd, withEtcd } from '../../support/etcd';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type ClusterView, clusterView } from '../../../src/capabilities/members/dashboardView';
-import type { ViewContext } from '../../../src/capabilities/members/viewContext';
+import { type ClusterView, clusterView } from '../../../src/capabilities/health/members/dashboardView';
+import type { ViewContext } from '../../../src/capabilities/health/members/viewContext';
 import { collectFacts, collectMembers, evaluateHealth } from '../../../src/core/health';
 import { thresholdsWith } from '../../../src/core/health/thresholds';
-import { ClusterWatch } from '../../../src/features/dashboard/clusterWatch';
+import { ClusterWatch } from '../../../src/vscode/health/dashboard/clusterWatch';
 import { type EtcdMember, withEtcd } from '../../support/etcd';
 
 const interval = 200;

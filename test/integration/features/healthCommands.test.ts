@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { delimiter, dirname } from 'node:path';
 import { promisify } from 'node:util';
-import { checkViews } from '../../../src/capabilities/health/healthView';
+import { checkViews } from '../../../src/capabilities/health/checks/healthView';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { collectFacts, evaluateHealth } from '../../../src/core/health';
 import { withEtcd } from '../../support/etcd';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import type { EtcdStore } from '../../../src/core/etcd';
-import { KeyspaceModel } from '../../../src/features/keyspace/keyspaceModel';
+import { KeyspaceModel } from '../../../src/vscode/browse/keyspaceModel';
 import { withEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';
 import { startTcpProxy } from '../../support/tcpProxy';

@@ -4,9 +4,9 @@ import type { EtcdStore } from '../../../src/core/etcd';
 import { keyText } from '../../../src/core/keyspace/keyText';
 import { ReadableKeyspace } from '../../../src/core/keyspace/readableKeyspace';
 import { searchKeys } from '../../../src/core/keyspace/searchKeys';
-import { ConnectionTree } from '../../../src/features/keyspace/connectionTree';
-import { locateRow } from '../../../src/features/keyspace/locateRow';
-import type { ConnectionNode, LevelNode, ParentNode } from '../../../src/features/keyspace/treeNode';
+import { ConnectionTree } from '../../../src/vscode/browse/connectionTree';
+import { locateRow } from '../../../src/vscode/browse/locateRow';
+import type { ConnectionNode, LevelNode, ParentNode } from '../../../src/vscode/browse/treeNode';
 import { type RunningEtcd, rejectsWith, type StartedEtcd, withEtcd } from '../../support/etcd';
 import { rowText } from '../../unit/features/keyspace/treeText';
 

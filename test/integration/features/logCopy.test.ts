@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { openEtcd } from '../../../src/core/etcd';
-import { describeLogCopy } from '../../../src/features/writeAheadLog/logCopy';
+import { describeLogCopy } from '../../../src/vscode/recovery/wal/logCopy';
 import { startEtcd } from '../../support/etcd';
 
 describe('how far back a write-ahead log reaches', function () {

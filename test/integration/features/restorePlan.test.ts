@@ -4,8 +4,8 @@ import { chmod, mkdtemp, readdir, rm, symlink, writeFile } from 'node:fs/promise
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { revisionBump } from '../../../src/capabilities/restorePlan/restorePlanView';
-import { type RestoreStep, restoreSteps } from '../../../src/capabilities/restorePlan/restoreSteps';
+import { revisionBump } from '../../../src/capabilities/backups/restoreGuide/restoreGuideView';
+import { type RestoreStep, restoreSteps } from '../../../src/capabilities/backups/restoreGuide/restoreSteps';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { openEtcd } from '../../../src/core/etcd';
 import { collectMembers } from '../../../src/core/health';

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import type { AtRestValues } from '../../../src/capabilities/atRest/atRestValues';
-import { valueCodec } from '../../../src/capabilities/atRest/connectionCodec';
+import type { AtRestValues } from '../../../src/capabilities/encryption/atRest/atRestValues';
+import { valueCodec } from '../../../src/capabilities/encryption/atRest/connectionCodec';
 import { emptyBytes } from '../../../src/core/base/bytes';
-import { carryOutRestoration, planRestoration, type ValueCodec } from '../../../src/core/changes';
-import { plainCodec } from '../../../src/core/changes/restoration/valueCodec';
+import { carryOutRestoration, planRestoration, type ValueCodec } from '../../../src/core/writes';
+import { plainCodec } from '../../../src/core/writes/restoration/valueCodec';
 import { openEtcd } from '../../../src/core/etcd';
-import { Comparison } from '../../../src/features/compare/comparison';
+import { Comparison } from '../../../src/vscode/recovery/compare/comparison';
 import { startEtcd } from '../../support/etcd';
 import { ownedObjects } from '../../support/ownedObjects';
 import { sealedValues } from '../../support/sealedValues';

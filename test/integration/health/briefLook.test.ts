@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { collectMembers } from '../../../src/core/health';
-import { ClusterWatch } from '../../../src/features/dashboard/clusterWatch';
+import { ClusterWatch } from '../../../src/vscode/health/dashboard/clusterWatch';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';
 

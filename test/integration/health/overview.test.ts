@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { healthCapability } from '../../../src/capabilities/health/healthCapability';
-import type { HealthOutcome } from '../../../src/capabilities/health/healthOutcome';
-import { overviewView } from '../../../src/capabilities/overview/overviewView';
+import { healthCapability } from '../../../src/capabilities/health/checks/healthCapability';
+import type { HealthOutcome } from '../../../src/capabilities/health/checks/healthOutcome';
+import { overviewView } from '../../../src/capabilities/health/overview/overviewView';
 import { clusterSource } from '../../../src/capabilities/source';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { collectMembers } from '../../../src/core/health';

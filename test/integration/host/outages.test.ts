@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import type { EtcdscopeError } from '../../../src/core/base/errors';
 import { openEtcd } from '../../../src/core/etcd';
-import type { Connection } from '../../../src/host/connections/connection';
-import { ConnectionManager } from '../../../src/host/connections/connectionManager';
+import type { Connection } from '../../../src/vscode/shared/connections/connection';
+import { ConnectionManager } from '../../../src/vscode/shared/connections/connectionManager';
 import type { ConnectionConfiguration } from '../../../src/report/connectionConfiguration';
 import { createOpenConnection } from '../../../src/sources/openConnection';
 import { type RunningEtcd, withEtcd } from '../../support/etcd';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { bytesFromText, hexFromBytes, textFromBytes } from '../../../src/core/base/bytes';
 import { prefixRange } from '../../../src/core/base/keyValue';
-import { moveKeys } from '../../../src/core/changes';
+import { moveKeys } from '../../../src/core/writes';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { searchValues, type ValueQuery } from '../../../src/core/inspection';
 import { keyText } from '../../../src/core/keyspace/keyText';
@@ -17,8 +17,8 @@ import {
   reviewedCopies,
   wantedIn,
   withoutInvalid,
-} from '../../../src/host/replacements/planReplacements';
-import { type TextChange, valueReplacer } from '../../../src/host/replacements/replaceInValue';
+} from '../../../src/vscode/shared/replacements/planReplacements';
+import { type TextChange, valueReplacer } from '../../../src/vscode/shared/replacements/replaceInValue';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { repositoryRoot } from '../../support/repositoryRoot';
 

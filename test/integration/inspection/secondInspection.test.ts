@@ -4,7 +4,7 @@ import { bytesFromText, concatBytes, emptyBytes, equalBytes, textFromBytes } fro
 import { type KeyValue, prefixRange } from '../../../src/core/base/keyValue';
 import { findLeftovers, measureSpace, storedVersions } from '../../../src/core/inspection';
 import type { SummaryOptions } from '../../../src/core/inspection/inspectSummaries';
-import { KeptReadings } from '../../../src/core/keyspace/kept/keptReadings';
+import { KeptReadings } from '../../../src/core/keyspace/cache/keyCache';
 import type { KeyspaceReader } from '../../../src/core/keyspace/keyspaceReader';
 import { ReadableKeyspace } from '../../../src/core/keyspace/readableKeyspace';
 import { walkValues } from '../../../src/core/keyspace/walkValues';

@@ -11,7 +11,7 @@ import {
   journaled,
   moveKeys,
   writtenKeys,
-} from '../../../src/core/changes';
+} from '../../../src/core/writes';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { countKeys } from '../../../src/core/keyspace/countKeys';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { freeSpaceView } from '../../../src/capabilities/operations/freeSpaceView';
-import { defragmentCapability } from '../../../src/capabilities/operations/stepCapabilities';
+import { freeSpaceView } from '../../../src/capabilities/maintenance/operations/freeSpaceView';
+import { defragmentCapability } from '../../../src/capabilities/maintenance/operations/stepCapabilities';
 import { clusterSource } from '../../../src/capabilities/source';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';

@@ -3,20 +3,20 @@ import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { ClusterChange } from '../../../src/capabilities/clusterChange';
-import { membersCapability } from '../../../src/capabilities/members/membersCapability';
-import { freeSpaceCapability } from '../../../src/capabilities/operations/freeSpaceCapability';
+import { membersCapability } from '../../../src/capabilities/health/members/membersCapability';
+import { freeSpaceCapability } from '../../../src/capabilities/maintenance/operations/freeSpaceCapability';
 import {
   promoteMemberCapability,
   removeMemberCapability,
-} from '../../../src/capabilities/operations/memberCapabilities';
+} from '../../../src/capabilities/maintenance/operations/memberCapabilities';
 import {
   compactCapability,
   defragmentCapability,
   disarmCapability,
   moveLeaderCapability,
-} from '../../../src/capabilities/operations/stepCapabilities';
-import { restorePlanCapability } from '../../../src/capabilities/restorePlan/restorePlanCapability';
-import { saveSnapshotCapability } from '../../../src/capabilities/saveSnapshot/saveSnapshotCapability';
+} from '../../../src/capabilities/maintenance/operations/stepCapabilities';
+import { restorePlanCapability } from '../../../src/capabilities/backups/restoreGuide/restoreGuideCapability';
+import { saveSnapshotCapability } from '../../../src/capabilities/backups/save/saveSnapshotCapability';
 import type { ClusterSource } from '../../../src/capabilities/source';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';

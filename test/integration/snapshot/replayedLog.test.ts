@@ -3,7 +3,7 @@ import { cp, mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { bytesFromText, equalBytes } from '../../../src/core/base/bytes';
-import { applyChanges, planChanges } from '../../../src/core/changes';
+import { applyChanges, planChanges } from '../../../src/core/writes';
 import { openEtcd } from '../../../src/core/etcd';
 import { openSnapshot, openWriteAheadLog } from '../../../src/core/snapshot';
 import { type EtcdMember, restoreSnapshot, startEtcd, withEtcd } from '../../support/etcd';

@@ -3,10 +3,10 @@ import { bytesFromText } from '../../../src/core/base/bytes';
 import { prefixRange } from '../../../src/core/base/keyValue';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import { markText } from '../../../src/features/watch/entryRows';
-import { keptWatch, watchOf } from '../../../src/features/watch/keptWatch';
-import { WatchModel } from '../../../src/features/watch/watchModel';
-import { WatchRun, type WatchStart } from '../../../src/features/watch/watchRun';
+import { markText } from '../../../src/vscode/watch/entryRows';
+import { keptWatch, watchOf } from '../../../src/vscode/watch/savedWatch';
+import { WatchModel } from '../../../src/vscode/watch/watchModel';
+import { WatchRun, type WatchStart } from '../../../src/vscode/watch/watchRun';
 import { type RestorableEtcd, startEtcd, startRestorableEtcd } from '../../support/etcd';
 import { assertIncludes, eventually } from '../../support/eventually';
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { blameCapability } from '../../../src/capabilities/blame/blameCapability';
+import { blameCapability } from '../../../src/capabilities/history/blame/blameCapability';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { MemoryReader } from '../../support/memoryReader';
 import { readerSource } from '../../support/sources';

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { incidentText } from '../../../src/capabilities/story/incidentTimeline';
+import { incidentText } from '../../../src/capabilities/history/whatChanged/incidentTimeline';
 import { Emitter } from '../../../src/core/base/emitter';
 import { EtcdscopeError } from '../../../src/core/base/errors';
 import type { ClusterCondition } from '../../../src/core/health';
 import { whatChanged } from '../../../src/core/inspection';
-import type { Connection } from '../../../src/host/connections/connection';
-import { IncidentJournal } from '../../../src/host/incidentJournal';
+import type { Connection } from '../../../src/vscode/shared/connections/connection';
+import { IncidentJournal } from '../../../src/vscode/shared/incidentJournal';
 import { withIncident } from '../../support/recordedIncidents';
 
 describe('the incident timeline', () => {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, textFromBytes } from '../../../src/core/base/bytes';
-import { type PlannedChange, withIdentities } from '../../../src/core/changes';
-import { linksOf } from '../../../src/core/changes/restoration/objectLinks';
-import { plainCodec } from '../../../src/core/changes/restoration/valueCodec';
+import { type PlannedChange, withIdentities } from '../../../src/core/writes';
+import { linksOf } from '../../../src/core/writes/restoration/objectLinks';
+import { plainCodec } from '../../../src/core/writes/restoration/valueCodec';
 import { decodeValue, type JsonObject } from '../../../src/core/kubernetes';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 

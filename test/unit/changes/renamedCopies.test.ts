@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, textFromBytes } from '../../../src/core/base/bytes';
-import { renamedCopies } from '../../../src/core/changes';
+import { renamedCopies } from '../../../src/core/writes';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 
 const bytes = bytesFromText;

@@ -4,7 +4,7 @@ import { type ErrorCode, type ErrorFacts, EtcdscopeError } from '../../../src/co
 import { type KeyRange, prefixRange } from '../../../src/core/base/keyValue';
 import { unitedSpans } from '../../../src/core/keyspace/limitedReader';
 import type { ReadableKeyspace, WritableKeys } from '../../../src/core/keyspace/readableKeyspace';
-import type { Connection } from '../../../src/host/connections/connection';
+import type { Connection } from '../../../src/vscode/shared/connections/connection';
 import { errorSubject } from '../../../src/report/errors/errorSubject';
 import { errorTexts } from '../../../src/report/errors/errorTexts';
 import { plainSentence } from '../../../src/report/errors/plainSentence';

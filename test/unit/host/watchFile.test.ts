@@ -3,7 +3,7 @@ import { appendFile, mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { watchFile } from '../../../src/host/watchFile';
+import { watchFile } from '../../../src/vscode/shared/watchFile';
 import { eventually } from '../../support/eventually';
 
 describe('a watched file', () => {

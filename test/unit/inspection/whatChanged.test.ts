@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { type Story, storyView } from '../../../src/capabilities/story/storyView';
+import { type Story, storyView } from '../../../src/capabilities/history/whatChanged/whatChangedView';
 import { type ChangeStory, differenceHistory, whatChanged } from '../../../src/core/inspection';
 import { RevisionClock } from '../../../src/core/keyspace/history/revisionClock';
-import { concealValue } from '../../../src/core/kubernetes/changes/concealValue';
+import { concealValue } from '../../../src/core/kubernetes/secrets/concealValue';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { openSnapshot } from '../../../src/core/snapshot';
-import { lineText } from '../../../src/report/storyTexts';
+import { lineText } from '../../../src/report/whatChangedTexts';
 import { jsonText } from '../../../src/report/writers/dataFormats';
 import { type RecordedWrite, recordedWrites, WrittenHistory, withIncident } from '../../support/recordedIncidents';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { concealValue } from '../../../src/core/kubernetes/changes/concealValue';
+import { concealValue } from '../../../src/core/kubernetes/secrets/concealValue';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { jsonLine } from '../../../src/report/writers/dataFormats';
 

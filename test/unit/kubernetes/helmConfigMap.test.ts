@@ -4,12 +4,12 @@ import { hasEncodedData } from '../../../src/capabilities/values/documentFormat'
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { searchValues } from '../../../src/core/inspection';
 import { decodeValue, encodeNew } from '../../../src/core/kubernetes';
-import { describeChange } from '../../../src/core/kubernetes/changes';
+import { describeChange } from '../../../src/core/kubernetes/diff';
 import { ManifestList } from '../../../src/core/kubernetes/manifests';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import { aboutValue } from '../../../src/features/documents/opening/renderDocument';
-import { secretEntries } from '../../../src/features/documents/secrets/secretEntries';
-import { valueReplacer } from '../../../src/host/replacements/replaceInValue';
+import { aboutValue } from '../../../src/vscode/values/opening/renderDocument';
+import { secretEntries } from '../../../src/vscode/values/secrets/secretEntries';
+import { valueReplacer } from '../../../src/vscode/shared/replacements/replaceInValue';
 import { MemoryReader } from '../../support/memoryReader';
 
 const name = 'sh.helm.release.v1.web.v3';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { isLeaseRenewal } from '../../../src/core/kubernetes/changes/leaseRenewal';
+import { isLeaseRenewal } from '../../../src/core/kubernetes/diff/leaseRenewal';
 
 /** Returns a protobuf field with a length, for lengths below 128. */
 function field(number: number, content: Uint8Array): Uint8Array {

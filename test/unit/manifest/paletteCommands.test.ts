@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { offeredTasks } from '../../../src/features/tasks/taskList';
+import { offeredTasks } from '../../../src/vscode/tasks/taskList';
 import { commandList } from '../../../src/manifest/commandList';
 import { commands } from '../../../src/manifest/commands';
 import { contextKeys } from '../../../src/manifest/ids';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { etcdUpgradeView } from '../../../src/capabilities/etcdUpgrade/etcdUpgradeView';
+import { etcdUpgradeView } from '../../../src/capabilities/maintenance/etcdUpgrade/etcdUpgradeView';
 import type { MemberFacts } from '../../../src/core/health';
 import { checkEtcdUpgrade, upgradeTargets } from '../../../src/core/operations';
 import type { EtcdUpgradeOptions } from '../../../src/core/operations/etcdUpgrade/checkEtcdUpgrade';

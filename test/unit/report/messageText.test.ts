@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { documentName, withoutLinks } from '../../../src/host/dialogs/inertText';
+import { documentName, withoutLinks } from '../../../src/vscode/shared/dialogs/inertText';
 import { nameText, shortened, withoutControls } from '../../../src/report/messageText';
 
 /** What VS Code takes for a link in a message: text in brackets, right before an address in parentheses. */

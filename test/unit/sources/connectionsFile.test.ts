@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { importQuestion } from '../../../src/features/connections/importQuestion';
+import { importQuestion } from '../../../src/vscode/connections/importQuestion';
 import { connectionsFileText, planImport } from '../../../src/sources/settings/connectionsFile';
 import { parseConnections } from '../../../src/sources/settings/parseConnections';
 

@@ -115,7 +115,7 @@ describe('the imports', () => {
     const wrong = imports.filter(
       ({ from, to = '', isType }) => to === 'src/manifest/commandList' && !isIn(from, 'src/manifest') && !isType,
     );
-    assert.deepEqual(wrong.map(described), ['src/features/tasks/taskList.ts imports ../../manifest/commandList']);
+    assert.deepEqual(wrong.map(described), ['src/vscode/tasks/taskList.ts imports ../../manifest/commandList']);
   });
 
   it('keep each package in its place', () => {

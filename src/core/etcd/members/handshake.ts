@@ -5,7 +5,7 @@ import { EtcdscopeError, isEtcdscopeError } from '../../base/errors';
 import { throwIfAborted } from '../../base/limiter';
 import { onAbort } from '../abort';
 import type { TlsMaterial } from '../tlsMaterial';
-import { addressOf, identityCheckOf, type Target } from '../way';
+import { addressOf, identityCheckOf, type Target } from '../transport';
 
 /** The details of a certificate. Those of a server are untrusted text unless the connection was authorized. */
 export interface CertificateDetails {

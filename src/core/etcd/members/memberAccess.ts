@@ -9,7 +9,7 @@ import type { ResponseHeader } from '../header';
 import { rangeMethod, rangeOf, rangeResult, readTransactionMethod } from '../keyValueMessages';
 import { type ChannelOptions, MemberChannel } from '../memberChannel';
 import { reach } from '../reach';
-import type { Target } from '../way';
+import type { Target } from '../transport';
 import type { Method } from '../wire';
 import { advertisedAddress, type UnusableAddress } from './advertisedAddress';
 import { type CertificateDetails, certificateOf, clientCertificate } from './handshake';

@@ -1,5 +1,5 @@
 import { textFromBytes } from '../../base/bytes';
-import type { Summary } from '../../keyspace/kept/keptPage';
+import type { Summary } from '../../keyspace/cache/cachedPage';
 import { timeAt } from '../../kubernetes/json';
 import { internalRecords, isResourceName, type ObjectKey, objectOfKey } from '../../kubernetes/registryObjects';
 import { resourceNameOf } from '../../kubernetes/registryPath';

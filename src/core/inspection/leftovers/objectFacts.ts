@@ -1,6 +1,6 @@
 /** What a search for leftovers learns from a single value, which anybody may have written. */
 import type { KeyValue } from '../../base/keyValue';
-import type { Summary } from '../../keyspace/kept/keptPage';
+import type { Summary } from '../../keyspace/cache/cachedPage';
 import { corruptedAt, isForeign } from '../../kubernetes/corruption';
 import type { DecodedValue } from '../../kubernetes/decodedValue';
 import { decodeValue } from '../../kubernetes/decodeValue';

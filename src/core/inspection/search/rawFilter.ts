@@ -2,7 +2,7 @@ import { isPacked } from '../../kubernetes/layers/unpackValue';
 import { hasEnvelope } from '../../kubernetes/protobuf/envelope';
 import { apiTable } from '../../kubernetes/schema/schema';
 import type { ValueQuery } from '../../kubernetes/search/valueQuery';
-import { packedReleaseStart } from '../../kubernetes/secretContent';
+import { packedReleaseStart } from '../../kubernetes/secrets/secretContent';
 
 /** Letters and digits that JSON writes as escapes. Only decoding shows which words such a value has. */
 const escapedWord = /\\u00(?:3\d|[4-7])/i;

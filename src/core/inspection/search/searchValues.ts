@@ -2,7 +2,7 @@ import { bytesFromText, indexOfBytes } from '../../base/bytes';
 import type { KeyValue } from '../../base/keyValue';
 import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
 import { isEncryptedAtRest } from '../../kubernetes/atRest/atRestNames';
-import { isSecretByName } from '../../kubernetes/changes/secretKeys';
+import { isSecretByName } from '../../kubernetes/secrets/secretKeys';
 import type { MessageTypeOf } from '../../kubernetes/messages/messageType';
 import { describeRegistryKey } from '../../kubernetes/registryPath';
 import type { FoundLine } from '../../kubernetes/search/lineMatcher';

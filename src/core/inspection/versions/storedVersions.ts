@@ -1,6 +1,6 @@
 import { BoundedMap } from '../../base/collections';
 import type { KeyValue } from '../../base/keyValue';
-import type { Summary } from '../../keyspace/kept/keptPage';
+import type { Summary } from '../../keyspace/cache/cachedPage';
 import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
 import { describeStoredKey } from '../../kubernetes/registryObjects';
 import type { EtcdPrefixes } from '../../kubernetes/registryPath';

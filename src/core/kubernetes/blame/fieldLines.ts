@@ -1,13 +1,13 @@
 /** Relates the lines of a document to the fields of its object. */
 import { firstNotBefore } from '../../base/collections';
-import type { FieldChange } from '../changes/lineChanges';
-import { pathText } from '../changes/shownValue';
+import type { FieldChange } from '../diff/lineChanges';
+import { pathText } from '../secrets/shownValue';
 import type { EditLanguage } from '../encode/readYamlText';
 import { type TextNode, type TextRange, valueOfNode } from '../encode/textNode';
 import type { FieldPath, JsonValue } from '../json';
 import { writeJson } from '../render/renderValue';
 import { writeYaml } from '../render/writeYaml';
-import { namedParts } from './fieldStory';
+import { namedParts } from './fieldHistory';
 
 export interface FieldLine {
   readonly path: FieldPath;

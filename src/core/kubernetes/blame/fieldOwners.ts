@@ -3,7 +3,7 @@
  * and a list element is `k:<JSON of its keys>`, `v:<JSON of its value>` or `i:<index>`. `.` means the enclosing field itself. A member
  * without children is owned with all its content.
  */
-import { type FieldManager, type FieldsEntry, fieldsEntries, timeOf } from '../changes/writeOrigin';
+import { type FieldManager, type FieldsEntry, fieldsEntries, timeOf } from '../diff/writeOrigin';
 import { childOf, type FieldPath, isJsonObject, type JsonObject, type JsonValue } from '../json';
 
 export interface FieldOwner {

@@ -1,5 +1,5 @@
-import { concealValue } from '../changes/concealValue';
-import { type FieldManager, fieldsEntries, writeOrigin } from '../changes/writeOrigin';
+import { concealValue } from '../secrets/concealValue';
+import { type FieldManager, fieldsEntries, writeOrigin } from '../diff/writeOrigin';
 import type { DecodedValue } from '../decodedValue';
 import { isJsonObject, type JsonValue } from '../json';
 import { decodeContent } from '../layers/decodeContent';

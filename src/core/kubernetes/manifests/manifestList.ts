@@ -2,7 +2,7 @@ import { EtcdscopeError } from '../../base/errors';
 import type { DecodedValue } from '../decodedValue';
 import { objectAt } from '../json';
 import { writeYaml } from '../render/writeYaml';
-import { isHelmConfigMap } from '../secretContent';
+import { isHelmConfigMap } from '../secrets/secretContent';
 import { type Manifest, madeNamespaces, manifestOf, type OmissionReason } from './manifestOf';
 import { placeOfKind } from './manifestOrder';
 

@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { fromBinary, fromJson, toBinary, toJson } from '@bufbuild/protobuf';
 import { bytesFromText, emptyBytes } from '../../base/bytes';
-import type { ChangedValue } from '../changes/describeChange';
+import type { ChangedValue } from '../diff/describeChange';
 import { decodeValue } from '../decodeValue';
 import { ProblemList } from '../encode/editError';
 import { readText } from '../encode/readYamlText';

@@ -1,6 +1,6 @@
 import { emptyBytes, textFromBytes } from '../../base/bytes';
-import { containsSecretObject } from '../changes/secretKeys';
-import { pathText } from '../changes/shownValue';
+import { containsSecretObject } from '../secrets/secretKeys';
+import { pathText } from '../secrets/shownValue';
 import type { DecodedValue } from '../decodedValue';
 import type { FieldPath } from '../json';
 import { isJsonObject, type JsonValue } from '../json';
@@ -9,7 +9,7 @@ import { packedTextsOf } from '../layers/packedTexts';
 import { isKubernetesObject, mayHideText, textOfContent } from '../layers/valueText';
 import { type FieldPlace, locateFields } from '../references/findReferences';
 import { writeYaml } from '../render/writeYaml';
-import { isSecretKind, isSecretObject, secretDataOf } from '../secretContent';
+import { isSecretKind, isSecretObject, secretDataOf } from '../secrets/secretContent';
 import { type FoundLines, LineMatcher, maxLines } from './lineMatcher';
 import { relevantLines } from './relevantLines';
 import { type FieldQuery, type FoundField, fieldsThatMatch, type ValueQuery } from './valueQuery';

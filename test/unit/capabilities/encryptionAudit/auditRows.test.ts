@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { type AuditRow, AuditRows } from '../../../../src/capabilities/encryptionAudit/auditRows';
+import { type AuditRow, AuditRows } from '../../../../src/capabilities/encryption/audit/auditRows';
 import type { ListQuery } from '../../../../src/report/reportView';
 
 const query: ListQuery = { from: 0, limit: 100, sort: 'name', descending: false, text: '' };

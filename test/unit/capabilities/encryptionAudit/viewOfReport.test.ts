@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { expectationOf } from '../../../../src/capabilities/encryptionAudit/atRestState';
-import type { AuditedCluster, AuditRecord } from '../../../../src/capabilities/encryptionAudit/auditDocument';
-import { auditDocument } from '../../../../src/capabilities/encryptionAudit/auditDocument';
-import { AuditRun } from '../../../../src/capabilities/encryptionAudit/auditRun';
-import type { FindingView } from '../../../../src/capabilities/encryptionAudit/auditView';
-import { csvOfExport, jsonOfExport } from '../../../../src/capabilities/encryptionAudit/exportFormats';
-import { findingView } from '../../../../src/capabilities/encryptionAudit/findingTexts';
-import { viewOfReport } from '../../../../src/capabilities/encryptionAudit/viewOfReport';
+import { expectationOf } from '../../../../src/capabilities/encryption/audit/atRestState';
+import type { AuditedCluster, AuditRecord } from '../../../../src/capabilities/encryption/audit/auditDocument';
+import { auditDocument } from '../../../../src/capabilities/encryption/audit/auditDocument';
+import { AuditRun } from '../../../../src/capabilities/encryption/audit/auditRun';
+import type { FindingView } from '../../../../src/capabilities/encryption/audit/auditView';
+import { csvOfExport, jsonOfExport } from '../../../../src/capabilities/encryption/audit/exportFormats';
+import { findingView } from '../../../../src/capabilities/encryption/audit/findingTexts';
+import { viewOfReport } from '../../../../src/capabilities/encryption/audit/viewOfReport';
 import { bytesFromText, concatBytes } from '../../../../src/core/base/bytes';
 import {
   type AuditReport,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { healthExport } from '../../../../src/capabilities/health/healthOutcome';
-import { healthSummary } from '../../../../src/capabilities/health/healthSummary';
-import { quantityText } from '../../../../src/capabilities/health/texts/measureText';
+import { healthExport } from '../../../../src/capabilities/health/checks/healthOutcome';
+import { healthSummary } from '../../../../src/capabilities/health/checks/healthSummary';
+import { quantityText } from '../../../../src/capabilities/health/checks/texts/measureText';
 import { EtcdscopeError } from '../../../../src/core/base/errors';
 import { reportText, wording } from '../../features/health/reportText';
 import { sampleCheck, sampleMember, sampleResult } from '../../features/health/samples';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import type { RolloutFacts, RolloutFile } from '../../../../src/capabilities/keyRollout/rolloutSteps';
-import { canCreateNextFile, isComplete, rolloutView } from '../../../../src/capabilities/keyRollout/rolloutView';
+import type { RolloutFacts, RolloutFile } from '../../../../src/capabilities/encryption/keyRollout/rolloutSteps';
+import { canCreateNextFile, isComplete, rolloutView } from '../../../../src/capabilities/encryption/keyRollout/rolloutView';
 import type { KeyUseReport } from '../../../../src/core/encryption';
 import type { KeyUse } from '../../../../src/core/encryption/rollout/keyUseTally';
 import { markdownOfReport } from '../../../../src/report/writers/reportMarkdown';

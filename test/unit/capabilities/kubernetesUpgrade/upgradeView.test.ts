@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { parse } from 'yaml';
-import { objectsOf, type UpgradeCheck } from '../../../../src/capabilities/kubernetesUpgrade/upgradeConcerns';
-import { unusedFinding } from '../../../../src/capabilities/kubernetesUpgrade/upgradeFindings';
-import { upgradeView } from '../../../../src/capabilities/kubernetesUpgrade/upgradeView';
+import { objectsOf, type UpgradeCheck } from '../../../../src/capabilities/maintenance/kubernetesUpgrade/upgradeConcerns';
+import { unusedFinding } from '../../../../src/capabilities/maintenance/kubernetesUpgrade/upgradeFindings';
+import { upgradeView } from '../../../../src/capabilities/maintenance/kubernetesUpgrade/upgradeView';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { type CustomResourceVersions, storedVersions } from '../../../../src/core/inspection';
 import { MemoryReader } from '../../../support/memoryReader';

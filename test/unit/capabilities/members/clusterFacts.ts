@@ -1,4 +1,4 @@
-import type { ViewContext } from '../../../../src/capabilities/members/viewContext';
+import type { ViewContext } from '../../../../src/capabilities/health/members/viewContext';
 import type { MemberStatus } from '../../../../src/core/etcd';
 import type { ClusterFacts, Histogram, MemberFacts, MemberMetrics } from '../../../../src/core/health';
 import { wasNotAsked } from '../../../../src/core/health/members/quorum';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { clusterView } from '../../../../src/capabilities/members/dashboardView';
+import { clusterView } from '../../../../src/capabilities/health/members/dashboardView';
 import type { ClusterFacts, HealthThresholds, MemberFacts } from '../../../../src/core/health';
 import { thresholdsWith } from '../../../../src/core/health/thresholds';
 import { assertBounded } from '../../protocol/assertBounded';

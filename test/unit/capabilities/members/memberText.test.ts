@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { clusterView } from '../../../../src/capabilities/members/dashboardView';
-import { memberText } from '../../../../src/capabilities/members/statusJson';
+import { clusterView } from '../../../../src/capabilities/health/members/dashboardView';
+import { memberText } from '../../../../src/capabilities/health/members/statusJson';
 import { factLabels } from '../../../../src/report/membersView';
 import { answering, clusterOf, context, unreachable } from './clusterFacts';
 

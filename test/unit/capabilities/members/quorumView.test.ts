@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { quorumView } from '../../../../src/capabilities/members/quorumView';
+import { quorumView } from '../../../../src/capabilities/health/members/quorumView';
 import type { MemberFacts } from '../../../../src/core/health';
 import { answering, clusterOf, context, statusOf, unreachable } from './clusterFacts';
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { type FreeSpaceState, freeSpaceView } from '../../../../src/capabilities/operations/freeSpaceView';
+import { type FreeSpaceState, freeSpaceView } from '../../../../src/capabilities/maintenance/operations/freeSpaceView';
 import { EtcdscopeError } from '../../../../src/core/base/errors';
 import type { HealthFacts } from '../../../../src/core/health';
 import { planFreeSpace, type StepReport } from '../../../../src/core/operations';

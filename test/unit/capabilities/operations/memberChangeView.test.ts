@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { memberChangeView } from '../../../../src/capabilities/operations/memberChangeView';
-import { startCommand } from '../../../../src/capabilities/operations/startCommand';
+import { memberChangeView } from '../../../../src/capabilities/maintenance/operations/memberChangeView';
+import { startCommand } from '../../../../src/capabilities/maintenance/operations/startCommand';
 import { type MemberChange, planMemberChange } from '../../../../src/core/operations';
 import { markdownOfReport } from '../../../../src/report/writers/reportMarkdown';
 import { healthFacts, memberFacts, metricsFacts, unreachable } from '../../../support/healthFacts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { allClustersText, standingOf } from '../../../../src/capabilities/overview/clusterStanding';
-import { type KeptResult, resultsOf, withResult } from '../../../../src/capabilities/overview/keptResults';
-import { taskSection } from '../../../../src/capabilities/overview/overviewTasks';
-import { type ClusterKnowledge, overviewView } from '../../../../src/capabilities/overview/overviewView';
+import { allClustersText, standingOf } from '../../../../src/capabilities/health/overview/clusterSummary';
+import { type KeptResult, resultsOf, withResult } from '../../../../src/capabilities/health/overview/savedResults';
+import { taskSection } from '../../../../src/capabilities/health/overview/overviewTasks';
+import { type ClusterKnowledge, overviewView } from '../../../../src/capabilities/health/overview/overviewView';
 import { commandList } from '../../../../src/manifest/commandList';
 import { knowledge } from '../../../support/overviewKnowledge';
 import { sampleCheck, sampleMember, sampleResult } from '../../features/health/samples';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { restoreObstacleTexts } from '../../../../src/capabilities/restore/restoreObstacleTexts';
+import { restoreObstacleTexts } from '../../../../src/capabilities/recovery/restore/restoreObstacleTexts';
 import { bytesFromText } from '../../../../src/core/base/bytes';
-import type { Obstacles } from '../../../../src/core/changes';
+import type { Obstacles } from '../../../../src/core/writes';
 import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
 
 const [web, api, claim, other, job] = [

@@ -4,7 +4,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { type RestorePlan, restorePlanView } from '../../../../src/capabilities/restorePlan/restorePlanView';
+import { type RestorePlan, restorePlanView } from '../../../../src/capabilities/backups/restoreGuide/restoreGuideView';
 import { describeSnapshot, type SnapshotDescription } from '../../../../src/core/snapshot';
 import { markdownOfReport } from '../../../../src/report/writers/reportMarkdown';
 import { repositoryRoot } from '../../../support/repositoryRoot';

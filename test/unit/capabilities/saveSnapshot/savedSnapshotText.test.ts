@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { ageText, type SavedResult, savedText } from '../../../../src/capabilities/saveSnapshot/savedSnapshotText';
+import { ageText, type SavedResult, savedText } from '../../../../src/capabilities/backups/save/savedSnapshotText';
 import type { AuditReport } from '../../../../src/core/encryption';
 import { memberFacts, statusFacts } from '../../../support/healthFacts';
 

@@ -4,7 +4,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { statusReport } from '../../../../src/capabilities/snapshotStatus/statusReport';
+import { statusReport } from '../../../../src/capabilities/backups/status/statusReport';
 import { describeSnapshot, type SnapshotDescription } from '../../../../src/core/snapshot';
 import { markdownOfReport } from '../../../../src/report/writers/reportMarkdown';
 import { repositoryRoot } from '../../../support/repositoryRoot';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
-import { type FormerKey, planRestoration } from '../../../../src/core/changes';
-import { plainCodec } from '../../../../src/core/changes/restoration/valueCodec';
+import { type FormerKey, planRestoration } from '../../../../src/core/writes';
+import { plainCodec } from '../../../../src/core/writes/restoration/valueCodec';
 import { keyText } from '../../../../src/core/keyspace/keyText';
 import { MemoryReader } from '../../../support/memoryReader';
 

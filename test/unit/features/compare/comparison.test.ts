@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import type { ComparisonRequest } from '../../../../src/capabilities/compare/comparisonRequest';
-import { differenceLines } from '../../../../src/capabilities/compare/differenceList';
+import type { ComparisonRequest } from '../../../../src/capabilities/recovery/compare/comparisonRequest';
+import { differenceLines } from '../../../../src/capabilities/recovery/compare/differenceList';
 import { bytesFromText, emptyBytes } from '../../../../src/core/base/bytes';
 import { prefixRange } from '../../../../src/core/base/keyValue';
-import { plainCodec } from '../../../../src/core/changes/restoration/valueCodec';
-import { Comparison } from '../../../../src/features/compare/comparison';
+import { plainCodec } from '../../../../src/core/writes/restoration/valueCodec';
+import { Comparison } from '../../../../src/vscode/recovery/compare/comparison';
 import { MemoryReader } from '../../../support/memoryReader';
 import { readerSource } from '../../../support/sources';
 

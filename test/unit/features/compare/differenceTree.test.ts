@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { DifferenceList, type ListedDifference, maxListed } from '../../../../src/capabilities/compare/differenceList';
+import { DifferenceList, type ListedDifference, maxListed } from '../../../../src/capabilities/recovery/compare/differenceList';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import type { DifferenceKind } from '../../../../src/core/keyspace/compare/compareKeyspaces';
-import { DifferenceTree, type DirectoryNode } from '../../../../src/features/compare/differenceTree';
+import { DifferenceTree, type DirectoryNode } from '../../../../src/vscode/recovery/compare/differenceTree';
 
 const numbers = { createRevision: 1n, modRevision: 1n, version: 1n, lease: 0n };
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { type Restoration, restoreNotes } from '../../../../src/capabilities/restore/restoreNotes';
+import { type Restoration, restoreNotes } from '../../../../src/capabilities/recovery/restore/restoreNotes';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import type { KeyValue } from '../../../../src/core/base/keyValue';
 import { decodeValue } from '../../../../src/core/kubernetes';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { fieldsOf, suggestedName, usualKeyFiles } from '../../../../src/features/connections/connectionDraft';
+import { fieldsOf, suggestedName, usualKeyFiles } from '../../../../src/vscode/connections/connectionDraft';
 import { parseConnections } from '../../../../src/sources/settings/parseConnections';
 
 describe('fieldsOf', () => {

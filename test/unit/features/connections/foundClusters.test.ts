@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { clusterOfCommand, findClusters } from '../../../../src/features/connections/foundClusters';
+import { clusterOfCommand, findClusters } from '../../../../src/vscode/connections/foundClusters';
 
 const nowhere = '/nonexistent/etcd';
 

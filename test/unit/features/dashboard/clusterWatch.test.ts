@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { EtcdscopeError } from '../../../../src/core/base/errors';
 import type { ClusterFacts, MemberFacts } from '../../../../src/core/health';
-import { ClusterMemory } from '../../../../src/features/dashboard/clusterMemory';
-import { ClusterWatch, type Sample } from '../../../../src/features/dashboard/clusterWatch';
+import { ClusterMemory } from '../../../../src/vscode/health/dashboard/clusterMemory';
+import { ClusterWatch, type Sample } from '../../../../src/vscode/health/dashboard/clusterWatch';
 import type { SampleView } from '../../../../src/report/membersView';
 import { eventually } from '../../../support/eventually';
 import {

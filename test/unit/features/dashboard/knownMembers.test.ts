@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { clusterView } from '../../../../src/capabilities/members/dashboardView';
-import { KnownMembers } from '../../../../src/features/dashboard/clusterMemory';
+import { clusterView } from '../../../../src/capabilities/health/members/dashboardView';
+import { KnownMembers } from '../../../../src/vscode/health/dashboard/clusterMemory';
 import { healthFacts, takenAt, timeout } from '../../../support/healthFacts';
 import { context } from '../../capabilities/members/clusterFacts';
 

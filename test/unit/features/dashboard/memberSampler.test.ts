@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { MemberMetrics } from '../../../../src/core/health';
-import { MemberSampler } from '../../../../src/features/dashboard/memberSampler';
+import { MemberSampler } from '../../../../src/vscode/health/dashboard/memberSampler';
 import {
   answering,
   histogramOf,

@@ -4,7 +4,7 @@ import { bytesFromText } from '../../../../src/core/base/bytes';
 import { decodeValue, encodeNew, type JsonObject, textOfBytes } from '../../../../src/core/kubernetes';
 import { entriesOf, type ShownEntry } from '../../../../src/core/kubernetes/dataEntries';
 import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
-import { renderDataEntry, shownEntry } from '../../../../src/features/documents/opening/renderDataEntry';
+import { renderDataEntry, shownEntry } from '../../../../src/vscode/values/opening/renderDataEntry';
 import { type SeededRandom, seededRandom } from '../../../support/seededRandom';
 
 const key = bytesFromText('/registry/secrets/shop/a');

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { DocumentStates } from '../../../../src/features/documents/documentStates';
-import { digestOfText, type Edition } from '../../../../src/features/documents/saving/edition';
+import { DocumentStates } from '../../../../src/vscode/values/documentStates';
+import { digestOfText, type Edition } from '../../../../src/vscode/values/saving/edition';
 
 const uri = 'etcd://test/key';
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { isDirectory, readDirectory } from '../../../../src/features/documents/fileSystem/keyDirectory';
+import { isDirectory, readDirectory } from '../../../../src/vscode/values/fileSystem/keyDirectory';
 import { MemoryReader } from '../../../support/memoryReader';
 
 describe('keys as folders', () => {

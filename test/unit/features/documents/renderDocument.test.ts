@@ -4,7 +4,7 @@ import { bytesFromText, concatBytes } from '../../../../src/core/base/bytes';
 import { decodeValue, encodeEdit, renderHex, renderYaml, textOfBytes } from '../../../../src/core/kubernetes';
 import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
 import { renderInThread } from '../../../../src/core/kubernetes/thread';
-import { renderValue, withoutManyBrackets } from '../../../../src/features/documents/opening/renderDocument';
+import { renderValue, withoutManyBrackets } from '../../../../src/vscode/values/opening/renderDocument';
 import { storedKeys } from '../../../support/kubernetesA';
 
 const tools = { renderYaml, renderHex, textOfBytes, renderInThread };

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { Remark } from '../../../../src/capabilities/values/reviewWrite';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
-import { bypassLines } from '../../../../src/features/documents/saving/saveLines';
+import { bypassLines } from '../../../../src/vscode/values/saving/saveLines';
 
 const generation: Remark = { level: 'information', code: 'generation', path: [], sentence: 'The remark.' };
 const textOf = (path: string, ...remarks: Remark[]) =>

@@ -3,7 +3,7 @@ import { gzipSync } from 'node:zlib';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { decodeValue, encodeNew } from '../../../../src/core/kubernetes';
 import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
-import { secretEntries } from '../../../../src/features/documents/secrets/secretEntries';
+import { secretEntries } from '../../../../src/vscode/values/secrets/secretEntries';
 
 const key = bytesFromText('/registry/secrets/a/b');
 const base64 = (bytes: Uint8Array) => Buffer.from(bytes).toString('base64');

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
-import { AuditRun } from '../../../../src/capabilities/encryptionAudit/auditRun';
-import { viewOfReport } from '../../../../src/capabilities/encryptionAudit/viewOfReport';
+import { AuditRun } from '../../../../src/capabilities/encryption/audit/auditRun';
+import { viewOfReport } from '../../../../src/capabilities/encryption/audit/viewOfReport';
 import { bytesFromText, concatBytes } from '../../../../src/core/base/bytes';
 import {
   type EncryptionConfiguration,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
-import { auditOf, earlierVerdict, keptAudit } from '../../../../src/features/encryptionAudit/keptAudit';
+import { auditOf, earlierVerdict, keptAudit } from '../../../../src/vscode/encryption/audit/savedAudit';
 
 const request = {
   connectionId: 'a',

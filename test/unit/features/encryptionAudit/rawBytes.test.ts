@@ -5,8 +5,8 @@ import {
   envelopeFacts,
   labelledEnvelope,
   labelledPlaintext,
-} from '../../../../src/features/encryptionAudit/byteLabels';
-import { type LabelledBytes, rawBytesText } from '../../../../src/features/encryptionAudit/rawBytesText';
+} from '../../../../src/vscode/encryption/audit/byteLabels';
+import { type LabelledBytes, rawBytesText } from '../../../../src/vscode/encryption/audit/rawBytesText';
 import { storedKeys } from '../../../support/kubernetesA';
 
 const stored = new Map(storedKeys().map(({ key, value }) => [Buffer.from(key).toString(), { key, value }]));

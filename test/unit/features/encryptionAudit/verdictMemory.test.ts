@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { type Memory, VerdictMemory } from '../../../../src/features/encryptionAudit/verdictMemory';
+import { type Memory, VerdictMemory } from '../../../../src/vscode/encryption/audit/verdictMemory';
 
 const verdict = {
   level: 'bad',

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { statusSymbols } from '../../../../src/capabilities/health/healthVerdict';
-import { checkViews } from '../../../../src/capabilities/health/healthView';
-import { advisoryTexts } from '../../../../src/capabilities/health/texts/consistencyTexts';
+import { statusSymbols } from '../../../../src/capabilities/health/checks/healthVerdict';
+import { checkViews } from '../../../../src/capabilities/health/checks/healthView';
+import { advisoryTexts } from '../../../../src/capabilities/health/checks/texts/consistencyTexts';
 import { advisories, advisoriesCheckedOn } from '../../../../src/core/health/checks/advisories';
 import { evaluateHealth } from '../../../../src/core/health/evaluateHealth';
 import { type HealthFacts, known, type MemberFacts } from '../../../../src/core/health/healthFacts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { healthSummary } from '../../../../src/capabilities/health/healthSummary';
+import { healthSummary } from '../../../../src/capabilities/health/checks/healthSummary';
 import { known } from '../../../../src/core/health/healthFacts';
 import type { HealthCheck } from '../../../../src/core/health/healthReport';
 import { etcdctlCommand, shellWord } from '../../../../src/report/etcdctlCommand';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { healthReport } from '../../../../src/capabilities/health/healthReportView';
+import { healthReport } from '../../../../src/capabilities/health/checks/healthReportView';
 import type { ErrorCode } from '../../../../src/core/base/errors';
 import { evaluateHealth } from '../../../../src/core/health';
 import { markdownOfReport } from '../../../../src/report/writers/reportMarkdown';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { clusterView } from '../../../../src/capabilities/members/dashboardView';
+import { clusterView } from '../../../../src/capabilities/health/members/dashboardView';
 import { evaluateHealth } from '../../../../src/core/health/evaluateHealth';
 import { levelOfStatus } from '../../../../src/report/levels';
 import { healthFacts, memberFacts, metricsFacts, timeout, unreachable } from '../../../support/healthFacts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { HealthChecks } from '../../../../src/features/health/healthChecks';
-import { OutdatedReports } from '../../../../src/features/health/outdatedReports';
-import type { Connection } from '../../../../src/host/connections/connection';
+import { HealthChecks } from '../../../../src/vscode/health/healthChecks';
+import { OutdatedReports } from '../../../../src/vscode/health/outdatedReports';
+import type { Connection } from '../../../../src/vscode/shared/connections/connection';
 import { eventually } from '../../../support/eventually';
 import { sampleResult } from './samples';
 

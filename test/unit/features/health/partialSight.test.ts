@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { healthSummary } from '../../../../src/capabilities/health/healthSummary';
-import { checkViews } from '../../../../src/capabilities/health/healthView';
+import { healthSummary } from '../../../../src/capabilities/health/checks/healthSummary';
+import { checkViews } from '../../../../src/capabilities/health/checks/healthView';
 import { EtcdscopeError } from '../../../../src/core/base/errors';
 import { evaluateHealth, type HealthFacts, type MemberFacts } from '../../../../src/core/health';
 import { healthFacts, memberFacts, metricsFacts, three, timeout, unreachable } from '../../../support/healthFacts';

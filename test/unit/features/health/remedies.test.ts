@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { healthReport } from '../../../../src/capabilities/health/healthReportView';
+import { healthReport } from '../../../../src/capabilities/health/checks/healthReportView';
 import type { HealthFacts } from '../../../../src/core/health';
 import { evaluateHealth } from '../../../../src/core/health/evaluateHealth';
 import type { ReportFinding } from '../../../../src/report/reportView';

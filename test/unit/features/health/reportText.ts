@@ -1,5 +1,5 @@
-import type { HealthOutcome } from '../../../../src/capabilities/health/healthOutcome';
-import { healthReport, type ReportOptions } from '../../../../src/capabilities/health/healthReportView';
+import type { HealthOutcome } from '../../../../src/capabilities/health/checks/healthOutcome';
+import { healthReport, type ReportOptions } from '../../../../src/capabilities/health/checks/healthReportView';
 import { markdownOfReport } from '../../../../src/report/writers/reportMarkdown';
 
 export const wording = { connections: { all: [] } };

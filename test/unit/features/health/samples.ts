@@ -1,4 +1,4 @@
-import type { HealthResult } from '../../../../src/capabilities/health/healthOutcome';
+import type { HealthResult } from '../../../../src/capabilities/health/checks/healthOutcome';
 import type { MemberStatus } from '../../../../src/core/etcd';
 import { type HealthFacts, known, type MemberFacts, notAsked } from '../../../../src/core/health/healthFacts';
 import type {

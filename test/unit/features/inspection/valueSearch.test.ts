@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, emptyBytes } from '../../../../src/core/base/bytes';
 import { searchValues, type ValueQuery } from '../../../../src/core/inspection';
-import { ValueSearch } from '../../../../src/features/inspection/search/valueSearch';
+import { ValueSearch } from '../../../../src/vscode/search/values/valueSearch';
 import { MemoryReader } from '../../../support/memoryReader';
 
 async function searched(query: ValueQuery, ...values: readonly string[]): Promise<ValueSearch> {

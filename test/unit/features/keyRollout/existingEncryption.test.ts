@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { bytesFromText, concatBytes } from '../../../../src/core/base/bytes';
-import { containsEncrypted } from '../../../../src/features/keyRollout/existingEncryption';
+import { containsEncrypted } from '../../../../src/vscode/encryption/keyRollout/existingEncryption';
 import { MemoryReader } from '../../../support/memoryReader';
 
 const plain = bytesFromText('{"kind":"Secret","apiVersion":"v1"}');

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdtemp, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { writeKeyFile } from '../../../../src/features/keyRollout/writeKeyFile';
+import { writeKeyFile } from '../../../../src/vscode/encryption/keyRollout/writeKeyFile';
 import { skip } from '../../../support/skip';
 
 describe('a file with keys', () => {

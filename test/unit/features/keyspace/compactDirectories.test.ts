@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
 import { maxRangesTogether } from '../../../../src/core/keyspace/keyspaceReader';
-import { compactDirectories } from '../../../../src/features/keyspace/compactDirectories';
+import { compactDirectories } from '../../../../src/vscode/browse/compactDirectories';
 import { MemoryReader } from '../../../support/memoryReader';
 
 async function compacted(keys: readonly string[], directories: readonly string[], delimiter = '/') {

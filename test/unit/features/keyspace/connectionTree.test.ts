@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { EtcdscopeError } from '../../../../src/core/base/errors';
-import { ConnectionTree } from '../../../../src/features/keyspace/connectionTree';
-import { maxRowsOfLevel } from '../../../../src/features/keyspace/levelPages';
-import type { ConnectionNode, LoadedLevel, ParentNode } from '../../../../src/features/keyspace/treeNode';
+import { ConnectionTree } from '../../../../src/vscode/browse/connectionTree';
+import { maxRowsOfLevel } from '../../../../src/vscode/browse/levelPages';
+import type { ConnectionNode, LoadedLevel, ParentNode } from '../../../../src/vscode/browse/treeNode';
 import { MemoryReader } from '../../../support/memoryReader';
 import { rowText } from './treeText';
 

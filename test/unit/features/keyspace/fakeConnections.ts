@@ -2,7 +2,7 @@ import type { Source } from '../../../../src/capabilities/source';
 import { Emitter } from '../../../../src/core/base/emitter';
 import { EtcdscopeError } from '../../../../src/core/base/errors';
 import type { KeyspaceReader } from '../../../../src/core/keyspace/keyspaceReader';
-import type { Connection, ConnectionState, Connections } from '../../../../src/host/connections/connection';
+import type { Connection, ConnectionState, Connections } from '../../../../src/vscode/shared/connections/connection';
 import { readerSource } from '../../../support/sources';
 
 /** One connection named `a` whose states a test decides, over any reader. */

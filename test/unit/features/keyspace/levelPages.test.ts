@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
-import { listPage } from '../../../../src/features/keyspace/levelPages';
+import { listPage } from '../../../../src/vscode/browse/levelPages';
 import { MemoryReader } from '../../../support/memoryReader';
 
 describe('a page of the tree', () => {

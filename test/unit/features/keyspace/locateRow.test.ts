@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
-import { ConnectionTree } from '../../../../src/features/keyspace/connectionTree';
-import { locateRow } from '../../../../src/features/keyspace/locateRow';
-import type { ConnectionNode, ParentNode } from '../../../../src/features/keyspace/treeNode';
+import { ConnectionTree } from '../../../../src/vscode/browse/connectionTree';
+import { locateRow } from '../../../../src/vscode/browse/locateRow';
+import type { ConnectionNode, ParentNode } from '../../../../src/vscode/browse/treeNode';
 import { MemoryReader } from '../../../support/memoryReader';
 import { rowText } from './treeText';
 

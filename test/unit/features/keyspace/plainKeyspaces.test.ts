@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { EventEmitter, once } from 'node:events';
-import { PlainKeyspaces } from '../../../../src/features/keyspace/plainKeyspaces';
+import { PlainKeyspaces } from '../../../../src/vscode/browse/plainKeyspaces';
 import { MemoryReader } from '../../../support/memoryReader';
 import { FakeConnections } from './fakeConnections';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { EtcdscopeError } from '../../../../src/core/base/errors';
-import { KeyspaceModel } from '../../../../src/features/keyspace/keyspaceModel';
-import type { KeyNode, ParentNode } from '../../../../src/features/keyspace/treeNode';
+import { KeyspaceModel } from '../../../../src/vscode/browse/keyspaceModel';
+import type { KeyNode, ParentNode } from '../../../../src/vscode/browse/treeNode';
 import { eventually } from '../../../support/eventually';
 import { MemoryReader } from '../../../support/memoryReader';
 import { FakeConnections } from './fakeConnections';

@@ -3,7 +3,7 @@ import { bytesFromText } from '../../../../src/core/base/bytes';
 import { type KeyRange, prefixRange } from '../../../../src/core/base/keyValue';
 import { keyText } from '../../../../src/core/keyspace/keyText';
 import { limitedReader, unitedSpans } from '../../../../src/core/keyspace/limitedReader';
-import { listTopLevel } from '../../../../src/features/keyspace/topLevel';
+import { listTopLevel } from '../../../../src/vscode/browse/topLevel';
 import { MemoryReader } from '../../../support/memoryReader';
 
 const under = (prefix: string): KeyRange => prefixRange(bytesFromText(prefix));

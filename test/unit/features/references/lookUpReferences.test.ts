@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import type { Reference } from '../../../../src/core/kubernetes/references';
-import { lookUpReferences } from '../../../../src/features/references/lookUpReferences';
+import { lookUpReferences } from '../../../../src/vscode/values/references/lookUpReferences';
 import { MemoryReader } from '../../../support/memoryReader';
 
 function reference(...keys: readonly string[]): Reference {

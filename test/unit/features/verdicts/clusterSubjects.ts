@@ -1,9 +1,9 @@
 /** Verdicts about a live cluster, from the answers of its members. */
 
-import { etcdUpgradeView } from '../../../../src/capabilities/etcdUpgrade/etcdUpgradeView';
-import { healthReport } from '../../../../src/capabilities/health/healthReportView';
-import { quorumView } from '../../../../src/capabilities/members/quorumView';
-import { freeSpaceView } from '../../../../src/capabilities/operations/freeSpaceView';
+import { etcdUpgradeView } from '../../../../src/capabilities/maintenance/etcdUpgrade/etcdUpgradeView';
+import { healthReport } from '../../../../src/capabilities/health/checks/healthReportView';
+import { quorumView } from '../../../../src/capabilities/health/members/quorumView';
+import { freeSpaceView } from '../../../../src/capabilities/maintenance/operations/freeSpaceView';
 import { evaluateHealth, type HealthFacts, type MemberFacts } from '../../../../src/core/health';
 import { quorumOf } from '../../../../src/core/health/members/quorum';
 import { defaultThresholds } from '../../../../src/core/health/thresholds';

@@ -3,10 +3,10 @@ import { setImmediate as turn } from 'node:timers/promises';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { describeChange, describeDecryptedChange } from '../../../../src/core/kubernetes';
 import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
-import { EntryRows, type RowTools } from '../../../../src/features/watch/entryRows';
-import { eventDetails } from '../../../../src/features/watch/eventDetails';
-import { exportLines } from '../../../../src/features/watch/exportEvents';
-import { type EventEntry, entryOfEvent } from '../../../../src/features/watch/listEntry';
+import { EntryRows, type RowTools } from '../../../../src/vscode/watch/entryRows';
+import { eventDetails } from '../../../../src/vscode/watch/eventDetails';
+import { exportLines } from '../../../../src/vscode/watch/exportEvents';
+import { type EventEntry, entryOfEvent } from '../../../../src/vscode/watch/listEntry';
 import { type SealedValues, sealedValues } from '../../../support/sealedValues';
 
 const key = bytesFromText('/registry/secrets/shop/card');

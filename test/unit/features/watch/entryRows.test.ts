@@ -3,10 +3,10 @@ import { bytesFromText } from '../../../../src/core/base/bytes';
 import { EtcdscopeError } from '../../../../src/core/base/errors';
 import { describeChange, describeDecryptedChange } from '../../../../src/core/kubernetes';
 import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
-import { EntryRows, type RowTools } from '../../../../src/features/watch/entryRows';
-import { eventDetails } from '../../../../src/features/watch/eventDetails';
-import { exportLines } from '../../../../src/features/watch/exportEvents';
-import { type EventEntry, entryOfEvent, type ListEntry } from '../../../../src/features/watch/listEntry';
+import { EntryRows, type RowTools } from '../../../../src/vscode/watch/entryRows';
+import { eventDetails } from '../../../../src/vscode/watch/eventDetails';
+import { exportLines } from '../../../../src/vscode/watch/exportEvents';
+import { type EventEntry, entryOfEvent, type ListEntry } from '../../../../src/vscode/watch/listEntry';
 import { storedEvents } from '../../../support/kubernetesA';
 import { assertBounded } from '../../protocol/assertBounded';
 

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
 import { EtcdscopeError } from '../../../../src/core/base/errors';
 import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
-import { entryOfEvent } from '../../../../src/features/watch/listEntry';
-import { readBefore } from '../../../../src/features/watch/readBefore';
+import { entryOfEvent } from '../../../../src/vscode/watch/listEntry';
+import { readBefore } from '../../../../src/vscode/watch/readBefore';
 import { MemoryReader } from '../../../support/memoryReader';
 
 const key = bytesFromText('/a');

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import type { WatchEvent } from '../../../../src/core/etcd';
 import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
-import { noFilter } from '../../../../src/features/watch/entryRing';
-import { type ListEntry, nameOfKey } from '../../../../src/features/watch/listEntry';
-import { WatchModel } from '../../../../src/features/watch/watchModel';
+import { noFilter } from '../../../../src/vscode/watch/entryRing';
+import { type ListEntry, nameOfKey } from '../../../../src/vscode/watch/listEntry';
+import { WatchModel } from '../../../../src/vscode/watch/watchModel';
 import { seededRandom } from '../../../support/seededRandom';
 
 const start = Date.UTC(2026, 0, 1);

@@ -3,10 +3,10 @@ import { bytesFromText } from '../../../../src/core/base/bytes';
 import { EtcdscopeError } from '../../../../src/core/base/errors';
 import type { WatchOptions, WatchUpdate } from '../../../../src/core/etcd';
 import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
-import { markText } from '../../../../src/features/watch/entryRows';
-import { stateView } from '../../../../src/features/watch/stateView';
-import { WatchModel } from '../../../../src/features/watch/watchModel';
-import { WatchRun } from '../../../../src/features/watch/watchRun';
+import { markText } from '../../../../src/vscode/watch/entryRows';
+import { stateView } from '../../../../src/vscode/watch/stateView';
+import { WatchModel } from '../../../../src/vscode/watch/watchModel';
+import { WatchRun } from '../../../../src/vscode/watch/watchRun';
 
 type Script = (options: WatchOptions) => readonly (WatchUpdate | Error)[];
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import type { ExistingKeys, SearchedSource } from '../../../../src/capabilities/compare/locateDeleted';
+import type { ExistingKeys, SearchedSource } from '../../../../src/capabilities/recovery/deleted/locateDeleted';
 import { bytesFromText } from '../../../../src/core/base/bytes';
-import { recoveryView } from '../../../../src/features/writeAheadLog/recoveryView';
+import { recoveryView } from '../../../../src/vscode/recovery/wal/recoveryView';
 
 const source = (kind: SearchedSource['kind'], found: number, outdated = 0): SearchedSource => ({
   connectionId: kind,

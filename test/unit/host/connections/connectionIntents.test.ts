@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { storedIntents, storeIntents } from '../../../../src/host/connections/connectionIntents';
-import { ConnectionManager } from '../../../../src/host/connections/connectionManager';
+import { storedIntents, storeIntents } from '../../../../src/vscode/shared/connections/connectionIntents';
+import { ConnectionManager } from '../../../../src/vscode/shared/connections/connectionManager';
 import { MemoryReader } from '../../../support/memoryReader';
 import { memoryStorage } from '../../../support/memoryStorage';
 import { readerSource } from '../../../support/sources';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { ConnectionSecrets } from '../../../../src/host/connections/connectionSecrets';
+import { ConnectionSecrets } from '../../../../src/vscode/shared/connections/connectionSecrets';
 import { memoryStorage } from '../../../support/memoryStorage';
 
 const one = 'http://10.0.0.1:2379';

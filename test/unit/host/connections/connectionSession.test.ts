@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { clusterSource } from '../../../../src/capabilities/source';
 import type { EtcdStore } from '../../../../src/core/etcd';
 import { ClusterHistory } from '../../../../src/core/etcd/clusterHistory';
-import { ConnectionSession } from '../../../../src/host/connections/connectionSession';
+import { ConnectionSession } from '../../../../src/vscode/shared/connections/connectionSession';
 
 describe('the session of a connection', () => {
   it('does not connect forever where its endpoints belong to different clusters', async () => {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { OpenSnapshots } from '../../../../src/host/connections/snapshot/snapshotList';
+import { OpenSnapshots } from '../../../../src/vscode/shared/connections/snapshot/snapshotList';
 import { memoryStorage } from '../../../support/memoryStorage';
 
 const entry = { id: 'snapshot-0', name: 'a.db', path: '/a.db' };

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mergeChanges } from '../../../../src/core/kubernetes/changes';
+import { mergeChanges } from '../../../../src/core/kubernetes/diff';
 import type { JsonObject, JsonValue } from '../../../../src/core/kubernetes/json';
 
 const named = (...names: string[]) => names.map(name => ({ name }));

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../../src/core/base/bytes';
 import { decodeValue } from '../../../../../src/core/kubernetes';
 import { registryPrefixes } from '../../../../../src/core/kubernetes/registryPath';
-import { identityMismatches } from '../../../../../src/features/documents/problems/identityMismatches';
+import { identityMismatches } from '../../../../../src/vscode/values/problems/identityMismatches';
 import { storedKeys } from '../../../../support/kubernetesA';
 
 function mismatches(key: string, object: object) {

@@ -1,0 +1,175 @@
+import * as l10n from '@vscode/l10n';
+import type { SnapshotDescription } from '../../../core/snapshot';
+import { nameText } from '../../../report/messageText';
+import { numberText } from '../../../report/numberText';
+import { againAction } from '../../../report/reportActions';
+import { prose, type ReportSection, type ReportView } from '../../../report/reportView';
+import { isCutOff } from '../status/statusReport';
+import type { RestoredMember } from './restoreCommands';
+import { type Compression, type RestoreFacts, type RestoreSystem, restoreSteps } from './restoreSteps';
+
+/** The cluster that the snapshot is to replace. */
+export interface DamagedCluster {
+  readonly name: string;
+  /** The highest revision that a member reported. */
+  readonly revision: bigint;
+  readonly hasQuorum: boolean;
+  /** True if the snapshot is of a different Kubernetes cluster. */
+  readonly isOther: boolean;
+  readonly members: readonly RestoredMember[];
+}
+
+export interface RestorePlan {
+  readonly system: RestoreSystem;
+  readonly dataDirectory: string;
+  readonly folder: string;
+  readonly fileName: string;
+  readonly compression?: Compression;
+  readonly isOfMember?: boolean;
+  readonly description: SnapshotDescription;
+  readonly hasKubernetes: boolean;
+  /** Absent if no member answers any more. */
+  readonly cluster?: DamagedCluster;
+  readonly token: string;
+}
+
+const restoreActions = { compare: 'compare', export: 'export' } as const;
+
+/**
+ * Added to the highest known revision, for writes that nobody has seen: a week at 1,500 writes per second (etcd.io, "Disaster
+ * recovery").
+ */
+const margin = 1_000_000_000n;
+
+/** Returns by how much the revisions of the snapshot must be raised to be higher than all that clients can remember. */
+export function revisionBump({ description, cluster }: Pick<RestorePlan, 'description' | 'cluster'>): bigint {
+  const lost = (cluster?.revision ?? 0n) - description.status.revision;
+  return (lost > 0n ? lost : 0n) + margin;
+}
+
+/** Returns the checklist for a restore. */
+export function restorePlanView(plan: RestorePlan, name: string): ReportView {
+  const { description, cluster } = plan;
+  const facts: RestoreFacts = {
+    ...plan,
+    members: membersOf(plan),
+    bump: revisionBump(plan),
+    minRevision: description.status.revision + revisionBump(plan),
+    hasNoDigest: description.digest === 'absent',
+  };
+  return {
+    title: l10n.t('Restore Plan'),
+    facts: [
+      name,
+      l10n.t('revision {revision}', { revision: numberText(description.status.revision) }),
+      ...(cluster ? [l10n.t("for '{name}'", { name: cluster.name })] : []),
+    ],
+    verdict: verdict(plan),
+    sections: [
+      lossSection(plan),
+      ...restoreSteps(facts).map(
+        ({ title: step, text, commands }, index): ReportSection => ({
+          title: `${index + 1}. ${step}`,
+          // Each plan has its own token, so a new plan begins without ticks.
+          taskId: `${plan.token} ${index}`,
+          text: [text],
+          commands: commands.length === 0 ? [] : [commands.join('\n')],
+        }),
+      ),
+    ],
+    actions: [
+      { id: restoreActions.export, label: l10n.t('Export…') },
+      { id: againAction, label: l10n.t('New Plan…') },
+    ],
+  };
+}
+
+/** The members that are to be restored, each with a name. Learners join later. */
+function membersOf({ cluster, description }: RestorePlan): readonly RestoredMember[] {
+  const members =
+    cluster?.members ??
+    description.members
+      .filter(({ isLearner }) => !isLearner)
+      .map(({ name, id, peerUrls }) => ({ name: name || id.toString(16), peerUrls }));
+  // In the flag with all members, these characters would begin another one.
+  const known = members.map(({ name, peerUrls }, index) => ({
+    name: /[,=\s]/.test(name) ? `member-${index + 1}` : name,
+    peerUrls: peerUrls.filter(url => !/[,=\s]/.test(url)),
+  }));
+  return known.length > 0 ? known : [{ name: l10n.t('NAME'), peerUrls: ['https://ADDRESS:2380'] }];
+}
+
+function verdict({ description, cluster }: RestorePlan): ReportView['verdict'] {
+  if (isCutOff(description)) {
+    return {
+      level: 'bad',
+      sentence: l10n.t('The snapshot is incomplete'),
+      detail: l10n.t('The file ends before its database does, as after an interrupted backup. Use a different one.'),
+    };
+  }
+  if (description.damage.unreadablePages > 0 || description.digest === 'wrong') {
+    return {
+      level: 'bad',
+      sentence: l10n.t('The snapshot is corrupted'),
+      detail: l10n.t('Use a different one. etcdutl refuses to restore this file.'),
+    };
+  }
+  if (cluster?.isOther) {
+    return {
+      level: 'bad',
+      sentence: l10n.t("The snapshot is of a different Kubernetes cluster than '{name}'", { name: cluster.name }),
+      detail: l10n.t('Their namespaces kube-system have different uids. Choose another snapshot, or another cluster.'),
+    };
+  }
+  if (cluster?.hasQuorum) {
+    return {
+      level: 'warning',
+      sentence: l10n.t("'{name}' still works: it probably needs no restore", { name: cluster.name }),
+      detail: l10n.t(
+        'Replace a lost member instead, or restore single keys from the snapshot. Restoring the cluster discards everything that was written since.',
+      ),
+    };
+  }
+  return {
+    level: 'information',
+    sentence: l10n.t('Restore only if a majority of the members is lost for good'),
+    detail: l10n.t('If the disks of enough members are intact, start these members instead: that loses nothing.'),
+  };
+}
+
+function lossSection({ cluster, description }: RestorePlan): ReportSection {
+  const { revision } = description.status;
+  const lost = (cluster?.revision ?? revision) - revision;
+  const name = nameText(cluster?.name ?? '');
+  const isSame = cluster !== undefined && !cluster.isOther && lost === 0n;
+  const text =
+    cluster === undefined
+      ? l10n.t('Everything that was written after revision {revision}.', { revision: numberText(revision) })
+      : lost > 0n && !cluster.isOther
+        ? l10n.t('The {count} revisions that {name} has written since.', {
+            count: numberText(lost),
+            name,
+          })
+        : isSame
+          ? l10n.t('Nothing: {name} is still at the revision of the snapshot.', { name })
+          : l10n.t('{name} has a different history than the snapshot.', { name });
+  return {
+    title: l10n.t('What You Lose'),
+    findings: [
+      {
+        level: isSame ? 'information' : 'warning',
+        title: text,
+        items: [],
+        paragraphs: [
+          {
+            text: prose(
+              l10n.t('To see which keys differ, compare the snapshot with the cluster while a member still answers.'),
+            ),
+          },
+        ],
+        commands: [],
+        action: { id: restoreActions.compare, label: l10n.t('Compare With…') },
+      },
+    ],
+  };
+}

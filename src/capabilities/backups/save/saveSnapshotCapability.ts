@@ -1,0 +1,160 @@
+import * as l10n from '@vscode/l10n';
+import { EtcdscopeError } from '../../../core/base/errors';
+import type { ShapeType } from '../../../core/base/shape';
+import type { AuditReport } from '../../../core/encryption';
+import type { EtcdStore } from '../../../core/etcd';
+import type { ClusterFacts } from '../../../core/health';
+import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
+import { loadEncryption, loadHealth, loadOperations, loadSnapshot } from '../../../core/lazy';
+import type { SaveProgress } from '../../../core/operations';
+import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
+import { nameText } from '../../../report/messageText';
+import { textLanguage } from '../../../report/numberText';
+import { quantityText } from '../../../report/quantityText';
+import { goodIfSeen } from '../../../report/verdict';
+import { jsonText } from '../../../report/writers/dataFormats';
+import { readConfiguration } from '../../encryption/atRest/readConfiguration';
+import type { Capability } from '../../capability';
+import { argument, field, inputOf, required } from '../../inputFields';
+import { memberNamed } from '../../health/members/memberFacts';
+import type { ClusterSource } from '../../source';
+import { type SavedResult, savedText } from './savedSnapshotText';
+
+const input = inputOf({
+  file: argument(required(field.file(l10n.t('The file to write. It is compressed if its name ends with .gz.')))),
+  member: field.text(
+    l10n.t(
+      'The name, ID or endpoint of the member to save from. Without it, the leader or the member with the newest data.',
+    ),
+  ),
+  overwrite: field.flag(l10n.t('Replace an existing file, after the new one is verified.')),
+});
+
+/** Its effect is not `reads`: it does not change the cluster, but it writes every Secret to a file of the caller's choice. */
+export const saveSnapshotCapability: Capability<'cluster', ShapeType<typeof input>, SavedResult> = {
+  title: l10n.t('Save Snapshot'),
+  description: l10n.t('Saves a snapshot to a file, verifies it, and says whether it contains Secrets in plaintext.'),
+  needs: 'cluster',
+  effect: 'writesFile',
+  input,
+  run: async (source, { file, member: named, overwrite }, { signal, progress }) => {
+    const facts = await membersToSaveFrom(source.store, signal);
+    const sources = (await loadOperations()).snapshotSources(facts);
+    const member = named === undefined ? sources[0] : sources.find(each => each === memberNamed(facts.members, named));
+    if (!member) {
+      throw new EtcdscopeError('operation.badInput', { reason: 'silentMember', member: nameText(named ?? '') });
+    }
+    const onProgress = ({ share }: { readonly share: number }) => progress?.(share);
+    return saveAndAudit(source, file, { facts, member, signal, onProgress, keepsExisting: !overwrite });
+  },
+  report: result => {
+    const { sentence, detail, isWarning } = savedText(result);
+    return {
+      title: l10n.t('Save Snapshot'),
+      facts: [result.saved.path, `SHA-256 ${result.saved.digest}`],
+      verdict: goodIfSeen(
+        !isWarning,
+        { sentence, detail },
+        { level: result.saved.disagreement ? 'bad' : 'warning', sentence, detail },
+      ),
+      sections: [],
+      actions: [],
+    };
+  },
+  formats: [
+    {
+      ending: 'json',
+      description: l10n.t('the path, size, digest and status of the file'),
+      write: ({ saved, audit, ...warnings }) => jsonText({ ...saved, ...warnings, plaintextSecrets: audit?.plaintext }),
+    },
+  ],
+};
+
+export async function membersToSaveFrom(store: EtcdStore, signal: AbortSignal | undefined): Promise<ClusterFacts> {
+  return (await loadHealth()).collectMembers(store, { isBrief: true, isCompared: true, signal });
+}
+
+interface SaveOptions {
+  readonly facts: ClusterFacts;
+  readonly member: { readonly name: string; readonly endpoint: string };
+  readonly keepsExisting?: boolean;
+  readonly signal: AbortSignal | undefined;
+  readonly onProgress: (progress: ReturnType<typeof progressOf>) => void;
+  /** Called if the Secrets cannot be checked. The snapshot is still saved. */
+  readonly onProblem?: (error: unknown) => void;
+}
+
+/** Saves a snapshot, and audits its Secrets before the file gets its final name. */
+export async function saveAndAudit(
+  { configuration, store }: ClusterSource,
+  path: string,
+  options: SaveOptions,
+): Promise<SavedResult> {
+  const { facts, member, keepsExisting, signal, onProgress } = options;
+  const [{ saveSnapshot }, { conditionOf }] = await Promise.all([loadOperations(), loadHealth()]);
+  let audit: AuditReport | undefined;
+  const saved = await saveSnapshot(store, path, {
+    member: member.endpoint,
+    keepsExisting,
+    signal,
+    onProgress: progress => onProgress(progressOf(progress, path.endsWith('.gz'))),
+    inspect: async databasePath => {
+      audit = await auditSecrets(configuration, databasePath, options);
+    },
+  });
+  return {
+    saved,
+    audit,
+    isQuorumLost: conditionOf(facts).outage !== undefined,
+    differingSource: facts.revisionGap && (member.name || member.endpoint),
+  };
+}
+
+/** The shares of the progress bar at which a step ends, for an uncompressed and for a compressed file. */
+const stepEnds = { receive: [0.75, 0.4], check: [1, 0.5], compress: [1, 1] } as const;
+
+function progressOf({ step, done, total }: SaveProgress, isPacked: boolean) {
+  const column = isPacked ? 1 : 0;
+  const start = { receive: 0, check: stepEnds.receive[column], compress: stepEnds.check[column] }[step];
+  const part = done / Math.max(1, total);
+  // The amount is rounded to whole percent, so that the text does not change with each of thousands of chunks.
+  const shown = (Math.floor(part * 100) / 100) * total;
+  const amount = [shown, total].map(bytes => quantityText(bytes, 'bytes', textLanguage)) as [string, string];
+  const text = {
+    receive: l10n.t('{0} of {1}', ...amount),
+    check: l10n.t('Checking {0} of {1}', ...amount),
+    compress: l10n.t('Compressing {0} of {1}', ...amount),
+  }[step];
+  return { share: start + part * (stepEnds[step][column] - start), step: text, hasAmount: true };
+}
+
+/** Returns how the Secrets in a database are encrypted; undefined if that cannot be determined. */
+async function auditSecrets(
+  configuration: ConnectionConfiguration,
+  databasePath: string,
+  { signal, onProblem }: SaveOptions,
+): Promise<AuditReport | undefined> {
+  const logProblem = (error: unknown) => void onProblem?.(error);
+  try {
+    const { encryptionConfigurationFile: file } = configuration;
+    // The audit continues without the configuration, because it needs no keys to recognize plaintext.
+    const keys = file === undefined ? undefined : await readConfiguration(file).catch(logProblem);
+    const [{ auditEncryption }, { openSnapshot }] = await Promise.all([loadEncryption(), loadSnapshot()]);
+    const database = await openSnapshot(databasePath, { signal });
+    try {
+      const registries = await findRegistries(database, { signal });
+      return await auditEncryption(database, {
+        signal,
+        registries,
+        prefixes: registries.found.map(registry => `${registry}/secrets/`),
+        ...(keys && { configuration: keys }),
+      });
+    } finally {
+      await database.close();
+    }
+  } catch (error) {
+    // A failed audit does not make the snapshot invalid. After a cancellation, `saveSnapshot` stops too.
+    logProblem(error);
+    return undefined;
+  }
+}

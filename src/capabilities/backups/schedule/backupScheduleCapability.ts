@@ -1,0 +1,99 @@
+import * as l10n from '@vscode/l10n';
+import { bytesFromText } from '../../../core/base/bytes';
+import { prefixRange } from '../../../core/base/keyValue';
+import { throwIfAborted } from '../../../core/base/limiter';
+import type { ShapeType } from '../../../core/base/shape';
+import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
+import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
+import { readTogether } from '../../../core/keyspace/limitedReader';
+import type { DecodedValue } from '../../../core/kubernetes';
+import { type JsonValue, objectsAt, textAt } from '../../../core/kubernetes/json';
+import { loadKubernetes } from '../../../core/lazy';
+import { numberText } from '../../../report/numberText';
+import { jsonText } from '../../../report/writers/dataFormats';
+import type { Capability } from '../../capability';
+import { argument, field, inputOf, required } from '../../inputFields';
+import { type BackupFile, cronFiles, systemdFiles } from './backupFiles';
+import { schedules } from './backupScript';
+import { cronJobFiles } from './cronJob';
+
+const input = inputOf({
+  system: argument(required(field.choice(l10n.t('What runs the backups.'), 'systemd', 'cron', 'kubernetes'))),
+  schedule: field.choice(l10n.t('When to save a backup. Without it, daily.'), 'daily', 'every-6-hours'),
+});
+
+export const backupScheduleCapability: Capability<'cluster', ShapeType<typeof input>, readonly BackupFile[]> = {
+  title: l10n.t('Schedule Backups'),
+  description: l10n.t('Shows the files that save verified snapshots on a schedule. Installs nothing.'),
+  needs: 'cluster',
+  effect: 'reads',
+  input,
+  run: async ({ configuration, store }, { system, schedule }, { signal }) => {
+    store.requireEtcd();
+    throwIfAborted(signal);
+    const plan = {
+      connection: configuration,
+      schedule: schedule === 'every-6-hours' ? schedules.everySixHours : schedules.daily,
+    };
+    if (system !== 'kubernetes') {
+      return system === 'cron' ? cronFiles(plan) : systemdFiles(plan);
+    }
+    // If the image or the version cannot be read, the files have a placeholder for the user.
+    const [image, status] = await Promise.all([
+      imageOfEtcd(store, signal).catch(() => undefined),
+      store.status({ signal }).catch(() => undefined),
+    ]);
+    throwIfAborted(signal);
+    return cronJobFiles(plan, { image, version: status?.version });
+  },
+  report: files => ({
+    title: l10n.t('Schedule Backups'),
+    facts: [],
+    verdict: {
+      level: 'information',
+      sentence: l10n.t('Nothing is scheduled yet'),
+      detail: l10n.t('The first file begins with the instructions.'),
+    },
+    sections: files.map(({ text }, index) => ({
+      title: l10n.t('File {0}', numberText(index + 1)),
+      commands: [text.trimEnd()],
+    })),
+    actions: [],
+  }),
+  formats: [{ ending: 'json', description: l10n.t('the text of each file'), write: jsonText }],
+};
+
+/**
+ * The maximum number of Pods to read. The Pods of earlier backups can sort before those of etcd. If there are more, the user fills in the
+ * image.
+ */
+const maxPods = 20;
+
+/** Returns the image of the etcd Pods in `kube-system`; undefined unless all of them have the same one. */
+export async function imageOfEtcd(
+  reader: KeyspaceReader,
+  signal: AbortSignal | undefined,
+): Promise<string | undefined> {
+  const { decodeValue } = await loadKubernetes();
+  const ranges = (await findRegistries(reader, { signal })).found.map(registry => ({
+    ...prefixRange(bytesFromText(`${registry}/pods/kube-system/etcd-`)),
+    limit: maxPods,
+  }));
+  const results = await readTogether(reader, ranges, { signal });
+  const pods = results.flatMap(({ keyValues }) => keyValues);
+  const images = new Set(pods.flatMap(({ key, value }) => imagesOfEtcd(decodeValue(key, value))));
+  // If the images differ, one of the Pods can be forged, so none is trusted.
+  const [only] = images.size === 1 && !results.some(({ more }) => more) ? images : [];
+  return typeof only === 'string' ? only : undefined;
+}
+
+/**
+ * Returns the images of the containers that kubeadm names `etcd`; none for encrypted values and for other pods, which can have the
+ * same names. The kubelet adds the annotation to the pods that run from a manifest on its node, and kubeadm the label.
+ */
+function imagesOfEtcd({ object }: DecodedValue): readonly (JsonValue | undefined)[] {
+  const isMirrorPod = textAt(object, 'metadata', 'annotations', 'kubernetes.io/config.mirror') !== undefined;
+  const isEtcd = isMirrorPod && textAt(object, 'metadata', 'labels', 'component') === 'etcd';
+  const containers = isEtcd ? objectsAt(object, 'spec', 'containers') : [];
+  return containers.flatMap(({ name, image }) => (name === 'etcd' ? [image] : []));
+}

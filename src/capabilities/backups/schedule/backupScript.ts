@@ -1,0 +1,270 @@
+import * as l10n from '@vscode/l10n';
+import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
+import { shellWord } from '../../../report/etcdctlCommand';
+import { nameText } from '../../../report/messageText';
+import { visible } from '../../../report/writers/markdownText';
+import { restoreMemberCommands, setMemberAside } from '../restoreGuide/restoreCommands';
+
+/** When backups are saved, and how many are kept. */
+export interface BackupSchedule {
+  /** As in a crontab. */
+  readonly cron: string;
+  /** As in `OnCalendar=` of a systemd timer. */
+  readonly calendar: string;
+  readonly keep: number;
+}
+
+export const schedules = {
+  daily: { cron: '30 2 * * *', calendar: '*-*-* 02:30:00', keep: 14 },
+  /** Keeps the backups of a week. */
+  everySixHours: { cron: '30 */6 * * *', calendar: '*-*-* 00/6:30:00', keep: 28 },
+} as const satisfies Record<string, BackupSchedule>;
+
+export interface BackupPlan {
+  readonly connection: Pick<ConnectionConfiguration, 'name' | 'endpoints' | 'tls' | 'username'>;
+  readonly schedule: BackupSchedule;
+}
+
+export const backupFolder = '/var/backups/etcd';
+export const scriptPath = '/usr/local/sbin/etcd-backup';
+const passwordFile = '/etc/etcd-backup.env';
+
+/**
+ * The name of a snapshot that is not checked yet. The next backup overwrites what an interrupted one left, so that the disk does not
+ * fill up: etcd often has its data on the same one.
+ */
+export const incompleteFile = 'incomplete.db';
+
+/**
+ * Returns the script that saves a backup on a machine of the cluster, for a POSIX shell.
+ * @param instructions how to run it on a schedule: lines of comments.
+ */
+export function backupScript({ connection, schedule }: BackupPlan, instructions: readonly string[]): string {
+  const { name, endpoints, tls, username } = connection;
+  const variables = [
+    ['CACERT', tls?.caFile],
+    ['CERT', tls?.certificateFile],
+    ['KEY', tls?.keyFile],
+    ['USER', username],
+  ] as const;
+  return lines(
+    '#!/bin/sh',
+    ...comment(l10n.t('etcd-backup: saves a snapshot of {cluster}.', { cluster: nameText(name) })),
+    ...comment(l10n.t('These backups run on the cluster, without VS Code.')),
+    '#',
+    ...instructions,
+    '#',
+    ...backupNotes(),
+    '',
+    'set -eu',
+    'umask 077',
+    // The PATH of cron has no /usr/local/bin.
+    'PATH=$PATH:/usr/local/bin',
+    '',
+    ...comment(l10n.t('Use a different disk than etcd if you can: etcd fails when its disk is full.')),
+    `folder=${backupFolder}`,
+    `keep=${schedule.keep}`,
+    '',
+    ...comment(
+      l10n.t(
+        'Endpoints that this machine can reach. The first healthy one is used, because etcdctl accepts a single endpoint for snapshots. Certificates are files on this machine; those of kubeadm are in {folder}.',
+        { folder: '/etc/kubernetes/pki/etcd' },
+      ),
+    ),
+    `set -- ${endpoints.map(shellWord).join(' ')}`,
+    ...variables.flatMap(([variable, value]) => (value ? [`export ETCDCTL_${variable}=${shellWord(value)}`] : [])),
+    ...(username ? readPassword() : []),
+    '',
+    ...copyFunction(),
+    '',
+    ...failFunction,
+    '',
+    ...comment(l10n.t('Shows the output of a command only if it fails, so that cron sends mail only then.')),
+    'run() {',
+    '  output=$("$@" 2>&1) || fail "$output"',
+    '}',
+    '',
+    'mkdir -p "$folder"',
+    'cd "$folder"',
+    'exec 9>.lock',
+    'flock -n 9 || fail "another backup is still running"',
+    '',
+    // Verified with etcdctl 3.7.1: `snapshot status` prints its help and exits with 0, even without a file.
+    ...comment(l10n.t('etcdutl checks the snapshots. etcd 3.4 has none, and etcdctl 3.6 can no longer check them.')),
+    'if command -v etcdutl >/dev/null; then',
+    '  checker=etcdutl',
+    'elif etcdctl version | grep -q "^etcdctl version: 3\\.[0-5]\\."; then',
+    '  checker=etcdctl',
+    'else',
+    '  fail "etcdutl is missing, without which snapshots cannot be checked. Install it from the release of your etcd."',
+    'fi',
+    '',
+    ...healthNote(),
+    'errors=',
+    'until output=$(ETCDCTL_ENDPOINTS=$1 etcdctl get health --keys-only 2>&1); do',
+    '  errors="$errors',
+    '$1: $output"',
+    '  shift',
+    '  [ "$#" -gt 0 ] || fail "no endpoint answers with a quorum:$errors"',
+    'done',
+    'export ETCDCTL_ENDPOINTS="$1"',
+    '',
+    `run etcdctl --command-timeout=15m snapshot save ${incompleteFile}`,
+    `run "$checker" snapshot status ${incompleteFile}`,
+    '',
+    ...keepSnapshot(copyToken()),
+  );
+}
+
+/** Returns comments before the command that checks a member. */
+export function healthNote(): readonly string[] {
+  // Verified with etcd 3.5: without a quorum, `endpoint status` exits with 0. `endpoint health` also fails during a NOSPACE alarm, when a
+  // backup is needed most.
+  return comment(
+    l10n.t(
+      'A member without a quorum still saves snapshots, but they lack recent changes. This check requires a quorum.',
+    ),
+  );
+}
+
+/** Returns comments on what a backup contains and how to restore it. */
+export function backupNotes(): readonly string[] {
+  return [
+    ...comment(
+      l10n.t(
+        'Each snapshot contains every value of the cluster. Kubernetes Secrets in it are plaintext unless encryption at rest is enabled. If it is, a restore also requires the EncryptionConfiguration: store a copy of it separately.',
+      ),
+    ),
+    '#',
+    ...comment(
+      l10n.t(
+        'To view a snapshot, run "{open}" in VS Code. To restore the cluster, run "{plan}" on it: it lists the commands for each member, even if no member answers.',
+        { open: 'etcd: Open Snapshot File…', plan: 'etcd: Restore Plan…' },
+      ),
+    ),
+    ...comment(
+      l10n.t(
+        'Without VS Code, stop everything that uses etcd, and run these commands as root, in the folder with the snapshot. They are for a single member that systemd runs. FILL IN its name, its peer URL and the file. If there are several members, do this on each of them, with all of them in --initial-cluster, before you start the first one:',
+      ),
+    ),
+    ...restoreCommands().map(line => `#   ${line}`),
+  ];
+}
+
+function restoreCommands(): readonly string[] {
+  const dataDirectory = '/var/lib/etcd';
+  const member = { name: 'NAME', peerUrls: ['https://ADDRESS:2380'] };
+  const commands = restoreMemberCommands(member, {
+    dataDirectory,
+    fileName: 'SNAPSHOT.db',
+    members: [member],
+    token: 'restored',
+    // As in the documentation of etcd, "Disaster recovery".
+    bump: 1_000_000_000n,
+    hasNoDigest: false,
+    isService: true,
+  });
+  return ['systemctl stop etcd', setMemberAside(dataDirectory), ...commands, 'systemctl start etcd'].flatMap(command =>
+    command.split('\n'),
+  );
+}
+
+/** Reads the password from a file, because scripts are copied and committed. */
+function readPassword(): readonly string[] {
+  return [
+    ...comment(
+      l10n.t('FILL IN: create {file} with mode 0600 and the line {line}. The user requires the role root.', {
+        file: passwordFile,
+        line: "ETCDCTL_PASSWORD='…'",
+      }),
+    ),
+    `. ${passwordFile}`,
+    'export ETCDCTL_PASSWORD',
+  ];
+}
+
+/** Defines the function that copies a snapshot, for the user to fill in. */
+export function copyFunction(): readonly string[] {
+  return [
+    ...comment(
+      l10n.t(
+        'FILL IN: a backup that exists only on this machine is lost with it. Replace the echo line with a command that copies the file "$1", encrypted if possible, for example:',
+      ),
+    ),
+    '#   rclone copy "$1" remote:etcd-backups',
+    '#   aws s3 cp "$1" s3://bucket/etcd-backups/',
+    '#   scp "$1" backup@host:etcd-backups/',
+    'copy_off_machine() {',
+    '  echo "etcd backup: $1 exists only on this machine. Fill in copy_off_machine." >&2',
+    '}',
+  ];
+}
+
+/** Defines the function that reports an error and ends the script. */
+export const failFunction: readonly string[] = ['fail() {', '  echo "etcd backup failed: $1" >&2', '  exit 1', '}'];
+
+/**
+ * Returns the end of a script, in the folder of the backups: compares the digest of the new snapshot, gives it its final name,
+ * deletes old ones and copies it. Runs in BusyBox as well.
+ * @param before What to do before old snapshots are deleted. The name of the new one is in `$snapshot`.
+ */
+export function keepSnapshot(before: readonly string[] = []): readonly string[] {
+  return [
+    // Verified with etcd 3.4 and 3.5: the status of a file with a changed value is reported without an error.
+    ...comment(
+      l10n.t('The last 32 bytes are the SHA-256 digest of the rest. etcd itself checks it only during a restore.'),
+    ),
+    `size=$(wc -c <${incompleteFile})`,
+    `digest=$(head -c "$((size - 32))" ${incompleteFile} | sha256sum | cut -d " " -f 1)`,
+    `expected=$(tail -c 32 ${incompleteFile} | od -An -v -tx1 | tr -d "[:space:]")`,
+    '[ "$digest" = "$expected" ] || fail "the snapshot does not match its digest"',
+    'snapshot=etcd-$(date -u +%Y%m%dT%H%M%SZ).db',
+    `mv ${incompleteFile} "$snapshot"`,
+    '',
+    ...before,
+    ...comment(l10n.t('Deletes the oldest snapshots, but never the new one, even if the clock was set back.')),
+    ...comment(
+      l10n.t(
+        'The largest one is kept as well: if etcd was replaced by an empty one, all new snapshots are valid, but contain nothing.',
+      ),
+    ),
+    'set -- etcd-20*Z.db',
+    // Snapshots often have the same size. `ls -S` would begin with the oldest of them.
+    'largest=$(ls -ln "$@" | sort -s -n -k 5,5 | tail -n 1 | sed "s/.* //")',
+    'while [ "$#" -gt "$keep" ]; do',
+    '  [ "$1" = "$snapshot" ] || [ "$1" = "$largest" ] || rm -f "$1" "$1.token"',
+    '  shift',
+    'done',
+    '',
+    'copy_off_machine "$PWD/$snapshot" || fail "$snapshot was saved, but could not be copied off this machine"',
+    'echo "Saved $PWD/$snapshot ($size bytes)"',
+  ];
+}
+
+/** Copies the token of k3s and RKE2, which a restore on a new machine requires. It can change, so each snapshot has its own copy. */
+function copyToken(): readonly string[] {
+  return [
+    ...comment(
+      l10n.t(
+        'k3s and RKE2 cannot restore a snapshot on a new machine without the token of the cluster. It is saved beside the snapshot, for root only. Whoever has both can read the keys of the cluster.',
+      ),
+    ),
+    'for token in /var/lib/rancher/k3s/server/token /var/lib/rancher/rke2/server/token; do',
+    '  [ ! -s "$token" ] || {',
+    '    cat "$token" >"$snapshot.token"',
+    '    copy_off_machine "$PWD/$snapshot.token" || fail "the token of the cluster could not be copied off this machine"',
+    '  }',
+    'done',
+    '',
+  ];
+}
+
+/** Returns lines of comments, for a shell, systemd and YAML. Characters that could end the line are replaced. */
+export function comment(text: string): readonly string[] {
+  const wrapped = visible(text).match(/\S.{0,95}(?= |$)|\S+/g) ?? [];
+  return wrapped.map(line => `# ${line}`);
+}
+
+export function lines(...all: readonly string[]): string {
+  return `${all.join('\n')}\n`;
+}

@@ -1,0 +1,25 @@
+import * as l10n from '@vscode/l10n';
+import { loadSnapshot } from '../../../core/lazy';
+import type { SnapshotDescription } from '../../../core/snapshot';
+import type { Capability } from '../../capability';
+import { inputOf } from '../../inputFields';
+import { type StatusSubject, statusReport } from './statusReport';
+
+export interface Status {
+  readonly subject: StatusSubject;
+  readonly description: SnapshotDescription;
+}
+
+export const snapshotStatusCapability: Capability<'snapshot', object, Status> = {
+  title: l10n.t('Snapshot Status'),
+  description: l10n.t('Reads a whole snapshot file, and says whether it is intact and what it contains.'),
+  needs: 'snapshot',
+  effect: 'reads',
+  input: inputOf({}),
+  run: async ({ configuration: { name, file }, databasePath, isChanged = false }, _input, { signal, progress }) => {
+    const { describeSnapshot } = await loadSnapshot();
+    const description = await describeSnapshot(databasePath, { signal, onProgress: progress });
+    return { subject: { name, path: file?.path ?? databasePath, isChanged }, description };
+  },
+  report: ({ subject, description }) => statusReport(subject, description),
+};

@@ -1,0 +1,214 @@
+import { type Disposable, DisposableStore } from '../../../core/base/disposable';
+import type { Event } from '../../../core/base/emitter';
+import { EtcdscopeError, hasCode } from '../../../core/base/errors';
+import type { EncryptionConfiguration, GroupResource, KmsDecrypt, KmsKeyId } from '../../../core/encryption';
+import { describeStoredKey } from '../../../core/kubernetes/registryObjects';
+import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
+import { describeRegistryKey, type RegistryKey } from '../../../core/kubernetes/registryPath';
+import { loadEncryption } from '../../../core/lazy';
+import type { ConnectionConfiguration, ConnectionKey } from '../../../report/connectionConfiguration';
+import type { KnownConnection } from '../../../report/errors/knownConnections';
+import type { AtRestValues, Encryption, OpenedValue, OpenOptions, SealedValue, SealOptions } from './atRestValues';
+import { ConnectionVault } from './connectionVault';
+
+export interface VaultServices {
+  readonly connections: {
+    find(id: string): KnownConnection | undefined;
+    readonly onDidChangeState: Event<KnownConnection>;
+    readonly onDidChangeList: Event<void>;
+  };
+  readonly log: { info(message: string): void };
+  /** Reports the creation, change and removal of a file, until the returned object is disposed. */
+  watchFile(path: string, changed: () => void): Disposable;
+}
+
+/**
+ * The vaults of all connections that have had encrypted values. Keys and cached answers are removed when the connection
+ * closes.
+ */
+export class ConnectionVaults implements Omit<AtRestValues, 'onDidChange'>, Disposable {
+  private readonly disposables = new DisposableStore();
+  private readonly vaults = new Map<string, ConnectionVault>();
+
+  /** @param changed called for connections whose file has changed, or whose settings name a different file or plugin. */
+  constructor(
+    private readonly services: VaultServices,
+    private readonly changed: (connectionId: string) => void,
+  ) {
+    const { connections } = services;
+    this.disposables.add(
+      connections.onDidChangeState(({ configuration: { id }, source }) => {
+        if (!source) {
+          this.drop(id);
+        }
+      }),
+    );
+    this.disposables.add(
+      connections.onDidChangeList(() => {
+        for (const [id, vault] of [...this.vaults]) {
+          const configuration = connections.find(id)?.configuration;
+          if (!configuration || !vault.isOf(configuration)) {
+            this.drop(id);
+            if (configuration) {
+              this.changed(id);
+            }
+          }
+        }
+      }),
+    );
+  }
+
+  async open(
+    { connectionId, key }: ConnectionKey,
+    value: Uint8Array,
+    { signal, budget }: OpenOptions = {},
+  ): Promise<OpenedValue> {
+    const { decryptAtRest, isEncryptedAtRest, parseAtRest } = await loadEncryption();
+    if (!isEncryptedAtRest(value)) {
+      return { plaintext: value };
+    }
+    const { provider = '', version = '', keyName = '' } = parseAtRest(value) ?? {};
+    const encryption = { provider, version, keyName };
+    const vault = this.vaultOf(connectionId);
+    const etcdPrefixes = this.services.connections.find(connectionId)?.etcdPrefixes;
+    try {
+      const found = await vault?.configuration(budget !== undefined);
+      if (!vault || !found) {
+        return { plaintext: value, protection: { kind: 'locked', ...encryption } };
+      }
+      const resource = resourceOf(key, etcdPrefixes) ?? storedResourceOf(key, etcdPrefixes);
+      const opened = await decryptAtRest(key, value, found.configuration, {
+        kmsDecrypt: vault.kmsDecrypt(budget),
+        ...(resource && { resource }),
+        ...(signal && { signal }),
+      });
+      const { plaintext, authenticated, looksStored, isStale, writesPlain } = opened;
+      const used = { provider: opened.provider, version: opened.version, keyName: opened.keyName };
+      if (!authenticated && !looksStored) {
+        // With AES-CBC, a wrong key occasionally appears to be correct, but the result is not an object.
+        throw new EtcdscopeError('encryption.decryptionFailed', { ...used, reason: 'noObject' });
+      }
+      const canSeal =
+        found.isFromFile && (await resourceToSeal(key, found.configuration, used, etcdPrefixes)) !== undefined;
+      return {
+        plaintext,
+        protection: { kind: 'opened', ...used, isAuthenticated: authenticated, isStale, writesPlain, canSeal },
+      };
+    } catch (error) {
+      if (hasCode(error, 'cancelled')) {
+        throw error;
+      }
+      const isUnconfigured = hasCode(error, 'encryption.keyMissing') && vault?.hasFile === false;
+      return { plaintext: value, protection: { kind: 'locked', ...encryption, ...(!isUnconfigured && { error }) } };
+    }
+  }
+
+  async seal(
+    { connectionId, key }: ConnectionKey,
+    plaintext: Uint8Array,
+    { signal, replaces, keepsKey = false }: SealOptions = {},
+  ): Promise<SealedValue> {
+    const etcdPrefixes = this.services.connections.find(connectionId)?.etcdPrefixes;
+    const isOfObject = replaces !== undefined || resourceOf(key, etcdPrefixes) !== undefined;
+    const vault = this.vaultOf(connectionId);
+    const found = isOfObject ? await vault?.configuration() : undefined;
+    const resource = found && (await resourceToSeal(key, found.configuration, replaces, etcdPrefixes));
+    if (!resource || !vault || !found.isFromFile) {
+      return { value: plaintext };
+    }
+    const { sealAtRest, withFirstKey } = await loadEncryption();
+    const configuration = keepsKey && replaces ? withFirstKey(found.configuration, replaces) : found.configuration;
+    const sealed = await sealAtRest(key, plaintext, configuration, {
+      resource,
+      kmsEncrypt: vault.kmsEncrypt,
+      ...(signal && { signal }),
+    });
+    const { value, provider, version, keyName } = sealed;
+    return provider === 'identity' ? { value } : { value, encryption: { provider, version, keyName } };
+  }
+
+  kmsDecrypt(connectionId: string): KmsDecrypt {
+    return async request => this.knownVault(connectionId).kmsDecrypt()(request);
+  }
+
+  kmsKeyId(connectionId: string): KmsKeyId {
+    return async (plugin, options) => this.knownVault(connectionId).kmsKeyId(plugin, options);
+  }
+
+  dispose(): void {
+    this.disposables.dispose();
+    for (const id of [...this.vaults.keys()]) {
+      this.drop(id);
+    }
+  }
+
+  private knownVault(connectionId: string): ConnectionVault {
+    const vault = this.vaultOf(connectionId);
+    if (!vault) {
+      throw new EtcdscopeError('configuration.invalid', { reason: 'unknownConnection', connectionId });
+    }
+    return vault;
+  }
+
+  private vaultOf(connectionId: string): ConnectionVault | undefined {
+    const configuration = this.services.connections.find(connectionId)?.configuration;
+    const known = this.vaults.get(connectionId);
+    if (!configuration || known) {
+      return known;
+    }
+    const watch = (path: string) => this.services.watchFile(path, () => this.fileChanged(configuration));
+    const vault = new ConnectionVault(configuration, watch);
+    this.vaults.set(connectionId, vault);
+    return vault;
+  }
+
+  private fileChanged({ id }: ConnectionConfiguration): void {
+    this.vaults.get(id)?.lookAgain();
+    this.services.log.info(`The EncryptionConfiguration of ${id} has changed`);
+    this.changed(id);
+  }
+
+  private drop(id: string): void {
+    this.vaults.get(id)?.dispose();
+    this.vaults.delete(id);
+  }
+}
+
+/** Returns the resource that the API server stores under a key; undefined if the key does not belong to an object. */
+function resourceOf(key: Uint8Array, etcdPrefixes: EtcdPrefixes): GroupResource | undefined {
+  return groupResourceOf(describeRegistryKey(key, etcdPrefixes));
+}
+
+/** Like {@link resourceOf}, for keys that an API server is known to have written, under any prefix. */
+function storedResourceOf(key: Uint8Array, etcdPrefixes: EtcdPrefixes): GroupResource | undefined {
+  return groupResourceOf(describeStoredKey(key, etcdPrefixes));
+}
+
+function groupResourceOf(described: RegistryKey | undefined): GroupResource | undefined {
+  return described?.name === undefined ? undefined : { resource: described.resource, group: described.group ?? '' };
+}
+
+/**
+ * Returns the resource that determines how the API server would encrypt a value. Under a custom prefix, the key alone
+ * proves nothing: the configuration must contain, for the same resource, the provider and key that the stored value is
+ * encrypted with.
+ */
+async function resourceToSeal(
+  key: Uint8Array,
+  configuration: EncryptionConfiguration,
+  replaces: Encryption | undefined,
+  etcdPrefixes: EtcdPrefixes,
+): Promise<GroupResource | undefined> {
+  const own = resourceOf(key, etcdPrefixes);
+  const stored = own || !replaces ? undefined : storedResourceOf(key, etcdPrefixes);
+  if (!stored || !replaces) {
+    return own;
+  }
+  const { providersOf } = await loadEncryption();
+  const isRead = providersOf(configuration, stored)?.providers.some(provider => {
+    const names =
+      'keys' in provider ? provider.keys.map(({ name }) => name) : 'name' in provider ? [provider.name] : [];
+    return provider.kind === replaces.provider && names.includes(replaces.keyName);
+  });
+  return isRead ? stored : undefined;
+}

@@ -1,0 +1,18 @@
+import type { ReadOptions } from '../../../core/inspection';
+import type { AtRest } from './atRestValues';
+
+/** The maximum number of calls to the plugins of KMS providers. */
+const maxPluginCalls = 1000;
+
+/** Returns a function that decrypts values as the connection permits, with a limited number of calls to plugins. */
+export function decrypting(
+  { atRest }: { readonly atRest: Pick<AtRest, 'open'> },
+  connectionId: string,
+  signal: AbortSignal | undefined,
+): NonNullable<ReadOptions['decrypt']> {
+  const budget = { pluginCalls: maxPluginCalls };
+  return async ({ key, value }) => {
+    const { plaintext, protection } = await atRest.open({ connectionId, key }, value, { budget, signal });
+    return protection?.kind === 'locked' ? undefined : plaintext;
+  };
+}

@@ -1,0 +1,44 @@
+import * as l10n from '@vscode/l10n';
+import { bytesFromText, startsWithBytes } from '../../../core/base/bytes';
+import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
+import { walkValues } from '../../../core/keyspace/walkValues';
+import { describeStoredKey } from '../../../core/kubernetes/registryObjects';
+import type { Encryption } from './atRestValues';
+
+/** Maximum number of objects of the same resource that are searched for the new key. */
+const maxSearched = 2000;
+
+/**
+ * Returns true if an object of the same resource as a key is encrypted, which means that an API server has loaded the encryption key.
+ * @param encryption Without it, any encryption counts.
+ */
+export async function isEncryptionInUse(
+  reader: KeyspaceReader,
+  key: Uint8Array,
+  encryption?: Encryption,
+): Promise<boolean> {
+  const { namespace, name } = describeStoredKey(key, reader.etcdPrefixes) ?? {};
+  if (name === undefined) {
+    return false;
+  }
+  const path = namespace === undefined ? name : `${namespace}/${name}`;
+  const directory = key.subarray(0, key.length - Buffer.byteLength(path));
+  const label = bytesFromText(
+    encryption ? `k8s:enc:${encryption.provider}:${encryption.version}:${encryption.keyName}:` : 'k8s:enc:',
+  );
+  for await (const { keyValues, walked } of walkValues(reader, [directory], { sharesMemory: true })) {
+    if (keyValues.some(({ value }) => startsWithBytes(value, label))) {
+      return true;
+    }
+    if (walked >= maxSearched) {
+      return false;
+    }
+  }
+  return false;
+}
+
+export function unusedKeyText(): string {
+  return l10n.t(
+    'No stored object uses this key yet. An API server that has not loaded this EncryptionConfiguration cannot read the object, and cannot list the resource while it exists.',
+  );
+}

@@ -1,0 +1,56 @@
+import { createHash } from 'node:crypto';
+import { EtcdscopeError, hasCode } from '../../../core/base/errors';
+import { readRegularFile, statRegularFile } from '../../../core/base/regularFile';
+import type { EncryptionConfiguration } from '../../../core/encryption';
+import { loadEncryption } from '../../../core/lazy';
+
+/** Maximum size in bytes. A real file has a few thousand. */
+const maxBytes = 1024 * 1024;
+
+/** The properties that show whether a file has changed. */
+export interface FileVersion {
+  readonly modified: number;
+  readonly size: number;
+}
+
+/**
+ * Reads an EncryptionConfiguration. The result contains keys: use it and drop it, never write or log it.
+ *
+ * @param path absolute, or beginning with `~/`.
+ * @throws EtcdscopeError `file.unreadable`; ConfigurationError with each problem and its position.
+ */
+export async function readConfiguration(path: string): Promise<EncryptionConfiguration> {
+  return (await readHashedConfiguration(path)).configuration;
+}
+
+/**
+ * Reads an EncryptionConfiguration as {@link readConfiguration}.
+ * @returns also the SHA-256 hash of the file in hexadecimal, by which API servers identify it.
+ */
+export async function readHashedConfiguration(
+  path: string,
+): Promise<{ readonly configuration: EncryptionConfiguration; readonly hash: string }> {
+  const bytes = await reading(() => readRegularFile(path, maxBytes));
+  const { parseEncryptionConfiguration } = await loadEncryption();
+  return {
+    configuration: parseEncryptionConfiguration(bytes.toString('utf8')),
+    hash: createHash('sha256').update(bytes).digest('hex'),
+  };
+}
+
+/** @throws EtcdscopeError `file.unreadable` if the path is not a regular file. */
+export async function fileVersion(path: string): Promise<FileVersion> {
+  const { mtimeMs, size } = await reading(() => statRegularFile(path));
+  return { modified: mtimeMs, size };
+}
+
+/** Adds the purpose of the file to an error. */
+async function reading<T>(task: () => Promise<T>): Promise<T> {
+  try {
+    return await task();
+  } catch (error) {
+    throw hasCode(error, 'file.unreadable')
+      ? new EtcdscopeError(error.code, { ...error.facts, file: 'encryptionConfiguration' }, { cause: error.cause })
+      : error;
+  }
+}

@@ -1,0 +1,430 @@
+/**
+ * The audit as a document that can be read on its own. It answers what an auditor asks: what was audited, when and how, how sure the
+ * result is, and who can read the objects.
+ */
+import * as l10n from '@vscode/l10n';
+import type { AuditReport } from '../../../core/encryption';
+import { maxPastKeys } from '../../../core/keyspace/history/pastValues';
+import { keyText } from '../../../core/keyspace/keyText';
+import { numberText, numberTexts } from '../../../report/numberText';
+import type { Prose, ReportFinding, ReportSection, ReportView } from '../../../report/reportView';
+import { atRestText, isEncrypted } from './atRestState';
+import type { AuditRow } from './auditRows';
+import type { AtRestState, AuditView, FindingView, GroupView } from './auditView';
+import type { AuditFigure, KeptVerdict } from './savedVerdict';
+
+/** Where, when and with what an audit was made. */
+export interface AuditRecord {
+  readonly connection: string;
+  /** The endpoints of the cluster, or the path of the snapshot file. */
+  readonly source: readonly string[];
+  readonly isSnapshot: boolean;
+  /** True if a snapshot of the cluster was saved for the audit. */
+  readonly isFreshCopy?: boolean;
+  /** In hexadecimal, as etcdctl prints it. Absent for a snapshot, or if no member answers any more. */
+  readonly clusterId?: string;
+  /** The prefixes that were read. */
+  readonly prefixes: readonly Uint8Array[];
+  readonly startedAt: Date;
+  readonly endedAt: Date;
+  /** The name and version of the extension. */
+  readonly tool: string;
+  /** The user and the machine. */
+  readonly author: string;
+  /** Bytes of a snapshot file. */
+  readonly fileSize?: number;
+  readonly configuration?: {
+    readonly path: string;
+    /** A SHA-256 digest of everything in the configuration except the keys themselves. */
+    readonly digest: string;
+  };
+  /** The result of the audit before this one. */
+  readonly previous?: KeptVerdict;
+}
+
+export interface AuditedCluster {
+  readonly record: AuditRecord;
+  /** Short facts about what was read and when. */
+  readonly facts?: readonly string[];
+  readonly view: AuditView;
+  readonly report: AuditReport;
+  readonly rows: readonly AuditRow[];
+  /** The number of objects beyond the maximum number of rows. */
+  readonly omitted: number;
+}
+
+/** The maximum number of objects that the document names. The CSV export has all of them. */
+const maxNamed = 5_000;
+
+const statesToFix: readonly AtRestState[] = ['unreadable', 'plaintext', 'stale'];
+
+export function auditDocument(audit: AuditedCluster): ReportView {
+  const { view, record, facts = [] } = audit;
+  const { subject, method, result, policy, changes, proof, readers } = auditSections(audit);
+  const findings =
+    view.findings.length === 0 ? [] : [{ title: l10n.t('Findings'), findings: view.findings.map(reportFinding) }];
+  return {
+    title: l10n.t('Encryption at Rest: {name}', { name: record.connection }),
+    facts,
+    verdict: view.verdict,
+    sections: [
+      subject,
+      method,
+      result,
+      ...policy,
+      ...changes,
+      ...findings,
+      proof,
+      readers,
+      ...objectSections(audit),
+      ...earlierSections(audit),
+      ...groupSections(view),
+    ],
+    actions: [],
+  };
+}
+
+/** Returns the sections that the document and the tab share. */
+export function auditSections(audit: AuditedCluster) {
+  return {
+    subject: subjectSection(audit),
+    method: methodSection(audit),
+    result: resultSection(audit),
+    policy: policySections(audit),
+    changes: changeSections(audit),
+    proof: proofSection(audit),
+    readers: readerSection(audit),
+  };
+}
+
+function subjectSection({ record, report }: AuditedCluster): ReportSection {
+  const { connection, source, isSnapshot, clusterId, prefixes, startedAt, endedAt, tool, configuration } = record;
+  const { revision, earlier } = report;
+  const rows: readonly (readonly [string, string])[] = [
+    [l10n.t('Connection'), connection],
+    [isSnapshot ? l10n.t('Snapshot file') : l10n.t('Endpoints'), source.join(', ')],
+    ...(record.fileSize === undefined ? [] : [[l10n.t('File size in bytes'), String(record.fileSize)] as const]),
+    ...(clusterId === undefined ? [] : [[l10n.t('Cluster ID'), clusterId] as const]),
+    [l10n.t('Keys'), prefixes.map(keyText).join(', ')],
+    [l10n.t('Revision'), String(revision)],
+    ...(earlier?.compactRevision === undefined
+      ? []
+      : [
+          [
+            l10n.t('Older revisions'),
+            l10n.t('since {revision}', { revision: String(earlier.compactRevision) }),
+          ] as const,
+        ]),
+    [l10n.t('Started'), startedAt.toISOString()],
+    [l10n.t('Ended'), endedAt.toISOString()],
+    ...(configuration
+      ? [
+          ['EncryptionConfiguration', configuration.path] as const,
+          [
+            l10n.t('Its fingerprint without the keys, for comparison with other reports'),
+            configuration.digest,
+          ] as const,
+        ]
+      : [['EncryptionConfiguration', l10n.t('none')] as const]),
+    [l10n.t('Made with'), tool],
+    [l10n.t('Made by'), record.author],
+  ];
+  return { title: l10n.t('What Was Audited'), table: { rows: rows.map(([name, value]) => [[name], [value]]) } };
+}
+
+function methodSection({ record, report }: AuditedCluster): ReportSection {
+  const items = [
+    record.isSnapshot
+      ? l10n.t('Every value was read from the file, without etcd and without an API server.')
+      : record.isFreshCopy
+        ? l10n.t(
+            'Every value was read from a snapshot of one member, which was saved for this audit and deleted afterwards. It includes older revisions and free pages of the database.',
+          )
+        : l10n.t('Every value was read from etcd itself, not through an API server, which would decrypt it.'),
+    l10n.t(
+      'A value that an API server has encrypted begins with the name of its provider and its key. Every other value counts as plaintext.',
+    ),
+    ...(record.configuration
+      ? [
+          l10n.t(
+            'To prove that a name is not just a label, values were decrypted with the keys of the EncryptionConfiguration: {decrypted} of {encrypted}.',
+            numberTexts(counted(report)),
+          ),
+        ]
+      : []),
+  ];
+  return { title: l10n.t('How It Was Audited'), items: items.map(text => [text]) };
+}
+
+function counted({ resources }: AuditReport): { readonly decrypted: number; readonly encrypted: number } {
+  const providers = resources.flatMap(({ byProvider }) => byProvider).filter(isEncrypted);
+  return {
+    decrypted: providers.reduce((sum, { verified = 0 }) => sum + verified, 0),
+    encrypted: providers.reduce((sum, { count }) => sum + count, 0),
+  };
+}
+
+function resultSection({ view }: AuditedCluster): ReportSection {
+  const rows = view.resources.flatMap(({ name, segments }) =>
+    segments.map(({ label, state, count }): readonly Prose[] => [[name], [label], [stateText(state)], [String(count)]]),
+  );
+  return {
+    title: l10n.t('Result by Resource'),
+    ...(rows.length === 0
+      ? { text: [l10n.t('The audited resources have no objects.')] }
+      : {
+          table: {
+            head: [[l10n.t('Resource')], [l10n.t('At rest')], [l10n.t('State')], [l10n.t('Objects')]],
+            rows,
+            numbers: [3],
+          },
+        }),
+  };
+}
+
+function policySections({ report: { policy } }: AuditedCluster): readonly ReportSection[] {
+  if (!policy) {
+    return [];
+  }
+  const rows = policy.rules.map(
+    ({ resource, providers, total, violations, unproven, isComplete }): readonly Prose[] => [
+      [resource],
+      [providers.length === 0 ? l10n.t('any provider') : providers.join(', ')],
+      [String(total)],
+      [String(violations)],
+      [
+        violations > 0
+          ? l10n.t('violated')
+          : isComplete && unproven === 0
+            ? l10n.t('met')
+            : l10n.t('not checked completely'),
+      ],
+    ],
+  );
+  const head = [l10n.t('Resource'), l10n.t('Permitted'), l10n.t('Objects'), l10n.t('Violations'), l10n.t('Result')].map(
+    text => [text],
+  );
+  const text = [
+    policy.isMet
+      ? l10n.t('The policy is met.')
+      : policy.isViolated
+        ? l10n.t('The policy is not met.')
+        : l10n.t('No violation was found, but not everything could be checked.'),
+  ];
+  return [{ title: l10n.t('Policy'), text, table: { head, rows, numbers: [2, 3] } }];
+}
+
+function stateText(state: AtRestState): string {
+  return {
+    encrypted: l10n.t('encrypted'),
+    labelled: l10n.t('labeled as encrypted'),
+    stale: l10n.t('encrypted with an old key'),
+    unreadable: l10n.t('unreadable'),
+    plaintext: l10n.t('plaintext'),
+    plain: l10n.t('not encrypted, as configured'),
+  }[state];
+}
+
+/** Compares the figures with those of the last audit of this connection. */
+function changeSections({ record, report }: AuditedCluster): readonly ReportSection[] {
+  const { previous } = record;
+  if (!previous) {
+    return [];
+  }
+  const title = l10n.t('Since the Last Audit');
+  const before = new Map((previous.figures ?? []).map(([resource, atRest, count]) => [`${resource} ${atRest}`, count]));
+  // A resource that was not audited then has nothing to compare with.
+  const known = new Set((previous.figures ?? []).map(([resource]) => resource));
+  const figures = figuresOf(report).filter(([resource]) => known.has(resource));
+  const now = new Set(figures.map(([resource, atRest]) => `${resource} ${atRest}`));
+  const audited = new Set(report.resources.map(({ resource }) => resource));
+  const gone = (previous.figures ?? [])
+    .filter(([resource, atRest]) => audited.has(resource) && !now.has(`${resource} ${atRest}`))
+    .map(([resource, atRest]): AuditFigure => [resource, atRest, 0]);
+  const rows = [...figures, ...gone].flatMap(([resource, atRest, count]): readonly (readonly Prose[])[] => {
+    const then = before.get(`${resource} ${atRest}`) ?? 0;
+    return then === count ? [] : [[[resource], [atRest], [String(then)], [String(count)]]];
+  });
+  const time = new Date(previous.at).toISOString();
+  const isOtherConfiguration = previous.configurationDigest !== record.configuration?.digest;
+  const text: Prose = [
+    l10n.t('Result of {time}: {sentence}', { time, sentence: previous.sentence }),
+    ...(isOtherConfiguration
+      ? [' ', l10n.t('It was compared with a different EncryptionConfiguration, or with none.')]
+      : []),
+    ...(known.size > 0 && rows.length === 0
+      ? [
+          ' ',
+          l10n.t(
+            'The numbers of objects per provider and key are the same. The objects themselves can be different ones.',
+          ),
+        ]
+      : []),
+  ];
+  const head = [[l10n.t('Resource')], [l10n.t('At rest')], [l10n.t('Before')], [l10n.t('Now')]];
+  return [{ title, text, ...(rows.length > 0 && { table: { head, rows, numbers: [2, 3] } }) }];
+}
+
+/** Returns the number of objects by resource, provider and key, for comparison with the next audit. */
+export function figuresOf({ resources }: Pick<AuditReport, 'resources'>): readonly AuditFigure[] {
+  return resources.flatMap(({ resource, byProvider }) =>
+    byProvider.map((each): AuditFigure => [resource, atRestText(each) || each.provider, each.count]),
+  );
+}
+
+export function reportFinding({ level, title, explanation, objects, commands }: FindingView): ReportFinding {
+  return {
+    level,
+    title,
+    items: objects === undefined ? [] : [[objects]],
+    paragraphs: [{ text: [explanation] }],
+    commands,
+  };
+}
+
+/** Says what the result does not prove, and why: an auditor must not take a gap for a success. */
+function proofSection({ record, report }: AuditedCluster): ReportSection {
+  const { earlier, isIncomplete, moves } = report;
+  const { decrypted, encrypted } = counted(report);
+  const items = [
+    ...(encrypted > decrypted
+      ? [
+          record.configuration
+            ? l10n.t('{count} encrypted objects were not decrypted: only their label was checked.', {
+                count: numberText(encrypted - decrypted),
+              })
+            : l10n.t(
+                'No object was decrypted, because no EncryptionConfiguration was given: only labels were checked.',
+              ),
+        ]
+      : []),
+    ...(isIncomplete ? [l10n.t('The snapshot or write-ahead log is incomplete: objects can be missing.')] : []),
+    ...(moves > 0
+      ? [l10n.t('The audited revision was compacted in the meantime, so the result combines several revisions.')]
+      : []),
+    ...(earlier === undefined || earlier.problem !== undefined || earlier.isConfirmed === false
+      ? [l10n.t('Older revisions were not checked completely. They can have plaintext until the next compaction.')]
+      : []),
+    ...(earlier?.includesFreePages
+      ? []
+      : [
+          l10n.t(
+            'Free pages of the database files can have plaintext until the next defragmentation. etcd does not return them.',
+          ),
+        ]),
+    ...(record.configuration
+      ? [l10n.t('The EncryptionConfiguration was read from a file. Check that the API servers run with the same one.')]
+      : []),
+    ...(report.logged && !report.logged.isComplete ? [l10n.t('A part of the write-ahead log could not be read.')] : []),
+    ...(record.isFreshCopy || report.logged
+      ? [
+          l10n.t(
+            'The files of the other members were not read. Each member has its own free pages and write-ahead log.',
+          ),
+        ]
+      : []),
+    report.logged
+      ? l10n.t('Other files were not read: other snapshots, backups, and copies of the disks.')
+      : l10n.t('Other files were not read: write-ahead logs, other snapshots, backups, and copies of the disks.'),
+    l10n.t('Other resources than the ones listed above were not read.'),
+  ];
+  return { title: l10n.t('What This Does Not Prove'), items: items.map(text => [text]) };
+}
+
+function readerSection({ report }: AuditedCluster): ReportSection {
+  const earlier = (report.earlier?.resources ?? []).reduce((sum, { revisions, freed }) => sum + revisions + freed, 0);
+  const providers = new Set(report.resources.flatMap(({ byProvider }) => byProvider.map(({ provider }) => provider)));
+  const isLocal = ['aescbc', 'aesgcm', 'secretbox'].some(provider => providers.has(provider));
+  const items = [
+    l10n.t('Everyone who may read them through the API server, encrypted or not.'),
+    l10n.t('Plaintext: everyone with access to etcd, to its data directories, or to a snapshot or backup.'),
+    ...(earlier > 0
+      ? [
+          l10n.t(
+            'The {count} older revisions in plaintext: the same people, although the objects are encrypted or deleted now. Replace these passwords and keys.',
+            { count: numberText(earlier) },
+          ),
+        ]
+      : []),
+    ...(isLocal
+      ? [
+          l10n.t(
+            'Encrypted with aescbc, aesgcm or secretbox: everyone with such access who can also read the EncryptionConfiguration, a file on each node of the control plane.',
+          ),
+        ]
+      : []),
+    ...(providers.has('kms')
+      ? [
+          l10n.t(
+            'Encrypted with kms: everyone with such access who may also use the key in the key management service.',
+          ),
+        ]
+      : []),
+  ];
+  return { title: l10n.t('Who Can Read the Objects'), items: items.map(text => [text]) };
+}
+
+function objectSections({ rows, omitted }: AuditedCluster): readonly ReportSection[] {
+  return statesToFix.flatMap(state => {
+    const found = rows.filter(row => row.state === state);
+    if (found.length === 0) {
+      return [];
+    }
+    const missing = Math.max(0, found.length - maxNamed);
+    const more = l10n.t('More objects are in the CSV export.');
+    return [
+      {
+        title: l10n.t('Objects: {state}', { state: stateText(state) }),
+        items: [
+          ...found.slice(0, maxNamed).map((row): Prose => [{ code: keyText(row.key) }]),
+          ...(missing > 0 || omitted > 0 ? [[more]] : []),
+        ],
+      },
+    ];
+  });
+}
+
+/** Names the objects that are encrypted or deleted now, but have older revisions in plaintext. */
+function earlierSections({ rows, report }: AuditedCluster): readonly ReportSection[] {
+  const { keys = [], resources = [] } = report.earlier ?? {};
+  if (resources.length === 0) {
+    return [];
+  }
+  const current = new Set(
+    rows.filter(({ state }) => state === 'plaintext' || state === 'plain').map(({ key }) => keyText(key)),
+  );
+  const names = keys.map(keyText).filter(name => !current.has(name));
+  const more = keys.length < maxPastKeys ? [] : [[l10n.t('There can be more: the list is limited.')]];
+  return names.length === 0
+    ? []
+    : [
+        {
+          title: l10n.t('Objects: encrypted or deleted now, with older revisions in plaintext'),
+          items: [...names.map((name): Prose => [{ code: name }]), ...more],
+        },
+      ];
+}
+
+const groupColumns: readonly { readonly state: string; readonly countOf: (group: GroupView) => number }[] = [
+  { state: 'Plaintext', countOf: ({ counts }) => counts.plaintext + counts.plain },
+  { state: 'Stale', countOf: ({ counts }) => counts.stale },
+  { state: 'Unreadable', countOf: ({ counts }) => counts.unreadable },
+];
+
+function groupSections({ namespaces, types }: AuditView): readonly ReportSection[] {
+  const section = (title: string, name: string, groups: readonly GroupView[]): readonly ReportSection[] => {
+    // A column of zeros would suggest that this was checked, even without a configuration.
+    const columns = groupColumns.filter(({ countOf }) => groups.some(group => countOf(group) > 0));
+    const rows = groups.map((group): readonly Prose[] => [
+      [group.name],
+      [String(group.total)],
+      ...columns.map(({ countOf }): Prose => [String(countOf(group))]),
+    ]);
+    const head: readonly Prose[] = [[name], [l10n.t('Objects')], ...columns.map(({ state }): Prose => [state])];
+    return groups.length === 0 ? [] : [{ title, table: { head, rows, numbers: head.map((_, at) => at).slice(1) } }];
+  };
+  return [
+    ...section(l10n.t('By Namespace'), l10n.t('Namespace'), namespaces),
+    ...section(l10n.t('By Type, Where It Could Be Read'), l10n.t('Type'), types),
+  ];
+}

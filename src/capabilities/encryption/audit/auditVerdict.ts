@@ -1,0 +1,270 @@
+import * as l10n from '@vscode/l10n';
+import { type AuditReport, type ProviderCount, type UnreadableReason, unreadableEvidence } from '../../../core/encryption';
+import { numberText, numberTexts } from '../../../report/numberText';
+import type { ReportView } from '../../../report/reportView';
+import { goodIfSeen } from '../../../report/verdict';
+import { countText, type IsExpected, isEncrypted, plaintext, resourceText } from './atRestState';
+import type { AuditView, FindingAction } from './auditView';
+
+type Verdict = NonNullable<AuditView['verdict']>;
+
+export interface VerdictContext {
+  readonly hasConfiguration: boolean;
+  readonly isExpected: IsExpected;
+}
+
+/** The most severe result, as a sentence and as a short text for the status bar. */
+interface Headline {
+  readonly sentence: string;
+  readonly summary: string;
+}
+
+/** How many of the encrypted objects were decrypted as proof. */
+interface Proof {
+  readonly encrypted: number;
+  readonly decrypted: number;
+  /** Objects that require a KMS plugin that did not respond. */
+  readonly unreachable: number;
+  /** Objects that were not part of the sample. */
+  readonly untried: number;
+}
+
+/** Returns the answer to "Is the data encrypted?", and what it is based on. */
+export function verdictText(report: AuditReport, context: VerdictContext): Verdict {
+  const proof = proofOf(report);
+  const wording = {
+    ...headlineOf(report, proof, context),
+    detail: [
+      ...(report.policy?.isMet ? [l10n.t('The policy of this connection is met.')] : []),
+      proofText(report, proof, context),
+      ...notCheckedTexts(report),
+      ...(report.logged?.isComplete === false ? [l10n.t('A part of the write-ahead log could not be read.')] : []),
+    ]
+      .filter(Boolean)
+      .join(' '),
+  };
+  const { severity } = report.verdict;
+  const verdict: ReportView['verdict'] =
+    severity === 'ok'
+      ? goodIfSeen(isProven(report, proof, context), wording, { ...wording, level: 'information' })
+      : { ...wording, level: severity === 'critical' ? 'bad' : 'warning' };
+  return { ...wording, ...verdict, actions: actionsOf(proof, context) };
+}
+
+function isProven({ verdict, earlier, logged }: AuditReport, proof: Proof, context: VerdictContext): boolean {
+  const isReadWhole = !earlier?.problem && earlier?.isConfirmed !== false && logged?.isComplete !== false;
+  // A label alone proves nothing.
+  return (
+    verdict.status !== 'empty' &&
+    context.hasConfiguration &&
+    proof.decrypted === proof.encrypted &&
+    proof.encrypted > 0 &&
+    isReadWhole
+  );
+}
+
+function headlineOf(report: AuditReport, proof: Proof, { hasConfiguration, isExpected }: VerdictContext): Headline {
+  const { resources, total, unreadable = 0, stale = 0, findings } = report;
+  const only = resources.length === 1 ? resources[0]?.resource : undefined;
+  const plain = resources
+    .map(({ resource, total: all, byProvider }) => ({ resource, all, count: plaintextIn(byProvider) }))
+    .filter(({ count }) => count > 0);
+  // Secrets come first, even if other resources have more plaintext.
+  const worst =
+    plain.find(({ resource }) => resource === 'secrets') ?? plain.find(({ resource }) => isExpected(resource));
+  if (worst) {
+    const { resource, all, count } = worst;
+    return {
+      sentence:
+        count === all
+          ? l10n.t('Not encrypted: {objects}.', { objects: countText(count, resource) })
+          : l10n.t('Not encrypted: {count} of {objects}.', {
+              count: numberText(count),
+              objects: countText(all, resource),
+            }),
+      summary: l10n.t('{objects} in plaintext', { objects: countText(count, resource) }),
+    };
+  }
+  const violated = report.policy?.rules.find(({ violations }) => violations > 0);
+  if (violated) {
+    const objects = countText(violated.violations, violated.resource);
+    return {
+      sentence: l10n.t('Not as the policy requires: {objects}.', { objects }),
+      summary: l10n.t('policy violated'),
+    };
+  }
+  if (report.isIncomplete) {
+    return {
+      sentence: l10n.t('The snapshot or write-ahead log is incomplete: objects can be missing.'),
+      summary: l10n.t('incomplete'),
+    };
+  }
+  if (unreadable > 0) {
+    const counts = { count: numberText(unreadable), objects: countText(total, only) };
+    const hasInvalid = findings.some(
+      ({ code, facts }) =>
+        code === 'unreadableObjects' && unreadableEvidence[facts?.reason as UnreadableReason] === 'value',
+    );
+    return {
+      sentence: hasInvalid
+        ? l10n.t('The API server can probably not read {count} of {objects}.', counts)
+        : l10n.t('With this EncryptionConfiguration, the API server cannot read {count} of {objects}.', counts),
+      summary: l10n.t('{count} unreadable', { count: numberText(unreadable) }),
+    };
+  }
+  const identityFirst = findings.find(({ code, severity }) => code === 'identityFirst' && severity === 'critical');
+  if (identityFirst) {
+    const resource = resourceText('secrets');
+    return {
+      sentence: l10n.t('New {resource} are stored as plaintext: the configuration has identity first.', { resource }),
+      summary: l10n.t('new {resource} in plaintext', { resource }),
+    };
+  }
+  const earlier = sumOf(report.earlier?.resources ?? [], ({ revisions, freed }) => revisions + freed);
+  const current =
+    total === 0
+      ? l10n.t('No objects were found.')
+      : currentText(report, proof, { only, earlier }, { hasConfiguration });
+  if (findings.some(({ code }) => code === 'otherRegistries')) {
+    const others = l10n.t('There can be objects of other API servers.');
+    return { sentence: `${current} ${others}`.trim(), summary: l10n.t('incomplete') };
+  }
+  if (earlier > 0) {
+    return {
+      sentence: [
+        total === 0 ? l10n.t('No objects are left.') : current,
+        report.earlier?.includesFreePages && !report.earlier.isFreshCopy
+          ? l10n.t('{earlier} older revisions in this file are plaintext.', { earlier: numberText(earlier) })
+          : earlier === 1
+            ? l10n.t('1 older revision is still plaintext until the next compaction and defragmentation.')
+            : l10n.t('{earlier} older revisions are still plaintext until the next compaction and defragmentation.', {
+                earlier: numberText(earlier),
+              }),
+      ].join(' '),
+      summary: l10n.t('older revisions in plaintext'),
+    };
+  }
+  if (total === 0) {
+    return { sentence: l10n.t('The audited resources have no objects.'), summary: l10n.t('nothing to audit') };
+  }
+  if (proof.encrypted === 0) {
+    const all = countText(total, only);
+    return { sentence: l10n.t('Not encrypted: {objects}.', { objects: all }), summary: l10n.t('not encrypted') };
+  }
+  if (!hasConfiguration || proof.unreachable === proof.encrypted) {
+    return { sentence: current, summary: l10n.t('labeled as encrypted') };
+  }
+  return stale === 0
+    ? { sentence: current, summary: l10n.t('encrypted') }
+    : {
+        sentence: `${current} ${l10n.t('Not encrypted with the current key: {stale}.', { stale: numberText(stale) })}`,
+        summary: l10n.t('{stale} encrypted with an old key', { stale: numberText(stale) }),
+      };
+}
+
+/**
+ * Returns how many objects are currently encrypted. Objects that could not be decrypted, because the configuration or the KMS
+ * plugin is missing, only have a label and are counted separately.
+ */
+function currentText(
+  { earlier: read }: AuditReport,
+  { encrypted, unreachable }: Proof,
+  { only, earlier }: { readonly only: string | undefined; readonly earlier: number },
+  { hasConfiguration }: Pick<VerdictContext, 'hasConfiguration'>,
+): string {
+  const labelled = hasConfiguration ? unreachable : encrypted;
+  const objects = countText(encrypted - labelled, only);
+  return [
+    ...(labelled === encrypted
+      ? []
+      : [
+          read?.includesFreePages && !read.isFreshCopy && earlier === 0
+            ? l10n.t('Encrypted at rest: {objects}.', { objects })
+            : // The database files of a live cluster cannot be read, and may still contain plaintext.
+              l10n.t('Encrypted now: {objects}.', { objects }),
+        ]),
+    ...(labelled === 0 && encrypted > 0
+      ? []
+      : [l10n.t('Labeled as encrypted, but not decrypted: {objects}.', { objects: countText(labelled, only) })]),
+  ].join(' ');
+}
+
+function proofText({ total }: AuditReport, proof: Proof, { hasConfiguration }: VerdictContext): string {
+  const { encrypted, decrypted, unreachable, untried } = proof;
+  if (total === 0 || encrypted === 0) {
+    return '';
+  }
+  if (!hasConfiguration) {
+    return l10n.t(
+      'Set the EncryptionConfiguration of the API servers to check the encrypted objects and to find old keys.',
+    );
+  }
+  if (decrypted === encrypted) {
+    return l10n.t('All encrypted objects were decrypted with the configuration.');
+  }
+  return [
+    untried > 0
+      ? l10n.t(
+          '{decrypted} of {encrypted} encrypted objects were decrypted as a sample.',
+          numberTexts({ decrypted, encrypted }),
+        )
+      : l10n.t('{decrypted} of {encrypted} encrypted objects were decrypted.', numberTexts({ decrypted, encrypted })),
+    ...(unreachable > 0
+      ? [
+          l10n.t('{unreachable} need a KMS plugin that is not reachable from here.', {
+            unreachable: numberText(unreachable),
+          }),
+        ]
+      : []),
+  ].join(' ');
+}
+
+/** Returns which data was not checked and may contain plaintext. */
+function notCheckedTexts({ total, plaintext: plain, earlier }: AuditReport): readonly string[] {
+  if (!earlier || (total > 0 && plain === total)) {
+    return [];
+  }
+  if (earlier.problem) {
+    return [l10n.t('Not checked: older revisions, free pages of the database files, write-ahead logs, backups.')];
+  }
+  return [
+    ...(earlier.isConfirmed ? [] : [l10n.t('This version of etcd cannot confirm that all older revisions were read.')]),
+    earlier.isFreshCopy
+      ? l10n.t('Older revisions and free pages of one member were checked.')
+      : earlier.includesFreePages
+        ? (earlier.fragments ?? 0) > 0
+          ? l10n.t('Not checked: {fragments} free pages of this file, which may contain parts of older values.', {
+              fragments: numberText(earlier.fragments ?? 0),
+            })
+          : l10n.t('Older revisions and free pages of this file were checked.')
+        : l10n.t('Not checked: free pages of the database files, write-ahead logs, backups.'),
+  ];
+}
+
+function actionsOf({ encrypted, untried }: Proof, { hasConfiguration }: VerdictContext): readonly FindingAction[] {
+  if (encrypted === 0) {
+    return [];
+  }
+  return hasConfiguration ? (untried > 0 ? ['decryptAll'] : []) : ['chooseConfiguration'];
+}
+
+function proofOf({ resources }: AuditReport): Proof {
+  const classes = resources.flatMap(({ byProvider }) => byProvider).filter(isEncrypted);
+  const openOf = ({ count, verified = 0, unreadable = 0 }: ProviderCount) => Math.max(0, count - verified - unreadable);
+  const isUnreachable = ({ provider, verified = 0 }: ProviderCount) => provider === 'kms' && verified === 0;
+  const unreachable = sumOf(classes.filter(isUnreachable), openOf);
+  return {
+    encrypted: sumOf(classes, ({ count }) => count),
+    decrypted: sumOf(classes, ({ verified = 0 }) => verified),
+    unreachable,
+    untried: sumOf(classes, openOf) - unreachable,
+  };
+}
+
+function plaintextIn(byProvider: readonly ProviderCount[]): number {
+  return byProvider.find(({ provider }) => provider === plaintext)?.count ?? 0;
+}
+
+function sumOf<T>(items: readonly T[], numberOf: (item: T) => number): number {
+  return items.reduce((sum, item) => sum + numberOf(item), 0);
+}

@@ -1,0 +1,59 @@
+/** What an audit of encryption at rest shows, as data. None of it contains a secret value. */
+
+import type { Level, Verdict } from '../../../report/verdict';
+
+/** The maximum numbers of items that the panel displays at a time. The rest is summarized. */
+export const maxResources = 500;
+export const maxFindings = 200;
+export const maxNamespaces = 1_000;
+
+/**
+ * How an object is stored in etcd. `labelled`: the value begins like an encrypted one, but cannot be decrypted without a configuration.
+ * `plaintext`: the value should be encrypted, but is not. `plain`: the value is not expected to be encrypted.
+ */
+export const atRestStates = ['encrypted', 'labelled', 'stale', 'unreadable', 'plaintext', 'plain'] as const;
+export type AtRestState = (typeof atRestStates)[number];
+
+export interface Segment {
+  /** Provider, version and key, for example `aescbc v1 · key-a`, or a description of plaintext. */
+  readonly label: string;
+  readonly provider: string;
+  readonly state: AtRestState;
+  readonly count: number;
+}
+
+export interface ResourceView {
+  readonly name: string;
+  readonly total: number;
+  readonly segments: readonly Segment[];
+}
+
+/** The actions that a finding can offer. */
+export type FindingAction = 'createConfiguration' | 'chooseConfiguration' | 'decryptAll' | 'auditFiles' | 'includeLog';
+
+export interface FindingView {
+  readonly level: Level;
+  readonly title: string;
+  readonly explanation: string;
+  /** The names of the first affected objects. */
+  readonly objects?: string;
+  /** Each command has its own Copy button. */
+  readonly commands: readonly string[];
+  readonly actions: readonly FindingAction[];
+  /** The state of the affected rows in the table. */
+  readonly state?: AtRestState;
+}
+
+export interface GroupView {
+  readonly name: string;
+  readonly counts: Readonly<Record<AtRestState, number>>;
+  readonly total: number;
+}
+
+export interface AuditView {
+  readonly verdict: Verdict & { readonly summary: string; readonly actions?: readonly FindingAction[] };
+  readonly resources: readonly ResourceView[];
+  readonly findings: readonly FindingView[];
+  readonly namespaces: readonly GroupView[];
+  readonly types: readonly GroupView[];
+}

@@ -1,0 +1,142 @@
+import * as l10n from '@vscode/l10n';
+import type { AuditReport, ProviderCount, ResourceAudit } from '../../../core/encryption';
+import { others } from '../../../core/encryption/audit/auditReport';
+import { shortened } from '../../../report/messageText';
+import { atRestText, encryptedState, type IsExpected, plaintext } from './atRestState';
+import { verdictText } from './auditVerdict';
+import {
+  type AtRestState,
+  type AuditView,
+  atRestStates,
+  type GroupView,
+  maxFindings,
+  maxNamespaces,
+  maxResources,
+  type ResourceView,
+  type Segment,
+} from './auditView';
+import { type Etcdctl, findingView } from './findingTexts';
+
+/** What is needed to show a report. */
+export interface AuditContext {
+  readonly isExpected: IsExpected;
+  readonly hasConfiguration: boolean;
+  /** Returns a command for the audited cluster, or for one member. */
+  readonly etcdctl?: Etcdctl | undefined;
+  /** An address of each member, the leader last; empty if unknown. */
+  readonly members?: readonly string[];
+}
+
+/** The maximum number of segments in the bar of a resource. */
+const maxSegments = 200;
+
+/** Returns the report as the panel shows it: the same figures, with text. */
+export function viewOfReport(report: AuditReport, context: AuditContext): AuditView {
+  return {
+    verdict: verdictText(report, context),
+    resources: report.resources.slice(0, maxResources).map(resource => viewOfResource(resource, context)),
+    findings: report.findings.slice(0, maxFindings).map(finding => findingView(finding, { ...context, report })),
+    namespaces: namespacesOf(report, context),
+    types: typesOf(report, context),
+  };
+}
+
+function viewOfResource(audit: ResourceAudit, context: AuditContext): ResourceView {
+  return {
+    name: shortened(audit.resource),
+    total: audit.total,
+    segments: audit.byProvider
+      .flatMap(count => segmentsOf(audit.resource, count, context))
+      .toSorted((a, b) => severityOf(b) - severityOf(a))
+      .slice(0, maxSegments),
+  };
+}
+
+/** Returns the rank of a segment. The most severe come first, so that they are not cut off if there are many segments. */
+function severityOf({ state }: Segment): number {
+  return ['stale', 'unreadable', 'plaintext'].indexOf(state);
+}
+
+/** Returns the segments of one provider and key, one for each state. */
+function segmentsOf(
+  resource: string,
+  count: ProviderCount,
+  { isExpected, hasConfiguration }: AuditContext,
+): readonly Segment[] {
+  const { provider, merelyStale = 0, unreadable = 0 } = count;
+  const isPlaintext = provider === plaintext;
+  const label = isPlaintext
+    ? isExpected(resource)
+      ? l10n.t('plaintext')
+      : l10n.t('not encrypted')
+    : provider === others
+      ? l10n.t('other keys')
+      : shortened(atRestText(count)) || l10n.t('unreadable envelope');
+  const rest: AtRestState = isPlaintext
+    ? isExpected(resource)
+      ? 'plaintext'
+      : 'plain'
+    : // Without its plugin, a value of KMS only has a label.
+      encryptedState(hasConfiguration && (provider !== 'kms' || (count.verified ?? 0) > 0));
+  const of = (state: AtRestState, some: number, note: string): Segment => ({
+    label: note === '' ? label : `${label} · ${note}`,
+    provider: provider.slice(0, 200),
+    state,
+    count: some,
+  });
+  // Each object is counted once, with its most severe state.
+  return [
+    of(rest, count.count - merelyStale - unreadable, ''),
+    of('stale', merelyStale, l10n.t('stale')),
+    of('unreadable', unreadable, l10n.t('unreadable')),
+  ].filter(segment => segment.count > 0);
+}
+
+/** Returns the counts by namespace over all resources, namespaces with problems first. */
+function namespacesOf(
+  { resources }: AuditReport,
+  { isExpected, hasConfiguration }: AuditContext,
+): readonly GroupView[] {
+  const groups = new Map<string, Record<AtRestState, number>>();
+  for (const { resource, namespaces } of resources) {
+    for (const each of namespaces) {
+      const { namespace, total, merelyStale = 0, unreadable = 0, unreadablePlaintext = 0 } = each;
+      const counts = groups.get(namespace) ?? noCounts();
+      const plain = each.plaintext - unreadablePlaintext;
+      counts[isExpected(resource) ? 'plaintext' : 'plain'] += plain;
+      counts.stale += merelyStale;
+      counts.unreadable += unreadable;
+      counts[encryptedState(hasConfiguration)] += total - plain - merelyStale - unreadable;
+      groups.set(namespace, counts);
+    }
+  }
+  return [...groups]
+    .map(([name, counts]) => groupOf(name, counts))
+    .sort((a, b) => wrongIn(b) - wrongIn(a) || b.total - a.total || (a.name < b.name ? -1 : 1))
+    .slice(0, maxNamespaces);
+}
+
+function typesOf({ resources }: AuditReport, { hasConfiguration }: AuditContext): readonly GroupView[] {
+  return resources
+    .flatMap(({ secretTypes = [] }) => secretTypes)
+    .map(({ type, total, plaintext: plain }) =>
+      groupOf(type, {
+        ...noCounts(),
+        plaintext: plain,
+        [encryptedState(hasConfiguration)]: Math.max(0, total - plain),
+      }),
+    )
+    .slice(0, 200);
+}
+
+function noCounts(): Record<AtRestState, number> {
+  return { encrypted: 0, labelled: 0, stale: 0, unreadable: 0, plaintext: 0, plain: 0 };
+}
+
+function groupOf(name: string, counts: Record<AtRestState, number>): GroupView {
+  return { name: shortened(name), counts, total: atRestStates.reduce((sum, state) => sum + counts[state], 0) };
+}
+
+function wrongIn({ counts }: GroupView): number {
+  return counts.plaintext + counts.unreadable + counts.stale;
+}

@@ -1,0 +1,35 @@
+import * as l10n from '@vscode/l10n';
+import type { Shape } from '../../../core/base/shape';
+import type { ThresholdChanges } from '../../../core/health';
+import { loadHealth } from '../../../core/lazy';
+import type { Capability } from '../../capability';
+import { field, inputOf } from '../../inputFields';
+import { type HealthOutcome, healthExport } from './healthOutcome';
+import { healthReport } from './healthReportView';
+import { parseThresholds } from './thresholdSetting';
+
+const thresholds: Shape<ThresholdChanges> = (value): value is ThresholdChanges =>
+  parseThresholds(value).problems.length === 0;
+
+export const thresholdsInput = inputOf({
+  thresholds: field.json(l10n.t('Limits of the checks, as in the setting etcdscope.health.thresholds.'), thresholds),
+});
+
+export const healthCapability: Capability<
+  'cluster',
+  { readonly thresholds?: ThresholdChanges | undefined; readonly isLight?: boolean },
+  HealthOutcome
+> = {
+  title: l10n.t('Run Health Check'),
+  description: l10n.t('Checks all members, and says what needs attention and how to fix it.'),
+  needs: 'cluster',
+  effect: 'reads',
+  input: thresholdsInput,
+  run: async ({ configuration, store }, input, { signal }) => {
+    const { collectFacts, evaluateHealth } = await loadHealth();
+    const facts = await collectFacts(store, { signal, isLight: input.isLight === true });
+    return { kind: 'examined', configuration, facts, report: evaluateHealth(facts, input.thresholds) };
+  },
+  report: outcome => healthReport(outcome, { wording: { connections: { all: [outcome] } } }),
+  formats: [{ ending: 'json', description: l10n.t('all facts and the result of each check'), write: healthExport }],
+};

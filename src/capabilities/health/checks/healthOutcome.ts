@@ -1,0 +1,89 @@
+import type { EtcdscopeError } from '../../../core/base/errors';
+import type { HealthFacts } from '../../../core/health/healthFacts';
+import type { CheckStatus, HealthReport } from '../../../core/health/healthReport';
+import { wasNotAsked } from '../../../core/health/members/quorum';
+import { keyText } from '../../../core/keyspace/keyText';
+import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
+
+interface Checked {
+  /** True if earlier checks found Kubernetes objects; undefined if none of them could read the keyspace. */
+  readonly storedKubernetes?: boolean;
+}
+
+/** The result of one health check of one connection. */
+export interface HealthResult extends Checked {
+  readonly kind: 'examined';
+  readonly configuration: ConnectionConfiguration;
+  readonly facts: HealthFacts;
+  readonly report: HealthReport;
+}
+
+/** The outcome of a check that could not reach any member. */
+export interface Unreached extends Checked {
+  readonly kind: 'unreached';
+  readonly configuration: ConnectionConfiguration;
+  readonly error: EtcdscopeError;
+  /** Milliseconds since 1970. */
+  readonly takenAt: number;
+}
+
+export type HealthOutcome = HealthResult | Unreached;
+
+/** Returns the verdict. A cluster without a reachable member is critical. */
+export function verdictOf(outcome: HealthOutcome): CheckStatus {
+  return outcome.kind === 'unreached' ? 'critical' : outcome.report.verdict;
+}
+
+/**
+ * Returns true if the cluster stores Kubernetes objects, according to this check or an earlier one: without a quorum, that cannot
+ * be read. Undefined if no check could read it.
+ */
+export function storesKubernetes(outcome: HealthOutcome): boolean | undefined {
+  if (outcome.kind === 'examined') {
+    const { kubernetes, valueSizes } = outcome.facts;
+    if (kubernetes?.value) {
+      return true;
+    }
+    // The keyspace was read, and it contains no Kubernetes objects.
+    if (!kubernetes && valueSizes?.value) {
+      return false;
+    }
+  }
+  return outcome.storedKubernetes;
+}
+
+/** Returns the time at which the check began, in milliseconds since 1970. */
+export function takenAtOf(outcome: HealthOutcome): number {
+  return outcome.kind === 'unreached' ? outcome.takenAt : outcome.report.takenAt;
+}
+
+/** Returns true if a member did not respond. Members that were not contacted do not count. */
+export function isAnyMemberDown(outcome: HealthOutcome): boolean {
+  return (
+    outcome.kind === 'unreached' ||
+    outcome.facts.members.some(member => member.endpoint === undefined && !wasNotAsked(member))
+  );
+}
+
+/**
+ * Returns the facts and the verdict as JSON. Large numbers are strings, because JSON parsers round them; keys are readable;
+ * values are not included.
+ */
+export function healthExport(outcome: HealthOutcome): string {
+  const { name, endpoints } = outcome.configuration;
+  const found =
+    outcome.kind === 'examined'
+      ? { report: outcome.report, facts: outcome.facts }
+      : { unreached: { code: outcome.error.code, facts: outcome.error.facts, takenAt: outcome.takenAt } };
+  return `${JSON.stringify({ connection: { name, endpoints }, ...found }, plain, 2)}\n`;
+}
+
+function plain(_name: string, value: unknown): unknown {
+  if (typeof value === 'bigint') {
+    return String(value);
+  }
+  return value instanceof Uint8Array ? keyText(value) : value;
+}
+
+/** The reason why a report may be outdated. */
+export type OutdatedReason = 'changed' | 'checking' | 'disconnected';

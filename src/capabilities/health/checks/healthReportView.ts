@@ -1,0 +1,289 @@
+import * as l10n from '@vscode/l10n';
+import type { CheckId } from '../../../core/health';
+import { millisecondsText } from '../../../report/durationText';
+import { problemText } from '../../../report/errors/problemText';
+import { etcdctlCommand } from '../../../report/etcdctlCommand';
+import { andMore } from '../../../report/firstTexts';
+import { levelOfStatus } from '../../../report/levels';
+import { numberText, textLanguage } from '../../../report/numberText';
+import { forceNewClusterAdvice, onlyEndpointAdvice } from '../../../report/quorumText';
+import { type Prose, prose, type ReportFinding, type ReportSection, type ReportView } from '../../../report/reportView';
+import { sentencesOf, withoutPeriod } from '../../../report/sentences';
+import { dateTimeText } from '../../../report/timeText';
+import { goodIfSeen } from '../../../report/verdict';
+import type { OutdatedReason } from './healthOutcome';
+import { type HealthOutcome, type HealthResult, storesKubernetes, type Unreached } from './healthOutcome';
+import { clusterText, countsText, outdatedText, verdictReasons, verdictWord } from './healthVerdict';
+import { type CheckView, checkViews, type MemberView, type Wording } from './healthView';
+import { absentMembers, codes, memberSection } from './memberTable';
+import type { CheckItem, Remedy } from './texts/checkText';
+import { inspectProcesses } from './texts/operatorCommands';
+
+/** The command that usually removes the cause of a problem. */
+const usualRemedies: Readonly<Partial<Record<CheckId, Remedy>>> = {
+  alarmNoSpace: 'freeSpace',
+  quotaUse: 'freeSpace',
+  databaseSize: 'freeSpace',
+  reclaimableSpace: 'freeSpace',
+  compaction: 'freeSpace',
+  endpointHealth: 'replaceMember',
+  unstartedMembers: 'removeMember',
+  memberNodes: 'removeMember',
+  peerUrls: 'editPeerUrls',
+  learners: 'promoteMember',
+};
+
+/** All others change the cluster, and end with a refusal if there is no quorum. */
+const possibleWithoutQuorum: ReadonlySet<Remedy> = new Set(['editConnection', 'planRestore', 'saveSnapshot']);
+
+/** The maximum number of members or objects listed below one check. The exported facts contain all of them. */
+const maxNamed = 10;
+
+export interface ReportOptions {
+  readonly wording: Wording;
+  /** Why the report may be outdated. */
+  readonly outdated?: OutdatedReason | undefined;
+}
+
+/** Returns the report of a health check: the findings that require attention, then everything else, folded. */
+export function healthReport(outcome: HealthOutcome, options: ReportOptions): ReportView {
+  return {
+    title: l10n.t('Health'),
+    ...(options.outdated && { notice: prose(outdatedText(options.outdated)) }),
+    ...(outcome.kind === 'examined' ? examined(outcome, options) : unreached(outcome, options)),
+    actions: [
+      { id: 'copyHealthSummary', label: l10n.t('Copy Summary') },
+      { id: 'exportHealthReport', label: l10n.t('Export…') },
+      { id: 'runHealthCheck', label: l10n.t('Check Again'), isRefresh: true },
+    ],
+  };
+}
+
+type Content = Pick<ReportView, 'facts' | 'takenAt' | 'verdict' | 'sections'>;
+
+function examined(result: HealthResult, { wording }: ReportOptions): Content {
+  const { configuration, facts, report } = result;
+  const views = checkViews(result, wording);
+  const [reason = '', ...others] = verdictReasons(views);
+  const isGrave = report.verdict === 'critical' || report.verdict === 'warning';
+  const detail = [
+    ...(report.notChecked.length > 0 ? [notCheckedText(report, views)] : []),
+    ...(isGrave ? others.map(sentence => `${sentence}.`) : [`${reason}.`]),
+    countsText(report),
+  ].join(' ');
+  return {
+    facts: [
+      configuration.name,
+      ...clusterText(facts),
+      dateTimeText(report.takenAt, textLanguage),
+      l10n.t('took {time}', { time: millisecondsText(report.durationMilliseconds) }),
+    ],
+    takenAt: report.takenAt,
+    verdict: isGrave
+      ? { level: report.verdict === 'critical' ? 'bad' : 'warning', sentence: reason, detail }
+      : goodIfSeen(
+          report.notChecked.length === 0,
+          { sentence: verdictWord(report.verdict), detail },
+          {
+            level: 'information',
+            sentence: l10n.t('No problem was found, but not everything could be checked'),
+            detail,
+          },
+        ),
+    sections: [
+      ...findingSection(result, views),
+      memberSection(result, wording),
+      ...noteSection(views),
+      ...unknownSection(views),
+      ...passedSection(result, views),
+    ],
+  };
+}
+
+/** Returns what is missing before the cluster can be called healthy. */
+function notCheckedText({ notChecked }: HealthResult['report'], views: readonly CheckView[]): string {
+  const names = views.filter(({ id }) => notChecked.includes(id)).map(({ name }) => name);
+  return l10n.t('Not checked: {names}.', { names: names.join(', ') });
+}
+
+function findingSection({ facts }: HealthResult, views: readonly CheckView[]): readonly ReportSection[] {
+  const isPossible = (remedy: Remedy) => possibleWithoutQuorum.has(remedy) || facts.quorum?.isProven !== false;
+  const urgent = views.filter(({ status }) => status === 'critical' || status === 'warning');
+  const shown = new Set<string>();
+  const findings = urgent.map(({ status, found, limit, why, advice, ...view }): ReportFinding => {
+    const named = [...membersOf(view).map(memberLine), ...view.items.map(itemLine)];
+    // Identical commands are listed once.
+    const commandsToShow = (advice.commands ?? []).filter(command => !shown.has(command));
+    for (const command of commandsToShow) {
+      shown.add(command);
+    }
+    return {
+      level: levelOfStatus(status),
+      title: found,
+      items: shortList(named),
+      paragraphs: [
+        { text: prose(why) },
+        { label: l10n.t('What to do'), text: prose(advice.text) },
+        ...(limit === undefined ? [] : [{ label: l10n.t('Limits'), text: [limit] }]),
+      ],
+      // As one block: the commands build on each other.
+      commands: commandsToShow.length === 0 ? [] : [commandsToShow.join('\n')],
+      ...actionsOf((advice.remedies ?? usualRemedy(view)).filter(isPossible)),
+    };
+  });
+  return findings.length === 0 ? [] : [{ title: l10n.t('What Needs Attention'), findings }];
+}
+
+function usualRemedy(view: Pick<CheckView, 'id' | 'members'>): readonly Remedy[] {
+  // An endpoint of the connection that leads to no member is no member to replace.
+  const isAboutMember = view.members.length === 0 || membersOf(view).some(({ name }) => name !== '');
+  const remedy = isAboutMember ? usualRemedies[view.id] : undefined;
+  return remedy ? [remedy] : [];
+}
+
+function actionsOf(remedies: readonly Remedy[]): Pick<ReportFinding, 'action' | 'nextAction'> {
+  const labels: Readonly<Record<Remedy, string>> = {
+    editConnection: l10n.t('Edit Connection…'),
+    editPeerUrls: l10n.t('Edit Peer URLs…'),
+    freeSpace: l10n.t('Free Space…'),
+    moveLeader: l10n.t('Move Leader…'),
+    planRestore: l10n.t('Restore Plan…'),
+    promoteMember: l10n.t('Promote Member…'),
+    removeMember: l10n.t('Remove Member…'),
+    replaceMember: l10n.t('Replace Member…'),
+    saveSnapshot: l10n.t('Save Snapshot…'),
+  };
+  const [action, nextAction] = remedies.map(remedy => ({ id: remedy, label: labels[remedy] }));
+  return { ...(action && { action }), ...(nextAction && { nextAction }) };
+}
+
+function shortList(lines: readonly Prose[]): readonly Prose[] {
+  return [...lines.slice(0, maxNamed), ...andMore(lines.length - maxNamed).map(text => [text])];
+}
+
+/** Returns the members with a problem, or all members if the problem is a difference between them. */
+function membersOf({ members }: Pick<CheckView, 'members'>): readonly MemberView[] {
+  const wrong = members.filter(({ status }) => status === 'warning' || status === 'critical');
+  return wrong.length > 0 ? wrong : members;
+}
+
+function memberLine({ name, endpoint, said }: MemberView): Prose {
+  return joined([
+    ...(name === '' ? [] : [{ code: name }]),
+    ...(endpoint === '' ? [] : [{ code: endpoint }]),
+    ...(said === '' ? [] : [said]),
+  ]);
+}
+
+function itemLine({ name, text }: CheckItem): Prose {
+  return joined([...(name === undefined ? [] : [{ code: name }]), ...(text === undefined ? [] : [text])]);
+}
+
+function joined(parts: Prose): Prose {
+  return parts.flatMap((part, index) => (index === 0 ? [part] : [' · ', part]));
+}
+
+/** Returns details of passed checks that are useful, but require no attention. */
+function noteSection(views: readonly CheckView[]): readonly ReportSection[] {
+  const notes = views.filter(({ status, items }) => status === 'ok' && items.length > 0);
+  const findings = notes.map(
+    ({ found, items, advice }): ReportFinding => ({
+      level: 'information',
+      title: found,
+      items: items.slice(0, maxNamed).map(itemLine),
+      paragraphs: [{ text: prose(advice.text) }],
+      commands: [],
+    }),
+  );
+  const title = notes.length === 1 ? l10n.t('1 note') : l10n.t('{count} notes', { count: numberText(notes.length) });
+  return findings.length === 0 ? [] : [{ title, isFolded: true, findings }];
+}
+
+/** Returns the checks without a result, grouped by reason. */
+function unknownSection(views: readonly CheckView[]): readonly ReportSection[] {
+  const unknown = views.filter(({ status }) => status === 'unknown');
+  const reasons = new Map<string, string[]>();
+  for (const { name, found } of unknown) {
+    reasons.set(found, [...(reasons.get(found) ?? []), name]);
+  }
+  const items = [...reasons].map(([reason, names]): Prose => [{ strong: `${names.join(', ')}.` }, ' ', reason]);
+  const title =
+    unknown.length === 1 ? l10n.t('1 unknown') : l10n.t('{count} unknown', { count: numberText(unknown.length) });
+  return items.length === 0 ? [] : [{ title, isFolded: true, items }];
+}
+
+function passedSection({ facts }: HealthResult, views: readonly CheckView[]): readonly ReportSection[] {
+  const passed = views.filter(({ status }) => status === 'ok');
+  if (passed.length === 0) {
+    return [];
+  }
+  const absent = new Set(absentMembers(facts));
+  const rows = passed.map(({ name, found, limit, members }): readonly Prose[] => {
+    const silent = members.filter(member => member.status === 'unknown' && !absent.has(member.name));
+    const without =
+      silent.length === 0 ? [] : [` (${l10n.t('unknown for')} `, ...codes(silent.map(member => member.name)), ')'];
+    return [[name], [found, ...without], [limit ?? '']];
+  });
+  return [
+    {
+      title: passed.length === 1 ? l10n.t('1 passed') : l10n.t('{count} passed', { count: numberText(passed.length) }),
+      isFolded: true,
+      ...(absent.size > 0 && {
+        text: [l10n.t('Members that are not reachable are not included:'), ' ', ...codes([...absent]), '.'],
+      }),
+      table: { head: [[l10n.t('Check')], [l10n.t('Found')], [l10n.t('Limits')]], rows },
+    },
+  ];
+}
+
+/** Returns the report for a cluster without a reachable member. */
+function unreached(outcome: Unreached, { wording }: ReportOptions): Content {
+  const { configuration, error, takenAt } = outcome;
+  const isWaiting = error.code === 'cluster.noLeader' || error.facts.isAccepted;
+  const [sentence = '', ...others] = sentencesOf(problemText(error, wording).sentence);
+  return {
+    facts: [configuration.name, dateTimeText(takenAt, textLanguage)],
+    takenAt,
+    verdict: { level: 'bad', sentence: withoutPeriod(sentence), detail: others.join(' ') },
+    sections: [
+      {
+        title: l10n.t('What to Do'),
+        text: [
+          isWaiting
+            ? l10n.t(
+                'Check that a majority of the members is running, and that they can connect to each other on their peer port, usually 2380. With TLS, each needs a valid peer certificate with its own address. These endpoints were tried:',
+              )
+            : configuration.endpoints.length === 1
+              ? `${l10n.t('The only endpoint of this connection is not reachable.')} ${onlyEndpointAdvice()}`
+              : l10n.t('None of these endpoints is reachable from this machine:'),
+        ],
+        items: configuration.endpoints.map(endpoint => [{ code: endpoint }]),
+      },
+      // After a restart, a member without a quorum does not even list the members.
+      ...(isWaiting && configuration.endpoints.length <= 2
+        ? [
+            {
+              title: l10n.t('If a Second Member Was Added to a Single One, but Never Started'),
+              text: prose(
+                `${l10n.t('Start the second one. If that is not possible, the first one can continue alone.')} ${forceNewClusterAdvice()}`,
+              ),
+            },
+          ]
+        : []),
+      {
+        title: l10n.t('On the Machines of the Cluster'),
+        text: [
+          l10n.t(
+            'Run the following on a machine that runs etcd. If it works there, check the network between that machine and this one. Otherwise, check the members themselves.',
+          ),
+        ],
+        commands: [
+          [
+            etcdctlCommand(['endpoint', 'health', '-w', 'table'], configuration),
+            ...inspectProcesses(storesKubernetes(outcome)),
+          ].join('\n'),
+        ],
+      },
+    ],
+  };
+}

@@ -1,0 +1,89 @@
+import * as l10n from '@vscode/l10n';
+import type { ClusterFacts } from '../../../core/health/healthFacts';
+import type { CheckStatus, HealthReport } from '../../../core/health/healthReport';
+import { levelSymbols } from '../../../report/levels';
+import { nameText } from '../../../report/messageText';
+import { numberText } from '../../../report/numberText';
+import { withoutPeriod } from '../../../report/sentences';
+import type { OutdatedReason } from './healthOutcome';
+import type { CheckView } from './healthView';
+
+const maxVersions = 10;
+
+/** Returns the number of checks of each status, the most severe first. */
+export function countsText({ counts }: Pick<HealthReport, 'counts'>): string {
+  const { critical, warning, unknown, ok } = counts;
+  return [
+    ...(critical > 0 ? [l10n.t('{critical} critical', { critical: numberText(critical) })] : []),
+    ...(warning === 1
+      ? [l10n.t('1 warning')]
+      : warning > 1
+        ? [l10n.t('{warning} warnings', { warning: numberText(warning) })]
+        : []),
+    ...(unknown > 0 ? [l10n.t('{unknown} unknown', { unknown: numberText(unknown) })] : []),
+    ...(ok > 0 ? [l10n.t('{ok} passed', { ok: numberText(ok) })] : []),
+  ].join(' · ');
+}
+
+export const statusSymbols: Readonly<Record<CheckStatus, string>> = {
+  ok: levelSymbols.good,
+  warning: levelSymbols.warning,
+  critical: levelSymbols.bad,
+  unknown: '?',
+};
+
+export function verdictWord(verdict: CheckStatus): string {
+  const words: Readonly<Record<CheckStatus, string>> = {
+    ok: l10n.t('Healthy'),
+    warning: l10n.t('Needs attention'),
+    critical: l10n.t('Critical'),
+    unknown: l10n.t('Not fully checked'),
+  };
+  return words[verdict];
+}
+
+/** Returns a Markdown text that says why a report is outdated and how to get a new one. */
+export function outdatedText(reason: OutdatedReason): string {
+  const texts: Readonly<Record<OutdatedReason, string>> = {
+    changed: l10n.t(
+      'The condition of the cluster has changed since this check. Run **etcd: Run Health Check** for the current state.',
+    ),
+    checking: l10n.t('The condition of the cluster has changed since this check. A new check is running.'),
+    disconnected: l10n.t(
+      'The connection was closed after this check. Run **etcd: Run Health Check** for the current state.',
+    ),
+  };
+  return texts[reason];
+}
+
+/** Returns the number of members and their versions, as far as known. */
+export function clusterText({ members }: ClusterFacts): readonly string[] {
+  const versions = [...new Set(members.flatMap(({ status }) => status.value?.version ?? []))];
+  const count = members.length;
+  return [
+    ...(count === 0
+      ? []
+      : [count === 1 ? l10n.t('1 member') : l10n.t('{count} members', { count: numberText(count) })]),
+    ...(versions.length === 0 ? [] : [`etcd ${versions.slice(0, maxVersions).map(nameText).join(', ')}`]),
+  ];
+}
+
+/**
+ * Returns the reasons for the verdict, without a period: the most urgent finding, and the next one that is as severe as the
+ * verdict.
+ */
+export function verdictReasons(views: readonly CheckView[]): readonly string[] {
+  const [first, ...others] = views.filter(({ status }) => status === 'critical' || status === 'warning');
+  if (first === undefined) {
+    return [l10n.t('All completed checks passed')];
+  }
+  const second = others.find(({ status }) => status === 'critical') ?? others[0];
+  return [first, ...(second ? [second] : [])].map(({ found }) => withoutPeriod(found));
+}
+
+/** Returns the same reasons in one or two sentences. */
+export function verdictReason(views: readonly CheckView[]): string {
+  return verdictReasons(views)
+    .map(reason => `${reason}.`)
+    .join(' ');
+}

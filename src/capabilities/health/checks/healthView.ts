@@ -1,0 +1,274 @@
+import * as l10n from '@vscode/l10n';
+import type { ErrorCode } from '../../../core/base/errors';
+import { type HealthFacts, notAsked } from '../../../core/health/healthFacts';
+import type {
+  Allowance,
+  CheckId,
+  CheckOf,
+  CheckStatus,
+  HealthCheck,
+  Limit,
+  MemberFinding,
+} from '../../../core/health/healthReport';
+import type { KnownConnections } from '../../../report/errors/knownConnections';
+import { problemText } from '../../../report/errors/problemText';
+import { etcdctlCommand } from '../../../report/etcdctlCommand';
+import { levelOfStatus, levelRanks } from '../../../report/levels';
+import { rootOnlyText } from '../../../report/rootOnlyText';
+import { type HealthResult, storesKubernetes } from './healthOutcome';
+import type { Advice, CheckItem, CheckText, CheckTexts, Cluster } from './texts/checkText';
+import { checkTexts } from './texts/checkTexts';
+import { limitText, quantityText } from './texts/measureText';
+
+/** What is needed to describe a result. */
+export interface Wording {
+  readonly connections: KnownConnections;
+}
+
+/** The finding of a check for one member. All of it is plain text and can come from the cluster. */
+export interface MemberView {
+  readonly name: string;
+  readonly endpoint: string;
+  readonly status: CheckStatus;
+  readonly said: string;
+}
+
+/** The text of one check: plain text, except for `why` and `advice`. */
+export interface CheckView {
+  readonly id: CheckId;
+  readonly status: CheckStatus;
+  readonly name: string;
+  /** The finding, or the reason why it is unknown. */
+  readonly found: string;
+  readonly items: readonly CheckItem[];
+  readonly members: readonly MemberView[];
+  readonly limit?: string;
+  /** Markdown without text from the cluster. */
+  readonly why: string;
+  readonly advice: Advice;
+}
+
+/** Returns the texts of all checks in a report, the most severe first. */
+export function checkViews(result: HealthResult, wording: Wording): readonly CheckView[] {
+  const texts = checkTexts();
+  const cluster = clusterOf(result);
+  const { facts } = result;
+  return inOrder(result.report.checks).map(check => viewOf(check, textOf(check, texts), { cluster, facts, wording }));
+}
+
+function textOf<Id extends CheckId>({ id }: Pick<CheckOf<Id>, 'id'>, texts: CheckTexts): CheckText<Id> {
+  return texts[id];
+}
+
+function viewOf<Id extends CheckId>(
+  check: CheckOf<Id>,
+  text: CheckText<Id>,
+  { cluster, facts, wording }: { readonly cluster: Cluster } & MemberContext,
+): CheckView {
+  const { id, status, measured, members = [], problem, threshold } = check;
+  const found = measured === undefined ? undefined : text.found(measured, check);
+  // Prefers the problem of a member that is reachable: unreachable members are reported by another check.
+  const cause = members.find(finding => finding.endpoint !== undefined && finding.problem)?.problem ?? problem;
+  const isAnyReachable = facts.members.some(({ endpoint }) => endpoint !== undefined);
+  const isForRoot =
+    cause?.code === 'auth.permissionDenied' && facts.members.some(({ status }) => status.problem?.code === cause.code);
+  const reason = isForRoot
+    ? rootOnlyText()
+    : cause || !isAnyReachable
+      ? problemText(cause ?? notAsked('memberUnreachable').problem, wording).sentence
+      : undefined;
+  return {
+    id,
+    status,
+    name: text.name,
+    found: (status === 'unknown' ? (reason ?? found) : (found ?? reason)) ?? l10n.t('This is unknown.'),
+    items: measured === undefined ? [] : (text.items?.(measured) ?? []),
+    members: members.map(member => memberView(member, text, check, { facts, wording })).sort(byName),
+    ...(threshold && hasNumber(threshold) && { limit: limitOf(threshold, check.allowance, text) }),
+    why: text.why,
+    advice: text.advice(check, cluster),
+  };
+}
+
+function limitOf<Id extends CheckId>(threshold: Limit, allowance: Allowance | undefined, text: CheckText<Id>): string {
+  const amount = allowance && quantityText(allowance.value, allowance.unit);
+  return limitText(threshold, amount && (text.allowance?.(amount) ?? amount));
+}
+
+function hasNumber({ warning, critical }: Limit): boolean {
+  return warning !== undefined || critical !== undefined;
+}
+
+interface MemberContext {
+  readonly facts: HealthFacts;
+  readonly wording: Wording;
+}
+
+function memberView<Id extends CheckId>(
+  finding: MemberFinding,
+  { said }: CheckText<Id>,
+  { threshold }: CheckOf<Id>,
+  { facts, wording }: MemberContext,
+): MemberView {
+  const { memberId, name, endpoint, status, value, basis, details = [], problem } = finding;
+  const words = said
+    ? [said(finding)]
+    : [...(value === undefined || threshold === undefined ? [] : [quantityText(value, threshold.unit)]), ...details];
+  const rest = [
+    ...(basis === 'sinceStart' ? [l10n.t('since it started')] : []),
+    ...(problem === undefined ? [] : [problemText(problem, wording).summary]),
+  ];
+  return {
+    name: memberName(name, memberId),
+    endpoint: endpoint ?? addressOf(facts, memberId),
+    status,
+    said: [...words.filter(word => word !== ''), ...rest].join(', '),
+  };
+}
+
+/** Returns the configured endpoint of a member that does not respond, or the client URL that it advertises. */
+function addressOf({ members }: HealthFacts, memberId: string): string {
+  const member = members.find(({ id }) => id.toString(16) === memberId);
+  return member?.endpoints[0]?.url ?? member?.clientUrls[0] ?? '';
+}
+
+/** Returns an address of each member. If the members are unknown, those of the connection. */
+function addressesOf(configured: readonly string[], facts: HealthFacts): readonly string[] {
+  const known = facts.members.map(({ id }) => addressOf(facts, id.toString(16))).filter(address => address !== '');
+  return known.length > 0 ? known : configured;
+}
+
+/** Compares names, with numbers by value: etcd-2 comes before etcd-10. */
+export function byName(a: { readonly name: string }, b: { readonly name: string }): number {
+  return a.name.localeCompare(b.name, 'en', { numeric: true });
+}
+
+/** Returns the name of a member, or its id if it has not started yet. */
+export function memberName(name: string, memberId: string): string {
+  return name === '' ? memberId : name;
+}
+
+function clusterOf(result: HealthResult): Cluster {
+  const { configuration, facts } = result;
+  const leader = facts.leader?.toString(16);
+  const reached = facts.members.flatMap(({ endpoint }) => endpoint ?? []);
+  const own = configuration.endpoints.filter(endpoint => reached.includes(endpoint));
+  // A command for the whole cluster needs an endpoint that responds, even if it is not one of the connection.
+  const [responding] = [own, reached].filter(({ length }) => length > 0);
+  return {
+    etcdctl: (args, endpoint) => etcdctlCommand(args, configuration, endpoint === undefined ? responding : [endpoint]),
+    addresses: addressesOf(configuration.endpoints, facts),
+    members: facts.members.flatMap(({ id, endpoint, isLearner }) =>
+      endpoint === undefined || isLearner ? [] : [{ memberId: id.toString(16), endpoint }],
+    ),
+    hasQuorum: facts.quorum?.isProven !== false,
+    hasInvalidCertificate: facts.members.some(({ status }) => invalidCertificate.has(status.problem?.code)),
+    hasKubernetes: storesKubernetes(result),
+    asksForPassword: configuration.username !== undefined,
+    ...(leader !== undefined && { leader }),
+  };
+}
+
+const invalidCertificate: ReadonlySet<unknown> = new Set<ErrorCode>([
+  'tls.wrongHost',
+  'tls.expired',
+  'tls.notYetValid',
+]);
+
+/** The checks by urgency: from data loss and outages to findings that can wait until the next working day. */
+const byWeight = [
+  'alarmCorrupt',
+  'hashKv',
+  'quorum',
+  'alarmNoSpace',
+  'leaderAgreement',
+  'endpointHealth',
+  'certificateExpiry',
+  'clientCertificate',
+  'quotaUse',
+  'readyz',
+  'livez',
+  'raftTerm',
+  'raftIndexLag',
+  'appliedLag',
+  'walFsync',
+  'leaderChanges',
+  'peerUrls',
+  'authentication',
+  'plainHttp',
+  'versionKnownBad',
+  'secretsEncryption',
+  'unstartedMembers',
+  'memberNodes',
+  'peerRoundTrip',
+  'requestLatency',
+  'backendCommit',
+  'readLatency',
+  'proposalsPending',
+  'proposalsFailed',
+  'compaction',
+  'databaseSize',
+  'reclaimableSpace',
+  'memberCount',
+  'learners',
+  'alarmOther',
+  'versionsEqual',
+  'versionSupported',
+  'clockSkew',
+  'unusedEndpoints',
+  'advertisedAddresses',
+  'eventsShare',
+  'largestResource',
+  'largeObjects',
+] as const satisfies readonly CheckId[];
+
+/** The position of each check. Does not compile if a check is missing from the list. */
+const places: Readonly<Record<CheckId, number>> = Object.fromEntries(
+  byWeight.map((id, place) => [id, place]),
+) as Record<(typeof byWeight)[number], number>;
+
+/** Checks for problems that can block writes or return wrong data now. */
+export const threatsToService: ReadonlySet<CheckId> = new Set([
+  'alarmCorrupt',
+  'hashKv',
+  'quorum',
+  'alarmNoSpace',
+  'leaderAgreement',
+  'endpointHealth',
+]);
+
+/** Checks for problems that do not affect whether etcd works or keeps its data. */
+export const securityChecks: ReadonlySet<CheckId> = new Set(['secretsEncryption', 'authentication', 'plainHttp']);
+
+/** Problems first, unknown results before passed checks. */
+
+/**
+ * Returns the checks in display order: threats to the service first, then by severity, then by urgency. A member that is down is
+ * only a warning, but more urgent than plaintext Secrets, which stay critical until they are encrypted.
+ */
+function inOrder(checks: readonly HealthCheck[]): readonly HealthCheck[] {
+  return checks.toSorted(
+    (a, b) =>
+      Number(isThreatToService(b)) - Number(isThreatToService(a)) ||
+      levelRanks[levelOfStatus(a.status)] - levelRanks[levelOfStatus(b.status)] ||
+      places[a.id] - places[b.id],
+  );
+}
+
+function isThreatToService(check: HealthCheck): boolean {
+  const { id, status } = check;
+  return (threatsToService.has(id) || stopsOrSlowsClients(check)) && (status === 'critical' || status === 'warning');
+}
+
+/** Returns true for findings that affect all clients now, while those of the same check usually can wait. */
+function stopsOrSlowsClients(check: HealthCheck): boolean {
+  switch (check.id) {
+    case 'certificateExpiry':
+      return (check.measured?.worst ?? 0) < 0;
+    case 'readLatency':
+    case 'walFsync':
+      return check.measured?.isLeaderSlow === true;
+    default:
+      return false;
+  }
+}

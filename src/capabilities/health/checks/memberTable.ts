@@ -1,0 +1,144 @@
+import * as l10n from '@vscode/l10n';
+import type { Fact, HealthFacts, MemberFacts } from '../../../core/health/healthFacts';
+import { millisecondsText } from '../../../report/durationText';
+import { problemText } from '../../../report/errors/problemText';
+import { numberText, textLanguage } from '../../../report/numberText';
+import type { Prose, ReportSection } from '../../../report/reportView';
+import { dateTimeText } from '../../../report/timeText';
+import type { HealthResult } from './healthOutcome';
+import { byName, memberName, type Wording } from './healthView';
+import { bytesText, shareText } from './texts/measureText';
+
+type Figure = (member: MemberFacts, facts: HealthFacts) => Prose[number] | undefined;
+
+/** Shown if a member did not report a value. */
+const nothing = '–';
+
+/** The maximum number of names in one line. */
+const maxNamed = 10;
+
+/** Returns names as code, with commas between them. */
+export function codes(names: readonly string[]): Prose {
+  return names.slice(0, maxNamed).flatMap((name, index) => [...(index === 0 ? [] : [', ']), { code: name }]);
+}
+
+/** Returns the names of the members that are not reachable. */
+export function absentMembers({ members }: HealthFacts): readonly string[] {
+  return members
+    .filter(({ endpoint }) => endpoint === undefined)
+    .map(({ name, id }) => memberName(name, id.toString(16)));
+}
+
+/** Returns the facts of the members as a table, one column per member. etcdctl shows only some of them, in three tables. */
+export function memberSection({ facts }: HealthResult, wording: Wording): ReportSection {
+  const title = l10n.t('Members');
+  const members = facts.members.toSorted(byName);
+  if (members.length === 0) {
+    return { title, ...lastMembers(facts) };
+  }
+  const rows = figures(wording)
+    .map(([name, figure]) => [name, ...members.map(member => figure(member, facts) ?? nothing)])
+    .filter(([, ...cells]) => cells.some(cell => cell !== nothing))
+    .map(cells => cells.map((cell): Prose => [cell]));
+  const names = members.map(({ name, id }): Prose => [memberName(name, id.toString(16))]);
+  return { title, ...unmatched(facts, wording), table: { head: [[l10n.t('Member')], ...names], rows } };
+}
+
+/** Returns the members that the cluster had when one of them was last reachable. */
+function lastMembers({ lastMemberList = [] }: HealthFacts): Omit<ReportSection, 'title'> {
+  return lastMemberList.length === 0
+    ? { text: [l10n.t('No member is reachable, so the list of members is unknown.')] }
+    : {
+        text: [l10n.t('No member is reachable. When one was last reachable, these were the members:')],
+        items: lastMemberList
+          .slice(0, maxNamed)
+          .map(({ id, name, clientUrls }) => codes([memberName(name, id.toString(16)), ...clientUrls.slice(0, 1)])),
+      };
+}
+
+/** Returns the endpoints of the connection that lead to no member. */
+function unmatched({ unmatchedEndpoints }: HealthFacts, wording: Wording): Omit<ReportSection, 'title'> {
+  return unmatchedEndpoints.length === 0
+    ? {}
+    : {
+        text: [l10n.t('No member answers at these endpoints of this connection:')],
+        items: unmatchedEndpoints.map(({ url, answeredBy }) => {
+          const why = answeredBy?.problem && summaryOf(answeredBy, wording);
+          return [{ code: url }, ...(why === undefined ? [] : [` · ${why}`])];
+        }),
+      };
+}
+
+/** Returns the rows of the table. */
+function figures(wording: Wording): readonly (readonly [string, Figure])[] {
+  const status =
+    (figure: (status: NonNullable<MemberFacts['status']['value']>) => Prose[number] | undefined): Figure =>
+    ({ status: { value } }) =>
+      value === undefined ? undefined : figure(value);
+  const metrics =
+    (figure: (metrics: NonNullable<MemberFacts['metrics']['value']>) => string | undefined): Figure =>
+    member => {
+      const { value } = member.metrics;
+      return value === undefined ? undefined : figure(value);
+    };
+  const time = (fact: Fact<number>) => (fact.value === undefined ? undefined : millisecondsText(fact.value));
+  return [
+    [l10n.t('Reachable'), member => (member.status.problem ? summaryOf(member.status, wording) : l10n.t('yes'))],
+    [l10n.t('Role'), ({ role }) => role && roleText(role)],
+    [l10n.t('Version'), status(({ version }) => version)],
+    [l10n.t('Address'), ({ endpoint, clientUrls }) => code(endpoint ?? clientUrls[0])],
+    [l10n.t('Member ID'), ({ id }) => ({ code: id.toString(16) })],
+    [l10n.t('Linearizable read'), ({ linearizableRead }) => time(linearizableRead)],
+    [l10n.t('Serializable read'), ({ serializableRead }) => time(serializableRead)],
+    [l10n.t('Raft term'), status(({ raftTerm }) => numberText(raftTerm))],
+    [l10n.t('Raft index'), status(({ raftIndex }) => numberText(raftIndex))],
+    [l10n.t('Applied index'), status(({ raftAppliedIndex }) => numberText(raftAppliedIndex))],
+    [l10n.t('Database'), status(({ databaseSize }) => bytesText(Number(databaseSize)))],
+    [
+      l10n.t('In use'),
+      status(({ databaseSize, databaseSizeInUse }) =>
+        databaseSize === 0n
+          ? undefined
+          : `${bytesText(Number(databaseSizeInUse))} (${shareText(Number(databaseSizeInUse) / Number(databaseSize))})`,
+      ),
+    ],
+    [l10n.t('Quota'), quotaOf],
+    [l10n.t('Keys'), metrics(({ keys }) => keys?.toLocaleString(textLanguage))],
+    [l10n.t('Watchers'), metrics(({ watchers }) => watchers?.toLocaleString(textLanguage))],
+    [l10n.t('Running since'), metrics(({ startedAt }) => (startedAt === undefined ? undefined : dateText(startedAt)))],
+    [l10n.t('Alarms'), ({ alarms }) => alarms.map(({ type }) => type).join(', ') || undefined],
+    [l10n.t('Errors'), status(({ errors }) => errors.slice(0, 5).join(', ') || undefined)],
+    [l10n.t('Certificate expires'), ({ certificate }) => certificate?.value && dateText(certificate.value.validTo)],
+    [l10n.t('Hash'), ({ hash }) => hash?.value && { code: hash.value.hash.toString(16).padStart(8, '0') }],
+    [l10n.t('Storage version'), status(({ storageVersion }) => code(storageVersion))],
+    // If a member is not reachable, the first row contains the reason.
+    [l10n.t('Metrics'), member => (member.endpoint === undefined ? undefined : summaryOf(member.metrics, wording))],
+  ];
+}
+
+function quotaOf({ status, metrics }: MemberFacts): string | undefined {
+  const quota = status.value?.databaseQuota === undefined ? metrics.value?.quota : Number(status.value.databaseQuota);
+  return quota ? bytesText(quota) : undefined;
+}
+
+function roleText(role: NonNullable<MemberFacts['role']>): Prose[number] {
+  const texts = {
+    leader: { strong: l10n.t('leader') },
+    follower: l10n.t('follower'),
+    learner: l10n.t('learner'),
+  } as const;
+  return texts[role];
+}
+
+function code(text: string | undefined): Prose[number] | undefined {
+  return text === undefined ? undefined : { code: text };
+}
+
+function dateText(milliseconds: number): string {
+  const date = new Date(milliseconds);
+  return Number.isNaN(date.getTime()) ? nothing : dateTimeText(date, textLanguage);
+}
+
+function summaryOf({ problem }: Fact<unknown>, wording: Wording): string | undefined {
+  return problem && problemText(problem, wording).summary;
+}

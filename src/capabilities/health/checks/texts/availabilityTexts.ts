@@ -1,0 +1,327 @@
+import * as l10n from '@vscode/l10n';
+import type { UnusableAddress } from '../../../../core/etcd';
+import type { CheckMeasures, CheckOf, MemberFinding } from '../../../../core/health/healthReport';
+import { numberText, numberTexts } from '../../../../report/numberText';
+import { forceNewClusterAdvice, onlyEndpointAdvice, quorumText } from '../../../../report/quorumText';
+import type { TextsOf } from './checkText';
+import { failing, inspectMembers } from './operatorCommands';
+
+/** Texts about the availability of the members and of the cluster. */
+export const availabilityTexts: TextsOf<
+  | 'endpointHealth'
+  | 'livez'
+  | 'readyz'
+  | 'advertisedAddresses'
+  | 'peerUrls'
+  | 'quorum'
+  | 'memberCount'
+  | 'unstartedMembers'
+  | 'unusedEndpoints'
+  | 'learners'
+> = () => ({
+  endpointHealth: {
+    name: l10n.t('Member health'),
+    found: ({ healthy, members }, check) => {
+      const unknown = (check.members ?? []).filter(({ status }) => status === 'unknown');
+      const unhealthy = members - healthy - unknown.length;
+      if (members === 0) {
+        return l10n.t('No member is reachable');
+      }
+      if (isNobodyReached(check)) {
+        return members === 1
+          ? l10n.t('The only endpoint of this connection is not reachable')
+          : l10n.t('None of the {members} endpoints of this connection is reachable', { members: numberText(members) });
+      }
+      if (unhealthy === 0 && unknown.length > 0) {
+        return unknownHealth(unknown, members);
+      }
+      if (members === 1) {
+        return unhealthy === 0
+          ? l10n.t('The only member is healthy')
+          : check.members?.some(({ endpoint }) => endpoint !== undefined)
+            ? l10n.t('The only started member serves no linearizable reads')
+            : l10n.t('The only member is unhealthy');
+      }
+      switch (unhealthy) {
+        case 0:
+          return members === 2
+            ? l10n.t('Both members are healthy')
+            : l10n.t('All {members} members are healthy', { members: numberText(members) });
+        case 1:
+          return l10n.t('1 of {members} members is unhealthy', { members: numberText(members) });
+        case members:
+          return members === 2
+            ? l10n.t('Both members are unhealthy')
+            : l10n.t('All {members} members are unhealthy', { members: numberText(members) });
+        default:
+          return l10n.t('{count} of {members} members are unhealthy', numberTexts({ count: unhealthy, members }));
+      }
+    },
+    said: ({ status, problem, details = [] }) =>
+      status !== 'unknown' && problem?.code === 'notAsked'
+        ? l10n.t('no other member is connected to it')
+        : details.join(', '),
+    why: l10n.t(
+      'Each member that is down brings the cluster closer to losing quorum. A member is healthy if it answers a linearizable read, which requires a quorum.',
+    ),
+    advice: (check, cluster) => ({
+      text:
+        check.measured?.members === 1 && isNobodyReached(check)
+          ? onlyEndpointAdvice()
+          : !cluster.hasQuorum && failing(check).every(({ endpoint }) => endpoint !== undefined)
+            ? l10n.t(
+                'These members answer, and only wait for a quorum. Leave them running, and solve that problem first.',
+              )
+            : cluster.hasInvalidCertificate
+              ? certificateAdvice()
+              : l10n.t(
+                  'Check the process, the log, the disk and the network of the members listed here. Bring them back before you touch the healthy members. Replace a member only if its machine or disk is lost.',
+                ),
+      commands: inspectMembers(cluster),
+    }),
+  },
+  livez: {
+    name: l10n.t('Liveness'),
+    found: ({ ok, asked }) =>
+      ok === asked
+        ? l10n.t('All reachable members pass the liveness check')
+        : l10n.t('{ok} of {asked} members pass the liveness check', numberTexts({ ok, asked })),
+    why: l10n.t(
+      '`/livez` fails if a member cannot read its own data. A supervisor such as the kubelet then restarts it.',
+    ),
+    advice: () => ({
+      text: l10n.t(
+        'Search the log of the member for the failed checks listed here. If its disk is full or slow, fix that first.',
+      ),
+    }),
+  },
+  readyz: {
+    name: l10n.t('Readiness'),
+    found: ({ ok, asked }) =>
+      ok === asked
+        ? l10n.t('All reachable members pass the readiness check')
+        : l10n.t('{ok} of {asked} members pass the readiness check', numberTexts({ ok, asked })),
+    why: l10n.t(
+      '`/readyz` fails if a member should not receive traffic: it has no contact with a quorum, it is a learner, or its data is corrupted.',
+    ),
+    advice: (_check, { etcdctl }) => ({
+      text: l10n.t(
+        'The failed checks are listed here: `linearizable_read` means no contact with a quorum, `data_corruption` corrupted data, `non_learner` a learner.',
+      ),
+      commands: [etcdctl(['endpoint', 'status', '--cluster', '-w', 'table'])],
+    }),
+  },
+  advertisedAddresses: {
+    name: l10n.t('Advertised client URLs'),
+    found: ({ tried, failed }) =>
+      failed === 0
+        ? l10n.t('All advertised client URLs lead to their members')
+        : l10n.t(
+            '{failed} of {tried} advertised client URLs do not lead to their member from this machine',
+            numberTexts({
+              failed,
+              tried,
+            }),
+          ),
+    why: l10n.t('Clients that discover the members, such as `etcdctl --cluster`, connect to these URLs.'),
+    advice: (check, { etcdctl }) => ({
+      text: failing(check).some(({ problem }) => wrongEverywhere.has(problem?.facts.reason))
+        ? l10n.t(
+            'An address such as `0.0.0.0` or `localhost` leads no client on a different machine or in a different container to the member. Set `--advertise-client-urls` to an address at which clients reach it, and restart it.',
+          )
+        : l10n.t(
+            'If these addresses are meant for a network that this machine is not in, nothing has to be done. Otherwise correct `--advertise-client-urls` of the member and restart it.',
+          ),
+      commands: [etcdctl(['member', 'list', '-w', 'table'])],
+    }),
+  },
+  peerUrls: {
+    name: l10n.t('Peer URLs'),
+    found: ({ unreached }) =>
+      unreached === 1
+        ? l10n.t('1 member works, but the others cannot connect to its peer URL')
+        : l10n.t('{unreached} members work, but the others cannot connect to their peer URLs', {
+            unreached: numberText(unreached),
+          }),
+    said: ({ details = [] }) => l10n.t('peer URL {urls}', { urls: details.join(', ') }),
+    why: l10n.t(
+      'Such a member gets the writes over connections that it has opened itself. If it falls far behind, it cannot catch up: the leader sends snapshots to its peer URL.',
+    ),
+    advice: () => ({
+      text: l10n.t(
+        'If the member has just started, run the health check again. If its address has changed, edit its peer URLs: a new `--initial-advertise-peer-urls` alone does not change the member list. Otherwise, check its firewall and its peer certificate.',
+      ),
+    }),
+  },
+  quorum: {
+    name: l10n.t('Quorum'),
+    found: quorumText,
+    why: l10n.t(
+      'Without a quorum, etcd blocks all writes and linearizable reads. In Kubernetes, running pods keep running, but nothing is scheduled, changed or repaired.',
+    ),
+    advice: ({ status, measured }, cluster) => ({
+      ...(isQuorumLost(measured) && {
+        remedies: cluster.hasInvalidCertificate ? ['saveSnapshot'] : ['saveSnapshot', 'planRestore'],
+      }),
+      text:
+        status !== 'critical'
+          ? measured?.unstarted !== undefined &&
+            measured.unstarted === measured.voters - measured.reachable - measured.notAsked
+            ? l10n.t(
+                'All members that have started are reachable. What is missing was added and has never started: start it, or remove it. Until then, do not restart, upgrade or defragment the others.',
+              )
+            : cluster.hasInvalidCertificate
+              ? `${certificateAdvice()} ${l10n.t('Until then, do not restart, upgrade or defragment the others.')}`
+              : l10n.t(
+                  'Bring the missing members back now. Until then, do not restart, upgrade or defragment the others.',
+                )
+          : measured !== undefined && measured.reachable + measured.notAsked >= measured.quorum
+            ? measured.notAsked > 0
+              ? l10n.t(
+                  'The members that were not asked may still have a quorum. Add their endpoints to this connection, then run the health check again.',
+                )
+              : l10n.t(
+                  'Run the health check again in a few seconds: an election is over by then. If the result is the same, check the connections between the members on their peer ports.',
+                )
+            : measured?.unstarted !== undefined &&
+                measured.reachable + measured.notAsked + measured.unstarted >= measured.quorum
+              ? unstartedAdvice(measured.voters - measured.unstarted)
+              : cluster.hasInvalidCertificate
+                ? certificateAdvice()
+                : l10n.t(
+                    'Bring back members whose disks are intact: that restores the quorum without data loss. Copy their data directories first. Only if a majority is lost for good: save a snapshot from a member that is left, open the file, and follow its restore plan.',
+                  ),
+      commands: inspectMembers(cluster),
+    }),
+  },
+  memberCount: {
+    name: l10n.t('Number of members'),
+    found: ({ voters }) =>
+      voters === 1
+        ? l10n.t('Single voting member')
+        : voters % 2 === 0
+          ? l10n.t('An even number of voting members: {voters}', { voters: numberText(voters) })
+          : l10n.t('{voters} voting members', { voters: numberText(voters) }),
+    why: l10n.t(
+      'One member tolerates no failures; three tolerate one, five tolerate two. Four members tolerate no more failures than three. With more than seven members, every write waits for more of them.',
+    ),
+    advice: ({ measured }) => ({
+      text:
+        measured?.voters === 1
+          ? l10n.t('Take snapshots regularly and test restoring them. If an outage matters, run three members.')
+          : l10n.t(
+              'Use three or five voting members. Add a new member as a learner, and promote it when it has caught up.',
+            ),
+    }),
+  },
+  unstartedMembers: {
+    name: l10n.t('Unstarted members'),
+    found: ({ unstarted, learners }) =>
+      unstarted === 0
+        ? l10n.t('No member is waiting for its first start')
+        : unstarted > 1
+          ? l10n.t('{unstarted} members were added but have never started', { unstarted: numberText(unstarted) })
+          : learners === 1
+            ? l10n.t('A learner was added but has never started')
+            : l10n.t('1 member was added but has never started'),
+    why: l10n.t(
+      'Even if it never starts, a voting member counts towards the quorum. A learner does not, but it prevents other members from joining as learners, as kubeadm, k3s and RKE2 do.',
+    ),
+    advice: (check, { etcdctl, hasQuorum }) => ({
+      text: [
+        l10n.t('Start it with `--initial-cluster-state=existing` and the peer URL it was added with.'),
+        l10n.t(
+          'If it is already running, it could not join. If its log says "cluster ID mismatch", stop it and move its data directory away first: with data, etcd ignores that flag. Otherwise, check the firewall of its peer port.',
+        ),
+        hasQuorum ? l10n.t('If it is not needed, remove it:') : l10n.t('Without a quorum, it cannot be removed.'),
+      ].join(' '),
+      commands: hasQuorum ? failing(check).map(({ memberId }) => etcdctl(['member', 'remove', memberId])) : [],
+    }),
+  },
+  unusedEndpoints: {
+    name: l10n.t('Endpoints of this connection'),
+    found: ({ endpoints }) =>
+      endpoints.length === 1
+        ? l10n.t('This connection has an endpoint that no member uses: {endpoint}', { endpoint: endpoints[0] ?? '' })
+        : l10n.t('This connection has {count} endpoints that no member uses', { count: numberText(endpoints.length) }),
+    said: ({ memberId }) => (memberId === '' ? '' : l10n.t('a member of a different cluster answers')),
+    why: l10n.t(
+      'All started members were found at other addresses. Such an endpoint is usually that of a member that was replaced or removed.',
+    ),
+    advice: ({ measured }) => ({
+      text: measured?.hasUnstarted
+        ? l10n.t(
+            'It can also be the endpoint of the member that was added and has not joined yet. Solve that first, and remove the endpoint only if this finding remains.',
+          )
+        : l10n.t(
+            'Remove the endpoint from this connection, and add that of the new member if there is one. Do the same for other clients, such as `--etcd-servers` of the API servers.',
+          ),
+      remedies: ['editConnection'],
+    }),
+  },
+  learners: {
+    name: l10n.t('Learners'),
+    found: ({ learners, voters }) =>
+      learners === 0
+        ? l10n.t('No learners')
+        : learners === 1
+          ? l10n.t('1 learner in addition to {voters} voting members', { voters: numberText(voters) })
+          : l10n.t('{learners} learners in addition to {voters} voting members', numberTexts({ learners, voters })),
+    why: l10n.t(
+      'A learner receives all data but has no vote. Until it is promoted, it adds load but no fault tolerance.',
+    ),
+    advice: (check, { etcdctl, hasQuorum }) => ({
+      text: l10n.t('Promote it when it has caught up. Until then, etcd refuses the promotion.'),
+      commands: hasQuorum ? failing(check).map(({ memberId }) => etcdctl(['member', 'promote', memberId])) : [],
+    }),
+  },
+});
+
+/** The reasons why an advertised address is not used that do not depend on the network of this machine. */
+const wrongEverywhere: ReadonlySet<unknown> = new Set<UnusableAddress>(['unspecifiedAddress', 'loopbackAddress']);
+
+function certificateAdvice(): string {
+  return l10n.t(
+    'At least one member is running, but its server certificate is not valid for this connection. Check the peer certificates too: members reject one that has expired or is for a different host. Give each member valid certificates with its own addresses, and start those that are down. Certificates are no reason to restore a snapshot.',
+  );
+}
+
+/** @param started The number of voting members that have started at some time. */
+function unstartedAdvice(started: number): string {
+  const start = l10n.t(
+    'A member was added and has never started, and without it there is no quorum. Start it on its machine with an empty data directory and `--initial-cluster-state=existing`: that solves the problem without data loss. Until then, it cannot be removed.',
+  );
+  return started === 1
+    ? `${start} ${l10n.t('If it cannot be started, save a snapshot first.')} ${forceNewClusterAdvice()}`
+    : `${start} ${l10n.t('If it cannot be started, save a snapshot from a member that is left, open the file, and follow its restore plan.')}`;
+}
+
+function isQuorumLost(measured: CheckMeasures['quorum'] | undefined): boolean {
+  return measured !== undefined && !measured.isProven && measured.reachable + measured.notAsked < measured.quorum;
+}
+
+/** Returns true if no endpoint led to a member, so that even the member list is unknown. */
+function isNobodyReached({ members = [] }: CheckOf<'endpointHealth'>): boolean {
+  return members.length > 0 && members.every(({ memberId }) => memberId === '');
+}
+
+function unknownHealth(unknown: readonly MemberFinding[], members: number): string {
+  const count = unknown.length;
+  if (unknown.some(({ problem }) => problem?.code !== 'notAsked')) {
+    return l10n.t(
+      'The health of {count} of {members} members is unknown: they are not reachable from this machine.',
+      numberTexts({
+        count,
+        members,
+      }),
+    );
+  }
+  return count === 1
+    ? l10n.t('1 of {members} members was not asked, so its health is unknown. Add its endpoint to this connection.', {
+        members: numberText(members),
+      })
+    : l10n.t(
+        '{count} of {members} members were not asked, so their health is unknown. Add their endpoints to this connection.',
+        numberTexts({ count, members }),
+      );
+}

@@ -1,0 +1,72 @@
+import type { CheckId, CheckMeasures, CheckOf, MemberFinding } from '../../../../core/health/healthReport';
+
+/** A command that a finding offers as a button. */
+export type Remedy =
+  | 'editConnection'
+  | 'editPeerUrls'
+  | 'freeSpace'
+  | 'moveLeader'
+  | 'planRestore'
+  | 'promoteMember'
+  | 'removeMember'
+  | 'replaceMember'
+  | 'saveSnapshot';
+
+/** What to do about a failed check. */
+export interface Advice {
+  /** Markdown without text from the cluster. */
+  readonly text: string;
+  /** Shell commands, in which all text from the cluster is quoted. */
+  readonly commands?: readonly string[];
+  /** The buttons that fit the state, in the order of their use. The default is the usual one of the check. */
+  readonly remedies?: readonly Remedy[];
+}
+
+/** The facts that advice can refer to. */
+export interface Cluster {
+  /** Returns an etcdctl command for the whole cluster, through endpoints that responded, or for one endpoint. */
+  readonly etcdctl: (args: readonly string[], endpoint?: string) => string;
+  /** An address of each member, reachable or not. */
+  readonly addresses: readonly string[];
+  /** The reachable members. */
+  readonly members: readonly { readonly memberId: string; readonly endpoint: string }[];
+  /** False if the cluster has no quorum, so that every command that changes its members fails. */
+  readonly hasQuorum: boolean;
+  /** True if a member presents a certificate that is expired, not valid yet, or for a different host. */
+  readonly hasInvalidCertificate: boolean;
+  /** True if the cluster stores Kubernetes objects; undefined if unknown. */
+  readonly hasKubernetes: boolean | undefined;
+  /** Hexadecimal member id. */
+  readonly leader?: string;
+  /** True if etcdctl asks for a password. */
+  readonly asksForPassword: boolean;
+}
+
+/** A detail of a check. All of it can be text from the cluster. */
+export interface CheckItem {
+  /** A name, a key or an address. */
+  readonly name?: string;
+  readonly text?: string;
+}
+
+export interface CheckText<Id extends CheckId> {
+  /** What is checked, in two or three words. */
+  readonly name: string;
+  /** Returns the finding as plain text, which can contain text from the cluster. */
+  readonly found: (measured: CheckMeasures[Id], check: CheckOf<Id>) => string;
+  /** Returns the details, one line each, if they do not belong to members. */
+  readonly items?: (measured: CheckMeasures[Id]) => readonly CheckItem[];
+  /** Returns the finding for one member, if its value and details are not clear on their own. */
+  readonly said?: (finding: MemberFinding) => string;
+  /** Returns the allowance with its noun, if the unit alone is not clear. */
+  readonly allowance?: (amount: string) => string;
+  /** Why the check matters, as Markdown without text from the cluster. */
+  readonly why: string;
+  readonly advice: (check: CheckOf<Id>, cluster: Cluster) => Advice;
+}
+
+/** The texts of some checks. */
+export type CheckTexts<Ids extends CheckId = CheckId> = { readonly [Id in Ids]: CheckText<Id> };
+
+/** Returns the texts of one group of checks. */
+export type TextsOf<Ids extends CheckId> = () => CheckTexts<Ids>;

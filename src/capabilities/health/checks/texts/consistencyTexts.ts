@@ -1,0 +1,201 @@
+import * as l10n from '@vscode/l10n';
+import { nameText } from '../../../../report/messageText';
+import { numberText } from '../../../../report/numberText';
+import type { Cluster, TextsOf } from './checkText';
+
+/** Texts about differences between the members, and about their versions. */
+export const consistencyTexts: TextsOf<
+  'alarmCorrupt' | 'alarmOther' | 'hashKv' | 'versionsEqual' | 'versionSupported' | 'versionKnownBad'
+> = () => {
+  const replace = l10n.t(
+    'Save a snapshot of every member and stop client writes. Remove the member that disagrees with the majority and add it again with an empty data directory. Restarting or defragmenting does not fix this.',
+  );
+  return {
+    alarmCorrupt: {
+      name: l10n.t('CORRUPT alarm'),
+      found: ({ raised, equalAt }) =>
+        raised === 0
+          ? l10n.t('No CORRUPT alarm is active')
+          : equalAt === undefined
+            ? l10n.t('CORRUPT alarm: the members disagree about the data')
+            : l10n.t(
+                'The CORRUPT alarm is active, although all members now hold equal data at revision {revision}: the cluster rejects writes until the alarm is disarmed',
+                { revision: equalAt },
+              ),
+      why: l10n.t(
+        'etcd found that its members store different data. The whole cluster refuses writes until the alarm is disarmed, and what a client reads depends on the member that answers.',
+      ),
+      advice: ({ measured }, cluster) => ({
+        text:
+          measured?.equalAt === undefined
+            ? `${replace} ${l10n.t('When all members agree again, run `etcdctl alarm disarm`; until then, writes stay blocked.')}`
+            : l10n.t(
+                'If the corrupted member has been replaced, run `etcdctl alarm disarm`. Otherwise, first save a snapshot of every member, and search their logs for the reason of the alarm: the difference may be in revisions that have been compacted since.',
+              ),
+        // Without `alarm disarm`: if a user pastes all commands at once, clients could write before anything is repaired.
+        commands: [...snapshotOfEach(cluster), cluster.etcdctl(['alarm', 'list'])],
+      }),
+    },
+    alarmOther: {
+      name: l10n.t('Other alarms'),
+      found: ({ raised }) =>
+        raised === 0
+          ? l10n.t('No other alarm is active')
+          : raised === 1
+            ? l10n.t('An unknown alarm is active')
+            : l10n.t('{raised} unknown alarms are active', { raised: numberText(raised) }),
+      why: l10n.t('It was raised by a newer etcd, whose documentation describes its effect.'),
+      advice: (_check, { etcdctl }) => ({
+        text: l10n.t('Run an etcdctl of the same version as the cluster:'),
+        commands: [etcdctl(['alarm', 'list'])],
+      }),
+    },
+    hashKv: {
+      name: l10n.t('Data consistency'),
+      found: ({ revision, hashes, compared, hasGap }) =>
+        hasGap
+          ? l10n.t('The members hold different data: they have applied the same writes, but are at different revisions')
+          : hashes <= 1
+            ? l10n.t('{compared} members hold the same data at revision {revision}', {
+                compared: numberText(compared),
+                revision,
+              })
+            : l10n.t('{compared} members hold {hashes} different versions of the data at revision {revision}', {
+                compared: numberText(compared),
+                hashes: numberText(hashes),
+                revision,
+              }),
+      said: ({ details: [first, compactRevision] = [] }) =>
+        first === undefined
+          ? ''
+          : compactRevision === undefined
+            ? l10n.t('revision {revision}', { revision: first })
+            : Number(compactRevision) > 0
+              ? l10n.t('hash {hash}, compacted at {revision}', { hash: first, revision: compactRevision })
+              : l10n.t('hash {hash}, never compacted', { hash: first }),
+      why: l10n.t(
+        'What a client reads depends on the member that answers. Members whose data differs do not recover automatically, and every write can make it worse.',
+      ),
+      advice: (_check, cluster) => ({ text: replace, commands: snapshotOfEach(cluster) }),
+    },
+    versionsEqual: {
+      name: l10n.t('Member versions'),
+      found: ({ versions }) =>
+        versions.length === 1
+          ? l10n.t('All reachable members run etcd {version}', { version: nameText(versions[0] ?? '') })
+          : l10n.t('The members run different versions: {versions}', { versions: versions.map(nameText).join(', ') }),
+      why: l10n.t(
+        'Different versions are supported only during an upgrade. Until it is complete, the cluster is limited to the features of the oldest version.',
+      ),
+      advice: () => ({
+        text: l10n.t('Complete the upgrade, one member at a time, while all members are healthy.'),
+      }),
+    },
+    versionSupported: {
+      name: l10n.t('Supported version'),
+      found: ({ versions }, { status }) =>
+        status === 'ok'
+          ? l10n.t('etcd {versions} is maintained', { versions: versions.map(nameText).join(', ') })
+          : l10n.t('etcd {versions} is no longer maintained', { versions: versions.map(nameText).join(', ') }),
+      why: l10n.t('Only the newest minor releases of etcd get fixes. Older ones keep their bugs and vulnerabilities.'),
+      advice: () => ({
+        text: l10n.t(
+          'Upgrade one minor release at a time, and take a snapshot before each upgrade. If etcd is part of a Kubernetes distribution, upgrade the distribution.',
+        ),
+      }),
+    },
+    versionKnownBad: {
+      name: l10n.t('Known issues'),
+      found: ({ advisories, notes, checkedOn, age }) => {
+        const count = advisories.length;
+        if (count === 0) {
+          return `${l10n.t('No known issues in these versions')} (${listAge(checkedOn, age)})`;
+        }
+        if (count === notes.length) {
+          return count === 1
+            ? l10n.t('1 known issue in the versions in use, not urgent')
+            : l10n.t('{count} known issues in the versions in use, none of them urgent', { count: numberText(count) });
+        }
+        return count === 1
+          ? l10n.t('1 known issue in the versions in use')
+          : l10n.t('{count} known issues in the versions in use', { count: numberText(count) });
+      },
+      said: ({ details: [version = ''] = [] }) => version,
+      items: ({ advisories, notes }) => {
+        const texts = advisoryTexts();
+        const urgent = advisories.filter(id => !notes.includes(id));
+        return [...urgent, ...notes].map(id => (Object.hasOwn(texts, id) ? { text: texts[id] ?? id } : { name: id }));
+      },
+      why: l10n.t('These releases can lose data or allow unauthorized access.'),
+      advice: ({ measured }) => ({
+        text: [
+          l10n.t(
+            'Upgrade to the newest patch release of the same minor version, one member at a time. No migration is necessary.',
+          ),
+          ...(measured ? [`${l10n.t('Source:')} ${listAge(measured.checkedOn, measured.age)}.`] : []),
+        ].join(' '),
+      }),
+    },
+  };
+};
+
+/**
+ * Returns one snapshot command per member, with files named by member id. Until it is known which member has the correct data,
+ * all snapshots are needed.
+ */
+function snapshotOfEach({ etcdctl, members }: Cluster): readonly string[] {
+  return members.map(({ memberId, endpoint }) => etcdctl(['snapshot', 'save', `etcd-${memberId}.db`], endpoint));
+}
+
+/** Days after which an update of etcdscope is worthwhile for a newer list: etcd publishes fixes every month or two. */
+const maxListAge = 90;
+
+function listAge(date: string, age: number): string {
+  return age > maxListAge
+    ? l10n.t("etcdscope's list of {date}, {age} days old: update etcdscope for a newer one", {
+        date,
+        age: numberText(age),
+      })
+    : l10n.t("etcdscope's list of {date}", { date });
+}
+
+/** Returns the explanation of each advisory in core/health/checks/advisories.ts. */
+export function advisoryTexts(): Readonly<Record<string, string>> {
+  return {
+    dataInconsistency: l10n.t('A member that is killed under load can lose committed transactions (3.5.0 to 3.5.2).'),
+    defragmentationCorruption: l10n.t('Defragmentation can corrupt the database (3.4.0 to 3.4.3).'),
+    defragmentationCrash: l10n.t(
+      'A member that crashes during defragmentation can return with different revisions than the others (3.5.0 to 3.5.5).',
+    ),
+    defragmentationDuringSnapshot: l10n.t(
+      'Defragmenting a member while it receives a snapshot from the leader can corrupt its database (before 3.4.38, 3.5.23 and 3.6.5).',
+    ),
+    memberAddInconsistency: l10n.t(
+      'A member that is added while authentication is enabled can get different data than the others (3.4.20, 3.4.21, 3.5.5).',
+    ),
+    singleMemberDurability: l10n.t(
+      'A single-member cluster can lose a write that it has acknowledged (before 3.4.21 and 3.5.5).',
+    ),
+    zombieMembers: l10n.t(
+      'An upgrade to 3.6 can fail or bring back removed members (before 3.5.26). Upgrade to 3.5.32 or newer first.',
+    ),
+    learnerPromotion: l10n.t('A member can fail to start after a learner was promoted (before 3.6.4).'),
+    forceNewCluster: l10n.t(
+      'Starting a member with --force-new-cluster can leave it unable to start again (before 3.5.36, 3.6.17 and 3.7.4).',
+    ),
+    'CVE-2026-33413': l10n.t('Several calls work without the required permissions (CVE-2026-33413).'),
+    'CVE-2026-33343': l10n.t('Nested transactions bypass the permissions of their user (CVE-2026-33343).'),
+    'GHSA-x35m-3gp4-4fh5': l10n.t(
+      'Transactions can read values that their user is not permitted to read (GHSA-x35m-3gp4-4fh5).',
+    ),
+    'GHSA-3wh4-j44w-pg92': l10n.t(
+      'Revoked client certificates are accepted if --listen-client-http-urls is set (GHSA-3wh4-j44w-pg92).',
+    ),
+    'GHSA-xg4h-6gfc-h4m8': l10n.t(
+      'Watches can return keys that their user is not permitted to read (GHSA-xg4h-6gfc-h4m8).',
+    ),
+    'CVE-2026-73500': l10n.t(
+      'Connections that never complete their TLS handshake are kept forever and can exhaust the member (CVE-2026-73500).',
+    ),
+  };
+}

@@ -1,0 +1,102 @@
+import * as l10n from '@vscode/l10n';
+import { nameText } from '../../../../report/messageText';
+import { numberText, numberTexts } from '../../../../report/numberText';
+import type { TextsOf } from './checkText';
+import { bytesText, quantityText, shareText } from './measureText';
+
+/** Texts about the objects of Kubernetes. */
+export const kubernetesTexts: TextsOf<
+  'secretsEncryption' | 'memberNodes' | 'eventsShare' | 'largestResource'
+> = () => ({
+  secretsEncryption: {
+    name: l10n.t('Encryption at rest'),
+    found: ({ count, sampled, plaintext, hasOtherRegistries }) =>
+      hasOtherRegistries && plaintext === 0
+        ? l10n.t('There can be Secrets of API servers that were not found')
+        : count === 0
+          ? l10n.t('There are no Secrets')
+          : plaintext === 0
+            ? sampled === count
+              ? l10n.t('All {count} Secrets are encrypted', { count: numberText(count) })
+              : l10n.t(
+                  'All {sampled} checked Secrets are encrypted, of {count} in total',
+                  numberTexts({ sampled, count }),
+                )
+            : l10n.t(
+                '{plaintext} of {sampled} checked Secrets are stored in plaintext',
+                numberTexts({ plaintext, sampled }),
+              ),
+    why: l10n.t('Anyone with access to the data directory, a snapshot or a backup can read them.'),
+    advice: ({ measured }) => ({
+      text: measured?.hasEncrypted
+        ? l10n.t(
+            'Other objects are encrypted, so the API servers already have an EncryptionConfiguration. Run **etcd: Audit Encryption at Rest…** and choose that file to see the next steps. A new one without its keys would make the encrypted objects unreadable.',
+          )
+        : l10n.t(
+            'Run **etcd: Audit Encryption at Rest…** to check all of them, and **etcd: Create EncryptionConfiguration…** to create a configuration with the steps to roll it out.',
+          ),
+    }),
+  },
+  memberNodes: {
+    name: l10n.t('Members and nodes'),
+    found: ({ missing }) =>
+      missing === 0
+        ? l10n.t('Every member runs on a node of the cluster')
+        : missing === 1
+          ? l10n.t('1 member has no Kubernetes node of its name')
+          : l10n.t('{missing} members have no Kubernetes nodes of their names', { missing: numberText(missing) }),
+    why: l10n.t(
+      'The other members have the names of nodes, so this node was probably deleted. That does not remove its etcd member, which still counts towards the quorum. While it is down, `kubeadm join` fails.',
+    ),
+    advice: () => ({ text: l10n.t('If the machine does not return, remove the member.') }),
+  },
+  eventsShare: {
+    name: l10n.t('Events'),
+    found: ({ share, count, estimatedBytes }) =>
+      count === 0
+        ? l10n.t('There are no Events')
+        : share === undefined
+          ? l10n.t('Events use at least {size} ({count} in total), and their share of the data is unknown', {
+              count: quantityText(count, 'count'),
+              size: bytesText(estimatedBytes),
+            })
+          : l10n.t('Events use about {size}, {share} of the data ({count} in total)', {
+              count: quantityText(count, 'count'),
+              size: bytesText(estimatedBytes),
+              share: shareText(share),
+            }),
+    why: l10n.t(
+      'Events are written constantly and expire after an hour. A large number indicates that something keeps failing.',
+    ),
+    advice: () => ({
+      text: l10n.t(
+        'Check who writes them. A large cluster can store them in a separate etcd, with `--etcd-servers-overrides=/events#…` of the API server.',
+      ),
+      commands: [
+        'kubectl get events --all-namespaces --no-headers -o custom-columns=REASON:.reason,KIND:.involvedObject.kind | sort | uniq -c | sort -rn | head -n 20',
+      ],
+    }),
+  },
+  largestResource: {
+    name: l10n.t('Largest resource or prefix'),
+    found: ({ resource, count, estimatedBytes, share }) =>
+      count === 0
+        ? l10n.t('There are no objects')
+        : share === undefined
+          ? l10n.t('Unknown: the sizes of the checked values differ too much to estimate the rest')
+          : l10n.t('{resource}: about {size}, {share} of the data ({count} in total)', {
+              resource: resource === '' ? l10n.t('keys without a prefix') : nameText(resource),
+              count: quantityText(count, 'count'),
+              size: bytesText(estimatedBytes),
+              share: shareText(share),
+            }),
+    why: l10n.t(
+      'If one resource uses most of the space, a controller may be creating objects without ever deleting them.',
+    ),
+    advice: () => ({
+      text: l10n.t(
+        'Check in the tree whether the number is expected and who owns the objects. Common causes are old ReplicaSets, Jobs and Helm releases.',
+      ),
+    }),
+  },
+});

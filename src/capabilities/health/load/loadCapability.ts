@@ -1,0 +1,44 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import * as l10n from '@vscode/l10n';
+import { throwIfAborted } from '../../../core/base/limiter';
+import { count, type Shape, type ShapeType } from '../../../core/base/shape';
+import { loadHealth } from '../../../core/lazy';
+import { numberTexts } from '../../../report/numberText';
+import { jsonText } from '../../../report/writers/dataFormats';
+import type { Capability } from '../../capability';
+import { field, inputOf } from '../../inputFields';
+import { type Load, loadOf, loadReport } from './loadView';
+
+const [defaultSeconds, maxSeconds] = [5, 60];
+const seconds: Shape<number> = (value): value is number => count(value) && value >= 1 && value <= maxSeconds;
+
+const input = inputOf({
+  seconds: field.count(
+    l10n.t(
+      'How long to measure, up to {max}. Default: {usual}.',
+      numberTexts({ max: maxSeconds, usual: defaultSeconds }),
+    ),
+    seconds,
+  ),
+});
+
+export const loadCapability: Capability<'cluster', ShapeType<typeof input>, Load> = {
+  title: l10n.t('Measure Load'),
+  description: l10n.t(
+    'Measures requests, bytes and slow calls by member and method, and lists the keys that are written most.',
+  ),
+  needs: 'cluster',
+  effect: 'reads',
+  input,
+  run: async ({ configuration, store }, { seconds = defaultSeconds }, { signal, progress }) => {
+    throwIfAborted(signal);
+    const finish = await (await loadHealth()).beginLoad(store, signal);
+    for (let second = 1; second <= seconds; second++) {
+      await sleep(1000, undefined, { signal }).catch(() => throwIfAborted(signal));
+      progress?.(second / seconds);
+    }
+    return loadOf(configuration, await finish());
+  },
+  report: loadReport,
+  formats: [{ ending: 'json', description: l10n.t('the counts of each member, method and key'), write: jsonText }],
+};

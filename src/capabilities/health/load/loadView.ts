@@ -1,0 +1,200 @@
+import * as l10n from '@vscode/l10n';
+import type { ClusterLoad, MeasuredLoad, Problem, WrittenKeys } from '../../../core/health';
+import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
+import { problemText } from '../../../report/errors/problemText';
+import { nameText } from '../../../report/messageText';
+import { numberText, textLanguage } from '../../../report/numberText';
+import { quantityText } from '../../../report/quantityText';
+import { prose, type ReportSection, type ReportView } from '../../../report/reportView';
+import { shownKey } from '../../../report/shownKey';
+import type { Verdict } from '../../../report/verdict';
+import { memberName } from '../members/memberFacts';
+
+type LoadedMember = MeasuredLoad & { readonly name: string };
+
+export interface Load {
+  readonly name: string;
+  /** The members, sorted by the bytes that they sent, highest first. */
+  readonly members: readonly LoadedMember[];
+  readonly written: WrittenKeys | undefined;
+  /** Sentences about what could not be measured. */
+  readonly gaps: readonly string[];
+}
+
+export function loadOf(configuration: ConnectionConfiguration, { members, written }: ClusterLoad): Load {
+  const reason = (problem: Problem) => problemText(problem, { connections: { all: [{ configuration }] } }).sentence;
+  const measured: LoadedMember[] = [];
+  const gaps: string[] = [];
+  for (const { member, load } of members) {
+    const name = memberName(member);
+    if (load.problem) {
+      gaps.push(l10n.t('{0} was not measured. {1}', name, reason(load.problem)));
+    } else if (load.value === 'restarted') {
+      gaps.push(l10n.t('{0} restarted during the measurement.', name));
+    } else {
+      measured.push({ name, ...load.value });
+    }
+  }
+  if (written.problem) {
+    gaps.push(l10n.t('The written keys are unknown. {0}', reason(written.problem)));
+  }
+  measured.sort((a, b) => b.sentBytes - a.sentBytes);
+  return { name: configuration.name, members: measured, written: written.value, gaps };
+}
+
+const sum = (numbers: readonly number[]) => numbers.reduce((all, each) => all + each, 0);
+const rate = (amount: number, { seconds }: MeasuredLoad) => quantityText(amount / seconds, 'perSecond', textLanguage);
+const bytesText = (bytes: number) => quantityText(bytes, 'bytes', textLanguage);
+const byteRate = (bytes: number, { seconds }: MeasuredLoad) => l10n.t('{0}/s', bytesText(Math.round(bytes / seconds)));
+const callsOf = ({ methods }: MeasuredLoad) => sum(methods.map(({ calls }) => calls));
+const cells = (row: readonly string[]) => row.map(text => [text]);
+
+/** Returns the methods of all members, with the most calls first. */
+function methodsOf(members: readonly LoadedMember[]) {
+  return members.flatMap(member => member.methods.map(each => ({ member, ...each }))).sort((a, b) => b.calls - a.calls);
+}
+
+/** The verdict is never good, because the acceptable load depends on the machines. */
+function verdictOf({ members, gaps }: Load): Verdict {
+  const [sender] = members;
+  const [busiest] = methodsOf(members);
+  if (!sender) {
+    return { level: 'warning', sentence: l10n.t('The load is unknown: no member reported its metrics'), detail: '' };
+  }
+  const slow = sum(members.map(({ slowApplies }) => slowApplies));
+  return {
+    level: slow > 0 || gaps.length > 0 ? 'warning' : 'information',
+    sentence: busiest?.calls
+      ? l10n.t('The most frequent request is {method} to {member}: {rate}', {
+          method: nameText(busiest.method),
+          member: busiest.member.name,
+          rate: rate(busiest.calls, busiest.member),
+        })
+      : l10n.t('No requests were counted'),
+    detail: [
+      l10n.t('{member} sends the most to clients: {rate}.', {
+        member: sender.name,
+        rate: byteRate(sender.sentBytes, sender),
+      }),
+      ...(slow > 0 ? [l10n.t('Requests that etcd logged as slow: {0}.', numberText(slow))] : []),
+      l10n.t('etcd reports neither the clients nor the keys that they read.'),
+    ].join(' '),
+  };
+}
+
+const maxMethods = 30;
+
+function tablesOf(members: readonly LoadedMember[]): readonly ReportSection[] {
+  const methods = methodsOf(members);
+  const isTimed = methods.some(({ slow }) => slow !== undefined);
+  return [
+    {
+      title: l10n.t('Members'),
+      text: [
+        l10n.t(
+          'Many Range calls with many bytes sent usually come from a client that lists again and again instead of watching.',
+        ),
+      ],
+      table: {
+        head: cells([
+          l10n.t('Member'),
+          l10n.t('Requests'),
+          l10n.t('Sent'),
+          l10n.t('Received'),
+          l10n.t('Slow requests'),
+        ]),
+        rows: members.map(each =>
+          cells([
+            each.name,
+            rate(callsOf(each), each),
+            byteRate(each.sentBytes, each),
+            byteRate(each.receivedBytes, each),
+            numberText(each.slowApplies),
+          ]),
+        ),
+        numbers: [1, 2, 3, 4],
+      },
+    },
+    {
+      title: l10n.t('Methods'),
+      text: [
+        [
+          l10n.t('Calls of etcdscope are included. etcd counts bytes only for a whole member.'),
+          ...(isTimed ? [] : [l10n.t('Since version 3.7, it also reports the slow calls of each method.')]),
+          ...(methods.length > maxMethods ? [l10n.t('The first {0} are listed.', numberText(maxMethods))] : []),
+        ].join(' '),
+      ],
+      table: {
+        head: cells([
+          l10n.t('Method'),
+          l10n.t('Member'),
+          l10n.t('Calls'),
+          l10n.t('Rate'),
+          l10n.t('Responses'),
+          l10n.t('Failed'),
+          ...(isTimed ? [l10n.t('Over 128 ms')] : []),
+        ]),
+        rows: methods
+          .slice(0, maxMethods)
+          .map(({ method, member, calls, messages, failed, slow }) =>
+            cells([
+              nameText(method),
+              member.name,
+              numberText(calls),
+              rate(calls, member),
+              numberText(messages),
+              numberText(failed),
+              ...(isTimed ? [slow === undefined ? '–' : numberText(slow)] : []),
+            ]),
+          ),
+        numbers: [2, 3, 4, 5, 6],
+      },
+    },
+  ];
+}
+
+function keysOf({ keys, writes, isComplete }: WrittenKeys): ReportSection {
+  return {
+    title: l10n.t('Keys That Are Written Most'),
+    text: [
+      isComplete
+        ? l10n.t('Writes and deletions during the measurement: {0}.', numberText(writes))
+        : l10n.t('Only a part of the writes was counted, so the order can be different.'),
+    ],
+    ...(keys.length > 0 && {
+      table: {
+        head: cells([l10n.t('Key'), l10n.t('Writes'), l10n.t('Bytes written')]),
+        rows: keys.map(each => [[{ code: shownKey(each.key) }], [numberText(each.writes)], [bytesText(each.bytes)]]),
+        numbers: [1, 2],
+      },
+    }),
+  };
+}
+
+export function loadReport(load: Load): ReportView {
+  const { name, members, written, gaps } = load;
+  const seconds = Math.round(Math.max(0, ...members.map(each => each.seconds)));
+  return {
+    title: l10n.t('Load'),
+    facts: [name, ...(members.length > 0 ? [l10n.t('measured for {0} s', numberText(seconds))] : [])],
+    verdict: verdictOf(load),
+    sections: [
+      ...(gaps.length > 0 ? [{ title: l10n.t('Not Measured'), items: cells(gaps) }] : []),
+      ...(members.length > 0 ? tablesOf(members) : []),
+      ...(written ? [keysOf(written)] : []),
+      {
+        title: l10n.t('Find the Client'),
+        items: [
+          l10n.t(
+            'The log of a member names the keys of slow requests (`apply request took too long`), and the address of the client (`request stats`).',
+          ),
+          l10n.t(
+            'In Kubernetes, the client is an API server. Its metrics name the resources that are listed, and its audit log names who sends the requests.',
+          ),
+        ].map(prose),
+        commands: [`kubectl get --raw /metrics | grep '^apiserver_request_total.*verb="LIST"' | sort -g -k2 | tail`],
+      },
+    ],
+    actions: [],
+  };
+}

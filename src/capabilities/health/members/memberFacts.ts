@@ -1,0 +1,72 @@
+import { EtcdscopeError } from '../../../core/base/errors';
+import type { MemberFacts, Problem } from '../../../core/health';
+import { nameText, shortened } from '../../../report/messageText';
+
+/** The maximum length that the protocol of the panel accepts. */
+const maxKeyCharacters = 100;
+
+/** Returns a member id as etcdctl prints it. */
+export function memberIdText(id: bigint): string {
+  return id.toString(16);
+}
+
+/**
+ * Returns the key of a member in messages to the page and in its series: its id, or its endpoint if the user is not permitted to
+ * read the id.
+ */
+export function memberKey({ id, endpoint }: Pick<MemberFacts, 'id' | 'endpoint'>): string {
+  return id === 0n && endpoint !== undefined ? `at ${endpoint}`.slice(0, maxKeyCharacters) : memberIdText(id);
+}
+
+/** Sorts members by name, with numbers by value. The member list is sorted by id, which means nothing to users. */
+export function inOrderOfNames<Member extends MemberFacts>(members: readonly Member[]): readonly Member[] {
+  return [...members].sort((a, b) => nameOrder.compare(memberName(a), memberName(b)) || (a.id < b.id ? -1 : 1));
+}
+
+const nameOrder = new Intl.Collator('en', { numeric: true });
+
+/** Returns the name of a member. Before it has one: its endpoint, its peer URL or its id. */
+export function memberName({ id, name, peerUrls, endpoint }: MemberFacts): string {
+  return shortened(name || (endpoint ?? peerUrls[0]) || memberIdText(id));
+}
+
+/** Returns true if the member answers but does not report its status to this user. */
+export function isRefused({ endpoint, status }: MemberFacts): boolean {
+  return endpoint !== undefined && status.problem?.code.startsWith('auth.') === true;
+}
+
+/**
+ * Returns why a member does not serve linearizable reads. Undefined if it serves them, and for a learner that rejects them by
+ * design.
+ */
+export function readProblemOf({ isLearner, linearizableRead }: MemberFacts): Problem | undefined {
+  const { problem } = linearizableRead;
+  return isLearner && problem?.code === 'call.unsupported' ? undefined : problem;
+}
+
+/** Returns the highest raft index that a member reported. */
+export function highestIndexOf(members: readonly Pick<MemberFacts, 'status'>[]): bigint {
+  const indexes = members.map(({ status }) => status.value?.raftIndex ?? 0n);
+  return indexes.reduce((highest, next) => (next > highest ? next : highest), 0n);
+}
+
+/**
+ * Returns the member that a user has named by its ID, its name or an endpoint.
+ * @throws {EtcdscopeError} `operation.badInput` unless that is exactly one.
+ */
+export function memberNamed(members: readonly MemberFacts[], text: string): MemberFacts {
+  // An ID comes first, because a member can have the ID of a different one as its name.
+  const byId = members.filter(({ id }) => memberIdText(id) === text);
+  const byName = members.filter(({ name, endpoints }) => name === text || endpoints.some(({ url }) => url === text));
+  const [found, ...others] = byId.length > 0 || text === '' ? byId : byName;
+  if (!found || others.length > 0) {
+    throw new EtcdscopeError('operation.badInput', {
+      reason: found ? 'severalMembers' : 'noMember',
+      member: nameText(text),
+      members: found
+        ? byName.map(({ id }) => memberIdText(id)).join(', ')
+        : members.map(each => nameText(each.name || memberIdText(each.id))).join(', '),
+    });
+  }
+  return found;
+}

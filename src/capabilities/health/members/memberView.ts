@@ -1,0 +1,260 @@
+import * as l10n from '@vscode/l10n';
+import type { HealthThresholds, MemberFacts } from '../../../core/health';
+import { spaceOf } from '../../../core/health/members/memberSpace';
+import { problemText } from '../../../report/errors/problemText';
+import type { FactName, FactView, MemberView } from '../../../report/membersView';
+import { shortened } from '../../../report/messageText';
+import { textLanguage } from '../../../report/numberText';
+import { quantityText, shareText } from '../../../report/quantityText';
+import type { Level } from '../../../report/verdict';
+import { isRefused, memberIdText, memberKey, memberName, readProblemOf } from './memberFacts';
+import { memberNotes } from './memberNotes';
+import { quotaText } from './quotaText';
+import { concernOf, levelOf, type ViewContext } from './viewContext';
+
+const millisecondsPerDay = 24 * 60 * 60 * 1000;
+export const maxEndpoints = 8;
+
+/** Facts about the cluster that a member is compared with. */
+export interface MemberSurroundings {
+  /** The highest raft index that any member reported. */
+  readonly highestIndex: bigint;
+  /** The level to show if this member has failed. */
+  readonly failed: Level;
+  /** True if the cluster has no other member. */
+  readonly isOnly: boolean;
+}
+
+/** Returns the row of a member, from its own answers. Unknown facts are empty. */
+export function memberView(member: MemberFacts, surroundings: MemberSurroundings, context: ViewContext): MemberView {
+  const { highestIndex, failed } = surroundings;
+  const role = roleOf(member);
+  const { inUse, reclaimable, quota, quotaSource, size } = spaceOf(member);
+  return {
+    key: memberKey(member),
+    name: memberName(member),
+    id: memberIdText(member.id),
+    endpoints: member.endpoints.slice(0, maxEndpoints).map(({ url }) => shortened(url)),
+    role,
+    roleText: roleText(role),
+    ...reachOf(member, context),
+    reachLevel: reachLevelOf(member, surroundings),
+    facts: { ...figures(member, highestIndex, context), ...spaceFigures(member, context) },
+    ...(inUse !== undefined &&
+      quota !== undefined &&
+      size !== undefined && {
+        database: {
+          inUse: inUse / quota,
+          reclaimable: (reclaimable ?? 0) / quota,
+          level: quotaSource === 'assumed' ? 'good' : levelOf(size / quota, context.thresholds.quotaUse),
+        },
+      }),
+    notes: memberNotes(member, failed, context),
+  };
+}
+
+export function roleOf(member: MemberFacts): MemberView['role'] {
+  if (!member.isStarted) {
+    return 'unstarted';
+  }
+  return member.role ?? (member.isLearner ? 'learner' : 'unknown');
+}
+
+export function roleText(role: MemberView['role']): string {
+  switch (role) {
+    case 'leader':
+      return l10n.t('Leader');
+    case 'follower':
+      return l10n.t('Follower');
+    case 'learner':
+      return l10n.t('Learner');
+    case 'unstarted':
+      return l10n.t('Not started');
+    case 'unknown':
+      return '';
+  }
+}
+
+/** Returns whether the member is reachable, or why not. */
+export function reachOf(member: MemberFacts, context: ViewContext): Pick<MemberView, 'reach' | 'reachText'> {
+  if (member.endpoint === undefined) {
+    const summary = member.status.problem && problemText(member.status.problem, context).summary;
+    return {
+      reach: 'unreachable',
+      reachText: summary === undefined ? l10n.t('Not reachable') : capitalized(summary),
+    };
+  }
+  if (member.status.problem) {
+    return {
+      reach: 'partly',
+      reachText: isRefused(member) ? l10n.t('Status not permitted') : l10n.t('Status not reported'),
+    };
+  }
+  if (readProblemOf(member)) {
+    return { reach: 'partly', reachText: l10n.t('Does not serve reads') };
+  }
+  return { reach: 'reachable', reachText: l10n.t('Reachable') };
+}
+
+function reachLevelOf(member: MemberFacts, { failed, isOnly }: MemberSurroundings): Level {
+  const { problem } = member.status;
+  if (member.endpoint === undefined) {
+    // A member that was not contacted may be healthy.
+    return problem?.code === 'notAsked' ? 'information' : failed;
+  }
+  // A member that answers but serves no reads usually waits for those that are down.
+  return readProblemOf(member) ? (isOnly ? failed : 'warning') : problem ? 'warning' : 'good';
+}
+
+type Figures<Names extends FactName> = Readonly<Record<Names, FactView>>;
+
+const unknown: FactView = { text: '' };
+
+function figures(
+  member: MemberFacts,
+  highestIndex: bigint,
+  context: ViewContext,
+): Figures<'version' | 'storage' | 'latency' | 'term' | 'index' | 'lag' | 'applied' | 'certificate'> {
+  const { status } = member;
+  const latency = latencyFact(member, context);
+  const certificate = certificateFact(member, context);
+  if (!status.value) {
+    return {
+      version: unknown,
+      storage: unknown,
+      latency,
+      term: unknown,
+      index: unknown,
+      lag: unknown,
+      applied: unknown,
+      certificate,
+    };
+  }
+  const { version, raftTerm, raftIndex, raftAppliedIndex } = status.value;
+  const { thresholds } = context;
+  const lag = highestIndex > raftIndex ? highestIndex - raftIndex : 0n;
+  // The server reads the two indexes one after the other, so the applied index can be the higher one.
+  const waiting = raftIndex > raftAppliedIndex ? raftIndex - raftAppliedIndex : 0n;
+  return {
+    version: { text: shortened(version) },
+    storage: storageFact(status.value),
+    latency,
+    term: { text: raftTerm.toLocaleString(textLanguage) },
+    index: { text: raftIndex.toLocaleString(textLanguage) },
+    lag: {
+      text: lag.toLocaleString(textLanguage),
+      detail: l10n.t('Entries behind the most advanced member'),
+      ...concernOf(Number(lag), thresholds.raftIndexLag),
+    },
+    applied: {
+      text: raftAppliedIndex.toLocaleString(textLanguage),
+      detail: l10n.t('{entries} committed entries are not applied yet', {
+        entries: waiting.toLocaleString(textLanguage),
+      }),
+      ...concernOf(Number(waiting), thresholds.appliedLag),
+    },
+    certificate,
+  };
+}
+
+function latencyFact(member: MemberFacts, context: ViewContext): FactView {
+  const { linearizableRead: read } = member;
+  const problem = readProblemOf(member);
+  return read.value === undefined
+    ? {
+        text: '',
+        detail: problem ? problemText(problem, context).sentence : l10n.t('Learners do not serve linearizable reads.'),
+      }
+    : {
+        text: quantityText(read.value, 'milliseconds', textLanguage),
+        detail: l10n.t('A linearizable read, on which a quorum agrees'),
+        ...concernOf(read.value, context.thresholds.readLatency),
+      };
+}
+
+/**
+ * Returns the storage version, which is reported since 3.6. It differs from the server version during an upgrade or a downgrade.
+ */
+function storageFact({ storageVersion, downgrade }: NonNullable<MemberFacts['status']['value']>): FactView {
+  if (downgrade?.isEnabled) {
+    const target = shortened(downgrade.targetVersion);
+    return {
+      text: l10n.t('{version}, to {target}', { version: storageVersion ?? '', target }),
+      level: 'warning',
+    };
+  }
+  if (storageVersion === undefined || storageVersion === '') {
+    return unknown;
+  }
+  return { text: shortened(storageVersion) };
+}
+
+function certificateFact({ certificate, endpoint }: MemberFacts, context: ViewContext): FactView {
+  const { now, thresholds } = context;
+  if (!certificate) {
+    return endpoint === undefined
+      ? unknown
+      : { text: l10n.t('unencrypted HTTP'), detail: l10n.t('The connection does not use TLS.') };
+  }
+  if (!certificate.value) {
+    return { text: '', detail: problemText(certificate.problem, context).sentence };
+  }
+  const { validTo, subject } = certificate.value;
+  const days = Math.floor((validTo - now) / millisecondsPerDay);
+  const date = new Date(validTo).toLocaleDateString(textLanguage, { dateStyle: 'long' });
+  return {
+    text: daysText(days),
+    detail: l10n.t("'{subject}' is valid to {date}", { subject: shortened(subject), date }),
+    ...concernOf(days, thresholds.certificateExpiry),
+  };
+}
+
+function daysText(days: number): string {
+  if (days < 0) {
+    return l10n.t('expired');
+  }
+  return days === 1 ? l10n.t('1 day') : l10n.t('{days} days', { days: days.toLocaleString(textLanguage) });
+}
+
+function spaceFigures(
+  member: MemberFacts,
+  { thresholds }: ViewContext,
+): Figures<'size' | 'inUse' | 'reclaimable' | 'quota'> {
+  const { size, inUse, reclaimable, quota, quotaSource } = spaceOf(member);
+  const bytes = (value: number | undefined) => (value === undefined ? '' : quantityText(value, 'bytes', textLanguage));
+  const share = size && reclaimable !== undefined ? reclaimable / size : undefined;
+  const used = size !== undefined && quota !== undefined ? size / quota : undefined;
+  return {
+    size: { text: bytes(size) },
+    inUse: { text: bytes(inUse) },
+    reclaimable: {
+      text: share === undefined ? '' : shareText(share, textLanguage),
+      detail: l10n.t('Defragmentation would free {size}', { size: bytes(reclaimable) }),
+      ...(size !== undefined && isWorthDefragmenting(size, share, thresholds) && { level: 'warning' as const }),
+    },
+    quota: {
+      text: used === undefined ? '' : quotaText(used, member),
+      ...(quotaSource === 'default' && { detail: l10n.t('No quota is set; this is the default of etcd.') }),
+      ...(quotaSource === 'assumed' && {
+        detail: l10n.t('The member does not report its quota; this is the default of etcd.'),
+      }),
+      // No warning for an assumed quota, because the actual one may be different.
+      ...(used !== undefined && quotaSource !== 'assumed' && concernOf(used, thresholds.quotaUse)),
+    },
+  };
+}
+
+/** Returns true if a defragmentation is worthwhile. For a small file, the share of free space does not matter. */
+function isWorthDefragmenting(
+  size: number,
+  share: number | undefined,
+  { noticeableSpace, reclaimableSpace }: HealthThresholds,
+): boolean {
+  return (
+    share !== undefined && levelOf(size, noticeableSpace) !== 'good' && levelOf(share, reclaimableSpace) !== 'good'
+  );
+}
+
+function capitalized(text: string): string {
+  return text.charAt(0).toLocaleUpperCase(textLanguage) + text.slice(1);
+}

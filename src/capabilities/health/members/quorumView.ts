@@ -1,0 +1,275 @@
+import * as l10n from '@vscode/l10n';
+import type { ClusterFacts, MemberFacts, QuorumFacts } from '../../../core/health';
+import { gravestStatus, memberCountStatus, quorumStatus } from '../../../core/health/checks/checkTools';
+import { unreachedPeers } from '../../../core/health/members/unreachedPeers';
+import { levelOfStatus } from '../../../report/levels';
+import { type HistoryView, maxMembers, type NoteView, type QuorumView } from '../../../report/membersView';
+import { numberText, numberTexts, textLanguage } from '../../../report/numberText';
+import { onlyEndpointAdvice, quorumText } from '../../../report/quorumText';
+import { certificateHeadline } from './certificateHeadline';
+import { highestIndexOf, memberKey, memberName, readProblemOf } from './memberFacts';
+import { reachOf, roleOf, roleText } from './memberView';
+import { slowLeaderHeadline } from './slowLeaderHeadline';
+import { levelOf, type ViewContext } from './viewContext';
+
+/**
+ * The maximum number of notes about learners. By default, etcd permits one learner at a time (--max-learners, in older versions
+ * --experimental-max-learners).
+ */
+const maxLearnerNotes = 5;
+
+/**
+ * Returns the state of the cluster in one sentence, which names the most severe problem, and the seats for the picture of the
+ * quorum.
+ * @param history Earlier samples, which show more than one check.
+ */
+export function quorumView(facts: ClusterFacts, context: ViewContext, history?: HistoryView): QuorumView | undefined {
+  const { members, quorum } = facts;
+  if (!quorum) {
+    return isAnyoneReachable(facts) ? undefined : unreachableView(facts);
+  }
+  const seats = members.toSorted((a, b) => seatRank(a) - seatRank(b));
+  const drawn = (isLearner: boolean) =>
+    seats
+      .filter(member => member.isLearner === isLearner)
+      .slice(0, maxMembers)
+      .map(member => seatOf(member, context));
+  return {
+    ...headline(facts, quorum, context, history),
+    needed: quorum.quorum,
+    voters: drawn(false),
+    learners: drawn(true),
+    notes: quorumNotes(quorum, members, context),
+  };
+}
+
+type Headline = Pick<QuorumView, 'level' | 'sentence' | 'detail' | 'remedy'>;
+
+function isAnyoneReachable({ members, unmatchedEndpoints }: ClusterFacts): boolean {
+  return (
+    members.some(({ endpoint }) => endpoint !== undefined) ||
+    unmatchedEndpoints.some(({ answeredBy }) => answeredBy?.value !== undefined)
+  );
+}
+
+/** Returns the view of a cluster without any reachable member. Not even its members are known. */
+function unreachableView(facts: ClusterFacts): QuorumView {
+  const hasOneEndpoint = facts.configuredEndpoints.length === 1;
+  const problems = facts.unmatchedEndpoints.map(({ answeredBy }) => answeredBy?.problem?.code);
+  const headline =
+    problems.length > 0 && problems.every(code => code?.startsWith('tls.'))
+      ? {
+          sentence: l10n.t('No TLS connection to a member can be established.'),
+          detail: l10n.t('The servers respond, but a certificate has expired or is not accepted.'),
+        }
+      : hasOneEndpoint
+        ? {
+            sentence: l10n.t('The only endpoint of this connection is not reachable.'),
+            detail: onlyEndpointAdvice(),
+          }
+        : {
+            sentence: l10n.t('No member is reachable.'),
+            detail: l10n.t(
+              'Check that the members are running, that this machine can reach them, and that they can reach each other. After its start, a member does not answer until there is a quorum.',
+            ),
+          };
+  return {
+    level: 'bad',
+    ...headline,
+    needed: 0,
+    voters: [],
+    learners: [],
+    notes: [],
+  };
+}
+
+/**
+ * Returns the headline. A lost quorum is the most severe problem, then an alarm, which blocks all writes, then data that
+ * differs, then a certificate without which nobody can connect, then a slow leader, then a peer URL, then the number of members that
+ * can still fail.
+ */
+function headline(
+  facts: ClusterFacts,
+  quorum: QuorumFacts,
+  context: ViewContext,
+  history: HistoryView | undefined,
+): Headline {
+  const own: Headline = {
+    level: quorumLevel(quorum, context),
+    sentence: `${quorumText(quorum)}.`,
+    detail: quorumDetail(quorum),
+  };
+  const graver =
+    own.level === 'bad'
+      ? undefined
+      : (alarmHeadline(facts.members) ??
+        dataHeadline(facts) ??
+        certificateHeadline(facts, context) ??
+        slowLeaderHeadline(facts, history, context) ??
+        peerHeadline(facts));
+  return graver ? { ...graver, detail: `${graver.detail} ${own.sentence}` } : own;
+}
+
+function alarmHeadline(members: readonly MemberFacts[]): Headline | undefined {
+  const types = new Set(members.flatMap(({ alarms }) => alarms.map(({ type }) => type)));
+  if (types.has('CORRUPT')) {
+    return {
+      level: 'bad',
+      sentence: l10n.t('CORRUPT alarm: the members disagree about the data.'),
+      detail: l10n.t(
+        'The whole cluster refuses writes, and reads may be wrong. Run Health Check for the repair steps.',
+      ),
+    };
+  }
+  if (types.has('NOSPACE')) {
+    return {
+      level: 'bad',
+      sentence: l10n.t('NOSPACE alarm: keys cannot be created or updated.'),
+      detail: l10n.t(
+        'Deletions still work. The alarm was raised when a database reached its quota, and stays until it is disarmed.',
+      ),
+      remedy: 'freeSpace',
+    };
+  }
+  return undefined;
+}
+
+function dataHeadline({ revisionGap }: ClusterFacts): Headline | undefined {
+  return (
+    revisionGap && {
+      level: 'bad',
+      sentence: l10n.t('The members hold different data.'),
+      detail: l10n.t(
+        'They have applied the same writes, but are at different revisions. What a client reads depends on the member that answers. Run Health Check for the repair steps.',
+      ),
+    }
+  );
+}
+
+function peerHeadline({ members }: ClusterFacts): Headline | undefined {
+  // The metrics can be some seconds old. A member that had no connections itself then was down or cut off, and has just returned.
+  const [member] = unreachedPeers(members).filter(({ metrics }) => metrics.value?.activePeers?.length);
+  return (
+    member && {
+      level: 'warning',
+      sentence: l10n.t('The other members cannot connect to the peer URL of {member}.', { member: memberName(member) }),
+      detail: l10n.t('It works, but cannot catch up if it falls far behind. Run Health Check for the repair steps.'),
+    }
+  );
+}
+
+/** Returns the same verdict as the health report. */
+export function quorumLevel(quorum: QuorumFacts, { thresholds }: Pick<ViewContext, 'thresholds'>): QuorumView['level'] {
+  const status = gravestStatus([quorumStatus(quorum), memberCountStatus(quorum, thresholds.memberCount)]);
+  return levelOfStatus(status === 'ok' && quorum.notAsked > 0 ? 'unknown' : status);
+}
+
+function quorumDetail({ voters, quorum, reachable, notAsked, tolerance, isProven }: QuorumFacts): string {
+  if (notAsked > 0 && reachable + notAsked >= quorum) {
+    return isProven
+      ? l10n.t(
+          'How many more members can fail is unknown. Add the endpoints of the members that were not asked to this connection.',
+        )
+      : l10n.t('The members that were not asked may still have a quorum. Add their endpoints to this connection.');
+  }
+  if (tolerance < 0 && isProven) {
+    return l10n.t(
+      'Linearizable reads succeed, so there is a quorum. How many more members can fail is unknown from here.',
+    );
+  }
+  if (tolerance < 0) {
+    const missing = quorum - reachable;
+    return missing === 1
+      ? l10n.t('Writes and linearizable reads are blocked until one more member is back.')
+      : l10n.t('Writes and linearizable reads are blocked until {missing} more members are back.', {
+          missing: numberText(missing),
+        });
+  }
+  if (!isProven) {
+    return l10n.t(
+      'Writes are blocked too. If an election is in progress, this is over in a few seconds. Otherwise, check the connections between the members on their peer ports.',
+    );
+  }
+  return voters === 1
+    ? l10n.t('One member tolerates no failures; three tolerate one, five tolerate two.')
+    : l10n.t('Quorum is {quorum} of {voters} voting members.', numberTexts({ quorum, voters }));
+}
+
+function quorumNotes(
+  { voters }: QuorumFacts,
+  members: readonly MemberFacts[],
+  context: ViewContext,
+): readonly NoteView[] {
+  const notes: NoteView[] = [];
+  if (voters % 2 === 0) {
+    const text =
+      voters === 2
+        ? l10n.t('Two voting members tolerate no failures, like one. Use three.')
+        : l10n.t(
+            '{voters} voting members tolerate no more failures than {fewer}. Use an odd number.',
+            numberTexts({
+              voters,
+              fewer: voters - 1,
+            }),
+          );
+    notes.push({ level: 'warning', text });
+  }
+  const left = members.filter(({ isLearner }) => isLearner);
+  notes.push(...left.slice(0, maxLearnerNotes).map(learner => learnerNote(learner, members, context)));
+  const unstarted = members.filter(({ isStarted, isLearner }) => !isStarted && !isLearner).length;
+  if (unstarted > 0) {
+    const text = l10n.t('A member that was added and has not started yet counts as failed.');
+    notes.push({ level: 'warning', text });
+  }
+  return notes;
+}
+
+/**
+ * Returns a note about a learner. If it stays a learner, its promotion was probably forgotten: it receives a full copy of the
+ * data, but does not increase the number of failures that the cluster tolerates.
+ */
+function learnerNote(learner: MemberFacts, members: readonly MemberFacts[], { thresholds }: ViewContext): NoteView {
+  const name = memberName(learner);
+  if (!learner.isStarted) {
+    const text = l10n.t(
+      'The learner {name} was added and has never started. By default, no other learner can join until it is removed.',
+      { name },
+    );
+    return { level: 'warning', text };
+  }
+  const own = learner.status.value?.raftIndex;
+  const behind = own === undefined ? undefined : highestIndexOf(members) - own;
+  const text =
+    behind === undefined
+      ? l10n.t('The learner {name} has no vote. Its progress is unknown.', { name })
+      : levelOf(Number(behind), thresholds.raftIndexLag) === 'good'
+        ? l10n.t('The learner {name} has caught up, and has no vote until it is promoted.', { name })
+        : l10n.t('The learner {name} is {entries} entries behind, and has no vote until it is promoted.', {
+            name,
+            entries: behind.toLocaleString(textLanguage),
+          });
+  return { level: 'warning', text };
+}
+
+/** Returns true if the member is reachable and serves reads, so that it can be part of a quorum. */
+function isServing(member: MemberFacts): boolean {
+  return member.endpoint !== undefined && readProblemOf(member) === undefined;
+}
+
+/** The order of the seats: members that serve reads, other reachable members, unreachable ones. */
+function seatRank(member: MemberFacts): number {
+  return isServing(member) ? 0 : member.endpoint !== undefined ? 1 : 2;
+}
+
+function seatOf(member: MemberFacts, context: ViewContext): QuorumView['voters'][number] {
+  const role = roleOf(member);
+  const isUp = isServing(member);
+  return {
+    key: memberKey(member),
+    name: memberName(member),
+    role,
+    isUp,
+    isReachable: member.endpoint !== undefined,
+    stateText: isUp ? roleText(role) : reachOf(member, context).reachText,
+  };
+}

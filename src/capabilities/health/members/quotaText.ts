@@ -1,0 +1,14 @@
+import * as l10n from '@vscode/l10n';
+import type { MemberFacts } from '../../../core/health';
+import { spaceOf } from '../../../core/health/members/memberSpace';
+import { textLanguage } from '../../../report/numberText';
+import { quantityText, shareText } from '../../../report/quantityText';
+
+/** Returns a text such as `37% of 8 GiB`. It says so if the quota is only assumed to be etcd's default. */
+export function quotaText(used: number, member: Pick<MemberFacts, 'status' | 'metrics'>): string {
+  const { quota = 0, quotaSource } = spaceOf(member);
+  const words = { share: shareText(used, textLanguage), quota: quantityText(quota, 'bytes', textLanguage) };
+  return quotaSource === 'assumed'
+    ? l10n.t('{share} of the default {quota}', words)
+    : l10n.t('{share} of {quota}', words);
+}

@@ -1,0 +1,87 @@
+import type { ClusterFacts, Problem } from '../../../core/health';
+import { type FactName, factNames, type MemberView } from '../../../report/membersView';
+
+/**
+ * Returns the raw answers of the members in the format of `etcdctl endpoint status -w json`
+ * (etcdctl/ctlv3/command/ep_command.go), in which ids and revisions are 64-bit numbers. For a member without an answer, the
+ * reason is in its place.
+ */
+export function statusJson({ members, unmatchedEndpoints }: ClusterFacts): string {
+  const rows = [
+    ...members.map(({ name, endpoint, endpoints, status }) => ({
+      Endpoint: endpoint ?? endpoints[0]?.url ?? '',
+      ...(status.value
+        ? {
+            Status: {
+              header: {
+                cluster_id: status.value.header.clusterId,
+                member_id: status.value.header.memberId,
+                revision: status.value.header.revision,
+                raft_term: status.value.header.raftTerm,
+              },
+              version: status.value.version,
+              dbSize: status.value.databaseSize,
+              leader: status.value.leader,
+              raftIndex: status.value.raftIndex,
+              raftTerm: status.value.raftTerm,
+              raftAppliedIndex: status.value.raftAppliedIndex,
+              ...(status.value.errors.length > 0 && { errors: status.value.errors }),
+              dbSizeInUse: status.value.databaseSizeInUse,
+              ...(status.value.isLearner && { isLearner: true }),
+              ...(status.value.storageVersion !== undefined && { storageVersion: status.value.storageVersion }),
+              ...(status.value.databaseQuota !== undefined && { dbSizeQuota: status.value.databaseQuota }),
+              ...(status.value.downgrade && {
+                downgradeInfo: {
+                  enabled: status.value.downgrade.isEnabled,
+                  targetVersion: status.value.downgrade.targetVersion,
+                },
+              }),
+            },
+          }
+        : { Name: name, Problem: plain(status.problem) }),
+    })),
+    ...unmatchedEndpoints.map(({ url, answeredBy }) => ({
+      Endpoint: url,
+      ...(answeredBy?.problem && { Problem: plain(answeredBy.problem) }),
+    })),
+  ];
+  return `${write(rows, '')}\n`;
+}
+
+function plain({ code, facts }: Problem): unknown {
+  return { code, ...facts };
+}
+
+/** Returns JSON with an indentation of two spaces and exact 64-bit numbers, which JSON.stringify does not support. */
+function write(value: unknown, indent: string): string {
+  const deeper = `${indent}  `;
+  if (typeof value === 'bigint') {
+    return String(value);
+  }
+  if (Array.isArray(value)) {
+    const items = value.map(item => `${deeper}${write(item, deeper)}`);
+    return items.length === 0 ? '[]' : `[\n${items.join(',\n')}\n${indent}]`;
+  }
+  if (typeof value === 'object' && value !== null) {
+    const fields = Object.entries(value)
+      .filter(([, field]) => field !== undefined)
+      .map(([name, field]) => `${deeper}${JSON.stringify(name)}: ${write(field, deeper)}`);
+    return fields.length === 0 ? '{}' : `{\n${fields.join(',\n')}\n${indent}}`;
+  }
+  return JSON.stringify(value);
+}
+
+/** Returns a row of the table as lines of text, for a chat or a ticket. */
+export function memberText(member: MemberView, labels: Readonly<Record<FactName, string>>): string {
+  const { name, id, endpoints, roleText, reachText, facts, notes } = member;
+  const lines = [
+    name,
+    ...(id === '' ? [] : [`id: ${id}`]),
+    ...endpoints,
+    ...(roleText === '' ? [] : [roleText]),
+    reachText,
+    ...factNames.flatMap(fact => (facts[fact].text === '' ? [] : [`${labels[fact]}: ${facts[fact].text}`])),
+    ...notes.map(({ text }) => text),
+  ];
+  return `${lines.join('\n')}\n`;
+}

@@ -1,0 +1,128 @@
+import * as l10n from '@vscode/l10n';
+import type { AlarmType, ClusterFacts, MemberFacts } from '../../../core/health';
+import { spaceOf } from '../../../core/health/members/memberSpace';
+import type { TileView } from '../../../report/membersView';
+import { shortened } from '../../../report/messageText';
+import { numberText, textLanguage } from '../../../report/numberText';
+import { quantityText } from '../../../report/quantityText';
+import { isRefused, memberIdText, memberName } from './memberFacts';
+import { quotaText } from './quotaText';
+import { concernOf, type ViewContext } from './viewContext';
+
+/** Returns the four most important figures. */
+export function tilesView(
+  facts: ClusterFacts,
+  leaderChanges: number | undefined,
+  context: ViewContext,
+): readonly TileView[] {
+  return [
+    leaderTile(facts, leaderChanges),
+    slowestTile(facts.members, context),
+    largestTile(facts.members, context),
+    alarmTile(facts.members),
+  ];
+}
+
+function leaderTile({ members, leader }: ClusterFacts, changes: number | undefined): TileView {
+  const label = l10n.t('Leader');
+  const seen = !changes
+    ? l10n.t('no leader change seen')
+    : changes === 1
+      ? l10n.t('1 leader change seen')
+      : l10n.t('{changes} leader changes seen', { changes: numberText(changes) });
+  const answering = members.filter(({ status }) => status.value);
+  if (leader === undefined) {
+    return answering.length === 0
+      ? { label, value: '–', detail: unreportedText(members) }
+      : { label, value: l10n.t('None'), detail: l10n.t('the members have not elected one'), level: 'bad' };
+  }
+  const member = members.find(({ id }) => id === leader);
+  const terms = answering.map(({ status }) => status.value?.raftTerm ?? 0n);
+  const term = terms.reduce((highest, next) => (next > highest ? next : highest), 0n);
+  return {
+    label,
+    value: member ? memberName(member) : memberIdText(leader),
+    detail: `${l10n.t('term {term}', { term: term.toLocaleString(textLanguage) })}${changes === undefined ? '' : ` · ${seen}`}`,
+  };
+}
+
+function slowestTile(members: readonly MemberFacts[], { thresholds }: ViewContext): TileView {
+  const label = l10n.t('Slowest Read');
+  const slowest = largest(members, ({ linearizableRead }) => linearizableRead.value);
+  return slowest === undefined
+    ? { label, value: '–', detail: l10n.t('no member serves linearizable reads') }
+    : {
+        label,
+        value: quantityText(slowest.value, 'milliseconds', textLanguage),
+        detail: l10n.t('linearizable, at {member}', { member: memberName(slowest.member) }),
+        ...concernOf(slowest.value, thresholds.readLatency),
+      };
+}
+
+function largestTile(members: readonly MemberFacts[], { thresholds }: ViewContext): TileView {
+  const label = l10n.t('Largest Database');
+  const found = largest(members, member => spaceOf(member).size);
+  const { quota, quotaSource } = found ? spaceOf(found.member) : {};
+  if (found === undefined || quota === undefined) {
+    return { label, value: '–', detail: unreportedText(members) };
+  }
+  const share = found.value / quota;
+  return {
+    label,
+    value: quantityText(found.value, 'bytes', textLanguage),
+    detail: l10n.t('{share}, at {member}', {
+      share: quotaText(share, found.member),
+      member: memberName(found.member),
+    }),
+    ...(quotaSource !== 'assumed' && concernOf(share, thresholds.quotaUse)),
+  };
+}
+
+function alarmTile(members: readonly MemberFacts[]): TileView {
+  const label = l10n.t('Alarms');
+  const asked = members.filter(({ status }) => status.value).length;
+  if (asked === 0) {
+    return { label, value: '–', detail: unreportedText(members) };
+  }
+  const raised = new Map<string, AlarmType>();
+  for (const { memberId, type } of members.flatMap(({ alarms }) => alarms)) {
+    raised.set(`${memberId} ${type}`, type);
+  }
+  if (raised.size === 0) {
+    return {
+      label,
+      value: l10n.t('None'),
+      detail: asked === 1 ? l10n.t('on 1 member') : l10n.t('on {members} members', { members: numberText(asked) }),
+    };
+  }
+  const raisers = [...raised.keys()].map(key => {
+    const id = BigInt(key.split(' ')[0] ?? 0);
+    const member = members.find(each => each.id === id);
+    return member ? memberName(member) : id === 0n ? l10n.t('the whole cluster') : memberIdText(id);
+  });
+  return {
+    label,
+    value: [...new Set(raised.values())].map(type => (type === 'unknown' ? l10n.t('Unknown') : type)).join(', '),
+    detail: shortened(l10n.t('raised for {members}', { members: [...new Set(raisers)].join(', ') })),
+    level: 'bad',
+  };
+}
+
+/** Returns why no member reported a value. */
+function unreportedText(members: readonly MemberFacts[]): string {
+  return members.some(isRefused) ? l10n.t('not permitted') : l10n.t('not reported');
+}
+
+function largest(
+  members: readonly MemberFacts[],
+  measure: (member: MemberFacts) => number | undefined,
+): { readonly member: MemberFacts; readonly value: number } | undefined {
+  let found: { readonly member: MemberFacts; readonly value: number } | undefined;
+  for (const member of members) {
+    const value = measure(member);
+    if (value !== undefined && (found === undefined || value > found.value)) {
+      found = { member, value };
+    }
+  }
+  return found;
+}

@@ -1,0 +1,25 @@
+import type { HealthThresholds, Limit } from '../../../core/health';
+import { grade } from '../../../core/health/checks/checkTools';
+import type { KnownConnections } from '../../../report/errors/knownConnections';
+import { levelOfStatus } from '../../../report/levels';
+import type { Level } from '../../../report/verdict';
+
+/** What is needed to convert facts to text. */
+export interface ViewContext {
+  readonly connections: KnownConnections;
+  /** Milliseconds since 1970. */
+  readonly now: number;
+  /** The thresholds for marking a figure: those of the health check, from the settings. */
+  readonly thresholds: HealthThresholds;
+}
+
+/** Returns the level of a value, with the same limits as in the health report. */
+export function levelOf(value: number, limit: Limit): Level {
+  return levelOfStatus(grade(value, limit));
+}
+
+/** Returns the level of a value, or nothing if it is good and needs no mark. */
+export function concernOf(value: number, limit: Limit): { readonly level?: Level } {
+  const level = levelOf(value, limit);
+  return level === 'good' ? {} : { level };
+}

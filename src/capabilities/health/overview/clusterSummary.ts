@@ -1,0 +1,107 @@
+/** Ranks several clusters by how urgently they need attention. */
+import * as l10n from '@vscode/l10n';
+import { nameText, shortened } from '../../../report/messageText';
+import { numberText } from '../../../report/numberText';
+
+/** The levels of urgency, highest first. Problems of availability rank above findings that can wait, such as those about security. */
+const urgencies = ['outage', 'threat', 'findings', 'fine', 'unchecked', 'closed'] as const;
+export type Urgency = (typeof urgencies)[number];
+
+/** The last result of one kind of check of a cluster. All texts can come from the cluster. */
+export interface CheckResult {
+  /** A few words, for example "9 Secrets in plaintext". */
+  readonly summary: string;
+  /** A problem that can become an outage, in a few words. The summary names it even if there are other problems. */
+  readonly threat?: string | undefined;
+  /** One sentence for each problem, the most severe first. */
+  readonly problems: readonly string[];
+  /** True for a lost quorum or an alarm: etcd does not accept writes, or its data must not be trusted. Only outages are shown in red. */
+  readonly isOutage: boolean;
+}
+
+/** What the connection itself knows, without a check. */
+export interface ConnectionSigns {
+  readonly isClosed: boolean;
+  /** Why the cluster refuses writes, in a few words. */
+  readonly outage?: string | undefined;
+  /** Why connecting has failed, in a few words. The cluster itself may be fine. */
+  readonly failure?: string | undefined;
+  /** The names of the members that do not answer. */
+  readonly unreachable: readonly string[];
+}
+
+export interface Standing {
+  readonly urgency: Urgency;
+  readonly summary: string;
+}
+
+/** The maximum length of a summary, in characters. A longer one is replaced with the number of problems. */
+const maxSummary = 30;
+
+/** Sorts results, the most severe first. */
+export function bySeverity<Result extends CheckResult>(results: readonly Result[]): readonly Result[] {
+  const severity = ({ isOutage, problems }: Result) => (isOutage ? 2 : problems.length > 0 ? 1 : 0);
+  return results.toSorted((a, b) => severity(b) - severity(a));
+}
+
+export function standingOf(signs: ConnectionSigns, results: readonly CheckResult[]): Standing {
+  const checked = checkedStanding(bySeverity(results));
+  if (signs.isClosed) {
+    return { urgency: 'closed', summary: results.length > 0 ? checked.summary : l10n.t('disconnected') };
+  }
+  const { outage, failure, unreachable } = signs;
+  const missing =
+    unreachable.length > 1
+      ? l10n.t('{0} members not reachable', numberText(unreachable.length))
+      : unreachable.map(name => l10n.t('{0} not reachable', nameText(name)))[0];
+  const threat = failure ?? missing;
+  const signed: readonly Standing[] = [
+    ...(outage === undefined ? [] : [{ urgency: 'outage', summary: outage } as const]),
+    ...(threat === undefined ? [] : [{ urgency: 'threat', summary: threat } as const]),
+  ];
+  return byUrgency([checked, ...signed])[0] ?? checked;
+}
+
+function checkedStanding(results: readonly CheckResult[]): Standing {
+  const [worst] = results;
+  if (!worst) {
+    return { urgency: 'unchecked', summary: l10n.t('not checked') };
+  }
+  const count = results.reduce((sum, { problems }) => sum + problems.length, 0);
+  if (worst.isOutage || count === 0) {
+    return { urgency: worst.isOutage ? 'outage' : 'fine', summary: shortened(worst.summary) };
+  }
+  const threat = results.find(result => result.threat)?.threat;
+  if (threat) {
+    const summary = count === 1 ? threat : l10n.t('{0}, {1} more', threat, numberText(count - 1));
+    return { urgency: 'threat', summary };
+  }
+  const one = worst.summary.length <= maxSummary ? worst.summary : l10n.t('1 problem');
+  return { urgency: 'findings', summary: count === 1 ? one : l10n.t('{0} problems', numberText(count)) };
+}
+
+/** Sorts clusters, the most urgent first. */
+export function byUrgency<Each extends Standing>(standings: readonly Each[]): readonly Each[] {
+  return standings.toSorted((a, b) => urgencies.indexOf(a.urgency) - urgencies.indexOf(b.urgency));
+}
+
+export function isAboutAvailability({ urgency }: Standing): boolean {
+  return urgency === 'outage' || urgency === 'threat';
+}
+
+/** Returns one line about all clusters. It names the most urgent one if its availability is in danger, and counts the others. */
+export function allClustersText(standings: readonly (Standing & { readonly name: string })[]): string {
+  const [first, ...others] = byUrgency(standings).filter(isAboutAvailability);
+  const counted = (urgency: Urgency, text: (count: string) => string) => {
+    const { length } = standings.filter(each => each.urgency === urgency);
+    return length > 0 ? [text(numberText(length))] : [];
+  };
+  return [
+    ...(first ? [`${shortened(first.name)}: ${first.summary}`] : []),
+    ...(others.length > 0 ? [l10n.t('{0} more at risk', numberText(others.length))] : []),
+    ...counted('findings', count => l10n.t('{0} with findings', count)),
+    ...counted('fine', count => l10n.t('{0} without findings', count)),
+    ...counted('unchecked', count => l10n.t('{0} not checked', count)),
+    ...counted('closed', count => l10n.t('{0} not connected', count)),
+  ].join(' · ');
+}

@@ -1,0 +1,82 @@
+import * as l10n from '@vscode/l10n';
+import type { SnapshotDescription } from '../../../core/snapshot';
+import { ageText } from '../../../report/durationText';
+import { firstNames } from '../../../report/firstTexts';
+import { nameText } from '../../../report/messageText';
+import { keysText, numberText, textLanguage } from '../../../report/numberText';
+import { quantityText } from '../../../report/quantityText';
+import { pageAction } from '../../../report/reportActions';
+import type { ReportTile, ReportView } from '../../../report/reportView';
+import { dateTimeText } from '../../../report/timeText';
+import { isCutOff } from '../../backups/status/statusReport';
+import type { ResultsOfCluster } from './savedResults';
+import { encryptionTile, leftoversTile, upgradesTile } from './savedTiles';
+import { finderField, taskSection } from './overviewTasks';
+
+export interface FileKnowledge {
+  readonly description: SnapshotDescription;
+  /** When the file was last written, in milliseconds since 1970. A snapshot does not record when it was saved. */
+  readonly modifiedAt: number | undefined;
+  readonly kept: ResultsOfCluster;
+  readonly now: number;
+}
+
+/** Returns the Overview of a snapshot file: its status, with what can be done with the file. */
+export function fileOverview(status: ReportView, known: FileKnowledge): ReportView {
+  const { description, modifiedAt = 0, now } = known;
+  // Results that are older than the file belong to a different file of the same name.
+  const kept = Object.fromEntries(Object.entries(known.kept).filter(([, { at }]) => at >= modifiedAt));
+  if (isCutOff(description)) {
+    return status;
+  }
+  const tiles = [
+    ...fileTiles(known),
+    encryptionTile(kept, undefined, now),
+    upgradesTile(kept, { kubernetes: true, etcd: false }, now),
+    leftoversTile(kept, now),
+  ];
+  return {
+    ...status,
+    finder: finderField(),
+    verdictActions: [
+      { id: 'compareWith', label: l10n.t('Compare With…') },
+      { id: 'planRestore', label: l10n.t('Restore…') },
+    ],
+    sections: [{ title: l10n.t('At a Glance'), tiles }, taskSection('file'), ...status.sections],
+  };
+}
+
+function fileTiles({ description, modifiedAt, now }: FileKnowledge): readonly ReportTile[] {
+  const { status, members, clusterVersion, fileSize } = description;
+  const fact = { level: 'none', age: '' } as const;
+  return [
+    {
+      ...fact,
+      title: l10n.t('Age'),
+      figure: l10n.t('Revision {0}', numberText(status.revision)),
+      detail:
+        modifiedAt === undefined
+          ? ''
+          : l10n.t('The file was written {age}, on {time}', {
+              age: ageText(modifiedAt, now),
+              time: dateTimeText(modifiedAt, textLanguage),
+            }),
+      actions: [{ id: 'browseAtRevision', label: l10n.t('Browse at Revision…') }],
+    },
+    {
+      ...fact,
+      title: l10n.t('Source Cluster'),
+      figure: firstNames(members, 3, ({ name, id }) => nameText(name || id.toString(16))) || l10n.t('Unknown'),
+      // A cluster version always ends with 0, whatever the patch release of the members is.
+      detail: clusterVersion === undefined ? '' : `etcd ${nameText(clusterVersion.replace(/\.0$/, ''))}`,
+      actions: [{ id: 'startLocalMember', label: l10n.t('Start Local Member…') }],
+    },
+    {
+      ...fact,
+      title: l10n.t('Space'),
+      figure: quantityText(fileSize, 'bytes', textLanguage),
+      detail: keysText(status.keys),
+      actions: [{ id: pageAction('space'), label: l10n.t('Analyze Space…') }],
+    },
+  ];
+}

@@ -1,0 +1,122 @@
+/** The tiles that are refreshed automatically, because the members can answer them without reading keys. */
+import * as l10n from '@vscode/l10n';
+import type { CheckId, ClusterFacts, FirstAnswers } from '../../../core/health';
+import { spaceOf } from '../../../core/health/members/memberSpace';
+import { wasNotAsked } from '../../../core/health/members/quorum';
+import { type ThresholdChanges, thresholdsWith } from '../../../core/health/thresholds';
+import { millisecondsText } from '../../../report/durationText';
+import { numberText, numberTexts, textLanguage } from '../../../report/numberText';
+import { quantityText, shareText } from '../../../report/quantityText';
+import { quorumText } from '../../../report/quorumText';
+import { pageAction } from '../../../report/reportActions';
+import type { ReportTile } from '../../../report/reportView';
+import { quorumLevel } from '../members/quorumView';
+
+export interface JudgedTile extends ReportTile {
+  /** The sentence for the headline, if it shows a problem. */
+  readonly problem?: string;
+  /** The health checks that find the same problem. */
+  readonly checks?: readonly CheckId[];
+  /** True if the problem can stop the cluster. */
+  readonly isThreat?: boolean;
+}
+
+/** The maximum number of members that are drawn. etcd recommends at most seven. */
+const maxDots = 9;
+
+export function membersTile(
+  facts: ClusterFacts | undefined,
+  age: string,
+  thresholds: ThresholdChanges,
+  first?: FirstAnswers,
+): JudgedTile {
+  const actions = [{ id: pageAction('dashboard'), label: l10n.t('Show Members') }];
+  const checks = ['quorum', 'endpointHealth', 'alarmCorrupt'] as const;
+  const tile = { title: l10n.t('Members'), age, actions, checks, isThreat: true };
+  if (first) {
+    const { reachable, voters } = first;
+    return pending(tile, l10n.t('{reachable} of {voters} reachable', numberTexts({ reachable, voters })));
+  }
+  if (!facts?.quorum) {
+    return facts?.members.every(({ endpoint }) => endpoint === undefined)
+      ? {
+          ...tile,
+          level: 'bad',
+          figure: l10n.t('Not reachable'),
+          detail: '',
+          problem: l10n.t('No member is reachable'),
+        }
+      : { ...tile, level: 'unknown', figure: l10n.t('Unknown'), detail: '' };
+  }
+  const { members, quorum } = facts;
+  const { voters, reachable, notAsked, isProven } = quorum;
+  const isCorrupt = hasAlarm(facts, 'CORRUPT');
+  const isMissing = reachable + notAsked < voters;
+  const sentence = isCorrupt ? l10n.t('CORRUPT alarm: the members disagree about the data') : quorumText(quorum);
+  const isFine = isProven && !isMissing && !isCorrupt;
+  const reads = members.flatMap(({ linearizableRead }) => linearizableRead.value ?? []);
+  const slowest = l10n.t('slowest read {0}', millisecondsText(Math.max(0, ...reads)));
+  const level = isCorrupt ? 'bad' : quorumLevel(quorum, { thresholds: thresholdsWith(thresholds) });
+  const isTolerant = level === 'good' && quorum.tolerance > 0;
+  return {
+    ...tile,
+    level,
+    figure: l10n.t('{reachable} of {voters} reachable', numberTexts({ reachable, voters })),
+    detail: isTolerant ? `${l10n.t('{0} can fail', numberText(quorum.tolerance))} · ${slowest}` : sentence,
+    dots: members
+      .filter(({ isLearner }) => !isLearner)
+      .slice(0, maxDots)
+      .map(member => (member.endpoint ? (isProven ? 'good' : 'warning') : wasNotAsked(member) ? 'unknown' : 'bad')),
+    ...(!isFine && { problem: sentence }),
+  };
+}
+
+export function spaceTile(
+  facts: ClusterFacts | undefined,
+  age: string,
+  thresholds: ThresholdChanges,
+  first?: FirstAnswers,
+): JudgedTile {
+  const analyze = { id: pageAction('space'), label: l10n.t('Analyze Space…') };
+  const tile = { title: l10n.t('Space'), age, actions: [analyze] };
+  if (first?.size) {
+    return pending(tile, quantityText(first.size, 'bytes', textLanguage));
+  }
+  const [fullest] = (facts?.members ?? [])
+    .map(spaceOf)
+    .flatMap(({ size, quota, quotaSource }) =>
+      size === undefined || quota === undefined ? [] : [{ size, quota, quotaSource, share: size / quota }],
+    )
+    .sort((a, b) => b.share - a.share);
+  if (!facts || !fullest) {
+    return { ...tile, level: 'unknown', figure: l10n.t('Unknown'), detail: '' };
+  }
+  const isFull = hasAlarm(facts, 'NOSPACE');
+  const isAssumed = fullest.quotaSource === 'assumed';
+  const size = quantityText(fullest.size, 'bytes', textLanguage);
+  if (isAssumed && !isFull) {
+    return { ...tile, level: 'information', figure: size, detail: l10n.t('The members do not report their quota') };
+  }
+  const { share } = fullest;
+  const quota = quantityText(fullest.quota, 'bytes', textLanguage);
+  const measured = isAssumed ? { figure: size } : { figure: l10n.t('{size} of {quota}', { size, quota }), share };
+  const { warning = 1, critical = 1 } = thresholdsWith(thresholds).quotaUse;
+  const used = l10n.t('{0} of the quota is used', shareText(share, textLanguage));
+  if (!isFull && share <= Math.min(warning, critical)) {
+    return { ...tile, ...measured, level: 'good', detail: used };
+  }
+  const problem = isFull ? l10n.t('Out of space: the cluster refuses writes') : used;
+  const actions = [{ id: pageAction('freeSpace'), label: l10n.t('Free Space…') }, analyze];
+  const level = isFull || share > critical ? 'bad' : 'warning';
+  const checks = ['alarmNoSpace', 'quotaUse'] as const;
+  return { ...tile, ...measured, level, detail: problem, problem, actions, checks, isThreat: level === 'bad' };
+}
+
+/** Returns a tile that has its figure, but no verdict yet. */
+function pending(tile: Pick<JudgedTile, 'title' | 'age' | 'actions'>, figure: string): JudgedTile {
+  return { ...tile, level: 'unknown', figure, detail: l10n.t('Checking the cluster…') };
+}
+
+function hasAlarm({ members }: ClusterFacts, type: 'NOSPACE' | 'CORRUPT'): boolean {
+  return members.some(({ alarms }) => alarms.some(alarm => alarm.type === type));
+}

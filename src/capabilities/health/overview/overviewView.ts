@@ -1,0 +1,269 @@
+import * as l10n from '@vscode/l10n';
+import type { ClusterFacts, FirstAnswers, ThresholdChanges } from '../../../core/health';
+import { conditionOf } from '../../../core/health/members/quorum';
+import { ageText } from '../../../report/durationText';
+import { andMore } from '../../../report/firstTexts';
+import { kineSentence } from '../../../report/kineSentence';
+import { levelRanks } from '../../../report/levels';
+import { keysText, numberText } from '../../../report/numberText';
+import { pageAction } from '../../../report/reportActions';
+import type { ReportAction, ReportFinding, ReportSection, ReportView } from '../../../report/reportView';
+import { withoutPeriod } from '../../../report/sentences';
+import { goodIfSeen } from '../../../report/verdict';
+import { type HealthOutcome, type OutdatedReason, storesKubernetes, takenAtOf } from '../checks/healthOutcome';
+import { healthReport } from '../checks/healthReportView';
+import { clusterText } from '../checks/healthVerdict';
+import { checkViews, threatsToService, type Wording } from '../checks/healthView';
+import type { ResultsOfCluster } from './savedResults';
+import { backupTile, encryptionTile, leftoversTile, upgradesTile } from './savedTiles';
+import { type JudgedTile, membersTile, spaceTile } from './liveTiles';
+import { finderField, taskSection } from './overviewTasks';
+
+/** A write of this window. */
+export interface OwnChange {
+  readonly sentence: string;
+  /** Milliseconds since 1970. */
+  readonly at: number;
+  /** The id of the action that undoes it. */
+  readonly undo: string;
+}
+
+/** What is known about a cluster so far. The parts arrive independently. */
+export interface ClusterKnowledge {
+  readonly name: string;
+  readonly state: 'connected' | 'kine' | 'connecting' | 'disconnected' | 'failed';
+  /** Why the connection or its check has failed, as a sentence. */
+  readonly failure?: string | undefined;
+  readonly health?: HealthOutcome | undefined;
+  readonly outdated?: OutdatedReason | undefined;
+  /** The latest state of the members, which is polled while the Overview is visible. */
+  readonly live?: ClusterFacts | undefined;
+  readonly firstAnswers?: FirstAnswers | undefined;
+  readonly kept: ResultsOfCluster;
+  /** The writes of this window, newest first. */
+  readonly changes: readonly OwnChange[];
+  readonly thresholds: ThresholdChanges;
+  readonly wording: Wording;
+  /** Milliseconds since 1970. */
+  readonly now: number;
+}
+
+/** Milliseconds for which a reading of the members counts as live. */
+const liveAge = 30_000;
+/** The number of further problems that the headline names. */
+const maxAlso = 2;
+const maxResources = 6;
+
+/** Returns the Overview of a cluster. */
+export function overviewView(known: ClusterKnowledge): ReportView {
+  const { name, state, health, wording, outdated, now } = known;
+  const report = health && healthReport(health, { wording, outdated });
+  const facts = newestFacts(known);
+  const isBlocked = health?.kind === 'unreached' ? !facts : facts !== undefined && !!conditionOf(facts).outage;
+  const tiles = tilesOf(known, facts, isBlocked);
+  const [first, ...rest] = report?.sections ?? [];
+  const findings = (!first?.isFolded && first?.findings) || [];
+  const subject = state === 'kine' ? 'kine' : 'etcd';
+  const steppingBack = [taskSection(subject), changeSection(known), ...objectSection(health)];
+  const [tasks, ...lists] = steppingBack.map(section => ({ ...section, isDimmed: isBlocked }));
+  // During an outage, the findings are expanded, so that the remedy is visible without a click.
+  const isBrief = health?.kind !== 'examined' || !conditionOf(health.facts).outage;
+  const attention: readonly ReportSection[] =
+    findings.length > 0 ? [{ title: l10n.t('Needs Attention'), findings, isBrief }] : [];
+  const details = (findings.length > 0 ? rest : (report?.sections ?? [])).map(section => ({
+    ...section,
+    // If no member is reachable, these sections contain the remedy and stay expanded.
+    isFolded: health?.kind === 'examined',
+  }));
+  const main = [...attention, ...(tasks ? [tasks] : []), ...lists];
+  return {
+    title: name,
+    facts: [
+      ...(state === 'kine' ? ['kine'] : facts ? clusterText(facts) : []),
+      ...keyCount(health),
+      ...(health ? [l10n.t('checked {0}', ageText(takenAtOf(health), now))] : []),
+    ],
+    ...(report?.notice && { notice: report.notice }),
+    finder: finderField(),
+    ...headline(known, report, findings, tiles),
+    sections: [
+      { title: l10n.t('At a Glance'), tiles },
+      ...(health?.kind === 'unreached' ? [...details, ...main] : [...main, ...details]),
+    ],
+    actions: report?.actions ?? [],
+  };
+}
+
+/** Returns the latest facts about the members; undefined if a later check has reached none of them. */
+function newestFacts({ live, health }: ClusterKnowledge): ClusterFacts | undefined {
+  if (!health || (live && live.takenAt >= takenAtOf(health))) {
+    return live;
+  }
+  return health.kind === 'examined' ? health.facts : undefined;
+}
+
+function tilesOf(known: ClusterKnowledge, facts: ClusterFacts | undefined, isBlocked: boolean): readonly JudgedTile[] {
+  const { state, health, kept, thresholds, now } = known;
+  const isLive = state === 'connected' && facts !== undefined && now - facts.takenAt < liveAge;
+  const age = isLive ? l10n.t('live') : facts ? ageText(facts.takenAt, now) : '';
+  // A good result that is no longer live is shown as neutral.
+  const aged = (tile: JudgedTile): JudgedTile =>
+    isLive || tile.level !== 'good' ? tile : { ...tile, level: 'information', dots: [] };
+  const dimmed = (tile: JudgedTile): JudgedTile => ({ ...tile, isDimmed: isBlocked });
+  const has = { kubernetes: !health || storesKubernetes(health) !== false, etcd: state !== 'kine' };
+  const first = state === 'connected' && !facts && !health ? known.firstAnswers : undefined;
+  return [
+    ...(has.etcd ? [aged(membersTile(facts, age, thresholds, first))] : []),
+    dimmed(aged(spaceTile(facts, age, thresholds, first))),
+    ...(has.etcd ? [backupTile(kept, now)] : []),
+    ...(has.kubernetes ? [dimmed(encryptionTile(kept, health, now))] : []),
+    dimmed(upgradesTile(kept, has, now)),
+    ...(has.kubernetes ? [dimmed(leftoversTile(kept, now))] : []),
+  ];
+}
+
+interface Problem {
+  readonly level: 'warning' | 'bad';
+  readonly sentence: string;
+  readonly actions: readonly ReportAction[];
+}
+
+type Headline = Pick<ReportView, 'verdict' | 'verdictActions'>;
+
+function headline(
+  known: ClusterKnowledge,
+  report: ReportView | undefined,
+  findings: readonly ReportFinding[],
+  tiles: readonly JudgedTile[],
+): Headline {
+  const { state, failure, health } = known;
+  const edit = { id: 'editConnection', label: l10n.t('Edit Connection…') };
+  const connect = { id: 'connect', label: l10n.t('Connect'), isPrimary: true };
+  if (state === 'disconnected') {
+    const verdict = { level: 'information', sentence: l10n.t('Not connected'), detail: '' } as const;
+    return { verdict, verdictActions: [connect] };
+  }
+  if (report && health?.kind === 'unreached') {
+    return { verdict: report.verdict, verdictActions: [edit] };
+  }
+  if (failure !== undefined) {
+    const sentence = l10n.t('The cluster cannot be checked');
+    return { verdict: { level: 'bad', sentence, detail: failure }, verdictActions: [edit, connect] };
+  }
+  const [worst, ...others] = problemsOf(known, findings, tiles);
+  // Until the health check has ended, only a threat that the members report can become the headline.
+  if (!health && state !== 'kine' && !tiles.some(({ problem, isThreat }) => problem && isThreat)) {
+    const sentence = state === 'connecting' ? l10n.t('Connecting…') : l10n.t('Checking the cluster…');
+    return { verdict: { level: 'information', sentence, detail: '' } };
+  }
+  if (!worst) {
+    return { verdict: calmVerdict(known, tiles) };
+  }
+  const also = [...others.slice(0, maxAlso).map(({ sentence }) => sentence), ...andMore(others.length - maxAlso)];
+  const detail = also.length > 0 ? l10n.t('Also: {0}', also.join(' · ')) : '';
+  return {
+    verdict: { level: worst.level, sentence: worst.sentence, detail },
+    verdictActions: worst.actions.map((action, index) => ({ ...action, isPrimary: index === 0 })),
+  };
+}
+
+/** Returns the problems: what threatens the service first, then by severity. */
+function problemsOf(
+  { health, wording }: ClusterKnowledge,
+  findings: readonly ReportFinding[],
+  tiles: readonly JudgedTile[],
+): readonly Problem[] {
+  // `ids[index]` is the check of `findings[index]`.
+  const ids = health?.kind === 'examined' ? checkViews(health, wording).map(({ id }) => id) : [];
+  const found = findings.map(({ level, title, action, nextAction }, index): Problem => {
+    const audit = ids[index] === 'secretsEncryption' && { id: 'auditEncryption', label: l10n.t('Audit Encryption…') };
+    return {
+      level: level === 'bad' ? level : 'warning',
+      sentence: withoutPeriod(title),
+      actions: [action, nextAction, audit].flatMap(each => each || []),
+    };
+  });
+  // The members are read more often than the health check runs, so their tiles can know of a problem first.
+  const ofTiles = tiles.flatMap(({ level, problem, actions, checks = [], isThreat }) => {
+    const isFound = found.some((each, index) => each.level === level && checks.some(id => id === ids[index]));
+    return problem && !isFound && (level === 'bad' || level === 'warning')
+      ? [{ level, sentence: problem, actions: actions.slice(0, 1), isThreat }]
+      : [];
+  });
+  // The health check lists threats to the service first, regardless of their severity. This counts them.
+  const threats = Math.max(
+    ids.slice(0, found.length).findLastIndex(id => threatsToService.has(id)) + 1,
+    found.findIndex(({ level }) => level === 'bad'),
+  );
+  const bySeverity = (problems: readonly Problem[]) =>
+    problems.toSorted((a, b) => levelRanks[a.level] - levelRanks[b.level]);
+  return [
+    ...bySeverity([...found.slice(0, threats), ...ofTiles.filter(({ isThreat }) => isThreat)]),
+    ...bySeverity([...found.slice(threats), ...ofTiles.filter(({ isThreat }) => !isThreat)]),
+  ];
+}
+
+/** Returns the verdict if no problem is known. It names what nobody has checked. */
+function calmVerdict({ name, health, wording }: ClusterKnowledge, tiles: readonly JudgedTile[]): ReportView['verdict'] {
+  if (health?.kind !== 'examined') {
+    return { level: 'information', sentence: l10n.t('No problem is known'), detail: kineSentence(name) };
+  }
+  const { notChecked } = health.report;
+  const names = [
+    ...checkViews(health, wording).flatMap(({ id, name }) => (notChecked.includes(id) ? [name] : [])),
+    ...tiles.flatMap(({ level, title }) => (level === 'unknown' ? [title] : [])),
+  ];
+  const detail = names.length > 0 ? l10n.t('Not checked: {names}.', { names: names.join(', ') }) : '';
+  return goodIfSeen(
+    // "Works" does not claim that the members hold the same data, which only a full check finds out.
+    notChecked.every(id => id === 'hashKv'),
+    { sentence: l10n.t('The cluster works, and no check has found a problem'), detail },
+    { level: 'information', sentence: l10n.t('No problem was found, but not everything could be checked'), detail },
+  );
+}
+
+function keyCount(health: HealthOutcome | undefined): readonly string[] {
+  const count = health?.kind === 'examined' ? health.facts.valueSizes?.value?.count : undefined;
+  return count === undefined ? [] : [keysText(count)];
+}
+
+/** Returns the section with the writes of this window. Those of other clients are in the history, which is read only on request. */
+function changeSection({ changes, now }: ClusterKnowledge): ReportSection {
+  const own = changes.map(({ sentence, at, undo }) => ({
+    text: sentence,
+    detail: ageText(at, now),
+    action: { id: undo, label: l10n.t('Undo') },
+  }));
+  const action = { id: pageAction('story'), label: l10n.t('What Changed…') };
+  return {
+    title: l10n.t('Last Changes'),
+    isHalf: true,
+    ...(changes.length === 0 && { text: [l10n.t('What you change in this window appears here, and can be undone.')] }),
+    lines: [...own, { text: l10n.t('Changes by all clients'), detail: '', action }],
+  };
+}
+
+/** Returns the resources with the most objects. The health check has counted them. */
+function objectSection(health: HealthOutcome | undefined): readonly ReportSection[] {
+  const facts = health?.kind === 'examined' ? health.facts : undefined;
+  const kubernetes = facts?.kubernetes?.value;
+  const all = (kubernetes?.resources ?? facts?.otherPrefixes?.value ?? []).toSorted((a, b) => b.count - a.count);
+  const most = all[0]?.count;
+  if (!most) {
+    return [];
+  }
+  const lines = all.slice(0, maxResources).map(({ resource, count }) => ({
+    // Built-in API groups are omitted, because kubectl accepts the resource without them.
+    text: (kubernetes ? resource.replace(/\..*\.k8s\.io$/, '') : resource) || l10n.t('Without a prefix'),
+    detail: numberText(count),
+    share: count / most,
+  }));
+  const browse = { id: 'revealInTree', label: l10n.t('Browse All') };
+  return [
+    {
+      title: kubernetes ? l10n.t('Objects') : l10n.t('Keys'),
+      isHalf: true,
+      lines: [...lines, { text: andMore(all.length - maxResources).join(), detail: '', action: browse }],
+    },
+  ];
+}

@@ -1,0 +1,52 @@
+import { count, list, oneOf, optional, record, type ShapeType, text } from '../../../core/base/shape';
+import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
+
+const subjects = ['backup', 'encryption', 'etcdUpgrade', 'kubernetesUpgrade', 'leftovers'] as const;
+export type KeptSubject = (typeof subjects)[number];
+
+/** The maximum number of results of all connections. The oldest is dropped first. */
+const maxKept = 500;
+/** The maximum length of a saved text, in characters. */
+const maxText = 500;
+
+/** Validates the saved results, which can come from an earlier version of the extension. */
+const storedResults = list(
+  record({
+    connection: text(100_000),
+    subject: oneOf(...subjects),
+    level: oneOf('good', 'information', 'warning', 'bad'),
+    sentence: text(maxText),
+    /** The sentence in a few words. */
+    summary: optional(text(maxText)),
+    /** Milliseconds since 1970. */
+    at: count,
+  }),
+  maxKept,
+);
+
+/** The saved verdict of a backup, or of a check that is too expensive to repeat automatically. It never contains a value. */
+export type KeptResult = Omit<ShapeType<typeof storedResults>[number], 'connection' | 'subject'>;
+export type ResultsOfCluster = { readonly [Subject in KeptSubject]?: KeptResult };
+
+type Place = Pick<ConnectionConfiguration, 'id' | 'endpoints'>;
+
+/** Returns the results of a connection. It has none after its endpoints have changed. */
+export function resultsOf(stored: unknown, place: Place): ResultsOfCluster {
+  const own = storedResults(stored) ? stored.filter(({ connection }) => connection === nameOf(place)) : [];
+  return Object.fromEntries(own.map(result => [result.subject, result]));
+}
+
+/** Returns the saved results with a new one, which replaces the earlier result of its connection and subject. */
+export function withResult(stored: unknown, place: Place, subject: KeptSubject, result: KeptResult): unknown {
+  const { level, sentence, summary, at } = result;
+  const connection = nameOf(place);
+  const others = storedResults(stored)
+    ? stored.filter(other => other.connection !== connection || other.subject !== subject)
+    : [];
+  const texts = { sentence: sentence.slice(0, maxText), ...(summary && { summary: summary.slice(0, maxText) }) };
+  return [{ connection, subject, level, at, ...texts }, ...others].slice(0, maxKept);
+}
+
+function nameOf({ id, endpoints }: Place): string {
+  return [id, ...endpoints].join(' ');
+}

@@ -1,0 +1,130 @@
+/** The tiles that show what an earlier check has found, and how long ago. */
+import * as l10n from '@vscode/l10n';
+import { ageText, durationText } from '../../../report/durationText';
+import { levelRanks } from '../../../report/levels';
+import { numberTexts } from '../../../report/numberText';
+import { pageAction } from '../../../report/reportActions';
+import type { ReportTile } from '../../../report/reportView';
+import { withoutPeriod } from '../../../report/sentences';
+import type { Level } from '../../../report/verdict';
+import type { HealthOutcome } from '../checks/healthOutcome';
+import type { KeptResult, ResultsOfCluster } from './savedResults';
+import type { JudgedTile } from './liveTiles';
+
+const day = 86_400_000;
+/** The age in milliseconds after which a good result is no longer shown as good. */
+const maxAge = 7 * day;
+/** The maximum length of the figure of a tile, in characters. A longer sentence is shown below a short summary. */
+const maxFigure = 24;
+
+export function backupTile({ backup }: ResultsOfCluster, now: number): JudgedTile {
+  const actions = [
+    { id: 'saveSnapshot', label: l10n.t('Back Up Now…') },
+    { id: 'scheduleBackups', label: l10n.t('Schedule…') },
+  ];
+  const tile = { title: l10n.t('Backup'), actions };
+  if (!backup) {
+    const detail = l10n.t('None was saved with etcdscope, which cannot see other backups');
+    return { ...tile, level: 'unknown', age: '', figure: l10n.t('Unknown'), detail };
+  }
+  const age = now - backup.at;
+  const problem =
+    backup.level !== 'good'
+      ? l10n.t('The last backup was saved with a warning')
+      : age > maxAge
+        ? l10n.t('The last backup that was saved from here is {0} old', durationText(age))
+        : undefined;
+  return {
+    ...tile,
+    level: problem ? 'warning' : age > day ? 'information' : 'good',
+    age: l10n.t('saved from here'),
+    figure: l10n.t('Saved {0}', ageText(backup.at, now)),
+    detail: backup.sentence,
+    ...(problem && { problem }),
+  };
+}
+
+/** Shows the audit, unless a later health check has found plaintext in its sample. A clean sample proves less than an audit. */
+export function encryptionTile(kept: ResultsOfCluster, health: HealthOutcome | undefined, now: number): JudgedTile {
+  const { encryption } = kept;
+  const actions = [{ id: pageAction('encryptionAudit'), label: l10n.t('Audit…') }];
+  const tile = { title: l10n.t('Encryption'), actions, checks: ['secretsEncryption'] } as const;
+  const facts = health?.kind === 'examined' ? health.facts : undefined;
+  const { count = 0, sampled = 0, plaintext = 0 } = facts?.kubernetes?.value?.secrets ?? {};
+  const isAuditBetter =
+    encryption && (plaintext === 0 || encryption.level === 'bad' || encryption.at > (facts?.takenAt ?? 0));
+  if (!facts || sampled === 0 || isAuditBetter) {
+    return keptTile(tile, encryption, now, {}, l10n.t('Are the Secrets encrypted at rest?'));
+  }
+  const counts = numberTexts({ count, sampled, plaintext });
+  return {
+    ...tile,
+    age: ageText(facts.takenAt, now),
+    // This tile has no `problem`, because the health check already reports plaintext.
+    level: plaintext > 0 ? 'bad' : 'information',
+    figure: plaintext > 0 ? l10n.t('{plaintext} in plaintext', counts) : l10n.t('No plaintext found'),
+    detail: l10n.t('{sampled} of {count} Secrets were checked', counts),
+  };
+}
+
+export function upgradesTile(
+  kept: ResultsOfCluster,
+  has: { readonly kubernetes: boolean; readonly etcd: boolean },
+  now: number,
+): JudgedTile {
+  const checks = [
+    ...(has.kubernetes ? [{ id: 'kubernetesUpgrade', name: 'Kubernetes', result: kept.kubernetesUpgrade }] : []),
+    ...(has.etcd ? [{ id: 'etcdUpgrade', name: 'etcd', result: kept.etcdUpgrade }] : []),
+  ];
+  const actions = checks.map(({ id, name }) => ({ id: pageAction(id), label: l10n.t('Check {0}…', name) }));
+  const [worst] = checks
+    .flatMap(({ name, result }) => (result ? [{ ...result, sentence: `${name}: ${result.sentence}` }] : []))
+    .sort((a, b) => levelRanks[a.level] - levelRanks[b.level] || a.at - b.at);
+  const isPartial = worst?.level === 'good' && checks.some(({ result }) => !result);
+  return keptTile(
+    { title: l10n.t('Upgrades'), actions },
+    isPartial ? { ...worst, level: 'information', summary: l10n.t('Partly checked') } : worst,
+    now,
+    { good: l10n.t('No obstacle found'), bad: l10n.t('Blocked') },
+    l10n.t('What would break with the next release?'),
+  );
+}
+
+export function leftoversTile({ leftovers }: ResultsOfCluster, now: number): JudgedTile {
+  return keptTile(
+    { title: l10n.t('Leftovers'), actions: [{ id: pageAction('leftovers'), label: l10n.t('Find Leftovers') }] },
+    leftovers,
+    now,
+    { good: l10n.t('None found') },
+    l10n.t('Which objects does nobody clean up?'),
+  );
+}
+
+/**
+ * Returns the tile of a saved result.
+ * @param question What the check would answer, for a tile without a result.
+ */
+function keptTile(
+  tile: Pick<JudgedTile, 'title' | 'actions' | 'checks'>,
+  result: KeptResult | undefined,
+  now: number,
+  figures: { readonly [Of in Level]?: string },
+  question: string,
+): JudgedTile {
+  if (!result) {
+    return { ...tile, level: 'unknown', age: '', figure: l10n.t('Not checked'), detail: question };
+  }
+  const { sentence, summary, at } = result;
+  const isProblem = result.level === 'bad' || result.level === 'warning';
+  const level: ReportTile['level'] = result.level === 'good' && now - at > maxAge ? 'information' : result.level;
+  const age = ageText(at, now);
+  const figure = summary ?? (sentence.length <= maxFigure ? sentence : figures[result.level]);
+  return {
+    ...tile,
+    level,
+    age,
+    figure: figure ?? (isProblem ? l10n.t('Needs attention') : l10n.t('Checked')),
+    detail: figure === sentence ? question : sentence,
+    ...(isProblem && { problem: `${withoutPeriod(sentence)} (${tile.title}, ${age})` }),
+  };
+}

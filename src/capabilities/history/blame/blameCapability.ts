@@ -1,0 +1,156 @@
+import * as l10n from '@vscode/l10n';
+import { throwIfAborted } from '../../../core/base/limiter';
+import type { ShapeType } from '../../../core/base/shape';
+import { yieldIfDue } from '../../../core/base/yieldIfDue';
+import { currentRevision } from '../../../core/keyspace/countKeys';
+import { keyText } from '../../../core/keyspace/keyText';
+import { loadBlame } from '../../../core/lazy';
+import { keyFromInput } from '../../../report/keyInput';
+import { shortened } from '../../../report/messageText';
+import { numberText } from '../../../report/numberText';
+import type { ReportView } from '../../../report/reportView';
+import { jsonText } from '../../../report/writers/dataFormats';
+import type { Capability } from '../../capability';
+import { utcSpanText } from '../historyStart';
+import { unusedFileText } from '../joinFiles';
+import { argument, field, inputOf, required } from '../../inputFields';
+import { type Listed, pageFields, pageOf, pageText } from '../../listed';
+import { type SourceFacts, sourceFacts, sourceHeader } from '../../sourceFacts';
+import { type FieldWrite, fieldWrites, historyNotes, storyNotes, valueText, whenText, whoText } from './blameTexts';
+import { type KeyStates, readKeyStates } from './keyStates';
+
+const input = inputOf({
+  key: argument(required(field.key(l10n.t('The key of an object.')))),
+  field: field.text(l10n.t('Only fields whose path contains this text, with all of their values: spec.replicas.')),
+  from: field.source(l10n.t('A snapshot or a write-ahead log of the same cluster, for older values.')),
+  ...pageFields(),
+});
+
+interface BlamedField {
+  readonly name: string;
+  readonly isSecret: boolean;
+  /** The current managers of the field, according to managedFields. */
+  readonly managers: readonly string[];
+  /** The writes of the field, newest first. */
+  readonly writes: readonly FieldWrite[];
+  readonly notes: readonly string[];
+}
+
+export interface Blame {
+  readonly source: SourceFacts;
+  readonly key: Uint8Array;
+  readonly content: 'missing' | 'noFields' | 'fields';
+  readonly fields: Listed<BlamedField>;
+  /** True if the input selects fields. The report then lists all their values. */
+  readonly isChosen: boolean;
+  readonly notes: readonly string[];
+}
+
+export const blameCapability: Capability<'keyspace', ShapeType<typeof input>, Blame> = {
+  title: l10n.t('Show Blame'),
+  description: l10n.t('Lists who set each field of an object, when, and what it was before.'),
+  needs: 'keyspace',
+  effect: 'reads',
+  input,
+  // Blame hides secret values from every reader, so it does not need `conceal`.
+  run: async (source, input, { signal, decrypt, openSource }) => {
+    const key = keyFromInput(input.key);
+    const file = input.from === undefined ? undefined : await openSource?.(input.from);
+    const found = await readKeyStates(source, key, {
+      signal,
+      files: file ? [file] : [],
+      decrypt: async (_source, keyValue) => decrypt?.(keyValue),
+    });
+    const [newest] = found.states;
+    const content = !newest ? 'missing' : newest.concealed() === undefined ? 'noFields' : 'fields';
+    const isUnused = file && !found.states.some(state => state.source === file);
+    return {
+      source: sourceFacts(source, await currentRevision(source.reader, { signal })),
+      key,
+      content,
+      fields: await blamedFields(content === 'fields' ? found.states : [], input, signal),
+      isChosen: input.field !== undefined,
+      notes: [...(content === 'fields' ? historyNotes(found) : []), ...(isUnused ? [unusedFileText()] : [])],
+    };
+  },
+  report: blameReport,
+  fails: ({ fields }) => fields.total === 0,
+  formats: [{ ending: 'json', description: l10n.t('each field, with its managers and values'), write: jsonText }],
+};
+
+async function* chosenPaths([newest]: KeyStates['states'], part: string, signal: AbortSignal | undefined) {
+  const { fieldName, leafPaths } = await loadBlame();
+  for (const path of newest ? leafPaths(newest.fields ?? null) : []) {
+    await yieldIfDue();
+    throwIfAborted(signal);
+    if (part === '' || (newest && fieldName(newest, path).includes(part))) {
+      yield path;
+    }
+  }
+}
+
+/**
+ * Returns one page of fields with their history. The other fields are only counted: an object can have 100,000 fields, each with 200
+ * managers.
+ */
+async function blamedFields(
+  states: KeyStates['states'],
+  asked: ShapeType<typeof input>,
+  signal: AbortSignal | undefined,
+): Promise<Listed<BlamedField>> {
+  const { fieldStory } = await loadBlame();
+  const page = await pageOf(chosenPaths(states, asked.field ?? '', signal), asked);
+  const items: BlamedField[] = [];
+  for (const path of page.items) {
+    await yieldIfDue();
+    throwIfAborted(signal);
+    const story = fieldStory(states, path);
+    if (story) {
+      const { name, isSecret, owners } = story;
+      const managers = owners.filter(({ isLikely }) => !isLikely).map(({ manager }) => shortened(manager.name));
+      items.push({ name, isSecret, managers, writes: fieldWrites(story), notes: storyNotes(story) });
+    }
+  }
+  return { ...page, items };
+}
+
+function blameReport({ source, key, content, fields, isChosen, notes }: Blame): ReportView {
+  const names = { key: keyText(key), count: numberText(fields.total) };
+  const sentences = {
+    missing: l10n.t("'{key}' does not exist", names),
+    noFields: l10n.t("'{key}' has no fields to list: it is not an object, or is encrypted, secret or too large", names),
+    fields: l10n.t("Fields of '{key}': {count}", names),
+  };
+  const cells = (write: FieldWrite, of: BlamedField) =>
+    [valueText(write, of), whoText(write), whenText(write, utcSpanText)].map(text => [text]);
+  const head = [l10n.t('Value'), l10n.t('Written by'), l10n.t('Time')].map(text => [text]);
+  const stories = fields.items.map(each => ({
+    title: each.name,
+    text: [each.notes.join(' ')],
+    table: {
+      head: [...head, [l10n.t('Source')]],
+      rows: each.writes.map(write => [...cells(write, each), [write.source]]),
+    },
+  }));
+  const table = {
+    title: l10n.t('Fields'),
+    text: [
+      l10n.t(
+        '"or earlier" marks what only managedFields know: their time is the last change of any field of that manager.',
+      ),
+    ],
+    table: {
+      head: [[l10n.t('Field')], ...head, [l10n.t('Before')]],
+      rows: fields.items.map(each => {
+        const [write, former] = each.writes;
+        return [[each.name], ...(write ? cells(write, each) : []), [former ? valueText(former, each) : '']];
+      }),
+    },
+  };
+  return {
+    ...sourceHeader(source),
+    title: l10n.t('Blame'),
+    verdict: { level: 'information', sentence: sentences[content], detail: [...notes, ...pageText(fields)].join(' ') },
+    sections: isChosen || fields.total === 0 ? stories : [table],
+  };
+}

@@ -1,0 +1,188 @@
+/** Reads the values that a key had since it was created, from its own keyspace and from files of the same cluster. */
+import { equalBytes } from '../../../core/base/bytes';
+import type { KeyValue } from '../../../core/base/keyValue';
+import { throwIfAborted } from '../../../core/base/limiter';
+import { yieldIfDue } from '../../../core/base/yieldIfDue';
+import type { TimeSpan } from '../../../core/keyspace/history/revisionClock';
+import { readKey, readPast } from '../../../core/keyspace/readKey';
+import type { FieldManager } from '../../../core/kubernetes';
+import { isEncryptedAtRest } from '../../../core/kubernetes/atRest/atRestNames';
+import type { ObjectState } from '../../../core/kubernetes/blame';
+import { loadBlame } from '../../../core/lazy';
+import type { RecordedWrite, UnusedFiles } from '../joinFiles';
+import { joinFiles } from '../joinFiles';
+import { timeOfRevision } from '../revisionTimes';
+import type { Source } from '../../source';
+
+interface FoundValue {
+  readonly source: Source;
+  readonly keyValue: KeyValue;
+  /** A revision at which the value can be read. The revision of its write can be compacted. */
+  readonly readRevision: bigint;
+  readonly isEstimate: boolean;
+}
+
+export interface WrittenState extends ObjectState, FoundValue {
+  /** What the write of this state replaced: nothing, the next state of the list, or a state that no source has. */
+  readonly replaced: 'nothing' | 'next' | 'unknown';
+  /** Who wrote this state; absent if the write did not record that. */
+  readonly writer?: FieldManager | 'thisWindow' | undefined;
+  readonly time?: TimeSpan | undefined;
+}
+
+export interface KeyStates extends UnusedFiles {
+  /** The states of the key, newest first. Empty if the key does not exist. */
+  readonly states: readonly WrittenState[];
+  /** True if there can be older states, which were not read. */
+  readonly isCut: boolean;
+}
+
+export interface StateOptions {
+  readonly signal?: AbortSignal | undefined;
+  /** The revision of the newest state. Defaults to the current revision. */
+  readonly revision?: bigint | undefined;
+  /** Snapshots and write-ahead logs. Those that are not known to belong to the same cluster are ignored. */
+  readonly files?: readonly Source[];
+  /** Returns the plaintext of a value that is encrypted at rest, if its source can decrypt it. */
+  readonly decrypt?: (source: Source, keyValue: KeyValue) => Promise<Uint8Array | undefined>;
+  /** Reads only the last write and what it replaced. */
+  readonly isBrief?: boolean;
+  /** The result of an earlier call. Its states are reused, so that a key that changes every second costs one read each time. */
+  readonly earlier?: readonly WrittenState[] | undefined;
+}
+
+/** The maximum number of states to read from each source. Each state of a cluster takes one request. */
+const maxStates = 50;
+const maxBytes = 4 * 1024 * 1024;
+/** The maximum number of states whose times are searched, which can take several reads of Leases each. */
+const maxTimes = 10;
+
+/**
+ * Returns the states of a key since it was created, with their writers and times.
+ * @throws what the reader of `own` throws; `cancelled`.
+ */
+export async function readKeyStates(own: Source, key: Uint8Array, options: StateOptions = {}): Promise<KeyStates> {
+  const { signal, files = [] } = options;
+  throwIfAborted(signal);
+  const { values, isCut } = await ownValues(own, key, options);
+  const [newest, oldest] = [values[0]?.keyValue, values.at(-1)?.keyValue];
+  const { writes, ...unused } = await joinFiles(
+    {
+      source: own,
+      writes: values.map(recordedWriteOf),
+      covers: [oldest?.modRevision ?? 0n, newest?.modRevision ?? 0n],
+    },
+    files,
+    async file => (newest ? await fileValues(file, newest, signal) : []).map(recordedWriteOf),
+    signal,
+  );
+  return { states: await statesOf(writes.map(({ found }) => found).reverse(), options), isCut, ...unused };
+}
+
+function recordedWriteOf(found: FoundValue): RecordedWrite & { readonly found: FoundValue } {
+  const { keyValue, isEstimate } = found;
+  return { ...keyValue, isEstimate, found, readValue: async () => keyValue.value };
+}
+
+/** Reads the values of a key from newest to oldest: the state just before a write is the result of the previous write. */
+async function ownValues(
+  source: Source,
+  key: Uint8Array,
+  { signal, revision, isBrief, earlier = [] }: StateOptions,
+): Promise<{ readonly values: readonly FoundValue[]; readonly isCut: boolean }> {
+  const reader = source.wholeReader;
+  const history = await source.file?.historyOf(key, { signal });
+  const estimates = new Set(history?.revisions.filter(each => each.isLikely).map(each => each.modRevision));
+  const first = await reader.range({ key, ...(revision !== undefined && { revision }) }, { signal });
+  const values: FoundValue[] = [];
+  let [keyValue]: readonly (KeyValue | undefined | 'compacted')[] = first.keyValues;
+  let [at, bytes] = [revision ?? first.revision, 0];
+  while (keyValue && keyValue !== 'compacted') {
+    const { modRevision, version, value }: KeyValue = keyValue;
+    values.push({ source, keyValue, readRevision: at, isEstimate: estimates.has(modRevision) });
+    bytes += value.length;
+    if (version === 1n || modRevision <= 1n) {
+      break;
+    }
+    if (values.length >= (isBrief ? 2 : maxStates) || bytes > maxBytes) {
+      return { values, isCut: true };
+    }
+    throwIfAborted(signal);
+    at = modRevision - 1n;
+    const index = earlier.findIndex(each => each.keyValue.modRevision === modRevision);
+    const [same, next] = index < 0 ? [] : earlier.slice(index, index + 2);
+    keyValue =
+      same?.replaced === 'next' && next?.source.wholeReader === reader && equalBytes(same.keyValue.value, value)
+        ? next.keyValue
+        : await readPast(reader, key, { revision: at, signal });
+    if (keyValue !== 'compacted') {
+      // The revision before the write is not compacted, so the revision of the write is readable too.
+      values.push({ ...(values.pop() as FoundValue), readRevision: modRevision });
+    }
+  }
+  return { values, isCut: false };
+}
+
+/** Returns the values that a file has for a key, from its creation up to the state `newest`. */
+async function fileValues(source: Source, newest: KeyValue, signal?: AbortSignal): Promise<FoundValue[]> {
+  const { reader, file } = source;
+  const { revisions = [] } = (await file?.historyOf(newest.key, { signal })) ?? {};
+  const wanted = revisions.filter(
+    ({ modRevision }) => modRevision >= newest.createRevision && modRevision <= newest.modRevision,
+  );
+  const values: FoundValue[] = [];
+  let bytes = 0;
+  for (const { type, readRevision, isValueMissing, isLikely = false } of wanted.slice(-2 * maxStates).reverse()) {
+    const isReadable = type === 'put' && !isValueMissing && bytes <= maxBytes;
+    const keyValue = isReadable ? await readKey(reader, newest.key, { revision: readRevision, signal }) : undefined;
+    if (keyValue) {
+      values.push({ source, keyValue, readRevision, isEstimate: isLikely });
+      bytes += keyValue.value.length;
+    }
+  }
+  return values;
+}
+
+async function statesOf(
+  values: readonly FoundValue[],
+  { signal, isBrief, earlier = [], decrypt }: StateOptions,
+): Promise<readonly WrittenState[]> {
+  const { objectState, recordedWrite } = await loadBlame();
+  const objects: ObjectState[] = [];
+  for (const { source, keyValue } of values) {
+    await yieldIfDue();
+    throwIfAborted(signal);
+    const plaintext = isEncryptedAtRest(keyValue.value) ? await decrypt?.(source, keyValue) : undefined;
+    objects.push(objectState(keyValue.key, plaintext ?? keyValue.value, plaintext !== undefined, source.etcdPrefixes));
+  }
+  const states: WrittenState[] = [];
+  for (const [index, found] of values.entries()) {
+    const { source, keyValue } = found;
+    const object = objects[index] as ObjectState;
+    const replaced = replacedBy(found, values[index + 1]);
+    const isOwn = source.store?.hasWritten(keyValue.modRevision) === true;
+    const recorded =
+      isOwn || replaced === 'unknown'
+        ? undefined
+        : recordedWrite(replaced === 'next' ? objects[index + 1] : undefined, object);
+    const known = earlier.find(each => each.keyValue.modRevision === keyValue.modRevision)?.time;
+    const isSearched = !known && index < (isBrief ? 1 : maxTimes);
+    const time =
+      recorded?.time !== undefined
+        ? { from: recorded.time, to: recorded.time }
+        : isSearched
+          ? await timeOfRevision(source.reader, keyValue.modRevision, { signal, isExact: true })
+          : known;
+    states.push({ ...found, ...object, replaced, writer: isOwn ? 'thisWindow' : recorded?.manager, time });
+  }
+  return states;
+}
+
+function replacedBy({ keyValue, source }: FoundValue, next: FoundValue | undefined): WrittenState['replaced'] {
+  if (keyValue.version === 1n) {
+    return 'nothing';
+  }
+  // A write-ahead log that begins after the creation of a key does not know its versions, but has all writes since.
+  const isNext = keyValue.version === 0n ? next?.source === source : next?.keyValue.version === keyValue.version - 1n;
+  return isNext ? 'next' : 'unknown';
+}

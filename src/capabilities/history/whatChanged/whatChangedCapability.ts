@@ -1,0 +1,77 @@
+import * as l10n from '@vscode/l10n';
+import { EtcdscopeError, hasCode } from '../../../core/base/errors';
+import type { ShapeType } from '../../../core/base/shape';
+import { hasWriteHistory } from '../../../core/keyspace/history/writeHistory';
+import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
+import { loadInspection } from '../../../core/lazy';
+import { prefixFromInput } from '../../../report/keyInput';
+import { jsonText } from '../../../report/writers/dataFormats';
+import type { Capability } from '../../capability';
+import { resolveRevision } from '../resolveRevision';
+import { argument, field, inputOf } from '../../inputFields';
+import { knownRegistries } from '../../knownRegistries';
+import { sourceFacts } from '../../sourceFacts';
+import { type Story, storyView } from './whatChangedView';
+
+const input = inputOf({
+  from: argument(
+    field.source(
+      l10n.t('The earlier state: a snapshot, a write-ahead log or a connection. Default: the same keyspace.'),
+    ),
+  ),
+  since: field.text(l10n.t('The revision or the time of the earlier state: 1469, 30m, 02:40 or 2026-12-24T02:40:00Z.')),
+  until: field.text(l10n.t('The last revision or time to include.')),
+  prefix: field.key(l10n.t('Only keys with this prefix.')),
+  namespace: field.text(l10n.t('Only the objects of this Kubernetes namespace.')),
+  resource: field.text(l10n.t('Only lines with writes of this resource, such as deployments.')),
+  writer: field.text(l10n.t('Only lines whose field manager contains this text, such as kubectl.')),
+  limit: field.count(l10n.t('The maximum number of lines. Default: 10.')),
+});
+
+export type StoryInput = ShapeType<typeof input>;
+
+const maxLines = 200;
+
+export const storyCapability: Capability<'keyspace', StoryInput, Story> = {
+  title: l10n.t('What Changed'),
+  description: l10n.t(
+    'Summarizes the writes of a span of time in a few lines, the most important first: each cause, its writer, and what followed.',
+  ),
+  needs: 'keyspace',
+  effect: 'reads',
+  input,
+  run: async (source, { from, prefix = '', limit = 10, ...asked }, { signal, progress, conceal, openSource }) => {
+    const { whatChanged, differenceHistory } = await loadInspection();
+    const earlier = from === undefined ? undefined : await openSource?.(from);
+    const own = source.store ?? source.reader;
+    const history = earlier ? differenceHistory(earlier.reader, source.reader) : own;
+    if (!hasWriteHistory(history) || (from !== undefined && !earlier)) {
+      throw new EtcdscopeError('input.noEarlierState');
+    }
+    await knownRegistries(source.reader);
+    const named = async (reader: KeyspaceReader, text?: string) =>
+      text ? (await resolveRevision(reader, text, signal)).revision : undefined;
+    let isSinceUnknown = false;
+    const since = await named((earlier ?? source).reader, asked.since).catch((error: unknown) => {
+      // Kubernetes compacts every five minutes. If the time is before the compaction, the remaining history is used.
+      isSinceUnknown = !earlier && hasCode(error, 'input.badTime') && !error.facts.reason && !error.facts.newest;
+      return isSinceUnknown ? undefined : Promise.reject(error);
+    });
+    const story = await whatChanged(history, {
+      ...{ ...asked, since, until: await named(source.reader, asked.until), signal, progress },
+      prefix: prefixFromInput(prefix),
+      limit: Math.min(limit, maxLines),
+      conceal: conceal && ((key, value) => conceal(key, value, false)),
+    });
+    const { namespace, resource, writer } = asked;
+    return {
+      ...story,
+      source: sourceFacts(source, story.until),
+      earlier: earlier && sourceFacts(earlier, story.since),
+      filters: [prefix, namespace, resource, writer].flatMap(text => text || []),
+      isSinceUnknown,
+    };
+  },
+  report: story => storyView(story),
+  formats: [{ ending: 'json', description: l10n.t('the lines, with their first writes'), write: jsonText }],
+};

@@ -1,0 +1,67 @@
+import * as l10n from '@vscode/l10n';
+import type { Shape } from '../../../core/base/shape';
+import type { ClusterFacts } from '../../../core/health';
+import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
+import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
+import { loadHealth, loadOperations } from '../../../core/lazy';
+import type { MemberConfiguration, MemberRecords } from '../../../core/operations';
+import { textLanguage } from '../../../report/numberText';
+import { dateTimeText } from '../../../report/timeText';
+import type { Capability } from '../../capability';
+import { argument, field, inputOf, required } from '../../inputFields';
+import { type EtcdUpgradeCheck, etcdUpgradeView } from './etcdUpgradeView';
+import { memberPods } from './memberPods';
+
+/** A check with everything that it was made from, so that more can be added. */
+export interface Check extends EtcdUpgradeCheck {
+  readonly facts: ClusterFacts;
+  readonly configurations: readonly MemberConfiguration[];
+  readonly records: readonly MemberRecords[];
+}
+
+/** Such as `3.6`. */
+const minorRelease: Shape<string> = (value): value is string => typeof value === 'string' && /^3\.\d{1,2}$/.test(value);
+
+export const etcdUpgradeCapability: Capability<'cluster', { readonly release: string }, Check> = {
+  title: l10n.t('Check etcd Upgrade'),
+  description: l10n.t('Says whether the members can change to a different minor release, and lists the steps.'),
+  needs: 'cluster',
+  effect: 'reads',
+  input: inputOf({
+    release: argument(
+      required(field.text(l10n.t('The minor release of etcd to change to, such as 3.6.'), minorRelease)),
+    ),
+  }),
+  run: async ({ configuration, store }, { release }, { signal }) => {
+    const facts = await (await loadHealth()).collectMembers(store, { isBrief: true, signal });
+    return checkMembers(store, { configuration, facts, to: release });
+  },
+  report: etcdUpgradeView,
+};
+
+/** The part of a run after the members were asked, for a front end that needs their answers to offer releases. */
+export async function checkMembers(
+  reader: KeyspaceReader,
+  known: Pick<Known, 'configuration' | 'facts' | 'to'>,
+): Promise<Check> {
+  const { conditionOf } = await loadHealth();
+  // Without a quorum, the keys cannot be read.
+  const configurations = conditionOf(known.facts).outage
+    ? []
+    : await memberPods(reader, (await findRegistries(reader)).found);
+  return checked({ ...known, configurations, records: [] });
+}
+
+type Known = Pick<Check, 'configuration' | 'facts' | 'configurations' | 'records'> & { readonly to: string };
+
+/** Evaluates what is known, also after the user has added files or databases. */
+export async function checked({ to, ...known }: Known): Promise<Check> {
+  const [{ checkEtcdUpgrade }, { advisoriesCheckedOn }] = await Promise.all([loadOperations(), loadHealth()]);
+  const { facts, configurations, records } = known;
+  return {
+    ...known,
+    report: checkEtcdUpgrade(facts, { to, configurations, records }),
+    time: dateTimeText(Date.now(), textLanguage),
+    checkedOn: advisoriesCheckedOn,
+  };
+}

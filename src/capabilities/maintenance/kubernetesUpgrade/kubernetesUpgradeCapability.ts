@@ -1,0 +1,73 @@
+import * as l10n from '@vscode/l10n';
+import { bytesFromText } from '../../../core/base/bytes';
+import type { Shape } from '../../../core/base/shape';
+import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
+import { loadInspection } from '../../../core/lazy';
+import { textLanguage } from '../../../report/numberText';
+import { dateTimeText } from '../../../report/timeText';
+import { csvFromRows, jsonText } from '../../../report/writers/dataFormats';
+import { type Capability, readOptions } from '../../capability';
+import { argument, field, inputOf, required } from '../../inputFields';
+import { currentStore } from '../../source';
+import { isPartlyReadable } from '../../sourceGaps';
+import { nodeRelease } from './nodeRelease';
+import type { UpgradeCheck } from './upgradeConcerns';
+import { upgradeView } from './upgradeView';
+
+/** Such as `1.37`. */
+const minorRelease: Shape<string> = (value): value is string => typeof value === 'string' && /^1\.\d{1,3}$/.test(value);
+
+export const kubernetesUpgradeCapability: Capability<'keyspace', { readonly release: string }, UpgradeCheck> = {
+  title: l10n.t('Check Kubernetes Upgrade'),
+  description: l10n.t('Finds the objects that are stored in an API version which a release of Kubernetes cannot read.'),
+  needs: 'keyspace',
+  effect: 'reads',
+  input: inputOf({
+    release: argument(
+      required(field.text(l10n.t('The minor release of Kubernetes to upgrade to, such as 1.37.'), minorRelease)),
+    ),
+  }),
+  run: async (source, { release }, context) => {
+    const { configuration, reader, kept } = source;
+    const { name } = configuration;
+    const store = currentStore(source);
+    const { found: registries, isComplete } = await findRegistries(reader);
+    const current = await nodeRelease(reader, registries);
+    const { checkedOn, storedVersions } = await loadInspection();
+    const prefixes = registries.map(registry => bytesFromText(`${registry}/`));
+    return {
+      name,
+      stored: await storedVersions(reader, { ...readOptions(context), kept, release, prefixes }),
+      checkedOn,
+      time: dateTimeText(Date.now(), textLanguage),
+      isPartial: isPartlyReadable(source),
+      hasOtherRegistries: !isComplete,
+      isCurrent: store !== undefined,
+      ...(current !== undefined && { current }),
+    };
+  },
+  report: upgradeView,
+  formats: [
+    {
+      ending: 'csv',
+      description: l10n.t('a line for each resource and API version'),
+      write: check => csvFromRows(versionRows(check)),
+    },
+    { ending: 'json', description: l10n.t('all API versions, with the first keys of each'), write: jsonText },
+  ],
+};
+
+/** Returns the lines of the CSV file. */
+function versionRows({ stored }: UpgradeCheck): readonly (readonly string[])[] {
+  const rows = stored.resources.flatMap(({ resource, versions, unknown }) => [
+    ...versions.map(({ apiVersion, count, removedIn = '', unreadableIn = '' }) => [
+      resource,
+      apiVersion,
+      String(count),
+      removedIn,
+      unreadableIn,
+    ]),
+    ...(unknown.count > 0 ? [[resource, '', String(unknown.count), '', '']] : []),
+  ]);
+  return [['resource', 'stored as', 'objects', 'no longer served in', 'no longer readable in'], ...rows];
+}

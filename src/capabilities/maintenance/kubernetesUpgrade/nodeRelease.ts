@@ -1,0 +1,23 @@
+import { bytesFromText } from '../../../core/base/bytes';
+import { prefixRange } from '../../../core/base/keyValue';
+import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
+import { readTogether } from '../../../core/keyspace/limitedReader';
+import { textAt } from '../../../core/kubernetes/json';
+import { loadKubernetes } from '../../../core/lazy';
+
+/**
+ * Returns the Kubernetes release of a cluster, such as `1.36`, as its first node reports it. The API server may already be newer by
+ * up to three releases. Undefined if there are no nodes, or if their objects are unreadable.
+ * @param registries The prefixes of the API servers, without a trailing slash.
+ * @throws any error of the reader.
+ */
+export async function nodeRelease(reader: KeyspaceReader, registries: readonly string[]): Promise<string | undefined> {
+  const requests = registries.map(registry => ({ ...prefixRange(bytesFromText(`${registry}/minions/`)), limit: 1 }));
+  const [node] = (await readTogether(reader, requests)).flatMap(({ keyValues }) => keyValues);
+  if (node === undefined) {
+    return undefined;
+  }
+  const { decodeValue } = await loadKubernetes();
+  const { object } = decodeValue(node.key, node.value);
+  return /^v(1\.\d{1,3})\./.exec(textAt(object, 'status', 'nodeInfo', 'kubeletVersion') ?? '')?.[1];
+}

@@ -1,0 +1,222 @@
+import * as l10n from '@vscode/l10n';
+import type { CustomResourceVersions } from '../../../core/inspection';
+import { isResourceName } from '../../../core/kubernetes/registryObjects';
+import { shellWord } from '../../../report/etcdctlCommand';
+import { andMore } from '../../../report/firstTexts';
+import { type FoundObjects, keyItems, maxNamed } from '../../../report/foundObjects';
+import { numberText } from '../../../report/numberText';
+import { type Prose, prose, type ReportFinding } from '../../../report/reportView';
+import { rewriteCommands } from '../../../report/rewriteCommands';
+import { shownKey } from '../../../report/shownKey';
+import { deleteCommands, migrationCommands, minorOf } from './upgradeCommands';
+import { type Removed, together, type UpgradeCheck, type VersionGroup } from './upgradeConcerns';
+
+type Finding = Omit<ReportFinding, 'action'>;
+
+export function unreadableFinding(group: VersionGroup, { stored, current }: UpgradeCheck): Finding {
+  const [{ unreadableIn = '', replacement }] = group;
+  const { release } = stored;
+  const isAlreadyUnreadable = current !== undefined && minorOf(current) >= minorOf(unreadableIn);
+  const paragraph = (label: string, text: string) => ({ label, text: prose(text) });
+  const before = l10n.t('Before the upgrade');
+  const now = l10n.t('What to do');
+  const advice = isAlreadyUnreadable
+    ? replacement === undefined
+      ? paragraph(
+          now,
+          l10n.t('`kubectl` can no longer read them. Save their values if you need them, and delete the keys here.'),
+        )
+      : paragraph(
+          now,
+          l10n.t(
+            '`kubectl` can no longer read them. Open them here, change `apiVersion` to `{version}`, adapt the fields that have changed, and save.',
+            { version: replacement },
+          ),
+        )
+    : replacement === undefined
+      ? paragraph(
+          before,
+          l10n.t(
+            'Save the objects and delete them: they cannot be converted to a newer version. After the upgrade, create them again in a version that Kubernetes {release} serves. Check again before you upgrade: an object with finalizers stays until these are removed.',
+            { release },
+          ),
+        )
+      : paragraph(
+          before,
+          l10n.t('Rewrite the objects. The API server then stores them in a newer version, such as `{version}`.', {
+            version: replacement,
+          }),
+        );
+  const commands = replacement === undefined ? deletionBlocks(group) : migrationBlocks(group, current);
+  return {
+    level: 'bad',
+    ...subjectOf(group),
+    paragraphs: [
+      {
+        text: prose(
+          l10n.t('The API server of Kubernetes {release} and later cannot read them.', {
+            release: unreadableIn,
+          }),
+        ),
+      },
+      advice,
+    ],
+    commands: isAlreadyUnreadable ? [] : commands,
+  };
+}
+
+export function outdatedFinding(group: VersionGroup, { stored, current }: UpgradeCheck): Finding {
+  return {
+    level: 'information',
+    ...subjectOf(group),
+    paragraphs: [
+      {
+        text: prose(
+          l10n.t(
+            'Kubernetes {release} no longer serves their API version. It still reads such objects, and stores them in a newer version when they are next written. You can rewrite them now, so that every later release can read them.',
+            { release: stored.release },
+          ),
+        ),
+      },
+    ],
+    commands: migrationBlocks(group, current),
+  };
+}
+
+export function unknownFinding(concerns: readonly FoundObjects[]): Finding {
+  const { count } = together(concerns);
+  const items = concerns
+    .slice(0, maxNamed)
+    .map(
+      (concern): Prose => [{ code: concern.resource }, `: ${l10n.t('{count}', { count: numberText(concern.count) })}`],
+    );
+  const rest = concerns.length - items.length;
+  return {
+    level: 'warning',
+    title:
+      count === 1
+        ? l10n.t('1 object has no readable API version')
+        : l10n.t('{count} objects have no readable API version', { count: numberText(count) }),
+    items: rest > 0 ? [...items, [l10n.t('and {count} more resources', { count: numberText(rest) })]] : items,
+    paragraphs: [
+      {
+        text: prose(
+          l10n.t(
+            'They cannot be decoded, or are encrypted at rest with a key that this connection does not have. If they are encrypted, set the EncryptionConfiguration of the connection and check again.',
+          ),
+        ),
+      },
+    ],
+    commands: [],
+  };
+}
+
+export function undefinedFinding(group: VersionGroup): Finding {
+  return {
+    level: 'bad',
+    ...subjectOf(group),
+    paragraphs: [
+      {
+        text: prose(
+          l10n.t(
+            'Their CustomResourceDefinition no longer has their API version, so every list of the resource fails. Add the version to the definition again, rewrite the objects, then remove it.',
+          ),
+        ),
+      },
+    ],
+    commands: blocksOf(group.flatMap(({ resource }) => rewriteCommands(resource))),
+  };
+}
+
+export function unservedFinding(group: VersionGroup, { current }: UpgradeCheck): Finding {
+  return {
+    level: 'information',
+    ...subjectOf(group),
+    paragraphs: [
+      {
+        text: prose(
+          l10n.t(
+            'Their CustomResourceDefinition no longer serves their API version. Rewrite the objects before a new release of the definition removes it.',
+          ),
+        ),
+      },
+    ],
+    commands: migrationBlocks(group, current),
+  };
+}
+
+export function unusedFinding(
+  { resource, definition, unusedVersions }: CustomResourceVersions,
+  { isCurrent }: UpgradeCheck,
+): Finding {
+  const left = definition.storedVersions.filter(name => !unusedVersions.includes(name));
+  // kubectl also reads YAML, which needs no double quotes: PowerShell before 7.3 would remove them.
+  const patch = `status: {storedVersions: [${left.join(', ')}]}`;
+  const isNamed = isResourceName(resource) && left.length > 0 && left.every(name => /^[a-z][a-z\d]*$/.test(name));
+  return {
+    level: 'good',
+    title: l10n.t('{resource}: no object is stored as {versions}', { resource, versions: unusedVersions.join(', ') }),
+    items: [],
+    paragraphs: [],
+    commands:
+      isCurrent && isNamed
+        ? [
+            `kubectl patch customresourcedefinitions ${resource} --subresource=status --type=merge --patch ${shellWord(patch)}`,
+          ]
+        : [],
+  };
+}
+
+/** The number of keys that are named for each version of a group. */
+const maxKeys = 3;
+
+function subjectOf(group: VersionGroup): Pick<Finding, 'title' | 'items'> {
+  if (group.length === 1) {
+    return { title: storedAs(group[0]), items: keyItems(group[0]) };
+  }
+  return {
+    title: l10n.t('{count} objects are stored in old API versions', { count: numberText(together(group).count) }),
+    items: group.map(found => [
+      `${storedAs(found)}:`,
+      ...found.keys.slice(0, maxKeys).flatMap((key): Prose => [' ', { code: shownKey(key) }]),
+      ...andMore(found.count - maxKeys).map(text => ` ${text}`),
+    ]),
+  };
+}
+
+function migrationBlocks(group: VersionGroup, current: string | undefined): readonly string[] {
+  return blocksOf(group.flatMap(({ resource }) => migrationCommands(resource, current)));
+}
+
+/** Saving and deleting stay separate: a pasted block continues after a command that fails. */
+function deletionBlocks(group: VersionGroup): readonly string[] {
+  const pairs = group.map(deleteCommands);
+  return [...blocksOf(pairs.flatMap(pair => pair.slice(0, 1))), ...blocksOf(pairs.flatMap(pair => pair.slice(1)))];
+}
+
+/** In characters. A tab cuts off longer texts than 4,000. */
+const maxBlock = 3000;
+
+/** Joins commands, so that they can be copied at once. */
+function blocksOf(commands: readonly string[]): readonly string[] {
+  const blocks: string[] = [];
+  for (const command of new Set(commands)) {
+    const last = blocks.at(-1);
+    if (last !== undefined && last.length + command.length < maxBlock) {
+      blocks[blocks.length - 1] = `${last}\n${command}`;
+    } else {
+      blocks.push(command);
+    }
+  }
+  return blocks;
+}
+
+function storedAs({ resource, count, apiVersion }: Removed): string {
+  return count === 1
+    ? l10n.t('{resource}: 1 object is stored as {version}', { resource, version: apiVersion })
+    : l10n.t('{resource}: {count} objects are stored as {version}', {
+        resource,
+        count: numberText(count),
+        version: apiVersion,
+      });
+}

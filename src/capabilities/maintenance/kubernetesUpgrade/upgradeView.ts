@@ -1,0 +1,202 @@
+import * as l10n from '@vscode/l10n';
+import type { StoredResource } from '../../../core/inspection';
+import { counted, gapText, notCurrentText, otherRegistriesText } from '../../../report/foundObjects';
+import { numberText, numberTexts } from '../../../report/numberText';
+import { againAction, exportAction } from '../../../report/reportActions';
+import { prose, type ReportView } from '../../../report/reportView';
+import { goodIfSeen } from '../../../report/verdict';
+import { groupsOf, type Parts, partsOf, type UpgradeCheck } from './upgradeConcerns';
+import {
+  outdatedFinding,
+  undefinedFinding,
+  unknownFinding,
+  unreadableFinding,
+  unservedFinding,
+  unusedFinding,
+} from './upgradeFindings';
+
+/** A cluster can have thousands of resources, and a page with a card for each would take seconds to draw. */
+const maxFindings = 50;
+
+/** Returns the text of a check. */
+export function upgradeView(check: UpgradeCheck): ReportView {
+  const { name, stored, time, isPartial } = check;
+  const { release, revision, keys } = stored;
+  const parts = partsOf(stored);
+  const groups = groupsOf(parts);
+  const findings = [
+    ...groups.unreadable.map(each => unreadableFinding(each, check)),
+    ...groups.undefinedVersions.map(each => undefinedFinding(each)),
+    ...(parts.unknown.length > 0 ? [unknownFinding(parts.unknown)] : []),
+    ...groups.outdated.map(each => outdatedFinding(each, check)),
+    ...groups.unservedVersions.map(each => unservedFinding(each, check)),
+  ].map((finding, index) => ({
+    ...finding,
+    action: { id: String(index), label: l10n.t('Show Objects…') },
+  }));
+  const omitted = findings.length - maxFindings;
+  // Objects that the user cannot read may have any version.
+  const unused = stored.customResources.filter(({ unusedVersions }) => unusedVersions.length > 0 && !isPartial);
+  return {
+    title: l10n.t('Kubernetes Upgrade to {release}', { release }),
+    facts: [
+      name,
+      l10n.t('{keys} keys at revision {revision}', numberTexts({ keys, revision: Number(revision) })),
+      time,
+    ],
+    ...notice(check),
+    verdict: verdictOf(check, parts),
+    sections: [
+      ...(findings.length > 0
+        ? [
+            {
+              title: l10n.t('Findings'),
+              findings: findings.slice(0, maxFindings),
+              ...(omitted > 0 && {
+                items: [
+                  [
+                    l10n.t('{count} more findings are omitted. Stored API Versions lists all resources.', {
+                      count: numberText(omitted),
+                    }),
+                  ],
+                ],
+              }),
+            },
+          ]
+        : []),
+      ...(unused.length > 0
+        ? [
+            {
+              title: l10n.t('Custom Resources That Can Be Tidied Up'),
+              text: prose(
+                l10n.t(
+                  'No stored object uses these API versions, but the definitions still list them. Remove them from `status.storedVersions` before you remove the versions from a definition.',
+                ),
+              ),
+              findings: unused.map(each => unusedFinding(each, check)),
+            },
+          ]
+        : []),
+      ...(stored.resources.length > 0 ? [versionTable(check)] : []),
+    ],
+    actions: [
+      { id: exportAction, label: l10n.t('Export…') },
+      { id: againAction, label: l10n.t('Check Again…'), isRefresh: true },
+    ],
+  };
+}
+
+/** Returns what limits the whole report. */
+function notice({ stored, isPartial, isCurrent, hasOtherRegistries }: UpgradeCheck): Pick<ReportView, 'notice'> {
+  const sentences = [
+    ...(isPartial ? [gapText('permissions')] : []),
+    ...(hasOtherRegistries ? [otherRegistriesText()] : []),
+    ...(stored.isIncomplete || stored.withoutValue > 0 ? [gapText('file')] : []),
+    ...(isCurrent ? [] : [notCurrentText()]),
+  ];
+  return sentences.length > 0 ? { notice: [sentences.join(' ')] } : {};
+}
+
+/** Returns the worst thing that is true. */
+function verdictOf(
+  {
+    stored: { release, resources, isIncomplete, withoutValue },
+    isPartial,
+    hasOtherRegistries,
+    isCurrent,
+  }: UpgradeCheck,
+  { unreadable, outdated, unknown, undefinedVersions }: Parts,
+): ReportView['verdict'] {
+  const sum = (counts: readonly { readonly count: number }[]) => counts.reduce((total, { count }) => total + count, 0);
+  const objects = resources.reduce((total, { versions }) => total + sum(versions), 0) + sum(unknown);
+  const isPart = isIncomplete || withoutValue > 0 || isPartial || hasOtherRegistries;
+  if (objects === 0 && isPart) {
+    const detail = l10n.t('The rest can have some that Kubernetes {release} cannot read.', { release });
+    return {
+      level: 'warning',
+      sentence: l10n.t('No Kubernetes objects were found in the part that could be read'),
+      detail,
+    };
+  }
+  if (objects === 0) {
+    const detail = l10n.t('Searched below /registry, and below other prefixes that contain namespaces or Secrets.');
+    return { level: 'information', sentence: l10n.t('There are no Kubernetes objects here'), detail };
+  }
+  if (unreadable.length > 0) {
+    return {
+      level: 'bad',
+      sentence: counted(sum(unreadable), l10n.t('Kubernetes {release} cannot read 1 object', { release }), count =>
+        l10n.t('Kubernetes {release} cannot read {count} objects', { release, count: numberText(count) }),
+      ),
+      detail: [
+        l10n.t('Rewrite or delete them before the upgrade. Otherwise, every list of their resource will fail.'),
+        ...(unknown.length > 0 ? [l10n.t('Not checked: {count} objects.', { count: numberText(sum(unknown)) })] : []),
+      ].join(' '),
+    };
+  }
+  if (undefinedVersions.length > 0) {
+    return {
+      level: 'bad',
+      sentence: counted(
+        sum(undefinedVersions),
+        l10n.t('1 object has an API version that its definition no longer has'),
+        count =>
+          l10n.t('{count} objects have API versions that their definitions no longer have', {
+            count: numberText(count),
+          }),
+      ),
+      detail: l10n.t('The API server cannot read them, in this release or any other.'),
+    };
+  }
+  if (unknown.length > 0) {
+    return {
+      level: 'warning',
+      sentence: counted(sum(unknown), l10n.t('1 object could not be checked'), count =>
+        l10n.t('{count} objects could not be checked', { count: numberText(count) }),
+      ),
+      detail: l10n.t('Kubernetes {release} can read all others.', { release }),
+    };
+  }
+  if (isPart) {
+    return {
+      level: 'warning',
+      sentence: l10n.t('Only a part of the objects could be checked'),
+      detail: l10n.t('Kubernetes {release} can read that part.', { release }),
+    };
+  }
+  const everything = isCurrent
+    ? l10n.t('Kubernetes {release} can read all API versions in etcd', { release })
+    : l10n.t('Kubernetes {release} can read all API versions at this revision', { release });
+  const upToDate = { sentence: everything, detail: l10n.t('No object has to be rewritten before the upgrade.') };
+  return outdated.length > 0
+    ? {
+        level: 'information',
+        sentence: everything,
+        detail: l10n.t('Some are stored in API versions that it no longer serves. It converts them.'),
+      }
+    : goodIfSeen(isCurrent, upToDate, { ...upToDate, level: 'information' });
+}
+
+function versionTable({ stored: { resources }, checkedOn }: UpgradeCheck): ReportView['sections'][number] {
+  const rows = resources.flatMap(({ resource, versions, unknown }: StoredResource) => [
+    ...versions.map(({ apiVersion, count, removedIn }) => [
+      [{ code: resource }],
+      [{ code: apiVersion }],
+      [l10n.t('{count}', { count: numberText(count) })],
+      [removedIn ?? ''],
+    ]),
+    ...(unknown.count > 0
+      ? [[[{ code: resource }], [l10n.t('unknown')], [l10n.t('{count}', { count: numberText(unknown.count) })], ['']]]
+      : []),
+  ]);
+  return {
+    title: l10n.t('Stored API Versions'),
+    isFolded: true,
+    text: [l10n.t('Removals are known as of {date}.', { date: checkedOn })],
+    table: {
+      head: [[l10n.t('Resource')], [l10n.t('Stored as')], [l10n.t('Objects')], [l10n.t('No longer served in')]],
+      rows,
+      numbers: [2],
+    },
+  };
+}

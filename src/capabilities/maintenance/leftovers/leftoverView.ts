@@ -1,0 +1,209 @@
+import * as l10n from '@vscode/l10n';
+import type { Leftover, LeftoverReason, LeftoverReport, TerminatingNamespace } from '../../../core/inspection';
+import { isResourceName } from '../../../core/kubernetes/registryObjects';
+import { counted, gapText, notCurrentText, otherRegistriesText } from '../../../report/foundObjects';
+import { numberText, numberTexts } from '../../../report/numberText';
+import { againAction, exportAction } from '../../../report/reportActions';
+import type { ReportView } from '../../../report/reportView';
+import { goodIfSeen, type NotGoodVerdict } from '../../../report/verdict';
+import { leftoverFinding, levelOf, terminatingFinding } from './leftoverFindings';
+
+/** What a search for leftovers found, and in which cluster or file. */
+export interface LeftoverCheck {
+  readonly name: string;
+  readonly report: LeftoverReport;
+  /** The time of the search, for people. */
+  readonly time: string;
+  /** True if the user of the connection cannot read all keys. */
+  readonly isPartial: boolean;
+  /** The prefixes of the API servers that were found. Defaults to the usual ones. */
+  readonly registries?: readonly string[];
+  /** True if there can be objects of further API servers. */
+  readonly hasOtherRegistries: boolean;
+  /** False for a snapshot and for an earlier revision. */
+  readonly isCurrent: boolean;
+}
+
+/** The other actions are positions in {@link shownEntries}. */
+export const leftoverActions = { setConfiguration: 'setConfiguration' } as const;
+
+/** A page with thousands of findings would take seconds to draw. */
+const maxFindings = 50;
+
+/** Reasons that depend on objects that do not exist. If some could not be read, they may exist after all. */
+const needsEverything: ReadonlySet<LeftoverReason> = new Set([
+  'namespaceGone',
+  'definitionGone',
+  'ownerGone',
+  'nodeGone',
+]);
+
+type Entry = Leftover | TerminatingNamespace;
+
+/** Returns what has a finding, the worst first. */
+export function shownEntries(check: LeftoverCheck): readonly Entry[] {
+  return entriesOf(check).slice(0, maxFindings);
+}
+
+function entriesOf(check: LeftoverCheck): readonly Entry[] {
+  const leftovers = certainLeftovers(check);
+  const { terminating } = check.report;
+  return [
+    // Anybody can write keys that look like those of hundreds of resources. They must not hide a Secret.
+    ...leftovers
+      .filter(isCorrupted)
+      .sort((a, b) => Number(isResourceName(b.resource)) - Number(isResourceName(a.resource))),
+    ...terminating.filter(({ isStuck }) => isStuck),
+    ...leftovers.filter(leftover => !isCorrupted(leftover)),
+    ...terminating.filter(({ isStuck }) => !isStuck),
+  ];
+}
+
+export function isCorrupted(entry: Entry | undefined): boolean {
+  return entry !== undefined && 'reason' in entry && entry.reason === 'corrupted';
+}
+
+/** Returns the text of a search. */
+export function leftoverView(check: LeftoverCheck): ReportView {
+  const { name, report, time } = check;
+  const { keys, revision } = report;
+  const findings = shownEntries(check).map((entry, index) => ({
+    ...('reason' in entry ? leftoverFinding(entry) : terminatingFinding(entry, isWhole(check), check.registries)),
+    // Since then, other objects can have got these names.
+    ...(!check.isCurrent && { commands: [] }),
+    ...(entry.keys.length > 0 && {
+      action: {
+        id: String(index),
+        label: isCorrupted(entry) ? l10n.t('Show History…') : l10n.t('Show Objects…'),
+      },
+    }),
+  }));
+  const omitted = entriesOf(check).length - findings.length;
+  const notes = notesOf(check);
+  return {
+    title: l10n.t('Leftovers'),
+    facts: [
+      name,
+      l10n.t('{keys} keys at revision {revision}', numberTexts({ keys, revision: Number(revision) })),
+      time,
+    ],
+    ...(notes.length > 0 && { notice: [notes.join(' ')] }),
+    verdict: verdictOf(check),
+    ...(report.encrypted.count > 0 && {
+      verdictActions: [{ id: leftoverActions.setConfiguration, label: l10n.t('Set EncryptionConfiguration…') }],
+    }),
+    sections:
+      findings.length === 0
+        ? []
+        : [
+            {
+              title: l10n.t('Findings'),
+              findings,
+              ...(omitted > 0 && {
+                items: [[l10n.t('{count} more are in the exported JSON.', { count: numberText(omitted) })]],
+              }),
+            },
+          ],
+    actions: [
+      { id: exportAction, label: l10n.t('Export…') },
+      { id: againAction, label: l10n.t('Search Again'), isRefresh: true },
+    ],
+  };
+}
+
+function certainLeftovers(check: LeftoverCheck): readonly Leftover[] {
+  return check.report.leftovers.filter(({ reason }) => isWhole(check) || !needsEverything.has(reason));
+}
+
+function isWhole({ report, isPartial }: LeftoverCheck): boolean {
+  return report.isAtOneRevision && !report.isIncomplete && report.withoutValue === 0 && !isPartial;
+}
+
+/** Returns what limits the whole report. */
+function notesOf({ report, isPartial, isCurrent, hasOtherRegistries }: LeftoverCheck): readonly string[] {
+  const missing = l10n.t('Objects whose owner, namespace, definition or node is gone cannot be recognized.');
+  return [
+    ...(isPartial ? [gapText('permissions'), missing] : []),
+    ...(report.isIncomplete || report.withoutValue > 0 ? [gapText('file'), missing] : []),
+    ...(report.isAtOneRevision ? [] : [l10n.t('The revision was compacted during the search.'), missing]),
+    ...(report.isEachChecked ? [] : [l10n.t('There are too many objects or owners to check each object.')]),
+    ...(hasOtherRegistries ? [otherRegistriesText()] : []),
+    ...(isCurrent ? [] : [notCurrentText()]),
+  ];
+}
+
+/** Returns the worst thing that is true. */
+function verdictOf(check: LeftoverCheck): ReportView['verdict'] {
+  const { terminating, encrypted, keys } = check.report;
+  const leftovers = certainLeftovers(check);
+  const total = (reasons: (reason: LeftoverReason) => boolean) =>
+    leftovers.reduce((sum, { reason, count }) => sum + (reasons(reason) ? count : 0), 0);
+  const unchecked =
+    encrypted.count > 0
+      ? counted(encrypted.count, l10n.t('1 encrypted object could not be checked without its encryption key.'), count =>
+          l10n.t('{count} encrypted objects could not be checked without their encryption keys.', {
+            count: numberText(count),
+          }),
+        )
+      : '';
+  const verdict = (level: NotGoodVerdict['level'], sentence: string, ...details: readonly string[]) => ({
+    level,
+    sentence,
+    detail: [...details, unchecked].filter(Boolean).join(' '),
+  });
+  const count = total(() => true);
+  const leftOver = counted(count, l10n.t('1 leftover object'), more =>
+    l10n.t('{count} leftover objects', { count: numberText(more) }),
+  );
+  const readFirst = l10n.t('Read each finding before you delete anything.');
+  const corrupted = total(reason => reason === 'corrupted');
+  if (corrupted > 0) {
+    return verdict(
+      'bad',
+      counted(corrupted, l10n.t('1 object cannot be decoded'), more =>
+        l10n.t('{count} objects cannot be decoded', { count: numberText(more) }),
+      ),
+      l10n.t('If the API server cannot read them either, every list that contains them fails.'),
+      readFirst,
+    );
+  }
+  const stuck = terminating.filter(({ isStuck }) => isStuck).length;
+  if (stuck > 0) {
+    return verdict(
+      'warning',
+      counted(stuck, l10n.t('1 namespace cannot be deleted'), more =>
+        l10n.t('{count} namespaces cannot be deleted', { count: numberText(more) }),
+      ),
+      ...(count > 0 ? [`${leftOver}.`] : []),
+    );
+  }
+  if (count > 0) {
+    const isWarning = leftovers.some(({ reason }) => levelOf[reason] === 'warning');
+    return verdict(isWarning ? 'warning' : 'information', leftOver, readFirst);
+  }
+  if (terminating.length > 0) {
+    return verdict(
+      'information',
+      counted(terminating.length, l10n.t('1 namespace is being deleted'), more =>
+        l10n.t('{count} namespaces are being deleted', { count: numberText(more) }),
+      ),
+      l10n.t('Search again in 10 minutes: until then, this can be under way.'),
+    );
+  }
+  if (keys === 0) {
+    return isWhole(check) && !check.hasOtherRegistries
+      ? verdict('information', l10n.t('There are no Kubernetes objects here'))
+      : verdict('warning', l10n.t('No Kubernetes objects were found in the part that could be read'));
+  }
+  const isEachSeen = isWhole(check) && !check.hasOtherRegistries && check.report.isEachChecked && encrypted.count === 0;
+  return goodIfSeen(
+    isEachSeen && check.isCurrent,
+    { sentence: l10n.t('There are no leftovers'), detail: '' },
+    isEachSeen
+      ? verdict('information', l10n.t('There are no leftovers at this revision'))
+      : verdict(
+          isWhole(check) ? 'information' : 'warning',
+          l10n.t('No leftovers in the objects that could be checked'),
+        ),
+  );
+}

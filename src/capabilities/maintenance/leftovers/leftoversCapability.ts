@@ -1,0 +1,55 @@
+import * as l10n from '@vscode/l10n';
+import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
+import { keyText } from '../../../core/keyspace/keyText';
+import { loadInspection } from '../../../core/lazy';
+import { textLanguage } from '../../../report/numberText';
+import { dateTimeText } from '../../../report/timeText';
+import { csvFromRows, jsonText } from '../../../report/writers/dataFormats';
+import { type Capability, readOptions } from '../../capability';
+import { inputOf } from '../../inputFields';
+import { currentStore } from '../../source';
+import { isPartlyReadable } from '../../sourceGaps';
+import { type LeftoverCheck, leftoverView } from './leftoverView';
+
+export const leftoversCapability: Capability<'keyspace', object, LeftoverCheck> = {
+  title: l10n.t('Find Leftovers'),
+  description: l10n.t('Finds Kubernetes objects that nobody will clean up, and namespaces that cannot be deleted.'),
+  needs: 'keyspace',
+  effect: 'reads',
+  input: inputOf({}),
+  run: async (source, _input, context) => {
+    const { configuration, reader, kept } = source;
+    const { name } = configuration;
+    const store = currentStore(source);
+    const { found: registries, isComplete } = await findRegistries(reader);
+    const { findLeftovers } = await loadInspection();
+    const options = { ...readOptions(context), registries, kept, ...(store && { time: Date.now() }) };
+    return {
+      name,
+      report: await findLeftovers(reader, options),
+      time: dateTimeText(Date.now(), textLanguage),
+      isPartial: isPartlyReadable(source),
+      registries,
+      hasOtherRegistries: !isComplete,
+      isCurrent: store !== undefined,
+    };
+  },
+  report: leftoverView,
+  formats: [
+    {
+      ending: 'csv',
+      description: l10n.t('the first objects of each finding'),
+      write: check => csvFromRows(objectRows(check)),
+    },
+    { ending: 'json', description: l10n.t('all leftovers, with the first keys of each'), write: jsonText },
+  ],
+};
+
+/** Returns the first objects of each finding. */
+function objectRows({ report: { leftovers, terminating } }: LeftoverCheck): readonly (readonly string[])[] {
+  return [
+    ['key', 'finding', 'cause'],
+    ...terminating.flatMap(({ name, keys }) => keys.map(key => [keyText(key), 'terminatingNamespace', name])),
+    ...leftovers.flatMap(({ reason, cause, keys }) => keys.map(key => [keyText(key), reason, cause])),
+  ];
+}

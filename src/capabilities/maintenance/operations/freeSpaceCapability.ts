@@ -1,0 +1,66 @@
+import * as l10n from '@vscode/l10n';
+import type { EtcdStore } from '../../../core/etcd';
+import { loadHealth, loadOperations } from '../../../core/lazy';
+import type { FreeSpaceOptions, FreeSpacePlan } from '../../../core/operations';
+import { field, inputOf } from '../../inputFields';
+import { changeOfPlan, type MadePlan, type OperationTexts, planCapability } from './changeOfPlan';
+import { freeSpaceView, isAlarmOnly } from './freeSpaceView';
+import { historyFields, type KeptHistory, keptHistoryOf } from './retention';
+import { stepsQuestion } from './stepCapabilities';
+import { planWarnings } from './stepTexts';
+
+export const freeSpaceTexts: OperationTexts<FreeSpacePlan> = {
+  view: freeSpaceView,
+  question: (plan, name) =>
+    isAlarmOnly(plan)
+      ? { message: stepsQuestion(plan, name), warning: '', confirmLabel: l10n.t('Disarm Alarm') }
+      : {
+          message: l10n.t("Free space in '{0}'?", name),
+          warning: [
+            ...planWarnings(plan),
+            ...(plan.steps.some(({ kind }) => kind === 'compact')
+              ? [
+                  l10n.t(
+                    'Earlier revisions can no longer be read, and deleted keys can no longer be restored from them.',
+                  ),
+                ]
+              : []),
+            plan.members.length === 1
+              ? l10n.t('The cluster does not answer requests while it is defragmented.')
+              : l10n.t('One member at a time does not answer requests.'),
+          ].join(' '),
+          confirmLabel: l10n.t('Free Space'),
+        },
+};
+
+/** The choices of the user for Free Space. */
+export interface FreeSpaceChoices extends Pick<FreeSpaceOptions, 'quota'> {
+  readonly kept?: KeptHistory | undefined;
+}
+
+export async function makeFreeSpacePlan(
+  store: EtcdStore,
+  { kept, quota }: FreeSpaceChoices,
+  signal: AbortSignal | undefined,
+): Promise<MadePlan<FreeSpacePlan>> {
+  const [{ collectFacts }, { planFreeSpace }] = await Promise.all([loadHealth(), loadOperations()]);
+  const facts = await collectFacts(store, { signal });
+  const plan = planFreeSpace(facts, { quota, compactRevision: kept?.revision, keptHistory: kept?.age });
+  return { plan, takenAt: facts.takenAt };
+}
+
+export const freeSpaceCapability = planCapability({
+  title: l10n.t('Free Space'),
+  description: l10n.t(
+    'Compacts, defragments one member at a time, disarms the NOSPACE alarm, and checks that writes work.',
+  ),
+  input: inputOf({
+    ...historyFields,
+    quotaBytes: field.count(l10n.t('The smallest --quota-backend-bytes of the members, if they do not report it.')),
+  }),
+  run: async (source, input, { signal }) => {
+    const kept = await keptHistoryOf(source.store, input, signal);
+    const made = await makeFreeSpacePlan(source.store, { kept, quota: input.quotaBytes || undefined }, signal);
+    return changeOfPlan(source, made, freeSpaceTexts);
+  },
+});

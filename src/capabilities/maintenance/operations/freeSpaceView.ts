@@ -1,0 +1,431 @@
+import * as l10n from '@vscode/l10n';
+import { smallestQuota } from '../../../core/health/members/memberSpace';
+import type { FreeSpacePlan, PlanObstacle, PlanReport, SpaceForecast, StepReport } from '../../../core/operations';
+import { maxQuotaUse, roomyQuotaUse } from '../../../core/operations/plan';
+import { millisecondsText } from '../../../report/durationText';
+import { textLanguage } from '../../../report/numberText';
+import { quantityText, shareText } from '../../../report/quantityText';
+import { prose, type ReportAction, type ReportBar, type ReportSection, type ReportView } from '../../../report/reportView';
+import { goodIfSeen } from '../../../report/verdict';
+import { forgottenView, type OperationState, operationActions, operationView, type ViewWords } from './operationView';
+import { differentDataWarnings, memberName } from './stepTexts';
+
+export type FreeSpaceState = OperationState<FreeSpacePlan>;
+
+/** In addition to those of all guided operations. */
+export const freeSpaceActions = { keepHistory: 'keepHistory', enterQuota: 'enterQuota' } as const;
+
+/** Returns the plan, its progress, and its result as a report. Undefined for a tab of an earlier window. */
+export function freeSpaceView(state: FreeSpaceState | undefined, words: ViewWords): ReportView {
+  const title = l10n.t('Free Space');
+  if (!state) {
+    const detail = l10n.t(
+      'If it was being carried out, it has stopped, and an alarm can still be active. Check the cluster again.',
+    );
+    return forgottenView(title, detail, words);
+  }
+  const { phase, report, plan, steps } = state;
+  const verdict = phase === 'ended' && report ? resultVerdict(plan, report) : planVerdict(plan);
+  return operationView(
+    state,
+    {
+      title,
+      verdict: plan.hasDifferentData ? differentDataVerdict(verdict, state) : verdict,
+      leftOver: isStillFull(plan, steps) ? l10n.t('etcd still refuses to create or update keys.') : undefined,
+      before: [membersSection(state)],
+      after: [...compactionSection(plan), ...largestSection(state)],
+      actions: actionsOf(plan),
+    },
+    words,
+  );
+}
+
+/** Data that differs is worse than anything about space, except that etcd refuses writes or that there is no plan. */
+function differentDataVerdict(own: ReportView['verdict'], { plan, phase }: FreeSpaceState): ReportView['verdict'] {
+  const [warning] = phase === 'planned' ? differentDataWarnings(plan) : [];
+  const sentence = l10n.t('The members hold different data');
+  const advice = l10n.t('Run Health Check for the repair steps.');
+  if (own.level === 'bad') {
+    return { ...own, detail: `${warning ?? `${sentence}.`} ${own.detail ?? ''}` };
+  }
+  return { level: 'bad', sentence, detail: `${own.sentence.replace(/\.?$/, '.')} ${warning ?? advice}` };
+}
+
+function planVerdict(plan: FreeSpacePlan): ReportView['verdict'] {
+  const isFull = plan.steps.some(({ kind }) => kind === 'disarmAlarm');
+  const [obstacle] = plan.obstacles;
+  if (obstacle) {
+    return { level: 'bad', ...obstacleText(obstacle, plan) };
+  }
+  const freed = plan.space.reduce((sum, { size, sizeAfter }) => sum + size - sizeAfter, 0);
+  const amount = quantityText(freed, 'bytes', textLanguage);
+  const cause = causeText(plan);
+  if (isFull) {
+    return fullVerdict(
+      plan,
+      `${cause} ${
+        plan.space.length === 1
+          ? l10n.t('The plan frees about {amount}.', { amount })
+          : l10n.t('The plan frees about {amount} on all members together.', { amount })
+      }`,
+    );
+  }
+  const { use, isComplete } = quotaUse(plan);
+  const estimate = estimateVerdict(plan, freed);
+  if (use < roomyQuotaUse) {
+    const details = [
+      ...(freed < noticeable ? [] : [l10n.t('The plan would free about {amount}.', { amount })]),
+      l10n.t('It removes history, and each member pauses for a moment.'),
+    ];
+    return goodIfSeen(
+      isComplete,
+      {
+        sentence:
+          use < 0.01
+            ? l10n.t('Not needed: less than 1% of the quota is used')
+            : l10n.t('Not needed: {share} of the quota is used', { share: shareText(use, textLanguage) }),
+        detail: plan.steps.length === 0 ? l10n.t('There is nothing to free either.') : details.join(' '),
+      },
+      estimate,
+    );
+  }
+  return estimate;
+}
+
+/** @param freed in bytes, on all members together. */
+function estimateVerdict(plan: FreeSpacePlan, freed: number): ReportView['verdict'] {
+  const amount = quantityText(freed, 'bytes', textLanguage);
+  const cause = causeText(plan);
+  if (!isMeasured(plan)) {
+    return {
+      level: 'information',
+      sentence:
+        freed < noticeable
+          ? l10n.t('Old revisions can be freed')
+          : plan.space.length === 1
+            ? l10n.t('At least {amount} can be freed', { amount })
+            : l10n.t('At least {amount} can be freed on all members together', { amount }),
+      detail: cause,
+    };
+  }
+  return plan.steps.length === 0
+    ? goodIfSeen(
+        plan.space.length >= plan.members.length,
+        { sentence: l10n.t('Nothing to free'), detail: cause },
+        {
+          level: 'information',
+          sentence: l10n.t('Nothing to free on the members that reported their size'),
+          detail: cause,
+        },
+      )
+    : {
+        level: 'information',
+        sentence:
+          plan.space.length === 1
+            ? l10n.t('About {amount} can be freed', { amount })
+            : l10n.t('About {amount} can be freed on all members together', { amount }),
+        detail: cause,
+      };
+}
+
+/** Bytes. */
+const noticeable = 1024 ** 2;
+
+/** Returns the highest share of its quota that a database takes, and whether each member reports both. */
+function quotaUse({ members, space }: FreeSpacePlan): { readonly use: number; readonly isComplete: boolean } {
+  const uses = space.flatMap(({ size, quota }) => (quota ? [size / quota] : []));
+  return { use: Math.max(0, ...uses), isComplete: uses.length >= members.length };
+}
+
+/** Returns false if only the compaction shows how much the plan frees. */
+function isMeasured({ steps, liveBytes }: FreeSpacePlan): boolean {
+  return liveBytes !== undefined || !steps.some(({ kind }) => kind === 'compact');
+}
+
+/**
+ * Returns the verdict on a cluster that is out of space. An estimate that the plan frees too little can be wrong, and must not make
+ * somebody delete keys: running the plan shows it.
+ */
+function fullVerdict(plan: FreeSpacePlan, estimate: string): ReportView['verdict'] {
+  const isVoter = (id: bigint) => plan.members.some(member => member.id === id && !member.isLearner);
+  const stillFull = plan.space.find(
+    ({ member, sizeAfter, quota = 0 }) => quota > 0 && sizeAfter >= quota * maxQuotaUse && isVoter(member),
+  );
+  const dead = plan.members.filter(({ isAbsent }) => isAbsent).map(({ id }) => memberName(id, plan));
+  const pause =
+    dead.length === 0
+      ? ''
+      : ` ${l10n.t('{names} does not answer: replace it afterwards. Until then, requests can wait while a different member is busy.', { names: dead.join(', ') })}`;
+  const { use, isComplete } = quotaUse(plan);
+  if (isComplete && use < roomyQuotaUse) {
+    return {
+      level: 'bad',
+      sentence: l10n.t('The NOSPACE alarm is still active, although all databases have space again'),
+      detail: isAlarmOnly(plan)
+        ? l10n.t('etcd refuses to create or update keys until it is disarmed. Nothing has to be freed for that.')
+        : l10n.t(
+            'etcd refuses to create or update keys until it is disarmed. Disarm Alarm is enough for that. This plan also frees space.',
+          ),
+    };
+  }
+  const small = smallestQuota(plan.space);
+  if (small) {
+    const advice = l10n.t(
+      'It has {quota}, while another member has {largest}. Give all members the largest --quota-backend-bytes, restart those that you changed, one at a time, then disarm the alarm. No keys have to be deleted.',
+      {
+        quota: quantityText(small.quota, 'bytes', textLanguage),
+        largest: quantityText(small.largest, 'bytes', textLanguage),
+      },
+    );
+    return {
+      level: 'bad',
+      sentence: l10n.t('Out of space: the quota of {name} is too small', {
+        name: memberName(small.member.member, plan),
+      }),
+      detail: `${advice}${pause}`,
+    };
+  }
+  const sentence = l10n.t('Out of space: etcd refuses to create or update keys');
+  if (!stillFull) {
+    return { level: 'bad', sentence, detail: `${estimate}${pause}` };
+  }
+  if (plan.steps.some(({ kind }) => kind === 'compact')) {
+    const advice =
+      plan.keptHistory === 0
+        ? l10n.t(
+            'The plan frees old revisions. How much that is cannot be estimated. Run it before you delete anything.',
+          )
+        : l10n.t('The plan frees old revisions, but perhaps not enough. To free more, keep less history.');
+    return { level: 'bad', sentence, detail: `${advice}${pause}` };
+  }
+  return {
+    level: 'bad',
+    sentence: l10n.t('Out of space, and there are no old revisions to free'),
+    detail: `${l10n.t(
+      'The database of {name} has {size} in use, of {quota}. Delete keys that are not needed, which still works, or raise the quota.',
+      {
+        name: memberName(stillFull.member, plan),
+        size: quantityText(stillFull.inUse, 'bytes', textLanguage),
+        quota: quantityText(stillFull.quota ?? 0, 'bytes', textLanguage),
+      },
+    )}${pause}`,
+  };
+}
+
+function causeText({ cause, hasHistory }: FreeSpacePlan): string {
+  const texts = {
+    freePages: l10n.t('Most of the largest database is free pages.'),
+    oldRevisions: l10n.t('Most of the largest database is old revisions.'),
+    unknown: l10n.t('How much of the databases is old revisions is unknown until they are compacted.'),
+    liveData: hasHistory
+      ? l10n.t('Most of the largest database seems to be current data. Its size after a compaction shows how much.')
+      : l10n.t(
+          'Most of the largest database is current data. To free more, delete keys that are not needed, or raise the quota.',
+        ),
+  };
+  return texts[cause];
+}
+
+function obstacleText({ reason, member }: PlanObstacle, plan: FreeSpacePlan) {
+  const name = memberName(member, plan);
+  const texts: Readonly<Record<PlanObstacle['reason'], { readonly sentence: string; readonly detail: string }>> = {
+    noQuorum: {
+      sentence: l10n.t('No space can be freed: the cluster has no quorum'),
+      detail: l10n.t('Start the members that are down, then check again.'),
+    },
+    membersUnknown: {
+      sentence: l10n.t('No space can be freed: the members are unknown'),
+      detail: l10n.t('No member returned the list of members. The user of the connection may not have the permission.'),
+    },
+    memberUnreachable: {
+      sentence: l10n.t('Before space is freed, start {name}, or replace it', { name }),
+      detail: l10n.t(
+        'It does not answer, and while one member is busy with its database, all others must be healthy. If it is running, check that this machine can reach its endpoint.',
+      ),
+    },
+    memberNotAsked: {
+      sentence: l10n.t('Add the endpoint of {name} to this connection first', { name }),
+      detail: l10n.t(
+        'Whether it is healthy is unknown: none of its addresses is an endpoint of this connection. While one member is busy with its database, all others must be healthy.',
+      ),
+    },
+    notPermitted: {
+      sentence: l10n.t('No space can be freed: the user of the connection may not read the status of {name}', { name }),
+      detail: l10n.t('Use a user with the role root.'),
+    },
+    memberNotStarted: {
+      sentence: l10n.t('No space can be freed: {name} was never started', { name }),
+      detail: l10n.t('Start the member, or remove it from the cluster.'),
+    },
+    corrupt: {
+      sentence: l10n.t('No space can be freed: the members disagree about the data'),
+      detail: l10n.t('Run a health check for the repair steps.'),
+    },
+    quotaUnknown: {
+      sentence: l10n.t('The quota of {name} is unknown', { name }),
+      detail: l10n.t(
+        'Until it is known, the alarm must not be disarmed. Enter the value of --quota-backend-bytes. If the members have different ones, enter the smallest. Without this option it is 2 GiB.',
+      ),
+    },
+  };
+  return texts[reason];
+}
+
+/** Returns true if the plan frees nothing, and only disarms an alarm that has outlasted its cause. */
+export function isAlarmOnly({ steps }: FreeSpacePlan): boolean {
+  return steps[0]?.kind === 'disarmAlarm';
+}
+
+function isNeeded(plan: FreeSpacePlan): boolean {
+  const { use, isComplete } = quotaUse(plan);
+  return plan.steps.some(({ kind }) => kind === 'disarmAlarm') || !isComplete || use >= roomyQuotaUse;
+}
+
+/** The share of its quota from which on a database is soon full again. */
+const nearlyFull = 0.8;
+
+function resultVerdict(plan: FreeSpacePlan, report: PlanReport): ReportView['verdict'] {
+  const freed = report.steps.reduce((sum, { sizeBefore = 0, sizeAfter = 0 }) => sum + sizeBefore - sizeAfter, 0);
+  const uses = plan.space.map(({ member, size, quota = 0 }) => {
+    const ended = report.steps.find(({ step, sizeAfter }) => 'member' in step && step.member === member && sizeAfter);
+    return { member, use: quota > 0 ? (ended?.sizeAfter ?? size) / quota : 0 };
+  });
+  const isLearner = (id: bigint) => plan.members.some(member => member.id === id && member.isLearner);
+  const use = Math.max(0, ...uses.filter(({ member }) => !isLearner(member)).map(each => each.use));
+  const time = l10n.t('It took {time}.', { time: millisecondsText(report.endedAt - report.startedAt) });
+  const sentence = isAlarmOnly(plan)
+    ? l10n.t('The alarm is disarmed. Writes work.')
+    : l10n.t('Freed {amount}. Writes work.', {
+        amount: quantityText(Math.max(0, freed), 'bytes', textLanguage),
+      });
+  const learner = uses.find(each => isLearner(each.member) && each.use >= nearlyFull);
+  const dead = report.members.find(({ isAbsent }) => isAbsent);
+  if (use < nearlyFull && (dead || learner)) {
+    return {
+      level: 'warning',
+      sentence,
+      detail: dead
+        ? l10n.t(
+            '{name} still does not answer. Replace it. If you start it instead, free space again: its database is still as large, so etcd can run out of space again.',
+            { name: memberName(dead.id, plan) },
+          )
+        : l10n.t(
+            'The database of the learner {name} is still as large, because only voting members can be defragmented. Promote it, then free space again.',
+            { name: memberName(learner?.member, plan) },
+          ),
+    };
+  }
+  if (use < nearlyFull) {
+    const unknown = l10n.t('The quota of a member is unknown, so its database can still be nearly full.');
+    return goodIfSeen(
+      quotaUse(plan).isComplete,
+      { sentence, detail: `${l10n.t('All members are healthy.')} ${time}` },
+      { level: 'information', sentence, detail: `${unknown} ${time}` },
+    );
+  }
+  return {
+    level: 'warning',
+    sentence,
+    detail: `${l10n.t(
+      'The largest database still takes {share} of its quota. Keep less history, delete keys that are not needed, or raise the quota.',
+      { share: shareText(use, textLanguage) },
+    )} ${time}`,
+  };
+}
+
+function isStillFull(plan: FreeSpacePlan, steps: readonly StepReport[]): boolean {
+  return plan.steps.some((step, index) => step.kind === 'disarmAlarm' && steps[index]?.outcome !== 'done');
+}
+
+function membersSection({ plan, steps, phase }: FreeSpaceState): ReportSection {
+  const bytes = (value: number) => quantityText(value, 'bytes', textLanguage);
+  const isFreeing = plan.steps.length > 0 && !isAlarmOnly(plan);
+  const bar = (forecast: SpaceForecast): ReportBar => {
+    const ended = steps.find(({ step, sizeAfter }) => 'member' in step && step.member === forecast.member && sizeAfter);
+    const size = ended?.sizeAfter ?? forecast.size;
+    const kept = Math.min(size, forecast.sizeAfter);
+    const quota = forecast.quota && forecast.quota > 0 ? forecast.quota : undefined;
+    const whole = Math.max(quota ?? 0, size);
+    const numbers = { size: bytes(size), inUse: bytes(Math.min(size, forecast.inUse)), quota: bytes(quota ?? 0) };
+    const detail = quota
+      ? l10n.t('{size} of {quota}, {inUse} in use', numbers)
+      : l10n.t('{size}, {inUse} in use, quota unknown', numbers);
+    return {
+      name: [memberName(forecast.member, plan)],
+      detail:
+        ended || !isFreeing
+          ? detail
+          : isMeasured(plan)
+            ? l10n.t('{detail}, about {after} afterwards', { detail, after: bytes(forecast.sizeAfter) })
+            : l10n.t('{detail}, at most {after} afterwards', { detail, after: bytes(forecast.sizeAfter) }),
+      parts: [
+        { look: 'kept', share: kept / whole },
+        { look: 'freed', share: (size - kept) / whole },
+      ],
+    };
+  };
+  return {
+    title: l10n.t('Databases'),
+    ...(isFreeing &&
+      phase === 'planned' && {
+        text: [
+          isMeasured(plan)
+            ? l10n.t('Left: what remains. Right: what the plan frees.')
+            : l10n.t('Left: what remains at most. Right: what the plan frees at least.'),
+        ],
+      }),
+    bars: plan.space.map(bar),
+  };
+}
+
+function compactionSection({ lacksCompaction, steps }: FreeSpacePlan): readonly ReportSection[] {
+  const text = l10n.t(
+    'This cluster had never been compacted when the plan was made. Without automatic compaction, it will fill up again. Set `--auto-compaction-mode=periodic` and `--auto-compaction-retention=1h` on every member.',
+  );
+  return lacksCompaction && steps.length > 0 ? [{ title: l10n.t('Automatic Compaction'), text: prose(text) }] : [];
+}
+
+function largestSection({ plan }: FreeSpaceState): readonly ReportSection[] {
+  const rows = plan.largest.map(({ resource, count, estimatedBytes, isAtLeast }) => {
+    const size = quantityText(estimatedBytes, 'bytes', textLanguage);
+    return [
+      [{ code: resource }],
+      [count.toLocaleString(textLanguage)],
+      [isAtLeast ? l10n.t('at least {size}', { size }) : size],
+    ];
+  });
+  return rows.length === 0 || isAlarmOnly(plan)
+    ? []
+    : [
+        {
+          title: l10n.t('Largest Prefixes'),
+          text: prose(
+            l10n.t(
+              'These are current keys. Free space first: old revisions often take more. To delete keys that are not needed, choose **Delete Prefix…** in the etcd view, which lists them first. Delete Kubernetes objects with `kubectl` as long as it works, because it respects their finalizers.',
+            ),
+          ),
+          table: {
+            head: [[l10n.t('Prefix or resource')], [l10n.t('Keys')], [l10n.t('Estimated size')]],
+            rows,
+            numbers: [1, 2],
+          },
+        },
+      ];
+}
+
+function actionsOf(plan: FreeSpacePlan): readonly ReportAction[] {
+  const { obstacles, steps, hasHistory } = plan;
+  if (obstacles.some(({ reason }) => reason === 'quotaUnknown')) {
+    return [{ id: freeSpaceActions.enterQuota, label: l10n.t('Enter Quota…'), isPrimary: true }];
+  }
+  return steps.length === 0
+    ? []
+    : [
+        ...(hasHistory ? [{ id: freeSpaceActions.keepHistory, label: l10n.t('Keep History…') }] : []),
+        {
+          id: operationActions.run,
+          label: isAlarmOnly(plan) ? l10n.t('Disarm Alarm…') : l10n.t('Free Space…'),
+          isPrimary: isNeeded(plan),
+        },
+      ];
+}

@@ -1,0 +1,178 @@
+import * as l10n from '@vscode/l10n';
+import type { JournalEntry, Plan, PlanReport, StepReport } from '../../../core/operations';
+import { numberText, numberTexts, textLanguage } from '../../../report/numberText';
+import type { ReportAction, ReportSection, ReportView } from '../../../report/reportView';
+import { dateTimeText } from '../../../report/timeText';
+import { stepView } from './stepTexts';
+
+/** A plan, from its first display to its result. */
+export interface OperationState<P extends Plan = Plan> {
+  readonly plan: P;
+  /** Milliseconds since 1970, when the facts behind the plan were collected. */
+  readonly takenAt: number;
+  /** See `Connection.generation`: after a restore, the plan is outdated. */
+  readonly generation?: number | undefined;
+  readonly phase: 'planned' | 'running' | 'ended';
+  /** Of the steps that have begun. */
+  readonly steps: readonly StepReport[];
+  readonly isReadOnly?: boolean | undefined;
+  readonly isCancelling?: boolean;
+  readonly report?: PlanReport;
+  /** The sentence about {@link PlanReport.reason}. */
+  readonly reason?: string;
+  /** A run of an earlier window that ended in the middle. */
+  readonly interrupted?: JournalEntry;
+}
+
+/** The actions that all guided operations have. */
+export const operationActions = {
+  run: 'run',
+  cancel: 'cancel',
+  again: 'again',
+  export: 'export',
+  saveSnapshot: 'saveSnapshot',
+} as const;
+
+export interface ViewWords {
+  readonly name: string;
+}
+
+export interface OperationParts {
+  readonly title: string;
+  /** The verdict on the plan, and on its result if all steps were carried out. */
+  readonly verdict: ReportView['verdict'];
+  /** What remains to be done after a run that did not finish, in a full sentence. */
+  readonly leftOver?: string | undefined;
+  /** The sections before and after the steps. */
+  readonly before: readonly ReportSection[];
+  readonly after: readonly ReportSection[];
+  /** The actions for a plan that has not been carried out yet, without the one that checks again. */
+  readonly actions: readonly ReportAction[];
+  /** What to do after all steps were carried out, if not to check again. */
+  readonly next?: readonly ReportAction[];
+}
+
+/** Returns a plan, its progress, or its result as a report. */
+export function operationView(state: OperationState, parts: OperationParts, words: ViewWords): ReportView {
+  const { name } = words;
+  const { phase, report, takenAt, plan, steps } = state;
+  const isUnfinished = phase === 'ended' && report?.outcome !== 'done';
+  const all = { plan, ...words };
+  const stepsSection = {
+    title: l10n.t('Steps'),
+    steps: plan.steps.map((step, index) => stepView(step, steps[index], all)),
+  };
+  return {
+    title: parts.title,
+    facts: [name, dateTimeText(report?.endedAt ?? takenAt, textLanguage)],
+    ...(phase !== 'running' && { takenAt: report?.endedAt ?? takenAt }),
+    ...noticeOf(state),
+    verdict:
+      phase === 'running'
+        ? progressVerdict(state, words)
+        : isUnfinished
+          ? unfinishedVerdict(state, parts.leftOver)
+          : parts.verdict,
+    sections: [...parts.before, ...(plan.steps.length === 0 ? [] : [stepsSection]), ...parts.after],
+    actions: actionsOf(state, parts),
+  };
+}
+
+/** Returns the view for a tab of an earlier window. */
+export function forgottenView(title: string, detail: string, { name }: ViewWords): ReportView {
+  return {
+    title,
+    facts: [name],
+    verdict: { level: 'information', sentence: l10n.t('The plan was not kept when the window reloaded.'), detail },
+    sections: [],
+    actions: [againAction(true)],
+  };
+}
+
+function noticeOf({ interrupted, isReadOnly }: OperationState): Pick<ReportView, 'notice'> {
+  if (isReadOnly) {
+    return { notice: [l10n.t('The connection is read-only, so the plan cannot be carried out.')] };
+  }
+  if (!interrupted) {
+    return {};
+  }
+  const { startedAt, done, steps } = interrupted;
+  const text = l10n.t(
+    'An earlier run of {time} ended with its window after {done} of {steps} steps. This plan continues from the current state.',
+    { time: dateTimeText(startedAt, textLanguage), done: numberText(done), steps: numberText(steps) },
+  );
+  return { notice: [text] };
+}
+
+function progressVerdict({ steps, plan, isCancelling }: OperationState, words: ViewWords): ReportView['verdict'] {
+  const step = plan.steps[steps.length - 1];
+  const shown = step && stepView(step, steps.at(-1), { plan, ...words });
+  const { reason } = steps.at(-1)?.waitingFor ?? {};
+  const place = l10n.t('Step {step} of {steps}: {title}', {
+    step: numberText(steps.length),
+    steps: numberText(plan.steps.length),
+    title: shown?.title.join('') ?? '',
+  });
+  if (reason === 'noQuorum') {
+    return {
+      level: 'bad',
+      sentence: l10n.t('The cluster has no quorum: writes are blocked'),
+      detail: `${place}. ${shown?.detail.join('') ?? ''}`,
+    };
+  }
+  return {
+    level: reason === 'memberUnreachable' ? 'warning' : 'information',
+    sentence: place,
+    detail: isCancelling ? l10n.t('Stops after this step.') : (shown?.detail.join('') ?? ''),
+  };
+}
+
+function unfinishedVerdict(
+  { report, steps, reason, plan }: OperationState,
+  leftOver: string | undefined,
+): ReportView['verdict'] {
+  const done = steps.filter(({ outcome }) => outcome === 'done' || outcome === 'fulfilled').length;
+  const facts = numberTexts({ done, steps: plan.steps.length });
+  const isCancelled = report?.outcome === 'cancelled';
+  if (steps.at(-1)?.waitingFor?.reason === 'noQuorum') {
+    return {
+      level: 'bad',
+      sentence: l10n.t('The cluster has no quorum: writes are blocked'),
+      detail: [isCancelled ? `${l10n.t('Canceled after {done} of {steps} steps', facts)}.` : '', leftOver, reason]
+        .filter(Boolean)
+        .join(' '),
+    };
+  }
+  return {
+    // Nothing has changed then, and the reason can be good news.
+    level: isCancelled || (done === 0 && leftOver === undefined) ? 'warning' : 'bad',
+    sentence: isCancelled
+      ? l10n.t('Canceled after {done} of {steps} steps', facts)
+      : l10n.t('Stopped after {done} of {steps} steps', facts),
+    detail: [leftOver, reason].filter(Boolean).join(' '),
+  };
+}
+
+/** @param isPrimary True if a new plan is the next useful step. */
+function againAction(isPrimary = false): ReportAction {
+  return { id: operationActions.again, label: l10n.t('Check Again'), isPrimary, isRefresh: !isPrimary };
+}
+
+function actionsOf(
+  { phase, plan, steps, isCancelling, isReadOnly, report }: OperationState,
+  { actions, next }: OperationParts,
+): readonly ReportAction[] {
+  if (phase === 'running') {
+    const label = steps.at(-1)?.step.kind === 'awaitMember' ? l10n.t('Stop Waiting') : l10n.t('Stop After This Step');
+    return isCancelling ? [] : [{ id: operationActions.cancel, label }];
+  }
+  if (phase === 'ended') {
+    const following = report?.outcome === 'done' && next ? next : [againAction(report?.outcome !== 'done')];
+    return [{ id: operationActions.export, label: l10n.t('Export…') }, ...following];
+  }
+  if (actions.length === 0 || isReadOnly) {
+    return [againAction()];
+  }
+  const save = { id: operationActions.saveSnapshot, label: l10n.t('Save Snapshot…') };
+  return [againAction(), ...(plan.steps.length > 0 ? [save] : []), ...actions];
+}

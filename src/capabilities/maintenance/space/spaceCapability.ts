@@ -1,0 +1,88 @@
+import * as l10n from '@vscode/l10n';
+import { text } from '../../../core/base/shape';
+import type { EtcdStore } from '../../../core/etcd';
+import { spaceOf } from '../../../core/health/members/memberSpace';
+import type { Area, Totals } from '../../../core/inspection';
+import { keyText } from '../../../core/keyspace/keyText';
+import { prefixesOfBoth } from '../../../core/kubernetes/registryObjects';
+import { loadHealth, loadInspection } from '../../../core/lazy';
+import { textLanguage } from '../../../report/numberText';
+import { dateTimeText } from '../../../report/timeText';
+import { csvFromRows, jsonText } from '../../../report/writers/dataFormats';
+import { type Capability, readOptions } from '../../capability';
+import { field, inputOf } from '../../inputFields';
+import { currentStore } from '../../source';
+import { isPartlyReadable } from '../../sourceGaps';
+import type { DatabaseSpace, SpaceAnalysis } from './spaceAnalysis';
+import { spaceView } from './spaceView';
+
+export const spaceCapability: Capability<'keyspace', { readonly delimiter?: string | undefined }, SpaceAnalysis> = {
+  title: l10n.t('Analyze Space'),
+  description: l10n.t('Shows which prefixes and keys take the space, and which are written most often.'),
+  needs: 'keyspace',
+  effect: 'reads',
+  input: inputOf({ delimiter: field.text(l10n.t('What separates the parts of a key. Default: /'), text(16)) }),
+  run: async (source, { delimiter = '/' }, context) => {
+    const { configuration, reader, kept } = source;
+    const { name } = configuration;
+    const store = currentStore(source);
+    const { measureSpace } = await loadInspection();
+    const report = await measureSpace(reader, { ...readOptions(context), kept, delimiter });
+    const takenAt = Date.now();
+    const database = store && !store.isKine && (await databaseSpace(store, context.signal));
+    const time = dateTimeText(takenAt, textLanguage);
+    const registries = [...prefixesOfBoth(source)];
+    return {
+      name,
+      report,
+      registries,
+      takenAt,
+      time,
+      isPartial: isPartlyReadable(source),
+      ...(database && { database }),
+    };
+  },
+  report: spaceView,
+  formats: [
+    {
+      ending: 'csv',
+      description: l10n.t('a line for each prefix and key'),
+      write: ({ report }) => csvFromRows(areaRows(report.root)),
+    },
+    { ending: 'json', description: l10n.t('all numbers'), write: jsonText },
+  ],
+};
+
+/** Returns the space of the member whose database is closest to its quota. Undefined if no member reports it. */
+async function databaseSpace(store: EtcdStore, signal: AbortSignal | undefined): Promise<DatabaseSpace | undefined> {
+  const { members } = await (await loadHealth()).collectMembers(store, { signal });
+  const isCertain = members.every(member => {
+    const { size, quotaSource } = spaceOf(member);
+    return size !== undefined && quotaSource !== 'assumed' && member.alarms.length === 0;
+  });
+  return members
+    .flatMap(member => {
+      const { size, inUse, quota } = spaceOf(member);
+      return size === undefined || !quota ? [] : [{ size, quota, isCertain, ...(inUse !== undefined && { inUse }) }];
+    })
+    .sort((a, b) => b.size / b.quota - a.size / a.quota)[0];
+}
+
+/** Returns the lines of the CSV file: every area, each after the one that contains it. */
+function areaRows(root: Area): readonly (readonly string[])[] {
+  const rowsOf = (area: Area): readonly (readonly string[])[] => [
+    [keyText(area.key), area.isPrefix ? 'prefix' : 'key', ...numbersOf(area)],
+    ...area.parts.flatMap(rowsOf),
+    ...(area.rest.keys > 0 ? [restRow(area)] : []),
+  ];
+  return [['key', 'type', 'bytes', 'keys', 'writes', 'bytes of older revisions'], ...rowsOf(root)];
+}
+
+/** Returns the line for the keys below a prefix that have no lines of their own. */
+function restRow({ key, rest }: Area): readonly string[] {
+  return [keyText(key), 'smaller keys', ...numbersOf(rest)];
+}
+
+function numbersOf({ bytes, keys, writes, past }: Totals): readonly string[] {
+  return [bytes, keys, writes, past].map(String);
+}

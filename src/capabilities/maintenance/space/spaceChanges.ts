@@ -1,0 +1,95 @@
+import * as l10n from '@vscode/l10n';
+import type { PrefixTotals, SpaceReport, Totals } from '../../../core/inspection';
+import { keyText } from '../../../core/keyspace/keyText';
+import { nameText } from '../../../report/messageText';
+import { numberText, textLanguage } from '../../../report/numberText';
+import { quantityText } from '../../../report/quantityText';
+import type { Prose, ReportSection } from '../../../report/reportView';
+import { shownKey } from '../../../report/shownKey';
+import { type EarlierAnalysis, minInterval, type SpaceAnalysis } from './spaceAnalysis';
+
+const maxRows = 20;
+
+/** Returns what has changed since the analysis before, by the first levels. */
+export function changesSection({ report, before, takenAt, database }: SpaceAnalysis): readonly ReportSection[] {
+  if (!before) {
+    return [];
+  }
+  const changes = changesOf(before, report).slice(0, maxRows);
+  const signed = (value: number, unit: 'bytes' | 'count') =>
+    `${value > 0 ? '+' : value < 0 ? '−' : ''}${quantityText(Math.abs(value), unit, textLanguage)}`;
+  const row = (name: Prose, { bytes, keys, writes }: Totals): readonly Prose[] => [
+    name,
+    [signed(bytes, 'bytes')],
+    [signed(keys, 'count')],
+    [signed(writes, 'count')],
+  ];
+  const title = l10n.t('What Has Changed');
+  return before.source === undefined && before.revision === report.revision
+    ? [{ title, text: [l10n.t('Nothing has been written since {time}.', { time: before.time })] }]
+    : [
+        {
+          title,
+          text: [
+            before.source === undefined
+              ? l10n.t('Compared with the analysis of {time}.', { time: before.time })
+              : l10n.t('Compared with {name}, revision {revision}.', {
+                  name: nameText(before.source),
+                  revision: numberText(Number(before.revision)),
+                }),
+            ...(before.source === undefined && takenAt - before.takenAt < minInterval && database
+              ? [l10n.t(' Analyze again 10 minutes after it to see when the database reaches its quota.')]
+              : []),
+          ],
+          table: {
+            head: [[l10n.t('Prefix')], [l10n.t('Size')], [l10n.t('Keys')], [l10n.t('Writes')]],
+            rows: [
+              row([l10n.t('All keys')], difference(report.root, before.whole)),
+              ...(database && before.database
+                ? [[[l10n.t('Database file')], [signed(database.size - before.database.size, 'bytes')], [''], ['']]]
+                : []),
+              ...changes.map(({ prefix, ...totals }) => row([{ code: shownKey(prefix) }], totals)),
+            ],
+            numbers: [1, 2, 3],
+          },
+        },
+      ];
+}
+
+/** Returns the prefixes of the first levels that are larger than in the analysis before, by `keyText`. */
+export function grownPrefixes({ report, before }: SpaceAnalysis): ReadonlySet<string> {
+  const changes = before ? changesOf(before, report) : [];
+  return new Set(changes.filter(({ bytes }) => bytes > 0).map(({ prefix }) => keyText(prefix)));
+}
+
+const nothing: Totals = { keys: 0, bytes: 0, writes: 0, past: 0 };
+
+function difference(now: Totals, earlier: Totals): Totals {
+  return {
+    keys: now.keys - earlier.keys,
+    bytes: now.bytes - earlier.bytes,
+    writes: now.writes - earlier.writes,
+    past: now.past - earlier.past,
+  };
+}
+
+/** Returns the prefixes whose sums have changed, the largest change first, also those that are gone. None if one side had too many to keep. */
+function changesOf(before: EarlierAnalysis, { prefixes }: SpaceReport): readonly PrefixTotals[] {
+  if (before.prefixes.length === 0 || prefixes.length === 0) {
+    return [];
+  }
+  const sides = new Map(
+    before.prefixes.map(entry => [
+      keyText(entry.prefix),
+      { prefix: entry.prefix, now: nothing, earlier: entry as Totals },
+    ]),
+  );
+  for (const entry of prefixes) {
+    const name = keyText(entry.prefix);
+    sides.set(name, { prefix: entry.prefix, now: entry, earlier: sides.get(name)?.earlier ?? nothing });
+  }
+  return [...sides.values()]
+    .map(({ prefix, now, earlier }) => ({ prefix, ...difference(now, earlier) }))
+    .filter(({ bytes, keys, writes }) => bytes !== 0 || keys !== 0 || writes !== 0)
+    .sort((a, b) => Math.abs(b.bytes) - Math.abs(a.bytes) || b.writes - a.writes || a.prefix.length - b.prefix.length);
+}

@@ -1,0 +1,260 @@
+import * as l10n from '@vscode/l10n';
+import type { Area, RankedKey, SpaceCause, SpaceReport, Totals } from '../../../core/inspection';
+import { keyText } from '../../../core/keyspace/keyText';
+import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
+import { registryDirectoryName } from '../../../core/kubernetes/registryPath';
+import { counted, gapText } from '../../../report/foundObjects';
+import { nameText } from '../../../report/messageText';
+import { numberText, numberTexts, textLanguage } from '../../../report/numberText';
+import { quantityText, shareText } from '../../../report/quantityText';
+import { againAction, exportAction } from '../../../report/reportActions';
+import type { ReportArea, ReportSection, ReportTable, ReportView } from '../../../report/reportView';
+import { shownKey } from '../../../report/shownKey';
+import type { SpaceAnalysis } from './spaceAnalysis';
+import { changesSection, grownPrefixes } from './spaceChanges';
+import { spaceVerdict } from './spaceVerdict';
+
+/** Actions of a report. An area has the positions of its ancestors, and what is in a ranking its position there. */
+export const spaceActions = {
+  compare: 'compare',
+  freeSpace: 'freeSpace',
+  area: 'area',
+  prefix: 'prefix',
+  largest: 'largest',
+  written: 'written',
+} as const;
+
+const maxRows = 20;
+/** Returns the text of an analysis. */
+export function spaceView(analysis: SpaceAnalysis): ReportView {
+  const { name, report, time, isPartial } = analysis;
+  const { root, revision, isIncomplete, withoutValue } = report;
+  const bytes = (value: number) => quantityText(value, 'bytes', textLanguage);
+  return {
+    title: l10n.t('Space'),
+    facts: [
+      name,
+      l10n.t('{keys} keys at revision {revision}', numberTexts({ keys: root.keys, revision: Number(revision) })),
+      time,
+    ],
+    ...((isIncomplete || isPartial) && {
+      notice: [
+        gapText(isPartial ? 'permissions' : 'file'),
+        ...(withoutValue > 0
+          ? [
+              l10n.t('{count} keys are not included, because no file has their values.', {
+                count: numberText(withoutValue),
+              }),
+            ]
+          : []),
+      ],
+    }),
+    verdict: spaceVerdict(analysis),
+    sections:
+      root.keys === 0
+        ? []
+        : [
+            {
+              title: l10n.t('What Takes the Space'),
+              treemap: {
+                measures: [
+                  { name: l10n.t('Size'), unit: 'bytes' },
+                  { name: l10n.t('Writes'), unit: 'count' },
+                  { name: l10n.t('Keys'), unit: 'count' },
+                  ...(root.past > 0 ? [{ name: l10n.t('Older Revisions'), unit: 'bytes' } as const] : []),
+                ],
+                root: areaView(root, analysis.registries && new Set(analysis.registries), {
+                  name: l10n.t('All Keys'),
+                  action: spaceActions.area,
+                  grown: grownPrefixes(analysis),
+                }),
+              },
+            },
+            ...changesSection(analysis),
+            causeSection(report),
+            prefixSection(report),
+            {
+              title: l10n.t('Largest Keys'),
+              table: rankingTable(report.largest, { action: spaceActions.largest, bytes }),
+            },
+            ...(report.mostWritten.length > 0
+              ? [
+                  {
+                    title: l10n.t('Most Frequently Written Keys'),
+                    text: [
+                      l10n.t(
+                        'Writes since each key was created. Every write keeps its own copy of the value until the next compaction.',
+                      ),
+                    ],
+                    table: rankingTable(report.mostWritten, { action: spaceActions.written, bytes }),
+                  },
+                ]
+              : []),
+          ],
+    actions: [
+      { id: exportAction, label: l10n.t('Export…') },
+      { id: spaceActions.compare, label: l10n.t('Compare With…') },
+      ...(analysis.database ? [{ id: spaceActions.freeSpace, label: l10n.t('Free Space…') }] : []),
+      { id: againAction, label: l10n.t('Analyze Again'), isRefresh: true },
+    ],
+  };
+}
+
+/** Returns the key or the prefix behind an action. */
+export function targetOf(report: SpaceReport, action: string): Pick<Area, 'key' | 'isPrefix'> | undefined {
+  const [kind, ...path] = action.split('.');
+  const place = Number(path[0]);
+  if (kind === spaceActions.area) {
+    return path.reduce<Area | undefined>((area, index) => area?.parts[Number(index)], report.root);
+  }
+  if (kind === spaceActions.prefix) {
+    const found = report.largestPrefixes[place];
+    return found && { key: found.prefix, isPrefix: true };
+  }
+  const ranked = (kind === spaceActions.largest ? report.largest : report.mostWritten)[place];
+  return ranked && { key: ranked.key, isPrefix: false };
+}
+
+interface AreaContext {
+  readonly name: string;
+  readonly action: string;
+  readonly grown: ReadonlySet<string>;
+}
+
+function areaView(area: Area, etcdPrefixes: EtcdPrefixes, { name, action, grown }: AreaContext): ReportArea {
+  const { key, parts, rest, isPrefix } = area;
+  const names = parts.map(part => partName(part, key.length, etcdPrefixes));
+  const views = parts.map((part, index) => {
+    const own = names[index] ?? '';
+    // The resource `nodes` has the keys below `minions`, and a key can have the name of a prefix.
+    const isUnique = names.indexOf(own) === names.lastIndexOf(own);
+    const shown = isUnique ? own : shownKey(part.key.subarray(key.length));
+    return areaView(part, etcdPrefixes, { name: shown, action: `${action}.${index}`, grown });
+  });
+  const others =
+    rest.keys === 0
+      ? l10n.t('deleted keys')
+      : counted(rest.keys, l10n.t('1 smaller key'), count =>
+          l10n.t('{count} smaller keys', { count: numberText(count) }),
+        );
+  return {
+    name,
+    values: valuesOf(area),
+    action,
+    ...(isPrefix && grown.size > 0 && grown.has(keyText(key)) && { hasGrown: true }),
+    ...(isPrefix &&
+      parts.length > 0 && {
+        // Without a menu: there is no prefix that has only these keys.
+        parts: [
+          ...views,
+          ...(rest.keys + rest.past > 0 ? [{ name: others, values: valuesOf(rest), isRest: true }] : []),
+        ],
+      }),
+  };
+}
+
+function valuesOf({ bytes, writes, keys, past }: Totals): readonly number[] {
+  return [bytes, writes, keys, past];
+}
+
+/** Returns the last part of a key, or the name of a resource in kubectl. */
+function partName({ key, isPrefix }: Area, start: number, etcdPrefixes: EtcdPrefixes): string {
+  const own = shownKey(key.subarray(start));
+  return (
+    (isPrefix ? registryDirectoryName(key, etcdPrefixes) : undefined) ?? (own.length > 1 ? own.replace(/\/$/, '') : own)
+  );
+}
+
+function prefixSection({ largestPrefixes, root }: SpaceReport): ReportSection {
+  return {
+    title: l10n.t('Largest Prefixes'),
+    table: {
+      head: [
+        [l10n.t('Prefix')],
+        [l10n.t('Size')],
+        [l10n.t('Share')],
+        [l10n.t('Keys')],
+        [l10n.t('Writer of the first key')],
+      ],
+      rows: largestPrefixes.map(({ prefix, bytes, keys, writer }) => [
+        [{ code: shownKey(prefix) }],
+        [quantityText(bytes, 'bytes', textLanguage)],
+        [shareText(bytes / root.bytes, textLanguage)],
+        [quantityText(keys, 'count', textLanguage)],
+        [writer === undefined ? '' : nameText(writer)],
+      ]),
+      numbers: [1, 2, 3],
+      rowActions: largestPrefixes.map(({ prefix }, index) => ({
+        id: `${spaceActions.prefix}.${index}`,
+        label: l10n.t('Actions for {name}', { name: shownKey(prefix) }),
+      })),
+    },
+  };
+}
+
+function causeSection({ causes, root }: SpaceReport): ReportSection {
+  const names: Readonly<Record<SpaceCause, string>> = {
+    managedFields: l10n.t('Managed fields (within the objects)'),
+    events: l10n.t('Events'),
+    helmReleases: l10n.t('Helm releases'),
+    policyReports: l10n.t('Reports of policy engines'),
+    leases: l10n.t('Leases'),
+  };
+  const rows = (Object.keys(names) as SpaceCause[])
+    .filter(cause => causes[cause].bytes > 0)
+    .sort((a, b) => causes[b].bytes - causes[a].bytes)
+    .map(cause => {
+      const { bytes, keys, writes } = causes[cause];
+      const isPart = cause === 'managedFields';
+      return [
+        [names[cause]],
+        [quantityText(bytes, 'bytes', textLanguage)],
+        [shareText(bytes / root.bytes, textLanguage)],
+        [isPart ? '' : quantityText(keys, 'count', textLanguage)],
+        [isPart ? '' : quantityText(writes, 'count', textLanguage)],
+      ];
+    });
+  return {
+    title: l10n.t('What Often Fills etcd'),
+    ...(rows.length === 0
+      ? {
+          text: [
+            l10n.t(
+              'None of the usual causes is here: managed fields, Events, Helm releases, reports of policy engines, Leases.',
+            ),
+          ],
+        }
+      : {
+          table: {
+            head: [[l10n.t('Cause')], [l10n.t('Size')], [l10n.t('Share')], [l10n.t('Keys')], [l10n.t('Writes')]],
+            rows,
+            numbers: [1, 2, 3, 4],
+          },
+        }),
+  };
+}
+
+function rankingTable(
+  ranked: readonly RankedKey[],
+  {
+    action,
+
+    bytes,
+  }: { readonly action: string; readonly bytes: (value: number) => string },
+): ReportTable {
+  const shown = ranked.slice(0, maxRows);
+  return {
+    head: [[l10n.t('Key')], [l10n.t('Size')], [l10n.t('Writes')], [l10n.t('Last written by')]],
+    rows: shown.map(({ key, bytes: size, writes, writer }) => [
+      [{ code: shownKey(key) }],
+      [bytes(size)],
+      [l10n.t('{count}', { count: numberText(writes) })],
+      [writer === undefined ? '' : nameText(writer)],
+    ]),
+    numbers: [1, 2],
+    rowActions: shown.map(({ key }, index) => ({
+      id: `${action}.${index}`,
+      label: l10n.t('Actions for {name}', { name: shownKey(key) }),
+    })),
+  };
+}

@@ -1,0 +1,236 @@
+/** Compares two sources. The Differences view, `diff` and `restore` all list what these functions find. */
+
+import { equalBytes } from '../../../core/base/bytes';
+import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../../core/base/errors';
+import type { CallOptions } from '../../../core/base/keyValue';
+import { prefixRange } from '../../../core/base/keyValue';
+import type { ValueCodec } from '../../../core/writes';
+import type { CompareProgress, KeyDifference } from '../../../core/keyspace/compare/compareKeyspaces';
+import { compareKeyspaces, differenceOf } from '../../../core/keyspace/compare/compareKeyspaces';
+import type { PrefixMapping } from '../../../core/keyspace/compare/prefixMapping';
+import { mappedKey, mappedReader, mappedSpans, reversedMapping } from '../../../core/keyspace/compare/prefixMapping';
+import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
+import { isIncompleteAt } from '../../../core/keyspace/keyspaceReader';
+import { limitedReader } from '../../../core/keyspace/limitedReader';
+import type { Span } from '../../../core/keyspace/partition';
+import { commonParts } from '../../../core/keyspace/readableKeyspace';
+import { loadChanges } from '../../../core/lazy';
+import { areSameClusters } from '../../sameCluster';
+import type { Source } from '../../source';
+import type { Side } from './comparisonRequest';
+import type { ListedDifference } from './differenceList';
+
+/** A side of a comparison. It is read at the revision of its source. */
+export interface ComparedSource {
+  readonly source: Source;
+  /** Decrypts values, because a restored object is encrypted anew. */
+  readonly codec: Pick<ValueCodec, 'plaintextOf'>;
+}
+
+export interface CompareSourcesOptions extends CallOptions {
+  /** Empty for the whole keyspace. */
+  readonly prefix: Uint8Array;
+  /** The prefix on the left side, if it is a different one. */
+  readonly leftPrefix?: Uint8Array | undefined;
+  /** Selects keys, by their names on the right side. */
+  readonly includes?: (key: Uint8Array) => boolean;
+  readonly onProgress?: (progress: CompareProgress) => void;
+}
+
+export interface FoundDifference extends ListedDifference {
+  /** True for a restored Kubernetes object that is the same except for its new uids. Reports count it, but not as a change. */
+  readonly isRestored?: boolean;
+}
+
+export interface SourceDifferences {
+  /** True if not all keys are compared, because the user cannot read them on both sides. */
+  readonly isLimited: boolean;
+  /** Reads while it is iterated. If that fails, it yields what it has found before it throws. */
+  readonly differences: AsyncIterable<FoundDifference>;
+}
+
+/** The numbers of changed keys whose values are read together, and of all differences that wait for them to keep their order. */
+const maxChanged = 64;
+const maxWaiting = 1024;
+
+/**
+ * Finds the changes from the left side to the right side.
+ * @throws EtcdscopeError what the sources throw, with the connection that it is about; `cancelled`.
+ */
+export async function compareSources(
+  left: ComparedSource,
+  right: ComparedSource,
+  options: CompareSourcesOptions,
+): Promise<SourceDifferences> {
+  const mapping = mappingOf(options);
+  const parts = await readableOnBoth(left.source, right.source, options.prefix, mapping);
+  const limited = (reader: KeyspaceReader) => (parts ? limitedReader(reader, parts) : reader);
+  const leftReader = mapping ? mappedReader(left.source.wholeReader, mapping) : left.source.wholeReader;
+  const sides = {
+    left: { ...left, reader: limited(leftReader) },
+    right: { ...right, reader: limited(right.source.wholeReader) },
+  };
+  return { isLimited: parts !== undefined, differences: findDifferences(sides, options) };
+}
+
+/**
+ * Returns the parts of a prefix that the users of both sources can read; undefined if that is all of it. What one of them cannot read would
+ * look deleted.
+ * @throws EtcdscopeError `auth.permissionDenied` if there are none.
+ */
+export async function readableOnBoth(
+  left: Source,
+  right: Source,
+  prefix: Uint8Array,
+  mapping?: PrefixMapping,
+): Promise<readonly Span[] | undefined> {
+  const [leftParts, rightParts] = await Promise.all([left.readable?.parts(), right.readable?.parts()]);
+  const parts = commonParts(prefixRange(prefix), [
+    leftParts && mapping ? mappedSpans(leftParts, mapping) : leftParts,
+    rightParts,
+  ]);
+  if (parts?.length === 0) {
+    throw new EtcdscopeError('auth.permissionDenied', { connectionId: (leftParts ? left : right).configuration.id });
+  }
+  return parts;
+}
+
+/** The readers use the names of the right side. */
+type ReadSides = Readonly<Record<Side, ComparedSource & { readonly reader: KeyspaceReader }>>;
+
+async function* findDifferences(sides: ReadSides, options: CompareSourcesOptions): AsyncGenerator<FoundDifference> {
+  const { left, right } = sides;
+  const { prefix, includes = () => true, onProgress, signal } = options;
+  const mapping = mappingOf(options);
+  let revisions = { leftRevision: 0n, rightRevision: 0n };
+  const all = compareKeyspaces(left.reader, right.reader, {
+    prefix,
+    // Keys of different names can have equal revisions and different values.
+    everyValue: mapping !== undefined,
+    leftRevision: left.source.revision,
+    rightRevision: right.source.revision,
+    signal,
+    onProgress: progress => {
+      revisions = { leftRevision: progress.leftRevision, rightRevision: progress.rightRevision };
+      onProgress?.(progress);
+    },
+  });
+  const batch: ListedDifference[] = [];
+  let changed = 0;
+  let isOmittedByFile: ((difference: KeyDifference) => boolean) | undefined;
+  try {
+    for await (const difference of all) {
+      isOmittedByFile ??= mapping ? () => false : await omissionTest(left.source, right.source, revisions);
+      if (includes(difference.key) && !isOmittedByFile(difference)) {
+        batch.push(withLeftKey({ ...difference, ...revisions }, mapping));
+        changed += difference.kind === 'changed' ? 1 : 0;
+      }
+      if (changed === 0 || changed >= maxChanged || batch.length >= maxWaiting) {
+        yield* await markRestored(sides, batch, signal);
+        batch.length = 0;
+        changed = 0;
+      }
+    }
+    yield* await markRestored(sides, batch, signal);
+  } catch (error) {
+    yield* batch;
+    throw withConnectionOfSide(error, sides);
+  }
+}
+
+/**
+ * Returns a test for the differences that only exist because the older side is an incomplete file. A key that is older than that file
+ * existed at its time, although the file lacks it.
+ */
+async function omissionTest(
+  left: Source,
+  right: Source,
+  { leftRevision, rightRevision }: Pick<ListedDifference, 'leftRevision' | 'rightRevision'>,
+): Promise<(difference: KeyDifference) => boolean> {
+  const isLeftOlder = leftRevision <= rightRevision;
+  const [older, revision] = isLeftOlder ? [left, leftRevision] : [right, rightRevision];
+  if (!isIncompleteAt(older.wholeReader, revision) || !(await areSameClusters(left, right))) {
+    return () => false;
+  }
+  return difference => {
+    const [inOlder, inNewer] = isLeftOlder ? [difference.left, difference.right] : [difference.right, difference.left];
+    return inOlder === undefined && inNewer !== undefined && BigInt(inNewer.createRevision) <= revision;
+  };
+}
+
+/** An object whose values cannot be read stays a change. */
+async function markRestored(
+  { left, right }: ReadSides,
+  differences: readonly ListedDifference[],
+  signal: AbortSignal | undefined,
+): Promise<readonly FoundDifference[]> {
+  const first = differences.find(({ kind }) => kind === 'changed');
+  if (!first) {
+    return differences;
+  }
+  const { sameExceptUids } = await loadChanges();
+  const states = [
+    { ...left, revision: first.leftRevision },
+    { ...right, revision: first.rightRevision },
+  ] as const;
+  const restored = await sameExceptUids(...states, differences, { signal }).catch((error: unknown) => {
+    if (hasCode(error, 'cancelled') || !isEtcdscopeError(error)) {
+      throw error;
+    }
+    return undefined;
+  });
+  return differences.map(each => (restored?.has(each) ? { ...each, isRestored: true } : each));
+}
+
+/**
+ * Compares a single key. Returns undefined if both sides have the same value, or none.
+ * @param key Its name on the right side.
+ * @throws what the sources throw.
+ */
+export async function compareKey(
+  left: ComparedSource,
+  right: ComparedSource,
+  key: Uint8Array,
+  options: CompareSourcesOptions,
+): Promise<FoundDifference | undefined> {
+  const read = async ({ source: { wholeReader, revision } }: ComparedSource, name: Uint8Array) => {
+    const result = await wholeReader.range({ key: name, revision }, { signal: options.signal });
+    return [result.keyValues[0], revision ?? result.revision] as const;
+  };
+  const mapping = mappingOf(options);
+  const [after, rightRevision] = await read(right, key);
+  const [before, leftRevision] = await read(left, (mapping && mappedKey(key, reversedMapping(mapping))) ?? key);
+  const difference = before && after && equalBytes(before.value, after.value) ? undefined : differenceOf(before, after);
+  if (!difference) {
+    return undefined;
+  }
+  const { areSameExceptUids } = await loadChanges();
+  const isRestored =
+    before &&
+    after &&
+    areSameExceptUids(
+      key,
+      await left.codec.plaintextOf(before.key, before.value),
+      await right.codec.plaintextOf(key, after.value),
+      left.source.etcdPrefixes,
+    );
+  return { ...withLeftKey({ ...difference, key, leftRevision, rightRevision }, mapping), isRestored };
+}
+
+/** Returns how the keys of the left side are named on the right side; undefined if they have the same names. */
+function mappingOf({ prefix, leftPrefix = prefix }: CompareSourcesOptions): PrefixMapping | undefined {
+  return equalBytes(leftPrefix, prefix) ? undefined : { from: leftPrefix, to: prefix };
+}
+
+function withLeftKey(difference: ListedDifference, mapping: PrefixMapping | undefined): ListedDifference {
+  const leftKey = mapping && mappedKey(difference.key, reversedMapping(mapping));
+  return leftKey ? { ...difference, leftKey } : difference;
+}
+
+function withConnectionOfSide(error: unknown, { left, right }: ReadSides): unknown {
+  if (!isEtcdscopeError(error) || error.facts.side === undefined) {
+    return error;
+  }
+  const connectionId = (error.facts.side === 'left' ? left : right).source.configuration.id;
+  return new EtcdscopeError(error.code, { connectionId, ...error.facts }, { cause: error });
+}

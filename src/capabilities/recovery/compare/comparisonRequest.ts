@@ -1,0 +1,85 @@
+import { equalBytes, startsWithBytes } from '../../../core/base/bytes';
+import { mappedKey, type PrefixMapping, reversedMapping } from '../../../core/keyspace/compare/prefixMapping';
+import { keyText } from '../../../core/keyspace/keyText';
+import type { StoredNamespace } from '../../../core/kubernetes/registryObjects';
+import { isInNamespace } from '../../../core/kubernetes/registryObjects';
+import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
+
+/** One side of a comparison. */
+export interface ComparedConnection {
+  readonly connectionId: string;
+  /** The revision to read; absent for the current revision. */
+  readonly revision?: bigint;
+}
+
+/** A key, a directory, or a Kubernetes namespace: its own key, and the objects in it. */
+export type ComparedPart = { readonly key: Uint8Array } | { readonly prefix: Uint8Array } | StoredNamespace;
+
+function isInPart(key: Uint8Array, part: ComparedPart, etcdPrefixes: EtcdPrefixes): boolean {
+  return 'key' in part
+    ? equalBytes(key, part.key)
+    : 'prefix' in part
+      ? startsWithBytes(key, part.prefix)
+      : isInNamespace(key, part, etcdPrefixes);
+}
+
+/** What to compare. Differences are reported as changes from the left side to the right side. */
+export interface ComparisonRequest {
+  readonly left: ComparedConnection;
+  readonly right: ComparedConnection;
+  /** Empty for the whole keyspace. */
+  readonly prefix: Uint8Array;
+  /** The prefix on the left side, if it is a different one. Its keys are compared with those of the same name after the prefix. */
+  readonly leftPrefix?: Uint8Array;
+  /** Compares only these parts of the prefix. */
+  readonly parts?: readonly ComparedPart[];
+  /**
+   * Finds the keys that were deleted in the readable history of the left side, also those that were created in it, and do not exist on
+   * the right side. That is the same one, or the cluster to which a file belongs.
+   */
+  readonly findsDeletedKeys?: boolean;
+  /** Omits keys that expire by design: Events, Leases, and keys that had a lease of etcd. */
+  readonly omitsExpired?: boolean;
+  /** Only these deleted keys, as `keyText` writes them. */
+  readonly deleted?: ReadonlySet<string>;
+}
+
+export type Side = 'left' | 'right';
+
+type Sides = Pick<ComparisonRequest, 'left' | 'right' | 'prefix' | 'leftPrefix'>;
+
+/** Returns how the keys of a side are named on the other one. */
+export function mappingFrom(side: Side, { prefix, leftPrefix = prefix }: Sides): PrefixMapping {
+  const mapping = { from: leftPrefix, to: prefix };
+  return side === 'left' ? mapping : reversedMapping(mapping);
+}
+
+export function hasTwoPrefixes({ prefix, leftPrefix }: Sides): boolean {
+  return leftPrefix !== undefined && !equalBytes(leftPrefix, prefix);
+}
+
+/**
+ * Returns true if a key of the right side is only there because one prefix contains the other: of `/shop/` and `/shop/staging/` in one
+ * cluster, the keys of the second are no differences of the first.
+ */
+function isOfOtherSide(key: Uint8Array, request: Sides): boolean {
+  const { left, right, prefix, leftPrefix } = request;
+  if (!leftPrefix || left.connectionId !== right.connectionId) {
+    return false;
+  }
+  const leftKey = mappedKey(key, mappingFrom('right', request));
+  return startsWithBytes(prefix, leftPrefix)
+    ? leftKey !== undefined && startsWithBytes(leftKey, prefix)
+    : startsWithBytes(leftPrefix, prefix) && startsWithBytes(key, leftPrefix);
+}
+
+/** Returns true if a key, by its name on the right side, is among those that a request selects. */
+export function isSelected(key: Uint8Array, request: ComparisonRequest, etcdPrefixes: EtcdPrefixes): boolean {
+  const { prefix, parts, deleted } = request;
+  return (
+    startsWithBytes(key, prefix) &&
+    !isOfOtherSide(key, request) &&
+    (parts === undefined || parts.some(part => isInPart(key, part, etcdPrefixes))) &&
+    (deleted === undefined || deleted.has(keyText(key)))
+  );
+}

@@ -1,0 +1,140 @@
+import * as l10n from '@vscode/l10n';
+import type { ShapeType } from '../../../core/base/shape';
+import type { TimeSpan } from '../../../core/keyspace/history/revisionClock';
+import { keyText } from '../../../core/keyspace/keyText';
+import { prefixFromInput } from '../../../report/keyInput';
+import { keysText, numberText } from '../../../report/numberText';
+import type { ReportView } from '../../../report/reportView';
+import { revisionText } from '../../../report/revisionText';
+import { jsonText } from '../../../report/writers/dataFormats';
+import type { Capability } from '../../capability';
+import { findDeleted } from './findDeleted';
+import { argument, field, inputOf } from '../../inputFields';
+import { prefixesOfSources } from '../../knownRegistries';
+import { type Listed, pageFields, pageOf, pageText } from '../../listed';
+import { keyQuery } from '../../search/keyQuery';
+import { type SourceFacts, sourceFacts, sourceHeader } from '../../sourceFacts';
+import { utcSpanText } from '../../history/historyStart';
+import { timeOfRevision } from '../../history/revisionTimes';
+
+const input = inputOf({
+  text: argument(
+    field.text(l10n.t('Words that the keys contain, with * and ?, or objects as for kubectl: cm -n shop.')),
+  ),
+  prefix: field.key(l10n.t('Only keys with this prefix.')),
+  ...pageFields(),
+});
+
+interface Deleted {
+  readonly key: Uint8Array;
+  /** The last revision at which the key existed. */
+  readonly lastRevision: bigint;
+  readonly isEstimate: boolean;
+  readonly hasValue: boolean;
+  /** True if only unused parts of a snapshot have the key. Later values of it can be missing. */
+  readonly isRemnant: boolean;
+}
+
+export interface DeletedKeys {
+  readonly source: SourceFacts;
+  /** The keys, in the order in which they were deleted. */
+  readonly keys: Listed<Deleted>;
+  /** The first revision that was searched. */
+  readonly since: bigint;
+  readonly isComplete: boolean;
+  /** When the first and the last of the listed keys were deleted. */
+  readonly time?: TimeSpan | undefined;
+  /** The number of omitted Events, Leases, and keys that had a lease. */
+  readonly expired: number;
+  /** The number of all keys with `isRemnant`. */
+  readonly remnants: number;
+}
+
+export const deletedCapability: Capability<'keyspace', ShapeType<typeof input>, DeletedKeys> = {
+  title: l10n.t('Show Deleted Keys'),
+  description: l10n.t(
+    'Lists the keys that were deleted and do not exist again, with the revision that has their last value.',
+  ),
+  needs: 'keyspace',
+  effect: 'reads',
+  input,
+  run: async (source, input, { signal }) => {
+    const { searched, keys: found } = await findDeleted(source, {
+      prefix: prefixFromInput(input.prefix ?? ''),
+      includes: keyQuery(input.text ?? '', await prefixesOfSources(source)).matches,
+      signal,
+    });
+    const all: Deleted[] = [];
+    let expired = 0;
+    for await (const deleted of found) {
+      const { key, leftRevision, isLikely = false, isValueMissing, isRemnant = false } = deleted;
+      if (deleted.isExpired) {
+        expired++;
+      } else {
+        all.push({ key, lastRevision: leftRevision, isEstimate: isLikely, hasValue: !isValueMissing, isRemnant });
+      }
+    }
+    const keys = await pageOf(
+      all.sort((a, b) => Number(a.lastRevision - b.lastRevision)),
+      input,
+    );
+    const inHistory = keys.items.filter(({ isRemnant }) => !isRemnant);
+    const [first, last] = await Promise.all(
+      [inHistory[0], inHistory.at(-1)].map(
+        each => each && timeOfRevision(source.reader, each.lastRevision + 1n, { signal, isExact: true }),
+      ),
+    );
+    const { since, revision, isComplete } = searched;
+    const time = first && last && { from: first.from, to: last.to };
+    return {
+      source: sourceFacts(source, revision),
+      keys,
+      since,
+      isComplete,
+      time,
+      expired,
+      remnants: all.filter(({ isRemnant }) => isRemnant).length,
+    };
+  },
+  report: deletedReport,
+  formats: [{ ending: 'json', description: l10n.t('the keys, with their last revisions'), write: jsonText }],
+};
+
+function deletedReport({ source, keys, since, isComplete, time, expired, remnants }: DeletedKeys): ReportView {
+  const names = { keys: keysText(keys.total - remnants), revision: numberText(since) };
+  return {
+    ...sourceHeader(source),
+    title: l10n.t('Deleted Keys'),
+    verdict: {
+      level: 'information',
+      sentence: l10n.t('Deleted since revision {revision}: {keys}', names),
+      detail: [
+        ...(isComplete ? [] : [l10n.t('There can be more: not all deletions were read.')]),
+        ...(remnants > 0
+          ? [
+              l10n.t(
+                'Only in unused parts of the file: {0}. Later values of them can be missing.',
+                numberText(remnants),
+              ),
+            ]
+          : []),
+        ...(since > 1n ? [l10n.t('For earlier deletions, read a write-ahead log, or compare with a snapshot.')] : []),
+        ...(expired > 0 ? [l10n.t('Not listed, because they expire by design: {0}.', keysText(expired))] : []),
+      ].join(' '),
+    },
+    sections: [
+      {
+        title: time ? l10n.t('Deleted {0}', utcSpanText(time)) : l10n.t('Keys'),
+        text: pageText(keys),
+        table: {
+          head: [[l10n.t('Last value at')], [l10n.t('Key')]],
+          rows: keys.items.map(({ key, lastRevision, isEstimate, hasValue, isRemnant }) => [
+            [hasValue ? revisionText(lastRevision, isEstimate) : l10n.t('no value')],
+            [{ code: keyText(key) }, ...(isRemnant ? [` (${l10n.t('in an unused part of the file')})`] : [])],
+          ]),
+          numbers: [0],
+        },
+      },
+    ].filter(() => keys.items.length > 0),
+  };
+}

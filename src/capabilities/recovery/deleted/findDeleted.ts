@@ -1,0 +1,100 @@
+/** The search for deleted keys. Show Deleted Keys, Recover Deleted Keys, `deleted` and `restore` all list what it finds. */
+
+import type { CallOptions } from '../../../core/base/keyValue';
+import type { CompareProgress } from '../../../core/keyspace/compare/compareKeyspaces';
+import type { DeletedKey, Deletion } from '../../../core/keyspace/history/deletedKeys';
+import { deletedKeys, keysDeletedLater } from '../../../core/keyspace/history/deletedKeys';
+import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
+import { limitedReader } from '../../../core/keyspace/limitedReader';
+import { isReadable } from '../../../core/keyspace/readableKeyspace';
+import { isShortLived } from '../../../core/kubernetes/registryObjects';
+import { timeOfRevision } from '../../history/revisionTimes';
+import { prefixesOfSources } from '../../knownRegistries';
+import type { Source } from '../../source';
+import type { TimeSpan } from '../logActivity/logActivity';
+import { readableOnBoth } from '../compare/compareSources';
+import type { ListedDifference } from '../compare/differenceList';
+
+export interface FindDeletedOptions extends CallOptions {
+  /** The keyspace in which the keys are missing: the cluster to which a file belongs. Defaults to the source itself. */
+  readonly missingIn?: Source;
+  /** Empty for the whole keyspace. */
+  readonly prefix: Uint8Array;
+  readonly includes?: (key: Uint8Array) => boolean;
+  /** Omits keys that expire by design, see {@link FoundDeletion}. */
+  readonly omitsExpired?: boolean | undefined;
+  /** Called while the end of a file is compared with its cluster. */
+  readonly onProgress?: (progress: CompareProgress) => void;
+}
+
+export interface SearchedHistory {
+  /** False if deleted keys can be missing. */
+  readonly isComplete: boolean;
+  /** The number of deleted keys at which the search ended. */
+  readonly limit: number | undefined;
+  /** The first revision that was searched. */
+  readonly since: bigint;
+  /** When that revision was written. */
+  readonly time: TimeSpan | undefined;
+  /** The last revision of the source. */
+  readonly revision: bigint;
+}
+
+export interface FoundDeletion extends DeletedKey, ListedDifference {
+  /** True for a key that nobody has to delete: an Event, a Lease of Kubernetes, or a key that had a lease of etcd. */
+  readonly isExpired: boolean;
+}
+
+export interface DeletedInSource {
+  readonly searched: SearchedHistory;
+  /** True if not all keys are searched, because the user cannot read them. */
+  readonly isLimited: boolean;
+  /** Reads while it is iterated: first the history, then the unused pages of a snapshot, then what was deleted after a file ends. */
+  readonly keys: AsyncIterable<FoundDeletion>;
+}
+
+/**
+ * Finds the keys of which a source has a last value, or at least the name, and that do not exist any more.
+ * @throws EtcdscopeError what the sources throw; `cancelled`.
+ */
+export async function findDeleted(source: Source, options: FindDeletedOptions): Promise<DeletedInSource> {
+  const { missingIn = source, prefix, includes = () => true, omitsExpired, onProgress, signal } = options;
+  const reader = source.kind === 'cluster' ? source.store : source.file;
+  const current = missingIn.wholeReader;
+  const etcdPrefixes = await prefixesOfSources(source, missingIn);
+  const parts = await readableOnBoth(source, missingIn, prefix);
+  const { deletions, isComplete, limit, since, revision } = await reader.deletions(prefix, { signal, parts });
+  // A file does not know the permissions of the cluster's user.
+  const isWanted = (key: Uint8Array) => includes(key) && (!parts || isReadable({ key }, parts));
+  const stillMissing = (all: readonly Deletion[]) => {
+    const wanted = all.filter(
+      ({ key, hadLease }) => isWanted(key) && !(omitsExpired && (hadLease || isShortLived(key, etcdPrefixes))),
+    );
+    return deletedKeys(reader, wanted, { signal, current });
+  };
+
+  async function* candidates(): AsyncGenerator<DeletedKey> {
+    yield* stillMissing(deletions);
+    if (source.kind === 'snapshot') {
+      for await (const key of stillMissing((await source.file.remnants(prefix, { signal })).deletions)) {
+        yield { ...key, isRemnant: true };
+      }
+    }
+    if (current !== source.wholeReader) {
+      const limited = (each: KeyspaceReader) => (parts ? limitedReader(each, parts) : each);
+      yield* keysDeletedLater(limited(reader), limited(current), { prefix, signal, onProgress });
+    }
+  }
+
+  async function* keys(): AsyncGenerator<FoundDeletion> {
+    for await (const deleted of candidates()) {
+      const isExpired = isShortLived(deleted.key, etcdPrefixes) || deleted.left?.lease !== 0n;
+      if (isWanted(deleted.key) && !(omitsExpired && isExpired)) {
+        yield { ...deleted, rightRevision: revision, isExpired };
+      }
+    }
+  }
+
+  const time = await timeOfRevision(source.reader, since, { signal });
+  return { searched: { isComplete, limit, since, time, revision }, isLimited: parts !== undefined, keys: keys() };
+}

@@ -1,0 +1,112 @@
+/** Checks whether Kubernetes keeps restored objects: its controllers delete or replace some of them within seconds. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import * as l10n from '@vscode/l10n';
+import type { CallOptions } from '../../../core/base/keyValue';
+import type { AppliedChange, RestorationCheck, RestoredKey } from '../../../core/writes';
+import type { EtcdStore } from '../../../core/etcd/etcdStore';
+import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
+import { loadChanges } from '../../../core/lazy';
+import { durationText } from '../../../report/durationText';
+import { errorSentence } from '../../../report/errors/errorSentences';
+import type { KnownConnections } from '../../../report/errors/knownConnections';
+import { keysText } from '../../../report/numberText';
+import type { AtRest } from '../../encryption/atRest/atRestValues';
+import { valueCodec } from '../../encryption/atRest/connectionCodec';
+import type { ChangedCluster } from '../../keys/changedCluster';
+import { verdictText } from './restoreCheckTexts';
+
+/** Milliseconds after which an object counts as kept. The garbage collector needs a second or two, and some controllers half a minute. */
+export const settlingTime = 60_000;
+
+/** The number of plugin calls that one check can make to decrypt objects. */
+const maxPluginCalls = 100;
+
+/** What a check must know of a restoration. It has no values. */
+export interface RestoredObjects {
+  readonly connectionId: string;
+  readonly restored: readonly RestoredKey[];
+  /** The uids that the restoration has written. */
+  readonly newUids: ReadonlySet<string>;
+  /** In milliseconds since 1970. */
+  readonly writtenAt: number;
+}
+
+/** Returns the objects among written keys that Kubernetes can remove again; undefined if there are none. */
+export async function restoredObjects(
+  atRest: AtRest,
+  connectionId: string,
+  applied: readonly AppliedChange[],
+  newUids: Iterable<string>,
+  etcdPrefixes: EtcdPrefixes,
+): Promise<RestoredObjects | undefined> {
+  const writtenAt = Date.now();
+  const { restoredKeys } = await loadChanges();
+  const restored = await restoredKeys(
+    applied,
+    etcdPrefixes,
+    valueCodec({ atRest }, connectionId, maxPluginCalls).plaintextOf,
+  );
+  return restored.length > 0 ? { connectionId, restored, newUids: new Set(newUids), writtenAt } : undefined;
+}
+
+/** Checks once. If the cluster fails during the check, the result has the reason. */
+export async function checkKept(
+  store: EtcdStore,
+  atRest: AtRest,
+  { connectionId, restored, newUids }: RestoredObjects,
+  signal: AbortSignal | undefined,
+): Promise<RestorationCheck> {
+  const { checkRestored } = await loadChanges();
+  const { plaintextOf } = valueCodec({ atRest }, connectionId, maxPluginCalls);
+  return checkRestored(store, restored, { signal, newUids, plaintextOf });
+}
+
+export interface KeptVerdict {
+  readonly level: 'good' | 'warning';
+  readonly sentence: string;
+}
+
+export function keptVerdict(
+  check: RestorationCheck,
+  { restored, writtenAt }: RestoredObjects,
+  connections: KnownConnections,
+): KeptVerdict {
+  const { kept, findings, reason } = check;
+  const checked = kept.length + findings.length;
+  const unchecked = l10n.t('It is unknown whether Kubernetes has kept {0}.', keysText(restored.length - checked));
+  const sentences = [
+    ...(findings.length > 0 || (checked > 0 && !reason)
+      ? [verdictText(check, durationText(Date.now() - writtenAt))]
+      : []),
+    ...(reason ? [unchecked, errorSentence(reason, connections)] : []),
+  ];
+  const isFine = !reason && findings.every(({ cause }) => cause === 'finishedJob');
+  return { level: isFine ? 'good' : 'warning', sentence: sentences.join(' ') };
+}
+
+/**
+ * Waits, and checks once. Returns undefined if no Kubernetes objects were written. Never rejects for a failure of the cluster, because the
+ * keys are written by then.
+ * @param delay In milliseconds; 0 for no check.
+ */
+export async function checkAfterRestoring(
+  cluster: ChangedCluster,
+  { applied, uids }: { readonly applied: readonly AppliedChange[]; readonly uids: ReadonlyMap<string, string> },
+  delay: number,
+  { signal }: CallOptions,
+): Promise<KeptVerdict | undefined> {
+  const { atRest, configuration, connections, store } = cluster;
+  const objects = await restoredObjects(atRest, configuration.id, applied, uids.values(), store.etcdPrefixes);
+  if (!objects) {
+    return undefined;
+  }
+  const advice = l10n.t('Check in a minute whether Kubernetes has kept them.');
+  // This waits even if no API server is seen: one with `--endpoint-reconciler-type=none` renews no key in `masterleases`.
+  const hasWaited = delay > 0 && (await sleep(delay, true, { signal }).catch(() => false));
+  if (!hasWaited) {
+    return { level: 'good', sentence: advice };
+  }
+  const verdict = keptVerdict(await checkKept(store, atRest, objects, undefined), objects, connections);
+  const isEarly = verdict.level === 'good' && delay < settlingTime;
+  return isEarly ? { ...verdict, sentence: `${verdict.sentence} ${advice}` } : verdict;
+}

@@ -1,0 +1,160 @@
+import * as l10n from '@vscode/l10n';
+import { equalBytes } from '../../../core/base/bytes';
+import { EtcdscopeError } from '../../../core/base/errors';
+import type { KeyValue } from '../../../core/base/keyValue';
+import { keyText } from '../../../core/keyspace/keyText';
+import { readKey } from '../../../core/keyspace/readKey';
+import { registryOfKey } from '../../../core/kubernetes/registryPath';
+import { loadChanges, loadKubernetes } from '../../../core/lazy';
+import { quoted } from '../../../report/keyInput';
+import { shortened } from '../../../report/messageText';
+import { numberText } from '../../../report/numberText';
+import { type ClusterChange, noChange, questionOf } from '../../clusterChange';
+import type { ListedDifference } from '../compare/differenceList';
+import { singleOutcome } from '../../keys/applyPlan';
+import type { ChangedCluster } from '../../keys/changedCluster';
+import { connectionLine } from '../../keys/changeLines';
+import { errorAbout } from '../../keys/errorAbout';
+import type { Source } from '../../source';
+import type { RestorationOutcome } from './keysRestoration';
+import { likelyText, remnantText, restoreNotes } from './restoreNotes';
+import { restoreObstacleTexts } from './restoreObstacleTexts';
+import {
+  corruptionLines,
+  existingLeases,
+  isFromOtherCluster,
+  sidesOf,
+  sourceLine,
+  withCorruption,
+} from './restoreSource';
+
+/** A key of a source, in the state that is to be restored. */
+export interface FormerState {
+  readonly keyValue: KeyValue;
+  readonly difference: ListedDifference;
+}
+
+/**
+ * Reads the state to restore. If the deletion of an object was requested, that is its state before the request.
+ * @throws EtcdscopeError `key.notFound` if the source does not have the key.
+ */
+export async function readFormerState(
+  { configuration, wholeReader: reader }: Source,
+  listed: ListedDifference,
+): Promise<FormerState> {
+  const { key, leftRevision } = listed;
+  try {
+    const found = await readKey(reader, key, { revision: leftRevision });
+    if (!found) {
+      throw new EtcdscopeError('key.notFound');
+    }
+    const { beforeDeletion } = await loadChanges();
+    const { keyValue = found, revision = leftRevision } = (await beforeDeletion(reader, found, leftRevision)) ?? {};
+    return { keyValue, difference: { ...listed, leftRevision: revision } };
+  } catch (error) {
+    throw errorAbout(error, { connectionId: configuration.id, key });
+  }
+}
+
+export interface KeyRestorationOptions {
+  /** True if the key was changed since the last question. */
+  readonly isRetry?: boolean;
+  /** Returns a line about the value that will be written. */
+  readonly valueLine?: (value: Uint8Array) => string | undefined;
+}
+
+/** Returns the restoration of one key. Its `apply` throws `key.conflict` if the key is no longer in the state `current`. */
+export async function keyRestoration(
+  cluster: ChangedCluster,
+  source: Source,
+  { keyValue: former, difference }: FormerState,
+  current: KeyValue | undefined,
+  { isRetry = false, valueLine }: KeyRestorationOptions = {},
+): Promise<ClusterChange<RestorationOutcome>> {
+  const { atRest, configuration, store } = cluster;
+  const { key, leftRevision } = difference;
+  const [{ findObstacles, planRestoration, valueToWrite }, { decodeValue }] = await Promise.all([
+    loadChanges(),
+    loadKubernetes(),
+  ]);
+  const { from, to } = sidesOf(cluster, source);
+  const expectedModRevision = current?.modRevision ?? 0n;
+  const plan = await planRestoration(from, store, [{ key, revision: leftRevision, expectedModRevision }]);
+  const obstacles = await findObstacles(from, to, plan);
+  const value = await valueToWrite(from.codec, former, {
+    uids: plan.uids,
+    binding: obstacles.bindings.get(keyText(key)),
+  });
+  if (current && equalBytes(current.value, value)) {
+    return noChange(l10n.t('{0} already has this value. Nothing was written.', quoted(key)));
+  }
+  // A key that exists keeps its current lease.
+  const [lease] = current ? [] : await existingLeases(cluster, source, [former.lease]);
+  const isOther = await isFromOtherCluster(cluster, source);
+  const corruption = await corruptionLines(source);
+  const opened = await atRest.open({ connectionId: source.configuration.id, key }, former.value);
+  const notes = restoreNotes({
+    from: former,
+    ...(opened.protection && { encryption: opened.protection }),
+    decoded: decodeValue(key, opened.plaintext),
+    current,
+    uids: plan.uids,
+    keepsLease: lease !== undefined,
+    fate: plan.ownerless.length > 0 ? 'ownerless' : plan.recreated.length > 0 ? 'recreated' : undefined,
+    isAfterEnd: difference.isAfterEnd === true,
+    isKubernetes: registryOfKey(key, store.etcdPrefixes) !== undefined,
+  });
+  return {
+    ...questionOf(configuration, {
+      question: l10n.t('Restore the key {0}?', quoted(key)),
+      confirmLabel: l10n.t('Restore Key'),
+      lines: [
+        isOther && l10n.t('⚠ THIS VALUE IS FROM A DIFFERENT CLUSTER.'),
+        ...corruption,
+        difference.isLikely && likelyText(quoted(key)),
+        difference.isRemnant && remnantText(quoted(key)),
+        connectionLine(configuration),
+        sourceLine(source, leftRevision),
+        stateLine(current, isRetry),
+        valueLine?.(value),
+        ...restoreObstacleTexts(obstacles, store.etcdPrefixes).lines,
+        ...notes,
+      ],
+      extent: { existingKeys: current ? 1 : 0, isFromOtherCluster: isOther },
+    }),
+    apply: async () => {
+      const { revision } = await store.put(key, value, {
+        expectedModRevision,
+        expectedValue: current?.value,
+        ...(lease !== undefined && { lease }),
+      });
+      const sentence = l10n.t(
+        'Restored {0} on {1}, at revision {2}.',
+        quoted(key),
+        shortened(configuration.name),
+        numberText(revision),
+      );
+      const outcome = await singleOutcome(
+        cluster,
+        key,
+        { before: current, value, revision },
+        sentence,
+        store.etcdPrefixes,
+      );
+      const restored = { applied: outcome.undo?.applied ?? [], uids: plan.uids, withoutOwner: [], rest: undefined };
+      return withCorruption({ ...outcome, restored }, corruption);
+    },
+  };
+}
+
+function stateLine(current: KeyValue | undefined, isRetry: boolean): string {
+  if (!current) {
+    return isRetry
+      ? l10n.t('It was deleted in the meantime and will be created again. Nothing has been written yet.')
+      : l10n.t('The key does not exist and will be created.');
+  }
+  const revision = numberText(current.modRevision);
+  return isRetry
+    ? l10n.t('It was changed at revision {0} in the meantime. Nothing has been written yet.', revision)
+    : l10n.t('The current value, last changed at revision {0}, will be replaced.', revision);
+}

@@ -1,0 +1,132 @@
+import * as l10n from '@vscode/l10n';
+import type { KeyValue } from '../../../core/base/keyValue';
+import type { RestorationPlan } from '../../../core/writes';
+import { keyText } from '../../../core/keyspace/keyText';
+import { isShortLived } from '../../../core/kubernetes/registryObjects';
+import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
+import { describeRegistryKey } from '../../../core/kubernetes/registryPath';
+import { namesOf } from '../../../report/namesOf';
+import { keysText } from '../../../report/numberText';
+import type { ListedDifference } from '../compare/differenceList';
+import { ownerlessText, recreatedText } from '../../keys/omittedObjects';
+
+/** The differences by what happens to their keys. */
+export interface RestorePlan {
+  /** They are created again, with their leases. */
+  readonly deleted: readonly ListedDifference[];
+  /** They are overwritten with their former values. */
+  readonly changed: readonly ListedDifference[];
+  /** They exist only on the right side, and stay. */
+  readonly created: readonly ListedDifference[];
+  /** They had a lease that no longer exists, such as the address of a service that has stopped. It cannot be restored. */
+  readonly expired: readonly ListedDifference[];
+  /** Only their names are known: their values are older than the write-ahead log. */
+  readonly unavailable: readonly ListedDifference[];
+  /** The API servers write them all the time. An old value would take a running node for dead, or assign an address twice. */
+  readonly internal: readonly ListedDifference[];
+  /** Controllers of Kubernetes create them again, such as the Pods of a Deployment. */
+  readonly recreated: readonly ListedDifference[];
+  /** The garbage collector would delete them again, because their owners no longer exist. */
+  readonly ownerless: readonly ListedDifference[];
+  /** Their last usable values were compacted. */
+  readonly compacted: readonly ListedDifference[];
+}
+
+/**
+ * Decides what happens to the keys.
+ * @param leases Those that deleted keys can have again, see `existingLeases`.
+ */
+export function planOf(
+  differences: readonly ListedDifference[],
+  leases: ReadonlySet<bigint>,
+  etcdPrefixes: EtcdPrefixes,
+): RestorePlan {
+  const plan: { readonly [Part in keyof RestorePlan]: ListedDifference[] } = {
+    deleted: [],
+    changed: [],
+    created: [],
+    expired: [],
+    unavailable: [],
+    internal: [],
+    recreated: [],
+    ownerless: [],
+    compacted: [],
+  };
+  for (const difference of differences) {
+    const { kind, key, left, isValueMissing } = difference;
+    const hasExpired = kind === 'deleted' && left !== undefined && left.lease !== 0n && !leases.has(left.lease);
+    const reason = isInternal(key, etcdPrefixes)
+      ? 'internal'
+      : hasExpired
+        ? 'expired'
+        : isValueMissing
+          ? 'unavailable'
+          : kind;
+    plan[kind === 'created' ? kind : reason].push(difference);
+  }
+  return plan;
+}
+
+/** Returns the plan without the keys that Kubernetes would not keep, or that can no longer be read. */
+export function planWithout(plan: RestorePlan, { recreated, ownerless, unavailable }: RestorationPlan): RestorePlan {
+  const keysOf = (keys: readonly Pick<KeyValue, 'key'>[]) => new Set(keys.map(({ key }) => keyText(key)));
+  const excluded = { recreated: keysOf(recreated), ownerless: keysOf(ownerless), compacted: keysOf(unavailable) };
+  const wanted = [...plan.deleted, ...plan.changed];
+  const among = (keys: ReadonlySet<string>) => wanted.filter(({ key }) => keys.has(keyText(key)));
+  const isIncluded = ({ key }: ListedDifference) => !Object.values(excluded).some(keys => keys.has(keyText(key)));
+  return {
+    ...plan,
+    deleted: plan.deleted.filter(isIncluded),
+    changed: plan.changed.filter(isIncluded),
+    recreated: among(excluded.recreated),
+    ownerless: among(excluded.ownerless),
+    compacted: among(excluded.compacted),
+  };
+}
+
+function isInternal(key: Uint8Array, etcdPrefixes: EtcdPrefixes): boolean {
+  const { resource = '' } = describeRegistryKey(key, etcdPrefixes) ?? {};
+  return isShortLived(key, etcdPrefixes) || internal.has(resource);
+}
+
+/** What the API server allocates, and what controllers derive from other objects. */
+const internal: ReadonlySet<string> = new Set(['ipaddresses', 'serviceips', 'servicenodeports', 'volumeattachments']);
+
+/** Returns the keys that are not restored, each with a sentence that says why. */
+export function leftOutTexts({
+  created,
+  expired,
+  unavailable,
+  internal,
+  recreated,
+  ownerless,
+  compacted,
+}: RestorePlan): readonly (readonly [ListedDifference[], string])[] {
+  return [
+    [
+      [...unavailable],
+      l10n.t(
+        'NOT RESTORED, because no open file has their values: {0}. Open an older snapshot, then the log again.',
+        namesOf(unavailable.map(({ key }) => key)),
+      ),
+    ],
+    [[...created], l10n.t('Left as they are, because they are new: {0}.', keysText(created.length))],
+    [
+      [...expired],
+      l10n.t(
+        'Not restored, because they had a lease and would never expire without it: {0}.',
+        keysText(expired.length),
+      ),
+    ],
+    [[...internal], l10n.t('Not restored, because Kubernetes updates them itself: {0}.', keysText(internal.length))],
+    [[...recreated], recreatedText(recreated.map(({ key }) => key))],
+    [[...ownerless], ownerlessText(ownerless.map(({ key }) => key))],
+    [
+      [...compacted],
+      l10n.t(
+        'NOT RESTORED, because their last usable values are no longer available: {0}.',
+        namesOf(compacted.map(({ key }) => key)),
+      ),
+    ],
+  ];
+}

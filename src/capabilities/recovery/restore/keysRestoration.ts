@@ -1,0 +1,324 @@
+import { isDeepStrictEqual } from 'node:util';
+import * as l10n from '@vscode/l10n';
+import { type CallOptions, prefixRange } from '../../../core/base/keyValue';
+import type { AppliedChange, FormerKey, Obstacles, RestorationPlan } from '../../../core/writes';
+import { keyText } from '../../../core/keyspace/keyText';
+import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
+import { describeRegistryKey } from '../../../core/kubernetes/registryPath';
+import { loadChanges } from '../../../core/lazy';
+import { quoted } from '../../../report/keyInput';
+import { namesOf } from '../../../report/namesOf';
+import { keysText, numberText } from '../../../report/numberText';
+import type { RunContext } from '../../capability';
+import { type ChangeOutcome, type ClusterChange, type Lines, noChange, questionOf } from '../../clusterChange';
+import type { ComparisonRequest } from '../compare/comparisonRequest';
+import type { ListedDifference } from '../compare/differenceList';
+import { writeOf } from '../../keys/applyPlan';
+import { type ChangedCluster, withReason } from '../../keys/changedCluster';
+import { connectionLine, kubernetesLine, maxListedKeys } from '../../keys/changeLines';
+import { withoutOwnerText } from '../../keys/omittedObjects';
+import { outcomeSentences } from '../../keys/outcomeSentences';
+import { recoveryNoteOf } from '../../keys/recoveryNote';
+import { canUndo } from '../../keys/undoableWrite';
+import type { Source } from '../../source';
+import { likelyText, remnantText } from './restoreNotes';
+import { restoreObstacleTexts } from './restoreObstacleTexts';
+import { leftOutTexts, planOf, planWithout, type RestorePlan } from './keyRestorePlan';
+import {
+  corruptionLines,
+  existingLeases,
+  isFromOtherCluster,
+  sidesOf,
+  sourceLine,
+  withCorruption,
+} from './restoreSource';
+
+export interface ComparedKeys extends Pick<ComparisonRequest, 'prefix' | 'findsDeletedKeys'> {
+  readonly differences: readonly ListedDifference[];
+  /** What the comparison could not include. */
+  readonly notes: Lines;
+  /** The uids that an interrupted restoration has written. The key of an owner cannot always be derived from its kind. */
+  readonly uids?: ReadonlyMap<string, string>;
+}
+
+export interface RestorationOutcome extends ChangeOutcome {
+  readonly restored?: {
+    readonly applied: readonly AppliedChange[];
+    readonly uids: ReadonlyMap<string, string>;
+    /** Objects that were written without their owner references. */
+    readonly withoutOwner: readonly Uint8Array[];
+    /** Returns the keys that remain to be restored. Set if an error has interrupted the restoration. */
+    readonly rest: (() => Promise<ComparedKeys>) | undefined;
+  };
+}
+
+export type KeysRestoration = ClusterChange<RestorationOutcome>;
+
+/** The inputs and the plans of a restoration. */
+interface Planned {
+  readonly cluster: ChangedCluster;
+  readonly source: Source;
+  readonly compared: ComparedKeys;
+  readonly plan: RestorePlan;
+  readonly restoration: RestorationPlan;
+}
+
+/** Returns the restoration of many keys. Keys that only the cluster has stay, and a key that was written since the comparison is left alone. */
+export async function keysRestoration(
+  cluster: ChangedCluster,
+  source: Source,
+  compared: ComparedKeys,
+  { signal }: CallOptions,
+): Promise<KeysRestoration> {
+  const { differences, notes, uids = [] } = compared;
+  const formerLeases = differences.flatMap(({ kind, left }) => (kind === 'deleted' && left ? [left.lease] : []));
+  const all = planOf(differences, await existingLeases(cluster, source, formerLeases), cluster.etcdPrefixes);
+  const { findObstacles, planRestoration } = await loadChanges();
+  const { from, to } = sidesOf(cluster, source);
+  const found = await planRestoration(from, cluster.store, [...all.deleted, ...all.changed].map(formerKeyOf), {
+    signal,
+  });
+  const restoration = { ...found, uids: new Map([...uids, ...found.uids]) };
+  const plan = planWithout(all, restoration);
+  if (plan.deleted.length + plan.changed.length === 0) {
+    const [, reason] = leftOutTexts(plan).find(([keys]) => keys.length > 0) ?? [];
+    return noChange(l10n.t('There is nothing to restore.'), reason, ...notes, ...(await corruptionLines(source)));
+  }
+  return changeOf(
+    { cluster, source, compared, plan, restoration },
+    await findObstacles(from, to, restoration, { signal }),
+  );
+}
+
+async function changeOf(planned: Planned, obstacles: Obstacles, isAskedAgain = false): Promise<KeysRestoration> {
+  const { cluster, source, compared, plan, restoration } = planned;
+  const { deleted, changed } = plan;
+  // Overwritten keys come first, because the question lists only the first few keys.
+  const wanted = [...changed, ...deleted];
+  const isOther = await isFromOtherCluster(cluster, source);
+  const { lines: obstacleLines, conflicting } = restoreObstacleTexts(obstacles, cluster.etcdPrefixes);
+  const corruption = await corruptionLines(source);
+  const lines = [
+    isOther && l10n.t('⚠ THESE KEYS ARE FROM A DIFFERENT CLUSTER.'),
+    connectionLine(cluster.configuration),
+    isAskedAgain && l10n.t('⚠ ASKED AGAIN, because volumes or addresses have changed in the meantime.'),
+    ...corruption,
+    ...compared.notes,
+    ...obstacleLines,
+    ...(await planLines(planned, wanted)),
+  ];
+  const names = wanted
+    .slice(0, maxListedKeys)
+    .map(({ key, kind }) => (kind === 'changed' ? l10n.t('{0} (overwritten)', quoted(key)) : quoted(key)));
+  const restoring = (confirmLabel: string, chosen: readonly ListedDifference[]): KeysRestoration => ({
+    ...questionOf(cluster.configuration, {
+      question: l10n.t('Restore {0}?', keysText(chosen.length)),
+      confirmLabel,
+      lines,
+      list: { title: l10n.t('Keys to restore'), names, count: wanted.length },
+      extent: { existingKeys: chosen.filter(({ kind }) => kind === 'changed').length, isFromOtherCluster: isOther },
+    }),
+    task: l10n.t('Restoring {0}', keysText(chosen.length)),
+    apply: async context => {
+      const { from, to } = sidesOf(cluster, source);
+      // A volume can be deleted while the question is open.
+      const now = await (await loadChanges()).findObstacles(from, to, restoration, { signal: context.signal });
+      return isDeepStrictEqual(restoreObstacleTexts(now, to.reader.etcdPrefixes).lines, obstacleLines)
+        ? withCorruption(await restore(planned, chosen, now, context), corruption)
+        : {
+            level: 'warning',
+            sentence: l10n.t('Nothing was written: volumes or addresses have changed in the meantime.'),
+            changedQuestion: await changeOf(planned, now, true),
+          };
+    },
+  });
+  const conflicts = new Set(conflicting.map(keyText));
+  const free = wanted.filter(({ key }) => !conflicts.has(keyText(key)));
+  return {
+    ...restoring(
+      wanted.length === 1 ? l10n.t('Restore 1 Key') : l10n.t('Restore {0} Keys', numberText(wanted.length)),
+      wanted,
+    ),
+    alternatives: [
+      ...(free.length > 0 && free.length < wanted.length
+        ? [restoring(l10n.t('Restore Without Conflicts ({0})', numberText(free.length)), free)]
+        : []),
+      ...(deleted.length > 0 && changed.length > 0 && !isOther
+        ? [restoring(l10n.t('Restore Only Deleted Keys ({0})', numberText(deleted.length)), deleted)]
+        : []),
+    ],
+  };
+}
+
+async function planLines(
+  { cluster, source, compared, plan }: Planned,
+  wanted: readonly ListedDifference[],
+): Promise<Lines> {
+  const { deleted, changed } = plan;
+  const deletedLater = deleted.filter(({ isAfterEnd }) => isAfterEnd).length;
+  const leased = changed.filter(({ right }) => right !== undefined && right.lease !== 0n).length;
+  const expiring = deleted.filter(({ left }) => left !== undefined && left.lease !== 0n).length;
+  const likely = wanted.filter(({ isLikely }) => isLikely).map(({ key }) => key);
+  const remnants = wanted.filter(({ isRemnant }) => isRemnant).map(({ key }) => key);
+  const isKubernetes = wanted.some(({ key }) => kubernetesLine(key, cluster.etcdPrefixes) !== undefined);
+  const { hasApiServer } = await loadChanges();
+  // `kubectl apply` is not recommended for volume claims: only a direct write keeps the uids that volumes refer to.
+  const isApplySafer =
+    isKubernetes &&
+    !wanted.some(({ key }) => describeRegistryKey(key, cluster.etcdPrefixes)?.resource === 'persistentvolumeclaims') &&
+    (await hasApiServer(cluster.store, wanted));
+  return [
+    likely.length > 0 ? likelyText(namesOf(likely)) : undefined,
+    remnants.length > 0 ? remnantText(namesOf(remnants)) : undefined,
+    compared.findsDeletedKeys
+      ? deletedLater + remnants.length < deleted.length
+        ? l10n.t('Each key as it was before its deletion.')
+        : undefined
+      : sourceLine(source, wanted[0]?.leftRevision ?? 0n),
+    deletedLater > 0
+      ? l10n.t('Deleted after the end of the log, so that later changes are lost: {0}.', keysText(deletedLater))
+      : undefined,
+    deleted.length > 0 ? l10n.t('Created again: {0}.', keysText(deleted.length)) : undefined,
+    expiring > 0
+      ? l10n.t('Created again with their leases, and DELETED when these expire: {0}.', keysText(expiring))
+      : undefined,
+    changed.length > 0 ? l10n.t('Overwritten with their former values: {0}.', keysText(changed.length)) : undefined,
+    leased > 0
+      ? l10n.t('Overwritten, but DELETED when their current leases expire: {0}.', keysText(leased))
+      : undefined,
+    ...leftOutTexts(plan).map(([keys, text]) => (keys.length > 0 ? text : undefined)),
+    isKubernetes
+      ? l10n.t(
+          'This writes directly to etcd, bypassing the API server: objects return with new uids and their old status.',
+        )
+      : undefined,
+    isApplySafer
+      ? l10n.t(
+          'The API server is running, so kubectl apply is safer: cancel, and choose Export as YAML for kubectl apply.',
+        )
+      : undefined,
+  ];
+}
+
+async function restore(
+  { cluster, source, compared, restoration }: Planned,
+  chosen: readonly ListedDifference[],
+  { bindings }: Obstacles,
+  { signal, progress }: RunContext,
+): Promise<RestorationOutcome> {
+  const { configuration, store } = cluster;
+  const { carryOutRestoration, journaled } = await loadChanges();
+  const wanted = new Set(chosen.map(({ key }) => keyText(key)));
+  const parts = restoration.parts.map(part => part.filter(({ key }) => wanted.has(keyText(key))));
+  const keys = parts.flat().map(({ key, expectedModRevision: modRevision }) => ({ key, modRevision }));
+  const task = l10n.t('Restoring {0}', keysText(wanted.size));
+  const { applied, compacted, reason } = await journaled(store, { connectionId: configuration.id, task, keys }, () =>
+    carryOutRestoration(
+      sidesOf(cluster, source).from,
+      store,
+      { ...restoration, parts, bindings },
+      { signal, onProgress: done => progress?.(done / wanted.size) },
+    ),
+  );
+  const range = prefixRange(compared.prefix);
+  const write = writeOf(applied, range);
+  const { applied: written = [], revision = 0n } = write ?? {};
+  const done = applied.filter(({ outcome }) => outcome === 'done').length;
+  const conflicts = applied.filter(({ outcome }) => outcome === 'conflict').map(({ change }) => change.key);
+  const withoutOwner = written.flatMap(({ change, lacksOwner }) => (lacksOwner ? [change.key] : []));
+  const sentences = [
+    ...outcomeSentences(
+      applied.filter(({ outcome }) => outcome !== 'conflict'),
+      wanted.size,
+      await writtenText(applied, wanted.size, store.etcdPrefixes, cluster.isFollowed),
+    ),
+    conflicts.length > 0 &&
+      l10n.t('Not restored, because another client has written them in the meantime: {0}.', namesOf(conflicts)),
+    compacted.length > 0 &&
+      l10n.t('Not restored, because their last usable values are no longer available: {0}.', namesOf(compacted)),
+    withoutOwner.length > 0 &&
+      !cluster.isFollowed &&
+      withoutOwnerText(withoutOwner, l10n.t('Check their ownerReferences.')),
+  ];
+  const { uids } = restoration;
+  const rest = async () => ({ ...compared, differences: await restOf(cluster, chosen, written), notes: [], uids });
+  return {
+    level: done === wanted.size && withoutOwner.length === 0 ? 'good' : 'warning',
+    sentence: withReason(cluster, sentences, reason),
+    note: await recoveryNoteOf(applied, store.etcdPrefixes),
+    logLine: `Restored ${done} of ${wanted.size} keys on ${configuration.id}, revision ${revision}`,
+    changed: [range],
+    undo: canUndo(written.map(({ change }) => change)) ? write : undefined,
+    restored: { applied, uids, withoutOwner, rest: reason && rest },
+  };
+}
+
+/**
+ * Returns the sentence that reports written keys. For Kubernetes objects it says "wrote" and not "restored", because a controller can still
+ * delete them.
+ */
+export async function writtenText(
+  applied: readonly AppliedChange[],
+  all: number,
+  etcdPrefixes: EtcdPrefixes,
+  isFollowed = true,
+): Promise<string> {
+  const { mustStay } = await loadChanges();
+  const done = applied.filter(({ outcome }) => outcome === 'done');
+  const counts = [numberText(done.length), keysText(all)] as const;
+  if (!done.some(({ change }) => mustStay(change, etcdPrefixes))) {
+    return l10n.t('Restored {0} of {1}.', ...counts);
+  }
+  return isFollowed
+    ? l10n.t('Wrote {0} of {1}. Checking for a minute whether Kubernetes keeps them.', ...counts)
+    : l10n.t('Wrote {0} of {1}.', ...counts);
+}
+
+/** Returns the differences that an interrupted restoration has left: keys that were not written, and objects without their owners. */
+async function restOf(
+  cluster: ChangedCluster,
+  differences: readonly ListedDifference[],
+  written: readonly AppliedChange[],
+): Promise<readonly ListedDifference[]> {
+  const { settleChanges } = await loadChanges();
+  const settled = await settleChanges(await cluster.currentStore(), written);
+  const states = new Map(
+    written.map(({ change: { key, lease }, lacksOwner }, index) => [
+      keyText(key),
+      { lease, lacksOwner, revision: settled[index]?.revision },
+    ]),
+  );
+  return differences.flatMap(difference => {
+    const { revision, lease = 0n, lacksOwner } = states.get(keyText(difference.key)) ?? {};
+    if (revision === undefined) {
+      return [difference];
+    }
+    const right = { createRevision: revision, modRevision: revision, version: 1n, lease };
+    return lacksOwner ? [{ ...difference, kind: 'changed', right }] : [];
+  });
+}
+
+function formerKeyOf({ kind, key, left, leftRevision, right }: ListedDifference): FormerKey {
+  return {
+    key,
+    revision: leftRevision,
+    expectedModRevision: BigInt(right?.modRevision ?? 0),
+    // A key that exists keeps its current lease.
+    ...(kind === 'deleted' && { lease: left?.lease ?? 0n }),
+  };
+}
+
+/** Says how many differences a restoration or a copy cannot include, because the comparison does not list them. */
+export function unlistedText(unlisted: number): string | undefined {
+  return unlisted > 0
+    ? l10n.t(
+        'NOT INCLUDED, because there are too many differences: {0}. Compare again afterwards, or choose one directory at a time.',
+        keysText(unlisted),
+      )
+    : undefined;
+}
+
+/** Says that a restoration lacks the keys that the user cannot read. */
+export function limitedText(): string {
+  return l10n.t('⚠ NOT INCLUDED: the keys that you cannot read. A namespace can be incomplete without them.');
+}

@@ -1,0 +1,158 @@
+import * as l10n from '@vscode/l10n';
+import { emptyBytes } from '../../../core/base/bytes';
+import { EtcdscopeError } from '../../../core/base/errors';
+import { prefixRange } from '../../../core/base/keyValue';
+import type { ShapeType } from '../../../core/base/shape';
+import { readKey } from '../../../core/keyspace/readKey';
+import { namespaceOfKey } from '../../../core/kubernetes/registryObjects';
+import { keyFromInput, prefixFromInput } from '../../../report/keyInput';
+import type { Capability, RunContext } from '../../capability';
+import { type ClusterChange, changeReport, noChange, refusedChange } from '../../clusterChange';
+import { compareSources } from '../compare/compareSources';
+import { isSelected } from '../compare/comparisonRequest';
+import { DifferenceList } from '../compare/differenceList';
+import { findDeleted } from '../deleted/findDeleted';
+import { argument, field, inputOf, required } from '../../inputFields';
+import { describing } from '../../keyContent';
+import { type ChangedCluster, writableCluster } from '../../keys/changedCluster';
+import { changeLine } from '../../keys/changeLines';
+import type { Source } from '../../source';
+import { sourceAt } from '../../source';
+import { checkAfterRestoring } from './checkKept';
+import { keyRestoration, readFormerState } from './keyRestoration';
+import type { KeysRestoration } from './keysRestoration';
+import { keysRestoration, limitedText, unlistedText } from './keysRestoration';
+import { adoptPrefixes, corruptionLines, sidesOf } from './restoreSource';
+
+const input = inputOf({
+  key: required(
+    argument(field.key(l10n.t('The key to restore. That of a Kubernetes namespace also selects everything in it.'))),
+  ),
+  prefix: field.flag(l10n.t('Restores all keys that begin with the key. An empty key selects EVERY key.')),
+  from: field.source(
+    l10n.t('The snapshot, write-ahead log or connection that has the keys. Without it, the history of the cluster.'),
+  ),
+  revision: field.count(
+    l10n.t(
+      'The revision to restore. Without it, a history or a log restores each deleted key as it was before its deletion.',
+    ),
+  ),
+  onlyDeleted: field.flag(l10n.t('Overwrites no key that exists.')),
+  wait: field.count(
+    l10n.t(
+      'The seconds after which to check whether Kubernetes has kept the restored objects. Default: 5. 0 skips the check.',
+    ),
+  ),
+});
+
+export const restoreCapability: Capability<'cluster', ShapeType<typeof input>, ClusterChange> = {
+  title: l10n.t('Restore Keys'),
+  description: l10n.t('Restores keys from an earlier revision, a snapshot or a write-ahead log. Newer keys stay.'),
+  needs: 'cluster',
+  effect: 'changes',
+  input,
+  run: async (target, { key: typed, prefix: isPrefix, from, revision, onlyDeleted, wait = 5 }, context) => {
+    const cluster = await writableCluster(target, context);
+    const source = await sourceOf(cluster, from, context);
+    const key = isPrefix ? prefixFromInput(typed) : keyFromInput(typed);
+    const { etcdPrefixes } = cluster;
+    const namespace = isPrefix ? undefined : namespaceOfKey(key, etcdPrefixes);
+    const request = {
+      left: { connectionId: source.configuration.id },
+      right: { connectionId: cluster.configuration.id },
+      prefix: namespace ? emptyBytes : key,
+      ...(!isPrefix && { parts: [namespace ?? { key }] }),
+    };
+    const { count } = await cluster.store.range({ ...(isPrefix ? prefixRange(key) : { key }), countOnly: true });
+    const list = new DifferenceList();
+    const selection = {
+      prefix: request.prefix,
+      includes: (each: Uint8Array) => isSelected(each, request, etcdPrefixes),
+      signal: context.signal,
+    };
+    // Without a revision, a cluster or a log is searched for deletions, because its last state no longer has the keys.
+    const isState = revision !== undefined || (source !== cluster && source.kind !== 'wal');
+    const { from: left, to: right } = sidesOf(cluster, source);
+    const former = sourceAt(source, revision === undefined ? undefined : BigInt(revision));
+    const compared = isState
+      ? await compareSources({ ...left, source: former }, { ...right, source: cluster }, selection)
+      : undefined;
+    await (compared && list.addAll(compared.differences));
+    // A snapshot can still have keys that were deleted before it was saved. They are restored only if neither side has a live key of that
+    // name.
+    const findsDeletedKeys =
+      !isState || (revision === undefined && source.kind === 'snapshot' && count === 0 && list.count('deleted') === 0);
+    const deleted = findsDeletedKeys ? await findDeleted(source, { ...selection, missingIn: cluster }) : undefined;
+    await (deleted && list.addAll(deleted.keys));
+    const searchedHistory = isState ? undefined : deleted?.searched;
+    const differences = list.listed.filter(({ kind }) => !onlyDeleted || kind === 'deleted');
+    const notes = [
+      unlistedText(list.unlisted),
+      (isPrefix || namespace) && (compared ?? deleted)?.isLimited ? limitedText() : undefined,
+      searchedHistory?.isComplete === false &&
+        l10n.t('The search for deleted keys is incomplete: some can be missing.'),
+    ];
+    const first = differences.find(({ kind }) => kind !== 'created');
+    if (!first) {
+      const reason = searchedHistory
+        ? l10n.t(
+            'No such key was deleted since revision {0} and is still missing. To restore former values, specify a revision.',
+            String(searchedHistory.since),
+          )
+        : l10n.t('The source has no such keys that the cluster lacks or has changed.');
+      // If the cluster does not have the keys either, the request has failed.
+      return (count > 0 ? noChange : refusedChange)(
+        l10n.t('There is nothing to restore.'),
+        reason,
+        ...notes,
+        ...(await corruptionLines(source)),
+      );
+    }
+    if (isPrefix || namespace) {
+      const keys = { prefix: request.prefix, findsDeletedKeys, differences, notes };
+      return withCheck(cluster, await keysRestoration(cluster, source, keys, context), wait * 1000);
+    }
+    const current = await readKey(cluster.store, key);
+    const describe = await describing(context);
+    const change = await keyRestoration(cluster, source, await readFormerState(source, first), current, {
+      valueLine: after => current && changeLine(describe({ key, before: current.value, after }, etcdPrefixes)),
+    });
+    return withCheck(cluster, change, wait * 1000);
+  },
+  report: change => changeReport(restoreCapability.title, change),
+};
+
+async function sourceOf(
+  cluster: ChangedCluster,
+  name: string | undefined,
+  { openSource }: RunContext,
+): Promise<Source> {
+  if (name === undefined) {
+    return cluster;
+  }
+  if (!openSource) {
+    throw new EtcdscopeError('configuration.invalid', { reason: 'unknownConnection', connectionId: name });
+  }
+  const source = await openSource(name);
+  await adoptPrefixes(cluster, source);
+  return source;
+}
+
+/**
+ * Adds the check whether Kubernetes keeps the restored objects. VS Code runs the same check in the background.
+ * @param delay In milliseconds; 0 for no check.
+ */
+function withCheck(cluster: ChangedCluster, change: KeysRestoration, delay: number): ClusterChange {
+  const { apply } = change;
+  return {
+    ...change,
+    apply:
+      apply &&
+      (async context => {
+        const outcome = await apply(context);
+        const check = outcome.restored && (await checkAfterRestoring(cluster, outcome.restored, delay, context));
+        const level = check?.level === 'warning' ? check.level : outcome.level;
+        return check ? { ...outcome, level, sentence: `${outcome.sentence} ${check.sentence}` } : outcome;
+      }),
+  };
+}

@@ -1,0 +1,132 @@
+/** Notes that the user sees before a value from an earlier revision or a different cluster is restored. */
+import * as l10n from '@vscode/l10n';
+import type { KeyValue } from '../../../core/base/keyValue';
+import type { DecodedValue } from '../../../core/kubernetes';
+import { isJsonObject, objectAt, textAt } from '../../../core/kubernetes/json';
+import { corruptions } from '../../../core/kubernetes/problem';
+import { isKnownKind } from '../../../core/kubernetes/references/objectKinds';
+
+export interface Restoration {
+  /** The key and the value to restore. */
+  readonly from: KeyValue;
+  /** The provider and the key that encrypted the value. */
+  readonly encryption?: { readonly provider: string; readonly keyName: string };
+  /** The decoded value, decrypted if its connection has the encryption key. */
+  readonly decoded: DecodedValue;
+  /** The current state of the key in the target cluster; absent if the key does not exist. */
+  readonly current: KeyValue | undefined;
+  /** True if the key does not exist, and its former lease still does. */
+  readonly keepsLease?: boolean;
+  /** True if the key was deleted after the end of the log or snapshot that has the value. */
+  readonly isAfterEnd?: boolean;
+  /** `ownerless`: the garbage collector would delete the object again. `recreated`: its controller replaces it when it is missing. */
+  readonly fate?: 'ownerless' | 'recreated' | undefined;
+  /** The uids that are written, by the former ones. */
+  readonly uids?: ReadonlyMap<string, string>;
+  /** True if an API server reads this key. */
+  readonly isKubernetes: boolean;
+}
+
+/** Returns the warning for keys of a log that lacks its beginning. */
+export function likelyText(keys: string): string {
+  return l10n.t(
+    '⚠ ESTIMATES, because the log lacks its beginning: {keys}. A value can be one that etcd refused. Check them first.',
+    { keys },
+  );
+}
+
+/** Warns of values from free pages. */
+export function remnantText(keys: string): string {
+  return l10n.t('⚠ CAN BE OUTDATED, because only unused parts of the file still have them: {keys}. Check them first.', {
+    keys,
+  });
+}
+
+/** Returns the notes. The most serious ones are last, where they are most visible. */
+export function restoreNotes(restoration: Restoration): readonly string[] {
+  return [
+    leaseNote(restoration),
+    encryptionNote(restoration),
+    ...(restoration.isKubernetes ? kubernetesNotes(restoration) : []),
+    restoration.isAfterEnd
+      ? l10n.t('The key was deleted after the end of the log: later changes to it are lost.')
+      : undefined,
+  ].filter(note => note !== undefined);
+}
+
+function isBeingDeleted({ object }: DecodedValue): boolean {
+  return objectAt(object, 'metadata').deletionTimestamp !== undefined;
+}
+
+function leaseNote({ from, current, keepsLease }: Restoration): string | undefined {
+  if (keepsLease || (current && current.lease !== 0n)) {
+    return l10n.t('The key keeps its lease and is deleted when it expires.');
+  }
+  return from.lease === 0n
+    ? undefined
+    : l10n.t('The key had a lease. It is restored without one, so it does not expire.');
+}
+
+function encryptionNote({ encryption }: Restoration): string | undefined {
+  return (
+    encryption &&
+    l10n.t(
+      'The value is encrypted at rest by {provider} with the key "{keyName}" and is restored as it is. The API server can only read it if it still has this key.',
+      { provider: encryption.provider, keyName: encryption.keyName },
+    )
+  );
+}
+
+/** The preview shows the former uid. Other keys are not written, so their references stay as they are. */
+function uidNote({ decoded: { object }, current, uids }: Restoration): string | undefined {
+  const uid = textAt(object, 'metadata', 'uid');
+  if (uid === undefined || !uids?.has(uid)) {
+    return undefined;
+  }
+  return current
+    ? l10n.t('It keeps its current uid, which differs from the former one.')
+    : l10n.t(
+        'It also gets a new uid, because Kubernetes remembers the old one as deleted. References to the old uid in other objects are not updated.',
+      );
+}
+
+function kubernetesNotes(restoration: Restoration): readonly string[] {
+  const { decoded, current, fate } = restoration;
+  return [
+    l10n.t(
+      'This writes directly to etcd, bypassing the API server: no admission, no validation. The object gets a new resourceVersion.',
+    ),
+    uidNote(restoration),
+    isJsonObject(decoded.object) && decoded.object.status !== undefined
+      ? l10n.t('Its status is outdated until its controller updates it.')
+      : undefined,
+    current || !ownsObjects(decoded)
+      ? undefined
+      : l10n.t(
+          'Objects that it owned are not restored. Restore the whole namespace if you need them, or let its controller create them.',
+        ),
+    isBeingDeleted(decoded)
+      ? l10n.t('⚠ Its deletion was already requested at this revision: Kubernetes will delete it again.')
+      : undefined,
+    isUnreadable(decoded)
+      ? l10n.t(
+          '⚠ The API server cannot decode this value, and every list that contains the object will fail. Choose an earlier revision.',
+        )
+      : undefined,
+    fate === 'recreated'
+      ? l10n.t('Its controller creates a replacement when it is missing, so restoring it is rarely useful.')
+      : undefined,
+    fate === 'ownerless'
+      ? l10n.t('⚠ Its owner no longer exists: Kubernetes will delete it again. Restore its owner instead.')
+      : undefined,
+  ].filter(note => note !== undefined);
+}
+
+/** Of the built-in kinds, only those of workloads own objects that a person can miss. */
+function ownsObjects({ apiVersion = '', kind = '' }: DecodedValue): boolean {
+  return /^(?:apps|batch)\//.test(apiVersion) || kind === 'Namespace' || !isKnownKind(kind);
+}
+
+function isUnreadable({ format, object, problem }: DecodedValue): boolean {
+  return format !== 'encrypted' && (problem ? corruptions.has(problem.code) : !isJsonObject(object));
+}

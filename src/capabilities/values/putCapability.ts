@@ -1,0 +1,209 @@
+import * as l10n from '@vscode/l10n';
+import { bytesFromText, equalBytes, textFromBytes } from '../../core/base/bytes';
+import { type EtcdscopeError, hasCode } from '../../core/base/errors';
+import type { KeyValue } from '../../core/base/keyValue';
+import { readRegularFile } from '../../core/base/regularFile';
+import { type ShapeType, text } from '../../core/base/shape';
+import { plainCodec } from '../../core/writes/restoration/valueCodec';
+import { readKey } from '../../core/keyspace/readKey';
+import { isEditError } from '../../core/kubernetes/encode/editError';
+import { layersText } from '../../core/kubernetes/layers/layer';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
+import { loadChanges, loadKubernetes } from '../../core/lazy';
+import type { ConnectionKey } from '../../report/connectionConfiguration';
+import { keyFromInput, quoted } from '../../report/keyInput';
+import { shortened } from '../../report/messageText';
+import { numberText } from '../../report/numberText';
+import { decrypted } from '../encryption/atRest/connectionCodec';
+import { isEncryptionInUse, unusedKeyText } from '../encryption/atRest/encryptionInUse';
+import type { Capability, RunContext } from '../capability';
+import { type ClusterChange, changeReport, type Lines, noChange, questionOf, refusedChange } from '../clusterChange';
+import { optionName } from '../commandText';
+import { argument, field, inputOf, required } from '../inputFields';
+import { describeWrite } from '../keyContent';
+import { brokenSentence } from './brokenSentence';
+import { isObjectKey } from './documentFormat';
+import { editProblemSentence } from './editProblemSentence';
+import { type DocumentText, encodeDocument, loadCodec } from './encodeDocument';
+import { objectionLines, remarkLines, reviewWrite } from './reviewWrite';
+import { singleOutcome } from '../keys/applyPlan';
+import { type ChangedCluster, maxValueFileBytes, undoLine, writableCluster } from '../keys/changedCluster';
+import { bypassLine, changeLine, connectionLine, plaintextRefusal } from '../keys/changeLines';
+
+const input = inputOf({
+  key: required(argument(field.key(l10n.t('The key to write.')))),
+  value: argument(field.text(l10n.t('The value. For a Kubernetes object, YAML or JSON.'), text(maxValueFileBytes))),
+  file: field.file(l10n.t('The file that contains the value.')),
+  exact: field.flag(l10n.t('Takes the bytes as they are, without encoding them and without checking their syntax.')),
+  skipValidation: field.flag(l10n.t('Writes a Kubernetes object even if the API server would refuse it.')),
+});
+
+export const putCapability: Capability<'cluster', ShapeType<typeof input>, ClusterChange> = {
+  title: l10n.t('Write Key'),
+  description: l10n.t(
+    'Writes the value of a key. A Kubernetes object is encoded and encrypted as the API server stores it.',
+  ),
+  needs: 'cluster',
+  effect: 'changes',
+  input,
+  run: async (source, { key, value, file, ...options }, context) => {
+    const cluster = await writableCluster(source, context);
+    if ((value === undefined) === (file === undefined)) {
+      return refusedChange(l10n.t('Nothing was written: specify either a value or a file.'));
+    }
+    const content = file === undefined ? bytesFromText(value ?? '') : await readRegularFile(file, maxValueFileBytes);
+    try {
+      return await keyWrite(cluster, keyFromInput(key), content, options, context);
+    } catch (error) {
+      if (!hasCode(error, 'edit.invalid')) {
+        throw error;
+      }
+      return refusedChange(l10n.t('Nothing was written.'), ...invalidValueLines(error));
+    }
+  },
+  report: change => changeReport(putCapability.title, change),
+};
+
+/** Plans the write of one key. It refuses what the editor would only warn about, because `--yes` is given before a warning can be read. */
+async function keyWrite(
+  cluster: ChangedCluster,
+  key: Uint8Array,
+  content: Uint8Array,
+  { exact: isExact = false, skipValidation = false }: Pick<ShapeType<typeof input>, 'exact' | 'skipValidation'>,
+  context: RunContext,
+): Promise<ClusterChange> {
+  const { atRest, configuration, store } = cluster;
+  const target = { connectionId: configuration.id, key };
+  const before = await readKey(store, key);
+  const stored = before && (await decrypted(atRest, target, before.value));
+  const given = await decrypted(atRest, target, content);
+  const { plaintext, layers } = await encoded(
+    target,
+    given.plaintext,
+    before && stored && { ...before, value: stored.plaintext },
+    isExact,
+    store.etcdPrefixes,
+  );
+  if (stored && equalBytes(stored.plaintext, plaintext)) {
+    return noChange(l10n.t('{0} already has this value. Nothing was written.', quoted(key)));
+  }
+  const review = await reviewWrite(
+    { atRest, reader: store },
+    target,
+    { edited: plaintext, stored: stored?.plaintext },
+    store.etcdPrefixes,
+  );
+  if (review.objection === 'undecodable') {
+    return refusedChange(
+      l10n.t(
+        'Nothing was written: the API server could not decode this value, and could not list its resource while {0} exists.',
+        quoted(key),
+      ),
+    );
+  }
+  if (review.objection && !skipValidation) {
+    return {
+      ...refusedChange(
+        review.objection === 'refused'
+          ? l10n.t('Nothing was written: the API server would refuse {0}.', quoted(key))
+          : l10n.t('Nothing was written: {0} would be incomplete without the API server.', quoted(key)),
+        l10n.t('To write it anyway, use {0}.', optionName('skipValidation')),
+      ),
+      consequences: [
+        { title: l10n.t('Reasons'), items: objectionLines(key, review, store.etcdPrefixes).map(line => [line]) },
+      ],
+    };
+  }
+  // The value keeps its encryption key, which the API servers can read. They may not have loaded the first key of the configuration yet.
+  const replaces = stored?.protection;
+  const { value, encryption } = await atRest.seal(target, plaintext, replaces ? { replaces, keepsKey: true } : {});
+  const isNewObject = !before && isObjectKey(key, store.etcdPrefixes);
+  if (!encryption && (replaces || given.protection || (isNewObject && (await isEncryptionInUse(store, key))))) {
+    return refusedChange(plaintextRefusal(key));
+  }
+  if (encryption && !replaces && !(await isEncryptionInUse(store, key, encryption))) {
+    return refusedChange(
+      l10n.t("Nothing was written: it would be encrypted with the key '{0}'.", shortened(encryption.keyName)),
+      unusedKeyText(),
+    );
+  }
+  return {
+    ...questionOf(configuration, {
+      question: before ? l10n.t('Replace the value of {0}?', quoted(key)) : l10n.t('Create the key {0}?', quoted(key)),
+      confirmLabel: before ? l10n.t('Replace') : l10n.t('Create'),
+      lines: [
+        connectionLine(configuration),
+        bypassLine([target], store.etcdPrefixes),
+        before && changeLine(await describeWrite(key, before.value, value, store.etcdPrefixes, context)),
+        ...remarkLines(review.remarks),
+        before && l10n.t('Last changed at revision {0}.', numberText(before.modRevision)),
+        before && before.lease !== 0n && l10n.t('The key keeps its lease and is deleted when it expires.'),
+        layers && l10n.t('Packed as the current value is: {0}.', layersText(layers)),
+        encryption &&
+          l10n.t("Encrypted at rest by {0} with the key '{1}'.", encryption.provider, shortened(encryption.keyName)),
+        before && undoLine(cluster, 'memory'),
+      ],
+      extent: { existingKeys: before ? 1 : 0 },
+    }),
+    apply: async () => {
+      const { revision } = await store.put(key, value, {
+        expectedModRevision: before?.modRevision ?? 0n,
+        expectedValue: before?.value,
+      });
+      const sentence = l10n.t('Wrote {0}, at revision {1}.', quoted(key), numberText(revision));
+      return singleOutcome(cluster, key, { before, value, revision }, sentence, store.etcdPrefixes);
+    },
+  };
+}
+
+/** Encodes text as a save in the editor does. Other bytes stay as they are, except that an object keeps its uid. */
+async function encoded(
+  target: ConnectionKey,
+  content: Uint8Array,
+  before: KeyValue | undefined,
+  isExact: boolean,
+  etcdPrefixes: EtcdPrefixes,
+): Promise<{ readonly plaintext: Uint8Array; readonly layers?: DocumentText['layers'] }> {
+  const { key } = target;
+  if (isExact || textFromBytes(content)?.includes('\0') !== false) {
+    const { withIdentities } = await loadChanges();
+    const [change] = before
+      ? await withIdentities([{ key, value: content, lease: before.lease, before }], etcdPrefixes, {
+          codec: plainCodec,
+          keepsUids: true,
+        })
+      : [];
+    return { plaintext: change?.value ?? before?.value ?? content };
+  }
+  const { decodeContent } = await loadKubernetes();
+  const layers =
+    before && !decodeContent(key, content, etcdPrefixes).layers
+      ? decodeContent(key, before.value, etcdPrefixes).layers
+      : undefined;
+  return {
+    plaintext: await encodeDocument({ target, content, layers }, before?.value, await loadCodec(), etcdPrefixes),
+    layers,
+  };
+}
+
+/** Maximum number of problems that are named. */
+const maxProblems = 5;
+
+function invalidValueLines(error: EtcdscopeError): Lines {
+  if (isEditError(error)) {
+    return error.problems
+      .slice(0, maxProblems)
+      .map(problem =>
+        l10n.t('Line {0}, column {1}: {2}', String(problem.line), String(problem.column), editProblemSentence(problem)),
+      );
+  }
+  const { reason, line, column } = error.facts;
+  return [
+    reason === 'brokenText'
+      ? brokenSentence(error.facts)
+      : reason === 'badJson'
+        ? l10n.t('The value was {0} and no longer is: see line {1}, column {2}.', 'JSON', String(line), String(column))
+        : l10n.t('The current value is not text.'),
+    l10n.t("To write these bytes anyway, use the option 'exact'."),
+  ];
+}

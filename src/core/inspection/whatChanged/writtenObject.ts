@@ -1,0 +1,143 @@
+/** Reads what the rules need from a value. Most writes only change a status, and are classified without decoding them. */
+
+import { wholeObject } from '../../kubernetes/secrets/shownValue';
+import type { DecodedValue } from '../../kubernetes/decodedValue';
+import { decodePartly } from '../../kubernetes/decodeValue';
+import { equalJson, fieldAt, type JsonObject, listAt, textAt } from '../../kubernetes/json';
+import { ProblemError } from '../../kubernetes/problem';
+import { managedFieldsBytes, type OmitsField } from '../../kubernetes/protobuf/decodeMessage';
+import { hasEnvelope, readerOfMessage } from '../../kubernetes/protobuf/envelope';
+import { type WireReader, wireType } from '../../kubernetes/protobuf/wireReader';
+
+/** The maximum size of a value to decode, in bytes. It is the default limit of etcd. */
+const maxDecoded = 1.5 * 1024 * 1024;
+
+/** The fields that a rule can skip when it decodes a value. `fieldsV1` takes longest, because it lists the fields of a manager in JSON. */
+export const without = {
+  nothing: () => false,
+  managedFields: name => name === 'managedFields',
+  metadata: name => name === 'metadata',
+  status: (name, depth) => name === 'fieldsV1' || (depth === 1 && name === 'status'),
+  content: (name, depth) => name === 'fieldsV1' || (depth === 1 && name !== 'metadata' && name !== 'webhooks'),
+} satisfies Record<string, OmitsField>;
+
+export function decodedIn(value: Uint8Array | undefined, omits: OmitsField): DecodedValue | undefined {
+  return value && value.length <= maxDecoded ? decodePartly(value, omits) : undefined;
+}
+
+/** Returns undefined for a value that is missing, encrypted, or no object. */
+export function objectIn(
+  value: Uint8Array | undefined,
+  omits: OmitsField = without.managedFields,
+): JsonObject | undefined {
+  return wholeObject(decodedIn(value, omits));
+}
+
+/** Returns a reason if it is a single word, as the reasons of Kubernetes are. Free text is dropped, because it can quote secrets. */
+export function reasonIn(text: string | undefined): string | undefined {
+  return text !== undefined && /^[A-Za-z]{1,60}$/.test(text) ? text : undefined;
+}
+
+/** Returns the most important part that differs, apart from the status and from what the API server maintains. */
+export function changedPart(before: JsonObject, after: JsonObject): 'content' | 'labels' | 'annotations' | undefined {
+  const names = [...Object.keys(before), ...Object.keys(after)];
+  if (names.some(name => !/^(metadata|status|apiVersion)$/.test(name) && !equalJson(before[name], after[name]))) {
+    return 'content';
+  }
+  return (['labels', 'annotations'] as const).find(
+    name => !equalJson(fieldAt(before, ['metadata', name]), fieldAt(after, ['metadata', name])),
+  );
+}
+
+interface Sections {
+  readonly bytes: Buffer;
+  /** The start and end offsets of each section. `metadata` ends before managedFields. */
+  readonly metadata: readonly [number, number];
+  readonly spec: readonly [number, number];
+  readonly status: readonly [number, number];
+}
+
+/** Finds the fields 1 to 3 of an object in protobuf. Undefined if it has others. */
+function sectionsOf(value: Uint8Array): Sections | undefined {
+  try {
+    return hasEnvelope(value) ? readSections(value) : undefined;
+  } catch (error) {
+    if (error instanceof ProblemError) {
+      return undefined;
+    }
+    throw error;
+  }
+}
+
+function section(reader: WireReader, number: number): readonly [number, number] | undefined {
+  return reader.tag() === (number << 3) + wireType.bytes ? [reader.lengthDelimited(), reader.position] : undefined;
+}
+
+function readSections(value: Uint8Array): Sections | undefined {
+  const reader = readerOfMessage(value);
+  const start = reader.position;
+  const managed = managedFieldsBytes(reader);
+  reader.position = start;
+  const [metadata, spec, status] = [section(reader, 1), section(reader, 2), section(reader, 3)];
+  const bytes = Buffer.isBuffer(value) ? value : Buffer.from(value.buffer, value.byteOffset, value.byteLength);
+  return metadata && spec && status && !reader.hasMore
+    ? { bytes, metadata: [metadata[0], metadata[1] - managed], spec, status }
+    : undefined;
+}
+
+/**
+ * Returns true if only the third field differs, which is the status of Pods, nodes and workloads. Also returns false if the values would
+ * have to be decoded.
+ */
+export function differsOnlyInStatus(before: Uint8Array, after: Uint8Array): boolean {
+  const [a, b] = [sectionsOf(before), sectionsOf(after)];
+  return (
+    a !== undefined &&
+    b !== undefined &&
+    a.bytes.compare(b.bytes, ...b.metadata, ...a.metadata) === 0 &&
+    a.bytes.compare(b.bytes, ...b.spec, ...a.spec) === 0
+  );
+}
+
+export interface Readiness {
+  readonly isReady: boolean;
+  /** True for a Pod or a Job that has done its work. */
+  readonly isFinished: boolean;
+  readonly reason?: string | undefined;
+}
+
+/** The reasons with which kubelet and scheduler report a Pod that does not run. */
+const podProblem =
+  /CrashLoopBackOff|ImagePullBackOff|ErrImage(?:Never)?Pull|InvalidImageName|CreateContainer(?:Config)?Error|OOMKilled|Evicted|Unschedulable/;
+/** In protobuf: a condition begins with its type and its status, and the status of a Pod with its phase. */
+const [ready, succeeded, complete] = ['\n\x05Ready\x12\x04True', '\n\x09Succeeded', '\n\x08Complete\x12\x04True'];
+
+export function readinessOf(value: Uint8Array): Readiness {
+  const sections = sectionsOf(value);
+  if (sections) {
+    const status = sections.bytes.toString('latin1', ...sections.status);
+    const isReady = status.includes(ready);
+    const isFinished = !isReady && (status.startsWith(succeeded) || status.includes(complete));
+    return { isReady, isFinished, reason: isReady ? undefined : podProblem.exec(status)?.[0] };
+  }
+  return readinessOfObject(objectIn(value));
+}
+
+export function readinessOfObject(object: JsonObject | undefined): Readiness {
+  const condition = (type: string) =>
+    listAt(object, 'status', 'conditions').find(each => textAt(each, 'type') === type);
+  const main = condition('Ready') ?? condition('Available');
+  const isReady = textAt(main, 'status') === 'True';
+  return {
+    isReady,
+    isFinished: textAt(object, 'status', 'phase') === 'Succeeded' || textAt(condition('Complete'), 'status') === 'True',
+    reason: isReady ? undefined : reasonIn(textAt(main, 'reason')),
+  };
+}
+
+/** Returns the names of the Pods that receive traffic through an EndpointSlice. An endpoint that is not a Pod has an empty name. */
+export function readyEndpoints(slice: JsonObject | undefined): readonly string[] {
+  return listAt(slice, 'endpoints')
+    .filter(each => fieldAt(each, ['conditions', 'ready']) !== false)
+    .map(each => textAt(each, 'targetRef', 'name') ?? '');
+}

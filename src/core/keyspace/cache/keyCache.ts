@@ -1,0 +1,126 @@
+/**
+ * The cache of a connection's keys, with which a second search or inspection reads only what has changed. It is only in memory, and never
+ * contains values.
+ */
+import { compareBytes, equalBytes } from '../../base/bytes';
+import { firstNotBefore, RecentMap } from '../../base/collections';
+import { endOfKeyspace } from '../../base/keyValue';
+import { isBelow, reaches, type Span } from '../partition';
+import type { KeptPage } from './cachedPage';
+
+/** A page, with the revision and the time at which it was last verified. */
+export interface DatedPage {
+  readonly page: KeptPage;
+  readonly revision: bigint;
+  /** Milliseconds since 1970. */
+  readonly readAt: number;
+}
+
+/** The size limit for all readings of a connection: about three million keys of Kubernetes. */
+const defaultMaxBytes = 100 * 1024 * 1024;
+const maxReadings = 8;
+
+/** The cached readings of one reader. They must not be used with a different reader, not even for the same cluster after a restore. */
+export class KeptReadings {
+  private readonly readings = new RecentMap<string, KeptReading>(maxReadings);
+
+  constructor(private readonly maxBytes = defaultMaxBytes) {}
+
+  /** The reading that has only keys. */
+  get keys(): KeptReading {
+    return this.named('');
+  }
+
+  /**
+   * Returns a reading, and creates it if necessary.
+   * @param name The cache key of the summarizer.
+   */
+  named(name: string): KeptReading {
+    const reading: KeptReading = this.readings.get(name) ?? new KeptReading(bytes => this.makeRoom(reading, bytes));
+    this.readings.set(name, reading);
+    return reading;
+  }
+
+  /** Drops other readings, the least recently used first. Returns false if that is not enough. */
+  private makeRoom(growing: KeptReading, bytes: number): boolean {
+    const all = [...new Set([...this.readings.values(), growing])];
+    const fits = () => all.reduce((sum, reading) => sum + reading.bytes, bytes) <= this.maxBytes;
+    for (const other of all) {
+      if (other !== growing && !fits()) {
+        other.clear();
+      }
+    }
+    return fits();
+  }
+}
+
+/**
+ * Cached pages in key order, which do not overlap. There can be gaps between them, so a read can stop anywhere, and several reads can run
+ * at once.
+ */
+export class KeptReading {
+  private pages: DatedPage[] = [];
+  bytes = 0;
+  /** The number of keys. */
+  count = 0;
+
+  constructor(private readonly makeRoom: (bytes: number) => boolean) {}
+
+  /** Returns the pages that overlap a span, at most `most`. */
+  pagesIn(span: Span, most = Number.POSITIVE_INFINITY): readonly DatedPage[] {
+    const [from, to] = this.indexesOf(span);
+    return this.pages.slice(from, Math.min(to, from + most));
+  }
+
+  /** Returns true if the pages cover a span without a gap. */
+  covers(span: Span): boolean {
+    let end = span.key;
+    const pages = this.pagesIn(span);
+    for (const { page } of pages) {
+      if (compareBytes(page.span.key, end) > 0) {
+        return false;
+      }
+      end = page.span.rangeEnd;
+    }
+    return pages.length > 0 && reaches(end, span.rangeEnd);
+  }
+
+  /** Stores a page instead of those that it overlaps. If the cache is full, this leaves a gap. */
+  put(dated: DatedPage): void {
+    const { page } = dated;
+    const from = this.drop(page.span);
+    if (this.makeRoom(page.bytes)) {
+      this.pages.splice(from, 0, dated);
+      this.bytes += page.bytes;
+      this.count += page.count;
+    }
+  }
+
+  /** Drops the pages that overlap a span. Returns the index of the gap. */
+  drop(span: Span): number {
+    const [from, to] = this.indexesOf(span);
+    for (const { page } of this.pages.splice(from, to - from)) {
+      this.bytes -= page.bytes;
+      this.count -= page.count;
+    }
+    return from;
+  }
+
+  clear(): void {
+    [this.pages, this.bytes, this.count] = [[], 0, 0];
+  }
+
+  private indexesOf({ key, rangeEnd }: Span): readonly [from: number, to: number] {
+    const { length } = this.pages;
+    const spanAt = (index: number) => (this.pages[index] as DatedPage).page.span;
+    const from = firstNotBefore(index => !isBelow(key, spanAt(index).rangeEnd), length);
+    return [from, firstNotBefore(index => isBelow(spanAt(index).key, rangeEnd), length, from)];
+  }
+}
+
+/** Returns the part of a span after a page that overlaps its beginning; undefined if there is none. */
+export function spanAfter(span: Span, { rangeEnd }: Span): Span | undefined {
+  return equalBytes(rangeEnd, endOfKeyspace) || !isBelow(rangeEnd, span.rangeEnd)
+    ? undefined
+    : { key: rangeEnd, rangeEnd: span.rangeEnd };
+}

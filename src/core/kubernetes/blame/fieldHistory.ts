@@ -1,0 +1,114 @@
+import { nameOfElement } from '../diff/fieldChanges';
+import { hidesValues, type PathPart, pathText, shownValue } from '../secrets/shownValue';
+import { childOf, equalJson, type FieldPath, fieldAt, type JsonValue } from '../json';
+import { type FieldOwner, fieldOwners } from './fieldOwners';
+import { isLeaf, samePathIn } from './fieldPaths';
+import type { ObjectState } from './objectState';
+
+/** Consecutive states in which a field had one value. */
+export interface FieldPeriod<State> {
+  /** The oldest of these states. */
+  readonly first: State;
+  /** Where the field is in that state; undefined if it was not set. */
+  readonly path: FieldPath | undefined;
+  /** The value as text for one line; undefined if it is not set, secret or too long. */
+  readonly shown: string | undefined;
+  /** The managers of the field in that state. Their times are closest to the write. */
+  readonly owners: readonly FieldOwner[];
+}
+
+export interface FieldStory<State> {
+  /** The path of the field, such as `spec.containers[web].image`. */
+  readonly name: string;
+  readonly isSecret: boolean;
+  /** False for an object or a list with content. Only its fields have managers. */
+  readonly isLeaf: boolean;
+  /** Its managers in the newest state. */
+  readonly owners: readonly FieldOwner[];
+  /** The values that the field has had, newest first. */
+  readonly periods: readonly [FieldPeriod<State>, ...FieldPeriod<State>[]];
+}
+
+/**
+ * Returns the values that a field had, up to the first state that cannot be read; undefined if the newest state has no such field. Only
+ * `first` of each period can contain secrets.
+ * @param states Newest first.
+ * @param path The path in the newest state.
+ */
+export function fieldStory<State extends ObjectState>(
+  states: readonly State[],
+  path: FieldPath,
+): FieldStory<State> | undefined {
+  const [newest] = states;
+  const current = fieldAt(newest?.fields, path);
+  if (newest?.fields === undefined || current === undefined) {
+    return undefined;
+  }
+  const periods: { first: State; path: FieldPath | undefined; value: JsonValue | undefined }[] = [];
+  // Paths are matched with the last state that had the field, because it can have been removed and added again.
+  let known = { fields: newest.fields, path };
+  for (const state of states) {
+    if (state.fields === undefined) {
+      break;
+    }
+    const here = state === newest ? path : samePathIn(state.fields, known.fields, known.path);
+    const value = here && fieldAt(state.fields, here);
+    known = here ? { fields: state.fields, path: here } : known;
+    if (periods.length > 0 && equalJson(periods.at(-1)?.value, value)) {
+      periods.pop();
+    }
+    periods.push({ first: state, path: here, value });
+  }
+  const parts = namedParts(newest.concealed(), path);
+  const values = periods.map(({ value }) => value);
+  const isSecret =
+    hidesValues(parts, values, undefined) ||
+    // A value can have become secret without changing, such as by encryption.
+    !equalJson(fieldAt(newest.concealed(), path), current) ||
+    periods.some(({ first, path: at, value }) => at && !equalJson(fieldAt(first.concealed(), at), value));
+  const ownersIn = ({ decoded }: State, at: FieldPath | undefined) =>
+    at && isLeaf(current) ? fieldOwners(decoded?.object, at) : [];
+  const [latest, ...earlier] = periods.map(({ first, path: at, value }) => ({
+    first,
+    path: at,
+    shown: isSecret ? undefined : shownValue(value),
+    owners: ownersIn(first, at),
+  }));
+  return (
+    latest && {
+      name: pathText(parts),
+      isSecret: isSecret && isLeaf(current),
+      isLeaf: isLeaf(current),
+      owners: ownersIn(newest, path),
+      periods: [latest, ...earlier],
+    }
+  );
+}
+
+/** Returns only {@link FieldStory.name}, which is much faster than {@link fieldStory}. */
+export function fieldName(state: ObjectState, path: FieldPath): string {
+  return pathText(namedParts(state.concealed(), path));
+}
+
+/** Names list elements by what identifies them, unless that is secret. */
+export function namedParts(concealed: JsonValue | undefined, path: FieldPath): readonly PathPart[] {
+  let value = concealed;
+  return path.map(part => {
+    value = childOf(value, part);
+    const named = typeof part === 'number' ? nameOfElement(value ?? null, part) : part;
+    return typeof named === 'object' && named.element === '""' ? part : named;
+  });
+}
+
+/** Returns the path in the stored value for a field of a document, which can have unsaved changes; undefined if it is not stored. */
+export function storedPathOf({ fields }: ObjectState, text: JsonValue, path: FieldPath): FieldPath | undefined {
+  return fields === undefined ? undefined : samePathIn(fields, text, path);
+}
+
+/**
+ * Returns true if a field of a document still has its stored value. Objects and lists with content count as unchanged, because their fields
+ * are compared separately.
+ */
+export function isCurrentField(inText: JsonValue | undefined, stored: JsonValue | undefined): boolean {
+  return inText !== undefined && stored !== undefined && (isLeaf(inText) ? equalJson(inText, stored) : !isLeaf(stored));
+}

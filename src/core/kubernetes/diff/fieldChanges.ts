@@ -1,0 +1,179 @@
+import { identityOf, matchElements } from '../encode/matchElements';
+import { equalJson, isJsonObject, type JsonObject, type JsonValue } from '../json';
+import { isSecretObject } from '../secrets/secretContent';
+import type { FieldChange } from './lineChanges';
+import { changedLines, hasLines, type MatchingBudget, newMatchingBudget } from './lineChanges';
+import { hidesValues, type ChangePath as Path, type PathPart, pathText, shownPair, shownValue } from '../secrets/shownValue';
+
+export interface FieldChanges {
+  /** The most informative fields first. */
+  readonly fields: readonly FieldChange[];
+  /** Number of changed fields that are not listed. */
+  readonly omitted: number;
+}
+
+export interface ComparedFields extends FieldChanges {
+  /** The position of the first of the fields. */
+  readonly first?: { readonly path: Path; readonly what: FieldChange['what'] };
+}
+
+export interface ComparedObjects {
+  readonly before: JsonObject;
+  readonly after: JsonObject;
+  /** True if the object is a Secret, whose data must not be shown. */
+  readonly isSecret: boolean;
+  /** Maximum number of fields to list. */
+  readonly most: number;
+}
+
+/** Maximum number of changed fields to collect. The others are only counted. */
+const maxCollected = 500;
+/** Depth below which a change is reported as a whole. Kubernetes' own objects are not that deep. */
+const maxDepth = 24;
+/** Maximum number of list elements that are matched by identity. Longer lists are compared by index. */
+const maxMatched = 400;
+/**
+ * Maximum number of lists around a list whose elements are matched by identity, which reads all of them again. Elements of
+ * deeper lists, such as the values of a selector, are compared by index.
+ */
+const maxListsAround = 1;
+
+interface FoundChange extends FieldChange {
+  readonly parts: Path;
+  readonly rank: number;
+}
+
+interface Walk {
+  readonly found: FoundChange[];
+  omitted: number;
+  /** The length of the path to the Secret that is being compared, on its own or in a list; undefined outside of one. */
+  secretDepth: number | undefined;
+  readonly budget: MatchingBudget;
+}
+
+/**
+ * Compares two objects field by field. List elements are matched by the fields that identify them in Kubernetes, so a
+ * condition that only moved is not a change. `metadata.managedFields` is omitted: it changes with everything else.
+ */
+export function compareObjects({ before, after, isSecret, most }: ComparedObjects): ComparedFields {
+  const walk: Walk = { found: [], omitted: 0, secretDepth: isSecret ? 0 : undefined, budget: newMatchingBudget() };
+  compareMembers(walk, [], before, after);
+  const ordered = [...walk.found].sort((a, b) => a.rank - b.rank);
+  const [first] = ordered;
+  return {
+    fields: ordered.slice(0, most).map(({ rank: _rank, parts: _parts, ...field }) => field),
+    omitted: walk.omitted + Math.max(0, ordered.length - most),
+    ...(first && { first: { path: first.parts, what: first.line === undefined ? first.what : 'changed' } }),
+  };
+}
+
+function compare(walk: Walk, path: Path, before: JsonValue | undefined, after: JsonValue | undefined): void {
+  if (before === undefined || after === undefined) {
+    report(walk, path, before, after);
+  } else if (equalJson(before, after) || isManagedFields(path)) {
+    return;
+  } else if (path.length < maxDepth && isJsonObject(before) && isJsonObject(after)) {
+    compareMembers(walk, path, before, after);
+  } else if (path.length < maxDepth && isList(before) && isList(after)) {
+    compareElements(walk, path, before, after);
+  } else {
+    report(walk, path, before, after);
+  }
+}
+
+function compareMembers(walk: Walk, path: Path, before: JsonObject, after: JsonObject): void {
+  const { secretDepth } = walk;
+  if (secretDepth === undefined && [before, after].some(each => isSecretObject({ kind: each.kind, object: each }))) {
+    walk.secretDepth = path.length;
+  }
+  for (const name of Object.keys(before)) {
+    compare(walk, [...path, name], before[name], Object.hasOwn(after, name) ? after[name] : undefined);
+  }
+  for (const name of Object.keys(after)) {
+    if (!Object.hasOwn(before, name)) {
+      compare(walk, [...path, name], undefined, after[name]);
+    }
+  }
+  walk.secretDepth = secretDepth;
+}
+
+function compareElements(walk: Walk, path: Path, before: readonly JsonValue[], after: readonly JsonValue[]): void {
+  const isLong = Math.max(before.length, after.length) > maxMatched;
+  const isDeep = path.filter(part => typeof part !== 'string').length > maxListsAround;
+  const matches =
+    isLong || isDeep
+      ? after.map((_, index) => (index < before.length ? index : undefined))
+      : matchElements(before, after);
+  const kept = new Set(matches);
+  for (const [index, element] of before.entries()) {
+    if (!kept.has(index)) {
+      compare(walk, [...path, nameOfElement(element, index)], element, undefined);
+    }
+  }
+  for (const [index, element] of after.entries()) {
+    const match = matches[index];
+    compare(walk, [...path, nameOfElement(element, index)], match === undefined ? undefined : before[match], element);
+  }
+}
+
+function report(walk: Walk, path: Path, before: JsonValue | undefined, after: JsonValue | undefined): void {
+  if (isManagedFields(path)) {
+    return;
+  }
+  const { secretDepth } = walk;
+  const isHidden = () => hidesValues(path, [before, after], secretDepth);
+  if (typeof before === 'string' && typeof after === 'string' && (hasLines(before) || hasLines(after)) && !isHidden()) {
+    for (const describe of changedLines(before, after, walk.budget)) {
+      collect(walk, path, describe);
+    }
+    return;
+  }
+  collect(walk, path, () => ({
+    what: before === undefined ? 'added' : after === undefined ? 'removed' : 'changed',
+    ...(!isHidden() && shownPair(before, after)),
+  }));
+}
+
+/** @param describe called only if the change is listed. */
+function collect(walk: Walk, parts: Path, describe: () => Omit<FieldChange, 'path'>): void {
+  if (walk.found.length < maxCollected) {
+    walk.found.push({ path: pathText(parts), ...describe(), parts, rank: rankOf(parts) });
+  } else {
+    walk.omitted++;
+  }
+}
+
+function isManagedFields(path: Path): boolean {
+  return path.length === 2 && path[0] === 'metadata' && path[1] === 'managedFields';
+}
+
+function isList(value: JsonValue): value is readonly JsonValue[] {
+  return Array.isArray(value);
+}
+
+/** Timestamps and counters that change whenever something else changes. */
+const companions = new Set([
+  'generation',
+  'observedGeneration',
+  'lastTransitionTime',
+  'lastUpdateTime',
+  'lastHeartbeatTime',
+  'lastProbeTime',
+]);
+
+/** Returns the sort order of a field: the desired state first, then `status`, then `metadata`. Companions come last. */
+function rankOf(path: Path): number {
+  const [root] = path;
+  const last = path.at(-1);
+  if (typeof last === 'string' && companions.has(last)) {
+    return 4;
+  }
+  return root === 'metadata' ? 2 : root === 'status' ? 1 : 0;
+}
+
+/** Returns the value that identifies a list element if it is short and not a uid, otherwise the index. */
+export function nameOfElement(value: JsonValue, index: number): PathPart {
+  const identity = identityOf(value);
+  const element = identity === undefined || identity.name === 'uid' ? undefined : shownValue(identity.value);
+  return element === undefined ? index : { element };
+}

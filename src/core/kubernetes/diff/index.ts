@@ -1,0 +1,16 @@
+export type { AtRestNames } from '../atRest/atRestNames';
+export {
+  type ChangedValue,
+  type DescribedChange,
+  type DescribeOptions,
+  describeChange,
+  describeDecryptedChange,
+  type ValueChange,
+} from './describeChange';
+export type { FieldChanges } from './fieldChanges';
+export type { FieldChange } from './lineChanges';
+export { type MergedChanges, mergeChanges } from './mergeChanges';
+export { containsSecretObject, isSecretByName } from '../secrets/secretKeys';
+export { namesSecret } from '../secrets/shownValue';
+export type { FieldManager } from './writeOrigin';
+export { type WriteOrigin, type WrittenValue, writeOrigin } from './writeOrigin';

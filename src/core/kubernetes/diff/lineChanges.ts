@@ -1,0 +1,144 @@
+import { namesSecret, shownPair } from '../secrets/shownValue';
+
+/** A field that changed. */
+export interface FieldChange {
+  /** Such as `spec.replicas` or `status.conditions[Ready].status`. */
+  readonly path: string;
+  /** The changed line of a multi-line string, counted from 1. */
+  readonly line?: number;
+  readonly what: 'added' | 'removed' | 'changed';
+  /** Present only if the value may be shown and is short enough. */
+  readonly before?: string;
+  readonly after?: string;
+}
+
+/**
+ * The work that is left to match lines that moved, in pairs of lines: enough for 400 changed lines of each text. Texts for
+ * which it is not enough are compared line by line. All texts of an object share it, because there can be thousands.
+ */
+export interface MatchingBudget {
+  pairs: number;
+}
+
+export function newMatchingBudget(): MatchingBudget {
+  return { pairs: 400 * 400 };
+}
+
+interface LineChange {
+  /** Counted from 1, in the text after the change. For a removed line, in the text before the change. */
+  readonly line: number;
+  readonly before?: string;
+  readonly after?: string;
+}
+
+/** Returns true if a text has more than one line. */
+export function hasLines(text: string): boolean {
+  return text.slice(0, -1).includes('\n');
+}
+
+/**
+ * Returns the lines that differ between two texts, each as a function that describes it. If a text names a secret, their
+ * content is omitted.
+ */
+export function changedLines(
+  before: string,
+  after: string,
+  budget = newMatchingBudget(),
+): readonly (() => Omit<FieldChange, 'path'>)[] {
+  const isHidden = namesSecret(before) || namesSecret(after);
+  return compareLines(before, after, budget).map(change => () => ({
+    line: change.line,
+    what: change.before === undefined ? 'added' : change.after === undefined ? 'removed' : 'changed',
+    ...(!isHidden && shownPair(...withoutIndentation(change))),
+  }));
+}
+
+/** Returns both lines without their common leading whitespace. */
+function withoutIndentation({ before, after }: LineChange): [string | undefined, string | undefined] {
+  const [one = '', other = one] = [before, after].filter(line => line !== undefined);
+  let indentation = 0;
+  while (/\s/.test(one.charAt(indentation)) && one[indentation] === other[indentation]) {
+    indentation++;
+  }
+  return [before?.slice(indentation), after?.slice(indentation)];
+}
+
+/** Removes the line break at the end of both texts. If only one text has it, it is a difference and stays. */
+export function withoutLastBreaks(before: string, after: string): readonly [string, string] {
+  return before.endsWith('\n') && after.endsWith('\n') ? [before.slice(0, -1), after.slice(0, -1)] : [before, after];
+}
+
+function compareLines(before: string, after: string, budget: MatchingBudget): readonly LineChange[] {
+  const [old = [], fresh = []] = withoutLastBreaks(before, after).map(text => text.split('\n'));
+  let first = 0;
+  while (first < old.length && first < fresh.length && old[first] === fresh[first]) {
+    first++;
+  }
+  let last = 0;
+  while (last < Math.min(old.length, fresh.length) - first && old.at(-1 - last) === fresh.at(-1 - last)) {
+    last++;
+  }
+  const [changedOld, changedFresh] = [old.slice(first, old.length - last), fresh.slice(first, fresh.length - last)];
+  return changesBetween(changedOld, changedFresh, unchangedLines(changedOld, changedFresh, budget), first + 1);
+}
+
+/**
+ * @param unchanged pairs of indices of equal lines.
+ * @param start number of the first line in both texts.
+ */
+function changesBetween(
+  old: readonly string[],
+  fresh: readonly string[],
+  unchanged: readonly (readonly [number, number])[],
+  start: number,
+): readonly LineChange[] {
+  const changes: LineChange[] = [];
+  let [from, to] = [0, 0];
+  for (const [oldEnd, freshEnd] of [...unchanged, [old.length, fresh.length] as const]) {
+    while (from < oldEnd || to < freshEnd) {
+      const before = from < oldEnd ? old[from++] : undefined;
+      const after = to < freshEnd ? fresh[to++] : undefined;
+      if (before !== after) {
+        const line = start + (after === undefined ? from : to) - 1;
+        changes.push({ line, ...(before !== undefined && { before }), ...(after !== undefined && { after }) });
+      }
+    }
+    from++;
+    to++;
+  }
+  return changes;
+}
+
+/** Returns the longest common subsequence of the lines, as pairs of indices. */
+function unchangedLines(
+  old: readonly string[],
+  fresh: readonly string[],
+  budget: MatchingBudget,
+): readonly (readonly [number, number])[] {
+  const pairsOfLines = old.length * fresh.length;
+  if (pairsOfLines > budget.pairs) {
+    return [];
+  }
+  budget.pairs -= pairsOfLines;
+  const width = fresh.length + 1;
+  // At [row, column]: the number of lines that the rest of both texts has in common.
+  const common = new Uint16Array((old.length + 1) * width);
+  const at = (row: number, column: number) => common[row * width + column] ?? 0;
+  for (let row = old.length - 1; row >= 0; row--) {
+    for (let column = fresh.length - 1; column >= 0; column--) {
+      common[row * width + column] =
+        old[row] === fresh[column] ? at(row + 1, column + 1) + 1 : Math.max(at(row + 1, column), at(row, column + 1));
+    }
+  }
+  const pairs: [number, number][] = [];
+  for (let row = 0, column = 0; at(row, column) > 0; ) {
+    if (old[row] === fresh[column]) {
+      pairs.push([row++, column++]);
+    } else if (at(row + 1, column) >= at(row, column + 1)) {
+      row++;
+    } else {
+      column++;
+    }
+  }
+  return pairs;
+}

@@ -1,0 +1,128 @@
+import { identityOf } from '../encode/matchElements';
+import { equalJson, isJsonObject, type JsonObject, type JsonValue, setProperty } from '../json';
+import { compareObjects, nameOfElement } from './fieldChanges';
+import { type ChangePath, pathText } from '../secrets/shownValue';
+
+/** The changes that a user and a different client made to the same object. Fields are named as in `spec.replicas`. */
+export interface MergedChanges {
+  /** Has the changes of both, and the values of `theirs` for the conflicts. */
+  readonly object: JsonObject;
+  /** The fields that both changed, to different values. */
+  readonly conflicts: readonly string[];
+  readonly mine: readonly string[];
+  readonly theirs: readonly string[];
+}
+
+type Value = JsonValue | undefined;
+
+/** Maximum number of changed fields to name for each side. */
+const maxNamed = 100;
+
+/** Applies the changes from `before` to `mine` to `theirs`. */
+export function mergeChanges(before: JsonObject, mine: JsonObject, theirs: JsonObject): MergedChanges {
+  const conflicts: string[] = [];
+  const object = mergeMembers(conflicts, [], before, mine, theirs);
+  return { object, conflicts, mine: changedFields(before, mine), theirs: changedFields(before, theirs) };
+}
+
+function changedFields(before: JsonObject, after: JsonObject): readonly string[] {
+  const { fields } = compareObjects({ before, after, isSecret: true, most: maxNamed });
+  return [...new Set(fields.map(({ path }) => path))];
+}
+
+function merge(conflicts: string[], path: ChangePath, before: Value, mine: Value, theirs: Value): Value {
+  if (equalJson(mine, before) || equalJson(mine, theirs)) {
+    return theirs;
+  }
+  if (equalJson(theirs, before)) {
+    return mine;
+  }
+  if (isJsonObject(mine) && isJsonObject(theirs)) {
+    return mergeMembers(conflicts, path, isJsonObject(before) ? before : {}, mine, theirs);
+  }
+  const merged = mergeElements(conflicts, path, before, mine, theirs);
+  if (merged === undefined) {
+    conflicts.push(pathText(path));
+  }
+  return merged ?? theirs;
+}
+
+function mergeMembers(
+  conflicts: string[],
+  path: ChangePath,
+  before: JsonObject,
+  mine: JsonObject,
+  theirs: JsonObject,
+): JsonObject {
+  const merged: Record<string, JsonValue> = {};
+  for (const name of new Set([...Object.keys(theirs), ...Object.keys(mine)])) {
+    const [old, own, other] = [before, mine, theirs].map(object =>
+      Object.hasOwn(object, name) ? object[name] : undefined,
+    );
+    const value = merge(conflicts, [...path, name], old, own, other);
+    if (value !== undefined) {
+      setProperty(merged, name, value);
+    }
+  }
+  return merged;
+}
+
+/**
+ * Merges lists whose elements can be identified, such as containers and conditions. Returns undefined for other lists, and if
+ * the user moved elements: in lists of environment variables and init containers, the order has a meaning.
+ */
+function mergeElements(
+  conflicts: string[],
+  path: ChangePath,
+  before: Value,
+  mine: Value,
+  theirs: Value,
+): JsonValue | undefined {
+  const [old, own, other] = [before, mine, theirs].map(elementsOf);
+  if (!old || !own || !other || !isSameOrder(old, own)) {
+    return undefined;
+  }
+  return namesInOrder([...own.keys()], other)
+    .map((name, index) => {
+      const element = other.get(name) ?? own.get(name) ?? null;
+      const place = [...path, nameOfElement(element, index)];
+      return merge(conflicts, place, old.get(name), own.get(name), other.get(name));
+    })
+    .filter(element => element !== undefined);
+}
+
+/** Returns the elements by their identity; undefined if one has none, or the same as a different one. */
+function elementsOf(list: Value): ReadonlyMap<string, JsonValue> | undefined {
+  if (!Array.isArray(list)) {
+    return undefined;
+  }
+  const elements = new Map<string, JsonValue>();
+  for (const element of list as readonly JsonValue[]) {
+    const identity = identityOf(element);
+    if (identity) {
+      elements.set(`${identity.name} ${identity.value}`, element);
+    }
+  }
+  return elements.size === list.length ? elements : undefined;
+}
+
+/** Returns the names of both lists. Those that only `own` has follow the name that precedes them there. */
+function namesInOrder(own: readonly string[], other: ReadonlyMap<string, JsonValue>): readonly string[] {
+  const first: string[] = [];
+  const following = new Map([...other.keys()].map(name => [name, [name]]));
+  let names = first;
+  for (const name of own) {
+    const found = following.get(name);
+    if (found) {
+      names = found;
+    } else {
+      names.push(name);
+    }
+  }
+  return [first, ...following.values()].flat();
+}
+
+function isSameOrder(before: ReadonlyMap<string, JsonValue>, after: ReadonlyMap<string, JsonValue>): boolean {
+  const kept = [...after.keys()].filter(name => before.has(name));
+  return [...before.keys()].filter(name => after.has(name)).every((name, index) => name === kept[index]);
+}

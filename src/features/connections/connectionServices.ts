@@ -1,7 +1,0 @@
-import * as vscode from 'vscode';
-import type { ConnectionServices } from '../../host/connections/createConnections';
-import type { Services } from '../../host/services';
-
-/** The services of this feature. It is the only one that changes the configuration of connections. */
-export type ConnectionFeatureServices = Services &
-  Omit<ConnectionServices, 'dispose'> & { readonly memory?: vscode.Memento };

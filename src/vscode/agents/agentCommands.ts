@@ -1,0 +1,198 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import * as l10n from '@vscode/l10n';
+import { applyEdits, modify, type ParseError, parse } from 'jsonc-parser';
+import * as vscode from 'vscode';
+import { agentsMayUse } from '../../agents/agentAccess';
+import { type AgentHost, callTool } from '../../agents/callTool';
+import { keyWord, sourceWords } from '../../capabilities/commandText';
+import { isRecord } from '../../core/base/isRecord';
+import { connectedSource } from '../shared/connections/connectedSource';
+import {
+  setStatusBarMessage,
+  showInformationMessage,
+  showQuickPick,
+  showWarningMessage,
+} from '../shared/dialogs/dialogs';
+import { givenTarget } from '../shared/targets/commandTarget';
+import { isPrefixTarget } from '../shared/targets/keyTarget';
+import { writeLauncher } from '../shared/launcher';
+import type { Services } from '../shared/services';
+import { delimiterOf } from '../shared/settings';
+import { settings } from '../../manifest/ids';
+import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+import { shellWord } from '../../report/etcdctlCommand';
+import { shortened } from '../../report/messageText';
+
+export interface AgentServices extends Services {
+  /** The storage folder of the extension, whose path does not change with an update. */
+  readonly storageUri: vscode.Uri;
+}
+
+/** How long a message stays in the status bar, in milliseconds. */
+const statusTime = 4000;
+
+export async function invokeTool(
+  services: AgentServices,
+  name: string,
+  input: unknown,
+  token: vscode.CancellationToken,
+): Promise<vscode.LanguageModelToolResult> {
+  const controller = new AbortController();
+  const listener = token.onCancellationRequested(() => controller.abort());
+  const { text } = await callTool(hostOf(services), name, input, controller.signal);
+  listener.dispose();
+  services.log.info(`An agent called ${name}`);
+  return new vscode.LanguageModelToolResult([new vscode.LanguageModelTextPart(text)]);
+}
+
+function hostOf(services: AgentServices): AgentHost {
+  const { connections, atRest } = services;
+  return {
+    connections: async () => connections.all.map(({ configuration }) => configuration).filter(isForAgents),
+    open: async configuration => ({
+      ...(await connectedSource(connections, configuration.id)),
+      configuration: { ...configuration, delimiter: delimiterOf(configuration) },
+    }),
+    atRestOf: async () => atRest,
+    commandFor: configuration => commandFor(services, configuration),
+  };
+}
+
+function isForAgents(configuration: ConnectionConfiguration): boolean {
+  return agentsMayUse(
+    configuration,
+    vscode.workspace.getConfiguration(settings.section).get(settings.agentConnections),
+  );
+}
+
+/** Returns the path of this window's user settings. The command line cannot find them for every profile and editor. */
+function settingsFile({ storageUri }: AgentServices): string | undefined {
+  const user = join(storageUri.fsPath, '../..');
+  return (vscode.env.remoteName ? [join(user, '../Machine'), user] : [user])
+    .map(folder => join(folder, 'settings.json'))
+    .find(existsSync);
+}
+
+async function commandFor(
+  services: AgentServices,
+  configuration: ConnectionConfiguration,
+): Promise<readonly [string, string]> {
+  const launcher = await writeLauncher(services.extensionUri.fsPath, services.storageUri.fsPath);
+  const file = configuration.file ? undefined : settingsFile(services);
+  const options = [...sourceWords(configuration, true), ...(file ? [`--settings=${shellWord(file)}`] : [])];
+  return [`node ${shellWord(launcher)}`, options.join(' ')];
+}
+
+/** Copies a command of the command line for a key or a prefix. */
+export async function copyAsOwnCommand(services: AgentServices, row: unknown): Promise<void> {
+  const target = isPrefixTarget(row) ? row : givenTarget(row);
+  const configuration = target && services.connections.find(target.connectionId)?.configuration;
+  if (!target || !configuration) {
+    void showInformationMessage(l10n.t('Open a key or select one in the etcd view first.'));
+    return;
+  }
+  const [key, at] = 'prefix' in target ? [target.prefix] : [target.key, target.revision];
+  const revision = at ?? services.connections.find(target.connectionId)?.browsedRevision;
+  const past = revision === undefined ? '' : ` --at=${revision}`;
+  const item = (label: string, description: string, options = '') => ({
+    label,
+    description,
+    words: `${label} ${keyWord(key)}${options}`,
+  });
+  const items =
+    'prefix' in target
+      ? [item('list', l10n.t('list one level'), past), item('export', l10n.t('print all keys with their values'), past)]
+      : [item('get', l10n.t('read'), past), item('history', l10n.t('who changed it, and when'))];
+  const live = configuration.file ? [] : [item('watch', l10n.t('show changes as they happen'))];
+  const chosen = await showQuickPick([...items, ...live], {
+    title: l10n.t('Copy as etcdscope Command'),
+    placeHolder: l10n.t('Choose what the command does'),
+  });
+  if (chosen) {
+    const [program, options] = await commandFor(services, configuration);
+    await vscode.env.clipboard.writeText(`${program} ${chosen.words} ${options}`);
+    setStatusBarMessage(l10n.t('Command copied'), statusTime);
+  }
+}
+
+/** Adds the MCP server to `.mcp.json` of the workspace, as an edit that the user saves. Without a folder, the entry opens as a new document. */
+export async function addToAgents(services: AgentServices): Promise<void> {
+  const title = l10n.t('Add to Agents');
+  const all = services.connections.all.map(({ configuration }) => configuration);
+  // Connections with a password are omitted, because the MCP server can neither read the secret storage nor ask for it.
+  const usable = all.filter(each => isForAgents(each) && each.username === undefined);
+  const chosen = await showQuickPick(
+    [
+      ...(usable.some(({ file }) => !file)
+        ? [{ label: l10n.t('All Connections'), description: l10n.t('except production, until you allow it') }]
+        : []),
+      ...usable.map(each => ({
+        label: shortened(each.name),
+        description: each.file ? l10n.t('no access to a cluster') : '',
+        each,
+      })),
+    ],
+    {
+      title,
+      placeHolder:
+        usable.length > 0
+          ? l10n.t('Choose what agents can read')
+          : l10n.t('Nothing can be offered: open a snapshot, or add a connection without a password'),
+    },
+  );
+  if (!chosen) {
+    return;
+  }
+  const configuration = 'each' in chosen ? chosen.each : undefined;
+  const file = settingsFile(services);
+  const args = [
+    await writeLauncher(services.extensionUri.fsPath, services.storageUri.fsPath),
+    'mcp',
+    ...(configuration ? sourceWords(configuration, true, word => word) : []),
+    ...(file && !configuration?.file ? [`--settings=${file}`] : []),
+  ];
+  const document = await configurationDocument();
+  const text = document.getText();
+  const errors: ParseError[] = [];
+  const content: unknown = parse(text, errors, { allowEmptyContent: true, allowTrailingComma: true }) ?? {};
+  await vscode.window.showTextDocument(document);
+  if (errors.length > 0 || !isRecord(content) || !isRecord(content.mcpServers ?? {})) {
+    void showWarningMessage(
+      l10n.t('Nothing was added: .mcp.json is not valid. Correct it, then run the command again.'),
+    );
+    return;
+  }
+  const formattingOptions = { insertSpaces: true, tabSize: 2 };
+  const changed = applyEdits(
+    text,
+    modify(text, ['mcpServers', 'etcdscope'], { command: 'node', args }, { formattingOptions }),
+  );
+  const edit = new vscode.WorkspaceEdit();
+  edit.replace(document.uri, new vscode.Range(0, 0, document.lineCount, 0), changed);
+  await vscode.workspace.applyEdit(edit);
+  const others = all.filter(each => each.username !== undefined).map(({ name }) => shortened(name));
+  void showInformationMessage(
+    [
+      l10n.t(
+        'Save this file as .mcp.json to give agents read-only tools for etcd. They never receive values of Secrets.',
+      ),
+      ...(others.length > 0
+        ? [
+            l10n.t(
+              'These connections have a password, so only the agents of VS Code can use them: {0}.',
+              others.join(', '),
+            ),
+          ]
+        : []),
+    ].join(' '),
+  );
+}
+
+async function configurationDocument(): Promise<vscode.TextDocument> {
+  const folder = vscode.workspace.workspaceFolders?.find(({ uri }) => uri.scheme === 'file')?.uri;
+  const uri = folder && vscode.Uri.joinPath(folder, '.mcp.json');
+  return uri
+    ? vscode.workspace.openTextDocument(existsSync(uri.fsPath) ? uri : uri.with({ scheme: 'untitled' }))
+    : vscode.workspace.openTextDocument({ language: 'json' });
+}

@@ -1,0 +1,26 @@
+import * as vscode from 'vscode';
+import { type Disposable, DisposableStore } from '../../core/base/disposable';
+import { registerCommands } from '../shared/commandRegistry';
+import { agentTools } from '../../manifest/ids';
+import type { AgentServices } from './agentCommands';
+
+/** Registers the tools for agents, and the commands that lead to the command line. */
+export function register(services: AgentServices): Disposable {
+  const disposables = new DisposableStore();
+  const load = () => import('./agentCommands');
+  disposables.add(
+    registerCommands(services, ['addToAgents', 'copyAsOwnCommand'], async (name, row) =>
+      (await load())[name](services, row),
+    ),
+  );
+  for (const name of agentTools) {
+    // Some editors that are built on VS Code lack this API.
+    const tool = vscode.lm?.registerTool?.(name, {
+      invoke: async ({ input }, token) => (await load()).invokeTool(services, name, input, token),
+    });
+    if (tool) {
+      disposables.add(tool);
+    }
+  }
+  return disposables;
+}

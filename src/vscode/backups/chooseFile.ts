@@ -1,0 +1,110 @@
+import { homedir } from 'node:os';
+import { basename, dirname, sep } from 'node:path';
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import { DisposableStore } from '../../core/base/disposable';
+import { type SnapshotEntry, snapshotEntries } from '../shared/connections/snapshot/snapshotList';
+import { createQuickPick } from '../shared/dialogs/dialogs';
+
+interface FileItem extends vscode.QuickPickItem {
+  /** Undefined for the item that opens the file dialog. */
+  readonly entry?: SnapshotEntry;
+}
+
+/** Offers recently opened files, and a dialog for any other file. Returns undefined if the user cancels. */
+export async function chooseFile(memory: vscode.Memento): Promise<vscode.Uri | undefined> {
+  if (recentSnapshots(memory).length === 0) {
+    return askForFile();
+  }
+  const item = await pickRecent(memory);
+  return item?.entry ? vscode.Uri.file(item.entry.path) : item && askForFile();
+}
+
+async function askForFile(): Promise<vscode.Uri | undefined> {
+  const files = await vscode.window.showOpenDialog({
+    title: l10n.t('Open Snapshot File'),
+    openLabel: l10n.t('Open Snapshot'),
+    filters: { [l10n.t('Snapshots of etcd')]: ['db', 'gz', 'zip'], [l10n.t('All Files')]: ['*'] },
+  });
+  return files?.[0];
+}
+
+function pickRecent(memory: vscode.Memento): Promise<FileItem | undefined> {
+  const disposables = new DisposableStore();
+  const pick = disposables.add(createQuickPick<FileItem>());
+  const forget: vscode.QuickInputButton = {
+    iconPath: new vscode.ThemeIcon('close'),
+    tooltip: l10n.t('Remove from This List'),
+  };
+  const show = () => {
+    const recent = recentSnapshots(memory).map(
+      (entry): FileItem => ({
+        label: basename(entry.path),
+        description: shortPath(dirname(entry.path)),
+        iconPath: new vscode.ThemeIcon('archive'),
+        buttons: [forget],
+        entry,
+      }),
+    );
+    pick.items = [
+      { label: l10n.t('Choose a File…'), iconPath: new vscode.ThemeIcon('folder-opened'), alwaysShow: true },
+      { label: l10n.t('recently opened'), kind: vscode.QuickPickItemKind.Separator },
+      ...recent,
+    ];
+  };
+  pick.title = l10n.t('Open Snapshot File');
+  pick.placeholder = l10n.t(
+    'A file from etcdctl snapshot save, a backup of k3s or RKE2, or the db file of a data directory',
+  );
+  pick.matchOnDescription = true;
+  show();
+  return new Promise(resolve => {
+    disposables.add(
+      pick.onDidTriggerItemButton(async ({ item }) => {
+        await forgetSnapshot(memory, item.entry?.id ?? '');
+        show();
+      }),
+    );
+    disposables.add(
+      pick.onDidAccept(() => {
+        resolve(pick.activeItems[0]);
+        pick.hide();
+      }),
+    );
+    disposables.add(
+      pick.onDidHide(() => {
+        resolve(undefined);
+        disposables.dispose();
+      }),
+    );
+    pick.show();
+  });
+}
+
+/** Returns the path with `~` for the home directory. */
+function shortPath(path: string): string {
+  const home = homedir();
+  return path === home || path.startsWith(home + sep) ? `~${path.slice(home.length)}` : path;
+}
+
+const memoryKey = 'recentSnapshots';
+
+/** The maximum number of recent files. */
+const maxRecent = 10;
+
+/** Returns the files that were opened successfully, the most recent first. */
+function recentSnapshots(memory: vscode.Memento): readonly SnapshotEntry[] {
+  return snapshotEntries(memory.get(memoryKey));
+}
+
+export async function rememberSnapshot(memory: vscode.Memento, entry: SnapshotEntry): Promise<void> {
+  const others = recentSnapshots(memory).filter(({ id }) => id !== entry.id);
+  await memory.update(memoryKey, [entry, ...others].slice(0, maxRecent));
+}
+
+async function forgetSnapshot(memory: vscode.Memento, id: string): Promise<void> {
+  await memory.update(
+    memoryKey,
+    recentSnapshots(memory).filter(entry => entry.id !== id),
+  );
+}

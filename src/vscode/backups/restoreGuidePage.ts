@@ -1,0 +1,121 @@
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import { examineCluster, isDataDirectory, restorePlanOf } from '../../capabilities/backups/restoreGuide/restoreGuideCapability';
+import { type DamagedCluster, type RestorePlan, restorePlanView } from '../../capabilities/backups/restoreGuide/restoreGuideView';
+import { type RestoreSystem, usualDataDirectory } from '../../capabilities/backups/restoreGuide/restoreSteps';
+import { connectedCluster, connectedSource } from '../shared/connections/connectedSource';
+import type { Connection } from '../shared/connections/connection';
+import { showInputBox, showQuickPick } from '../shared/dialogs/dialogs';
+import { withCancellableProgress } from '../shared/dialogs/progress';
+import type { ReportKind } from '../shared/panels/reportTabs';
+import { commands } from '../../manifest/commands';
+import { isCluster } from '../../report/connectionConfiguration';
+import { shortened } from '../../report/messageText';
+import { chooseSnapshot } from './snapshotCommands';
+import type { SnapshotServices } from './snapshotEntry';
+import { readStatus } from './snapshotStatus';
+
+/** Makes checklists for restoring a cluster from a snapshot, one tab per file. Restores nothing itself. */
+export function restorePlanKind(services: SnapshotServices): ReportKind<RestorePlan> {
+  return {
+    icon: 'archive',
+    title: l10n.t('Restore Plan'),
+    tabTitle: name => l10n.t('Restore Plan: {0}', name),
+    exported: { title: l10n.t('Export the Restore Plan'), suffix: 'restore' },
+    view: ({ content, name }) => restorePlanView(content, name),
+    run: target => askAndPlan(services, target),
+    act: (_compare, { connectionId }) => vscode.commands.executeCommand(commands.compareWith, { connectionId }),
+  };
+}
+
+async function askAndPlan(services: SnapshotServices, target: unknown) {
+  const title = l10n.t('Restore Plan');
+  const snapshot = await chooseSnapshot(services, target, title);
+  const system = snapshot && (await chooseSystem(title));
+  if (!snapshot || !system) {
+    return undefined;
+  }
+  const dataDirectory = system === 'systemd' ? await askDataDirectory(title) : usualDataDirectory;
+  const chosen = dataDirectory && (await chooseCluster(services, title));
+  if (!chosen) {
+    return undefined;
+  }
+  const { connections } = services;
+  const { configuration, reader, file } = await connectedSource(connections, snapshot.configuration.id);
+  const cluster = chosen.connection && (await examine(services, chosen.connection, configuration.id));
+  const { description } = await readStatus(services, snapshot);
+  const plan = await restorePlanOf({ configuration, databasePath: file?.path ?? '' }, reader, {
+    system,
+    dataDirectory,
+    description,
+    cluster,
+  });
+  return { configuration, content: plan };
+}
+
+/** Returns an empty object if no member answers any more, and undefined if the user closes the question. */
+async function chooseCluster(
+  services: SnapshotServices,
+  title: string,
+): Promise<{ readonly connection?: Connection } | undefined> {
+  const live = services.connections.all.filter(isCluster);
+  const items = [
+    ...live.map(connection => ({
+      label: shortened(connection.configuration.name),
+      description: l10n.t('reads its members and its revision'),
+      connection,
+    })),
+    {
+      label: l10n.t('No Member Is Reachable'),
+      description: l10n.t('uses the members that are listed in the snapshot'),
+      connection: undefined,
+    },
+  ];
+  const placeHolder = l10n.t('Choose the cluster that is to be restored');
+  const chosen = await showQuickPick(items, { title, placeHolder });
+  return chosen && (chosen.connection ? { connection: chosen.connection } : {});
+}
+
+async function examine(
+  services: SnapshotServices,
+  { configuration }: Connection,
+  snapshotId: string,
+): Promise<DamagedCluster> {
+  const { connections } = services;
+  const cluster = await connectedCluster(connections, configuration.id);
+  const snapshot = await connectedSource(connections, snapshotId);
+  return withCancellableProgress(
+    l10n.t("Checking the members of '{0}'", shortened(configuration.name)),
+    undefined,
+    (_report, signal) => examineCluster(cluster, snapshot, signal),
+  );
+}
+
+/** Units and distributions use different ones. A member that finds no data there starts an empty cluster. */
+function askDataDirectory(title: string): Thenable<string | undefined> {
+  return showInputBox({
+    title,
+    prompt: l10n.t(
+      'The data directory of the members. Run this on one of them to see it: systemctl show etcd -p ExecStart -p Environment -p EnvironmentFiles',
+    ),
+    value: usualDataDirectory,
+    validateInput: text =>
+      isDataDirectory(text) ? undefined : l10n.t('Enter an absolute path, such as /var/lib/etcd/default.'),
+  });
+}
+
+async function chooseSystem(title: string): Promise<RestoreSystem | undefined> {
+  const items: readonly (vscode.QuickPickItem & { readonly system: RestoreSystem })[] = [
+    { label: 'kubeadm', description: l10n.t('etcd in static pods'), system: 'kubeadm' },
+    {
+      label: l10n.t('systemd Service'),
+      description: l10n.t('etcd installed on the machines themselves'),
+      system: 'systemd',
+    },
+    { label: 'k3s', system: 'k3s' },
+    { label: 'RKE2', system: 'rke2' },
+    { label: 'OpenShift', system: 'openshift' },
+    { label: 'Talos', system: 'talos' },
+  ];
+  return (await showQuickPick(items, { title, placeHolder: l10n.t('Choose what runs etcd') }))?.system;
+}

@@ -1,0 +1,146 @@
+import { homedir } from 'node:os';
+import { basename } from 'node:path';
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import { ageText, type SavedResult, savedText } from '../../capabilities/backups/save/savedSnapshotText';
+import { membersToSaveFrom, saveAndAudit } from '../../capabilities/backups/save/saveSnapshotCapability';
+import { hasCode } from '../../core/base/errors';
+import type { EtcdStore } from '../../core/etcd';
+import type { ClusterFacts } from '../../core/health';
+import { loadHealth, loadOperations } from '../../core/lazy';
+import { connectedCluster } from '../shared/connections/connectedSource';
+import { chooseConnection } from '../shared/dialogs/chooseConnection';
+import {
+  showErrorMessage,
+  showInformationMessage,
+  showQuickPick,
+  showWarningMessage,
+} from '../shared/dialogs/dialogs';
+import { withCancellableProgress } from '../shared/dialogs/progress';
+import { askForFile } from '../shared/dialogs/saveText';
+import type { Services } from '../shared/services';
+import { commands } from '../../manifest/commands';
+import { isCluster } from '../../report/connectionConfiguration';
+import { errorSentence } from '../../report/errors/errorSentences';
+import { shortened } from '../../report/messageText';
+import { numberText } from '../../report/numberText';
+
+type Source = ReturnType<Awaited<ReturnType<typeof loadOperations>>['snapshotSources']>[number];
+
+/** Saves a snapshot of a live cluster to a file that the user chooses, and reports what is in it. */
+export async function save(services: Services, target: unknown): Promise<void> {
+  const title = l10n.t('Save Snapshot');
+  const connection = await chooseConnection(services, target, {
+    title,
+    applies: isCluster,
+  });
+  if (!connection) {
+    return;
+  }
+  const { id, name } = connection.configuration;
+  const source = await connectedCluster(services.connections, id);
+  const facts = await membersOf(source.store, name);
+  const { conditionOf } = await loadHealth();
+  const isQuorumLost = conditionOf(facts).outage !== undefined;
+  const member = await chooseMember(facts, isQuorumLost, title);
+  const path = member && (await choosePath(title, name));
+  if (!member || path === undefined) {
+    return;
+  }
+  const saving = withCancellableProgress(
+    l10n.t("Saving a snapshot of '{0}' from {1}", shortened(name), shortened(member.name || member.endpoint)),
+    undefined,
+    (onProgress, signal) =>
+      saveAndAudit(source, path, {
+        facts,
+        member,
+        signal,
+        onProgress,
+        onProblem: error => services.log.error('Checking the Secrets of a saved snapshot', error),
+      }),
+  );
+  let saved: SavedResult;
+  try {
+    saved = await saving;
+  } catch (error) {
+    if (hasCode(error, 'cancelled', 'snapshot.notSaved')) {
+      throw error;
+    }
+    services.log.error('Saving a snapshot', error);
+    const reason = errorSentence(error, services.connections);
+    void showErrorMessage(l10n.t('The snapshot was not saved. {0}', reason));
+    return;
+  }
+  const isDoubtful = saved.isQuorumLost || saved.differingSource !== undefined || !!saved.saved.disagreement;
+  const kept = { level: isDoubtful ? 'warning' : 'good', sentence: basename(path) } as const;
+  (await services.clusterStatus()).keep(connection.configuration, 'backup', kept);
+  await showResult(saved);
+}
+
+function membersOf(store: EtcdStore, name: string): Promise<ClusterFacts> {
+  return withCancellableProgress(
+    l10n.t("Checking the members of '{0}'", shortened(name)),
+    undefined,
+    (_report, signal) => membersToSaveFrom(store, signal),
+  );
+}
+
+/**
+ * Returns the leader. Without a quorum, lets the user choose among the members that answer, because the latest writes can
+ * be missing from all of them. Also if their data differs, because the majority is not always right.
+ */
+async function chooseMember(facts: ClusterFacts, isQuorumLost: boolean, title: string): Promise<Source | undefined> {
+  const sources = (await loadOperations()).snapshotSources(facts);
+  if (!isQuorumLost && !facts.revisionGap) {
+    return sources[0];
+  }
+  const items = sources.map(source => ({
+    label: shortened(source.name || source.endpoint),
+    description: source.name ? source.endpoint : '',
+    detail:
+      facts.revisionGap && source.status.value
+        ? l10n.t('Revision {0}', numberText(source.status.value.header.revision))
+        : ageText(source, sources[0]),
+    source,
+  }));
+  const placeHolder = facts.revisionGap
+    ? l10n.t('Choose a member: the members hold different data. If most of them agree, the first is one of those')
+    : l10n.t('Choose a member: quorum is lost, so the latest writes can be missing');
+  return (await showQuickPick(items, { title, placeHolder }))?.source;
+}
+
+async function choosePath(title: string, name: string): Promise<string | undefined> {
+  const uri = await askForFile({
+    title,
+    // Local time, without characters that a file name cannot contain.
+    name: `${name}-${new Date().toLocaleString('sv').replace(' ', '-').replaceAll(':', '')}`,
+    ending: 'db',
+    format: l10n.t('Snapshots of etcd'),
+    otherFormats: { [l10n.t('Compressed Snapshots of etcd')]: ['gz'] },
+    saveLabel: l10n.t('Save Snapshot'),
+    // Not the workspace: a snapshot contains every Secret, and must not end up in a repository.
+    folder: vscode.Uri.file(homedir()),
+  });
+  if (uri && uri.scheme !== 'file') {
+    void showErrorMessage(
+      l10n.t(
+        '{0} is not on the machine where the extension runs. Choose a folder of that machine.',
+        shortened(uri.toString(true)),
+      ),
+    );
+    return undefined;
+  }
+  return uri?.fsPath;
+}
+
+async function showResult(result: SavedResult): Promise<void> {
+  const { sentence, detail, isWarning } = savedText(result);
+  const text = `${sentence} ${detail}`.trim();
+  const status = l10n.t('Show Status');
+  const open = l10n.t('Open');
+  const answer = await (isWarning ? showWarningMessage : showInformationMessage)(text, status, open);
+  if (answer !== undefined) {
+    const command = answer === status ? commands.showSnapshotStatus : commands.openSnapshot;
+    await vscode.commands.executeCommand(command, vscode.Uri.file(result.saved.path));
+  }
+}

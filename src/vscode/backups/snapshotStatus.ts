@@ -1,0 +1,85 @@
+import { stat } from 'node:fs/promises';
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import { fileOverview } from '../../capabilities/health/overview/fileOverview';
+import { type Status, snapshotStatusCapability } from '../../capabilities/backups/status/snapshotStatusCapability';
+import { statusActions } from '../../capabilities/backups/status/statusReport';
+import { hasCode } from '../../core/base/errors';
+import type { Connection } from '../shared/connections/connection';
+import { withCancellableProgress } from '../shared/dialogs/progress';
+import type { ReportKind } from '../shared/panels/reportTabs';
+import { runTask } from '../shared/panels/runTask';
+import { shortened } from '../../report/messageText';
+import { chooseSnapshot, open } from './snapshotCommands';
+import { type SnapshotServices, snapshotEntry } from './snapshotEntry';
+
+interface FileStatus extends Status {
+  readonly modifiedAt: number | undefined;
+}
+
+/** Reads a complete snapshot file and shows its Overview. The file is that of a row or of the Explorer, or the one that the user picks. */
+export async function statusReportKind(services: SnapshotServices): Promise<ReportKind<FileStatus>> {
+  const results = await services.clusterStatus();
+  return {
+    icon: 'archive',
+    title: snapshotStatusCapability.title,
+    tabTitle: name => l10n.t('Overview: {0}', name),
+    exported: { title: l10n.t('Export the Snapshot Status'), suffix: 'status' },
+    view: ({ connectionId, content }) => {
+      const configuration = services.connections.find(connectionId)?.configuration;
+      const kept = configuration ? results.kept(configuration) : {};
+      return fileOverview(snapshotStatusCapability.report(content), { ...content, kept, now: Date.now() });
+    },
+    run: async target => {
+      const snapshot = await chosen(services, target);
+      if (!snapshot) {
+        return undefined;
+      }
+      const status = await readStatus(services, snapshot);
+      const modifiedAt = (await stat(status.subject.path).catch(() => undefined))?.mtimeMs;
+      return { configuration: snapshot.configuration, content: { ...status, modifiedAt } };
+    },
+    act: (action, tab) =>
+      runTask(action === statusActions.audit ? 'auditEncryption' : action, tab.connectionId, 'file'),
+  };
+}
+
+async function chosen(services: SnapshotServices, target: unknown): Promise<Connection | undefined> {
+  if (target instanceof vscode.Uri) {
+    await open(services, target, undefined);
+    return services.connections.find(snapshotEntry(target.fsPath, []).id);
+  }
+  return chooseSnapshot(services, target, snapshotStatusCapability.title);
+}
+
+/** Reads a complete snapshot file, with progress. */
+export async function readStatus(services: SnapshotServices, snapshot: Connection): Promise<Status> {
+  const { configuration } = snapshot;
+  const isChanged = snapshot.source?.kind === 'snapshot' && snapshot.source.integrity.change !== undefined;
+  const source = { configuration, databasePath: await databaseOf(services, snapshot), isChanged };
+  const title = l10n.t("Reading all of '{0}'", shortened(configuration.name));
+  return withCancellableProgress(title, undefined, (report, signal) =>
+    snapshotStatusCapability.run(
+      source,
+      {},
+      { signal, progress: share => report({ share, step: l10n.t('Checking…') }) },
+    ),
+  );
+}
+
+/**
+ * Returns the path of the database to read. A compressed file is only unpacked when it is opened. A file without a key bucket
+ * cannot be opened, but its status can still be read.
+ */
+async function databaseOf({ connections }: SnapshotServices, { configuration }: Connection): Promise<string> {
+  const path = configuration.file?.path ?? '';
+  try {
+    await connections.connect(configuration.id);
+  } catch (error) {
+    if (hasCode(error, 'snapshot.noKeyBucket')) {
+      return path;
+    }
+    throw error;
+  }
+  return connections.find(configuration.id)?.source?.file?.path ?? path;
+}

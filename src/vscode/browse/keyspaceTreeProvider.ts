@@ -1,0 +1,150 @@
+import * as vscode from 'vscode';
+import { type Disposable, DisposableStore } from '../../core/base/disposable';
+import { etcdPrefixesOf, isKine } from '../shared/connections/connection';
+import type { Services } from '../shared/services';
+import { isCluster } from '../../report/connectionConfiguration';
+import type { AllClustersRow } from './allClustersItem';
+import { connectionItem, isWritable } from './connectionItem';
+import type { KeyspaceModel } from './keyspaceModel';
+import type { RowTraits } from './levelItem';
+import { LevelRequests } from './levelRequests';
+import type { PlainKeyspaces } from './plainKeyspaces';
+import { type GroupNode, isParentNode, type TreeNode } from './treeNode';
+
+/** The row above the clusters: a group without a name or rows. */
+const allClusters: GroupNode = { kind: 'group', connectionId: '', group: '' };
+/** The number of clusters from which it is shown. The rows of two are read as fast as their summary. */
+const manyClusters = 3;
+
+/** Provides the rows of the model to VS Code as tree items. */
+export class KeyspaceTreeProvider implements vscode.TreeDataProvider<TreeNode>, Disposable {
+  private readonly disposables = new DisposableStore();
+  private readonly changes = this.disposables.add(new vscode.EventEmitter<TreeNode | TreeNode[] | undefined>());
+  /** VS Code identifies a row by its object. */
+  private readonly groups = new Map<string, GroupNode>();
+  private readonly requests = new LevelRequests<TreeNode>(node => this.changes.fire(node));
+  private allClustersRow: Promise<AllClustersRow> | undefined;
+
+  readonly onDidChangeTreeData = this.changes.event;
+
+  constructor(
+    private readonly model: KeyspaceModel,
+    private readonly services: Pick<Services, 'connections' | 'log' | 'plaintextSecrets' | 'clusterStatus'>,
+    private readonly plain: Pick<PlainKeyspaces, 'isPlain'>,
+  ) {
+    const { plaintextSecrets } = services;
+    this.disposables.add(model.onDidChange(node => this.changes.fire(node)));
+    this.disposables.add(model.onDidChangeRows(rows => this.changes.fire([...rows])));
+    this.disposables.add(plaintextSecrets.onDidChange(id => this.refresh(id)));
+  }
+
+  /** Renders the rows of a connection again, or all rows. */
+  refresh(connectionId?: string): void {
+    this.changes.fire(connectionId === undefined ? undefined : this.model.connectionNode(connectionId));
+  }
+
+  private get connections(): Services['connections'] {
+    return this.services.connections;
+  }
+
+  dispose(): void {
+    this.disposables.dispose();
+  }
+
+  getChildren(node?: TreeNode): Promise<TreeNode[]> {
+    return this.requests.rows(node, this.rowsOf(node));
+  }
+
+  private async rowsOf(node?: TreeNode): Promise<TreeNode[]> {
+    if (!node) {
+      const above = this.connections.all.filter(isCluster).length < manyClusters ? [] : [allClusters];
+      return [...above, ...new Set(this.model.roots().map(row => this.getParent(row) ?? row))];
+    }
+    if (node.kind === 'group') {
+      if (node.scope) {
+        return (await import('./otherRows')).rowsOfScope(node.scope, this.services.log);
+      }
+      return this.model.roots().filter(row => this.getParent(row) === node);
+    }
+    return isParentNode(node) ? [...(await this.model.children(node))] : [];
+  }
+
+  getParent(node: TreeNode): TreeNode | undefined {
+    const group = node.kind === 'connection' && this.connections.find(node.connectionId)?.configuration.group;
+    if (group && !this.groups.has(group)) {
+      this.groups.set(group, { kind: 'group', connectionId: '', group });
+    }
+    return group ? this.groups.get(group) : (this.model.groupOf(node) ?? this.model.parent(node));
+  }
+
+  async getTreeItem(node: TreeNode): Promise<vscode.TreeItem> {
+    const item = await this.requests.item(node, () => this.itemOf(node));
+    const connection = this.connections.find(node.connectionId);
+    if (connection && this.plain.isPlain(connection)) {
+      item.contextValue &&= `${item.contextValue} plain`;
+    }
+    return item;
+  }
+
+  private itemOf(node: TreeNode): vscode.TreeItem | Promise<vscode.TreeItem> {
+    switch (node.kind) {
+      case 'connection': {
+        const connection = this.connections.find(node.connectionId);
+        if (connection?.configuration.file) {
+          return import('./snapshotItem').then(({ snapshotItem }) => snapshotItem(node, connection, this.connections));
+        }
+        if (connection?.condition) {
+          return import('./otherItems').then(({ conditionItem }) => conditionItem(node, connection));
+        }
+        return connection ? connectionItem(node, connection) : new vscode.TreeItem(node.connectionId);
+      }
+      case 'prefix':
+        return import('./levelItem').then(({ prefixItem }) =>
+          prefixItem(node, this.traitsOf(node.connectionId), etcdPrefixesOf(this.connections, node.connectionId)),
+        );
+      case 'key':
+        return import('./levelItem').then(({ keyItem }) =>
+          keyItem(node, this.traitsOf(node.connectionId), etcdPrefixesOf(this.connections, node.connectionId)),
+        );
+      case 'group':
+        if (node === allClusters) {
+          this.allClustersRow ??= Promise.all([import('./allClustersItem'), this.services.clusterStatus()]).then(
+            ([part, status]) => this.disposables.add(new part.AllClustersRow(status, () => this.changes.fire(node))),
+          );
+          return this.allClustersRow.then(row => row.item());
+        }
+        return import('./otherItems').then(({ groupItem }) => groupItem(node));
+      case 'problem':
+        return import('./otherItems').then(({ problemItem }) => problemItem(node, this.connections));
+      default:
+        return import('./otherItems').then(({ extraItem }) => extraItem(node));
+    }
+  }
+
+  /** Called for rows without a tooltip when the pointer rests on them. */
+  async resolveTreeItem(item: vscode.TreeItem, node: TreeNode): Promise<vscode.TreeItem> {
+    const connection = node.kind === 'connection' ? this.connections.find(node.connectionId) : undefined;
+    if (connection) {
+      item.tooltip = (await import('./connectionTooltip')).connectionTooltip(connection, this.connections);
+    } else if (node.kind === 'key') {
+      const [{ expiryNote }, { keyTooltip }] = await Promise.all([import('./expiryNote'), import('./levelItem')]);
+      const expiry = await expiryNote(this.services, node);
+      item.tooltip = keyTooltip(node, etcdPrefixesOf(this.connections, node.connectionId), ...(expiry ? [expiry] : []));
+    }
+    return item;
+  }
+
+  private traitsOf(connectionId: string): RowTraits {
+    const connection = this.connections.find(connectionId);
+    return {
+      isWritable: connection !== undefined && isWritable(connection),
+      isKine: isKine(connection),
+      isLive: connection !== undefined && connection.configuration.file === undefined,
+      isFormer: connection?.configuration.file !== undefined || connection?.browsedRevision !== undefined,
+      // The audit is about the current revision.
+      ...(connection?.browsedRevision === undefined && {
+        plaintextSecrets: this.services.plaintextSecrets.get(connectionId),
+      }),
+    };
+  }
+}

@@ -1,0 +1,276 @@
+import * as vscode from 'vscode';
+import { type Disposable, DisposableStore } from '../../core/base/disposable';
+import { setContext } from '../shared/commandRegistry';
+import type { Connection } from '../shared/connections/connection';
+import { connectOnStart } from '../shared/connections/resumeConnection';
+import { showInformationMessage } from '../shared/dialogs/dialogs';
+import { type ConnectionTarget, isKeyTarget, isPrefixTarget } from '../shared/targets/keyTarget';
+import type { Services } from '../shared/services';
+import { contextKeys, views } from '../../manifest/ids';
+import { isCluster } from '../../report/connectionConfiguration';
+import type { KeyspaceModel } from './keyspaceModel';
+import { KeyspaceTreeProvider } from './keyspaceTreeProvider';
+import type { RowLocation, RowTarget } from './locateRow';
+import { PlainKeyspaces } from './plainKeyspaces';
+import {
+  type ConnectionNode,
+  isParentNode,
+  isTreeNode,
+  type LoadMoreNode,
+  rowMimeType,
+  type TreeNode,
+} from './treeNode';
+
+/**
+ * Moves rows that are dropped on others, and opens snapshot files that are dropped on the view. The MIME types are those of rows, of
+ * resources in VS Code, and of files from outside.
+ */
+function dragAndDrop(services: Services): vscode.TreeDragAndDropController<TreeNode> {
+  // Not in the data: VS Code writes it as JSON, which has no bigint.
+  let dragged: readonly TreeNode[] = [];
+  return {
+    dragMimeTypes: [rowMimeType],
+    dropMimeTypes: [rowMimeType, 'text/uri-list', 'files'],
+    handleDrag: (rows, data) => {
+      dragged = rows;
+      data.set(rowMimeType, new vscode.DataTransferItem(''));
+    },
+    handleDrop: async (row, dropped) => {
+      const own = dropped.get(rowMimeType) ? dragged : [];
+      await (await import('./drop')).drop(services, { dropped, own, onto: row });
+    },
+  };
+}
+
+const maxRevealAttempts = 4;
+
+interface RevealOptions {
+  /**
+   * For rows that are revealed some time after the user's request: moving the focus would close menus and inputs that are open by
+   * then.
+   */
+  readonly preserveFocus?: boolean;
+}
+
+/** Number of rows below a connection that are scrolled into view together with it. */
+const rowsBelow = 8;
+
+/** The view in the sidebar, and the methods that change its selection. */
+export class KeyspaceView implements Disposable {
+  private readonly disposables = new DisposableStore();
+  private readonly view: vscode.TreeView<TreeNode>;
+  /** By connection ID, the disposable that ends the updates of its condition. */
+  private readonly followed = new Map<string, Disposable>();
+  private readonly connecting = new Set<string>();
+  private readonly provider: KeyspaceTreeProvider;
+  private lastReveal: Promise<void> = Promise.resolve();
+  private lastSelected: readonly TreeNode[] = [];
+
+  constructor(
+    readonly model: KeyspaceModel,
+    private readonly services: Services,
+  ) {
+    const { connections } = services;
+    const plain = this.disposables.add(
+      new PlainKeyspaces(connections, {
+        changed: areAll => setContext(contextKeys.onlyPlainKeyspaces, areAll),
+        changedOne: id => this.provider.refresh(id),
+        logProblem: error => services.log.error('Looking for Kubernetes', error),
+      }),
+    );
+    this.provider = this.disposables.add(new KeyspaceTreeProvider(model, services, plain));
+    this.view = this.disposables.add(
+      vscode.window.createTreeView(views.keyspace, {
+        treeDataProvider: this.provider,
+        dragAndDropController: dragAndDrop(services),
+        showCollapseAll: true,
+        canSelectMany: true,
+      }),
+    );
+    this.disposables.add(
+      this.view.onDidChangeSelection(({ selection }) => {
+        this.lastSelected = selection;
+      }),
+    );
+    this.disposables.add(connections.onDidChangeState(connection => this.openConnection(connection)));
+    this.disposables.add(connections.onDidChangeList(() => this.followShown()));
+    this.disposables.add(this.view.onDidChangeVisibility(() => this.followShown()));
+    this.followShown();
+    const whenShown = this.disposables.add(this.view.onDidChangeVisibility(() => this.connectOnceVisible(whenShown)));
+    this.connectOnceVisible(whenShown);
+  }
+
+  dispose(): void {
+    this.disposables.dispose();
+    for (const following of this.followed.values()) {
+      following.dispose();
+    }
+  }
+
+  /** Checks the clusters while the view is visible, because the rows of their connections show their condition. */
+  private followShown(): void {
+    const { connections } = this.services;
+    const clusters = connections.all.filter(isCluster);
+    const shown = new Set(this.view.visible ? clusters.map(({ configuration }) => configuration.id) : []);
+    for (const [id, following] of this.followed) {
+      if (!shown.has(id)) {
+        following.dispose();
+        this.followed.delete(id);
+      }
+    }
+    for (const id of shown) {
+      if (!this.followed.has(id)) {
+        this.followed.set(id, connections.follow(id));
+      }
+    }
+  }
+
+  private connectOnceVisible(whenShown: Disposable): void {
+    if (this.view.visible) {
+      this.disposables.delete(whenShown);
+      connectOnStart(this.services.connections, this.services.log);
+    }
+  }
+
+  /** The parts of the tree view that auto-refresh and the commands use. */
+  get tree(): Pick<
+    vscode.TreeView<TreeNode>,
+    | 'selection'
+    | 'onDidChangeSelection'
+    | 'visible'
+    | 'onDidChangeVisibility'
+    | 'onDidExpandElement'
+    | 'onDidCollapseElement'
+  > {
+    return this.view;
+  }
+
+  /**
+   * The selected rows, for commands that were called without one. While VS Code requests the rows of a level again, its own
+   * `selection` omits them without an event, although they stay selected.
+   */
+  get selection(): readonly TreeNode[] {
+    const selection = this.view.selection.filter(isTreeNode);
+    if (!selection[0]) {
+      return this.lastSelected.filter(row => this.model.hasRow(row));
+    }
+    // The event of a selection that was made at such a moment lacks them, too.
+    this.lastSelected = selection;
+    return selection;
+  }
+
+  /**
+   * Selects the row of a target, or the nearest one if it has none, after loading the levels above it.
+   * @throws what connecting and listing throw.
+   */
+  async reveal(target: ConnectionTarget, options: RevealOptions = {}): Promise<RowLocation['outcome']> {
+    const row = rowTargetOf(target);
+    if (!row) {
+      const node = this.model.connectionNode(target.connectionId);
+      await this.scrollBelow(node);
+      await this.select(node, options);
+      return 'found';
+    }
+    const { locateRow } = await import('./locateRow');
+    const locate = async () => locateRow(await this.model.tree(target.connectionId), row);
+    let location = await locate();
+    if (location.outcome === 'missing') {
+      // Another client may have created it after its level was loaded.
+      const { node } = location;
+      await this.model.refresh(isParentNode(node) ? node : this.model.parentOrConnection(node));
+      location = await locate();
+    }
+    const { node, outcome, changed } = location;
+    for (const parent of changed) {
+      this.model.show(parent);
+    }
+    await this.select(node, { ...options, expand: outcome === 'found' && node.kind === 'prefix' });
+    return outcome;
+  }
+
+  /** Reveals a target as {@link reveal} does, and informs the user if it was not found. */
+  async revealAndReport(target: ConnectionTarget, options?: RevealOptions): Promise<void> {
+    const outcome = await this.reveal(target, options);
+    const row = rowTargetOf(target);
+    if (row && outcome !== 'found') {
+      void showInformationMessage((await import('./locateRow')).notFoundText(outcome, row));
+    }
+  }
+
+  /** Loads a page and selects its row next to the existing ones, because the row that was clicked is gone. */
+  async loadMore(node: LoadMoreNode): Promise<void> {
+    const beside = await this.model.loadMore(node);
+    if (beside) {
+      await this.select(beside);
+    }
+  }
+
+  /**
+   * Scrolls the first rows of a connection into view. The connection can be the last one in a long view, with all its rows out of
+   * sight.
+   */
+  private async scrollBelow(node: ConnectionNode): Promise<void> {
+    if (this.services.connections.find(node.connectionId)?.state.kind !== 'connected') {
+      return;
+    }
+    let rows = await this.model.children(node);
+    const [only] = rows;
+    if (only?.kind === 'prefix' && rows.length === 1) {
+      rows = await this.model.children(only);
+    }
+    const last = rows.slice(0, rowsBelow).at(-1);
+    if (last) {
+      await this.show(last, { select: false, focus: false });
+    }
+  }
+
+  /** Selects a row, and gives it the focus unless the focus must be preserved. */
+  async select(node: TreeNode, { expand = false, preserveFocus = false } = {}): Promise<void> {
+    // VS Code loses a selection that is made while rows are being updated, for example after connecting.
+    for (let attempts = 0; attempts < maxRevealAttempts; attempts++) {
+      if (attempts === maxRevealAttempts - 1) {
+        // VS Code drops an update that fails with "Tree element not found", and then lacks the row until it requests it again.
+        this.provider.refresh();
+      }
+      await this.show(node, { select: true, focus: !preserveFocus, expand });
+      if (!this.view.visible || this.view.selection[0] === node) {
+        return;
+      }
+    }
+  }
+
+  /**
+   * Expands a connection that the user connected, but not while the view is hidden. A connection that is reestablished after an
+   * outage must not move the view.
+   */
+  private openConnection({ configuration: { id }, state }: Connection): void {
+    if (state.kind === 'connecting') {
+      this.connecting.add(id);
+      return;
+    }
+    const wasConnecting = this.connecting.delete(id);
+    if (wasConnecting && this.view.visible && state.kind !== 'disconnected') {
+      this.show(this.model.connectionNode(id), { select: false, focus: false, expand: true }).catch(error =>
+        this.services.log.error('Expanding a connection', error),
+      );
+    }
+  }
+
+  /**
+   * Reveals one row at a time. Before VS Code 1.117, two calls that load the same level leave it empty (microsoft/vscode#192055).
+   * A reveal fails if the view loads its level at that moment, so it has a second attempt.
+   */
+  private show(node: TreeNode, options: Parameters<vscode.TreeView<TreeNode>['reveal']>[1]): Promise<void> {
+    const attempt = () => this.view.reveal(node, options);
+    const reveal = () => attempt().then(undefined, attempt);
+    this.lastReveal = this.lastReveal.then(reveal, reveal);
+    return this.lastReveal;
+  }
+}
+
+function rowTargetOf(target: ConnectionTarget): RowTarget | undefined {
+  if (isKeyTarget(target)) {
+    return { kind: 'key', bytes: target.key };
+  }
+  return isPrefixTarget(target) ? { kind: 'prefix', bytes: target.prefix } : undefined;
+}

@@ -1,0 +1,142 @@
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import { detailSentences, detailTexts } from '../../capabilities/keys/objectDetailTexts';
+import { maxDocumentKey } from '../../core/keyspace/keyPath';
+import { keyText } from '../../core/keyspace/keyText';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
+import { describeRegistryKey } from '../../core/kubernetes/registryPath';
+import { withoutLinks } from '../shared/dialogs/inertText';
+import {
+  appearanceOfDirectory,
+  appearanceOfKey,
+  appearanceOfResource,
+  showsPlaintextSecret,
+} from '../shared/targets/keyAppearance';
+import { uriFromKey } from '../shared/targets/keyUri';
+import { shortened } from '../../report/messageText';
+import { atRevision, keysText, numberText } from '../../report/numberText';
+import { decorationUri } from './rowDecorations';
+import { type KeyNode, nodeId, type PrefixNode } from './treeNode';
+
+/** What the connection of a row supports. */
+export interface RowTraits {
+  readonly isWritable: boolean;
+  /** True for a cluster, whose keys can change at any time; false for a snapshot file. */
+  readonly isLive: boolean;
+  readonly isKine?: boolean;
+  /** True for keys of a snapshot or of an earlier revision, which can be restored. */
+  readonly isFormer?: boolean;
+  /** How many Secrets the last audit found in plaintext, if it included them. */
+  readonly plaintextSecrets?: number | undefined;
+}
+
+/** Returns the row of a directory. */
+export function prefixItem(node: PrefixNode, traits: RowTraits, etcdPrefixes: EtcdPrefixes): vscode.TreeItem {
+  const { note, icon } = node.isResource
+    ? appearanceOfResource(node.prefix, etcdPrefixes)
+    : appearanceOfDirectory(node.prefix, etcdPrefixes);
+  const label = shortened(note ?? node.name);
+  const item = new vscode.TreeItem(
+    label,
+    node.isAlone ? vscode.TreeItemCollapsibleState.Expanded : vscode.TreeItemCollapsibleState.Collapsed,
+  );
+  item.id = nodeId(node);
+  item.iconPath = new vscode.ThemeIcon(icon);
+  // The number is first, because a narrow view cuts off the end.
+  item.description = [numberText(node.count), ...(note === undefined ? [] : [shortened(node.name)])].join(' · ');
+  const plaintext = isDirectoryOfSecrets(node, etcdPrefixes) ? (traits.plaintextSecrets ?? 0) : 0;
+  const sentences = [keysText(node.count), ...(plaintext > 0 ? [plaintextText(plaintext)] : [])];
+  item.tooltip = tooltipOf(node.prefix, ...sentences);
+  item.contextValue = tokens('prefix', traits);
+  item.resourceUri = decorationUri(node, plaintext > 0);
+  item.accessibilityInformation = {
+    label: [label, l10n.t('directory'), ...sentences].join(', '),
+  };
+  return item;
+}
+
+/** Returns true for the row that contains all Secrets. It also shows the namespace if there is only one. */
+function isDirectoryOfSecrets({ prefix, name, isResource }: PrefixNode, etcdPrefixes: EtcdPrefixes): boolean {
+  return (
+    !isResource && describeRegistryKey(prefix, etcdPrefixes)?.what === 'secret' && name.split('/').includes('secrets')
+  );
+}
+
+function plaintextText(count: number): string {
+  return count === 1
+    ? l10n.t('The last audit found 1 Secret in plaintext')
+    : l10n.t('The last audit found {0} Secrets in plaintext', numberText(count));
+}
+
+/** Returns the row of a key. Clicking it opens the key. */
+export function keyItem(node: KeyNode, traits: RowTraits, etcdPrefixes: EtcdPrefixes): vscode.TreeItem {
+  const { note, icon, color } = appearanceOfKey(node.key, etcdPrefixes, node.details);
+  const item = new vscode.TreeItem(shortened(node.name), vscode.TreeItemCollapsibleState.None);
+  item.id = nodeId(node);
+  item.iconPath = new vscode.ThemeIcon(icon, color === undefined ? undefined : new vscode.ThemeColor(color));
+  const sentences = sentencesOf(node, etcdPrefixes);
+  if (node.details) {
+    item.description = detailTexts(node.details, Date.now()).join(' · ');
+  }
+  const hasDocument = node.key.length <= maxDocumentKey;
+  // Without a tooltip, VS Code asks for one when the pointer rests on the row: see `resolveTreeItem`.
+  if (note !== undefined || !traits.isLive || traits.isFormer) {
+    item.tooltip = keyTooltip(node, etcdPrefixes);
+  }
+  item.contextValue = tokens('key', traits);
+  item.resourceUri = decorationUri(node);
+  // VS Code's own command opens the key as the Explorer does, including to the side or permanently, and does not depend on this
+  // item. The arguments of any other command are discarded when the row is created again, and a click in between fails.
+  if (hasDocument) {
+    const { revision } = node;
+    item.command = {
+      command: 'vscode.open',
+      title: l10n.t('Open Key'),
+      arguments: [
+        uriFromKey(node, { revision }),
+        undefined,
+        revision && atRevision(withoutLinks(shortened(node.name)), revision),
+      ],
+    };
+  }
+  item.accessibilityInformation = {
+    label: [shortened(node.name), note ?? l10n.t('key'), ...sentences].join(', '),
+  };
+  return item;
+}
+
+/** Returns the tooltip of a key, with what else is known about it. */
+export function keyTooltip(node: KeyNode, etcdPrefixes: EtcdPrefixes, ...notes: readonly string[]): string {
+  return tooltipOf(
+    node.key,
+    appearanceOfKey(node.key, etcdPrefixes).note,
+    ...sentencesOf(node, etcdPrefixes),
+    ...notes,
+  );
+}
+
+function sentencesOf({ key, details }: KeyNode, etcdPrefixes: EtcdPrefixes): readonly string[] {
+  return [
+    ...(key.length > maxDocumentKey ? [l10n.t('Too long to open: you can copy or delete this key')] : []),
+    ...(showsPlaintextSecret(key, details, etcdPrefixes)
+      ? [l10n.t('Not encrypted at rest: readable by anyone with access to etcd')]
+      : []),
+    ...(details ? detailSentences(details, Date.now()) : []),
+  ];
+}
+
+/** Returns the tokens that package.json matches with `viewItem`. */
+function tokens(kind: string, { isWritable, isLive, isKine, isFormer }: RowTraits): string {
+  return [
+    kind,
+    ...(isWritable ? ['writable'] : []),
+    ...(isLive ? ['live'] : []),
+    ...(isKine ? ['kine'] : []),
+    ...(isFormer ? ['former'] : []),
+  ].join(' ');
+}
+
+/** Returns plain text, not Markdown, so that no part of a key becomes a link or an image. */
+function tooltipOf(key: Uint8Array, ...notes: readonly (string | undefined)[]): string {
+  return [shortened(keyText(key)), ...notes].filter(line => line !== undefined).join('\n');
+}

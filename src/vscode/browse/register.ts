@@ -1,0 +1,126 @@
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import { type Disposable, DisposableStore } from '../../core/base/disposable';
+import { isRecord } from '../../core/base/isRecord';
+import { registerCommand } from '../shared/commandRegistry';
+import { showInformationMessage } from '../shared/dialogs/dialogs';
+import { type ConnectionTarget, isConnectionTarget, rowsOf } from '../shared/targets/keyTarget';
+import { targetFromUri } from '../shared/targets/keyUri';
+import type { Services } from '../shared/services';
+import { delimiterOf, groupsByNamespace, pageSize, refreshesItself, showsRowDetails } from '../shared/settings';
+import type { CommandId } from '../../manifest/commands';
+import { commands } from '../../manifest/commands';
+import { keyScheme, settings } from '../../manifest/ids';
+import { KeyspaceModel } from './keyspaceModel';
+import { KeyspaceView } from './keyspaceView';
+import { registerRowDecorations } from './rowDecorations';
+import { isParentNode, isTreeNode } from './treeNode';
+
+const rowKeys = () => import('./rowCommands');
+
+/** Registers the keyspace view in the sidebar, and the commands that browse and find keys in it. */
+export function register(services: Services): Disposable {
+  const { atRest, connections, keyChanges, log } = services;
+  const disposables = new DisposableStore();
+  const logProblem = (what: string, error: unknown) => log.error(what, error);
+  const model = disposables.add(
+    new KeyspaceModel(connections, {
+      delimiterOf,
+      pageSize,
+      showsRowDetails,
+      logProblem,
+      atRest,
+      isVisible: (): boolean => view.tree.visible,
+    }),
+  );
+  const view = disposables.add(new KeyspaceView(model, services));
+  disposables.add(registerRowDecorations());
+  services.selection.targets = () => (view.tree.visible ? view.selection : []);
+  services.selection.focused = async () => (await rowKeys()).rowsInFocus(view);
+  const add = (id: CommandId, handler: (target: unknown, others: unknown) => unknown) =>
+    disposables.add(registerCommand(services, id, handler));
+
+  disposables.add(
+    keyChanges.event(change => {
+      const { calledOn } = change;
+      void (isTreeNode(calledOn)
+        ? rowKeys().then(({ followDeletion }) => followDeletion(view, change, calledOn))
+        : model.followChange(change));
+    }),
+  );
+  disposables.add(
+    atRest.onDidChange(id => {
+      model.refresh(model.connectionNode(id)).catch(error => log.error('Looking at encrypted values again', error));
+    }),
+  );
+  disposables.add(
+    vscode.workspace.onDidChangeConfiguration(event => {
+      const names = [settings.delimiter, settings.rowDetails];
+      if (names.some(name => event.affectsConfiguration(`${settings.section}.${name}`))) {
+        model.refreshAll();
+      }
+    }),
+  );
+
+  const followWhenWanted = () => {
+    if (refreshesItself()) {
+      disposables.delete(whenWanted);
+      import('./autoRefresh/followClusters').then(
+        part => disposables.add(part.followClusters(view, services)),
+        error => log.error('Auto-refresh', error),
+      );
+    }
+  };
+  const whenWanted = disposables.add(vscode.workspace.onDidChangeConfiguration(followWhenWanted));
+  followWhenWanted();
+  const followLayout = async () => {
+    const part = groupsByNamespace() ? await import('./byNamespace/namespaceLayout') : undefined;
+    model.setLayout(groupsByNamespace() ? part?.NamespaceLayout : undefined);
+  };
+  disposables.add(vscode.workspace.onDidChangeConfiguration(followLayout));
+  void followLayout();
+  const set = (name: string, isOn: boolean) =>
+    vscode.workspace.getConfiguration(settings.section).update(name, isOn, vscode.ConfigurationTarget.Global);
+  add(commands.startAutoRefresh, () => set(settings.autoRefresh, true));
+  add(commands.stopAutoRefresh, () => set(settings.autoRefresh, false));
+  add(commands.groupByNamespace, () => set(settings.byNamespace, true));
+  add(commands.showKeysAsStored, () => set(settings.byNamespace, false));
+  add(commands.refreshAll, () => model.refreshAll());
+  add(commands.refresh, target => {
+    const node = isTreeNode(target) ? target : view.selection[0];
+    return node && model.refresh(isParentNode(node) ? node : model.parentOrConnection(node));
+  });
+  add(commands.loadMore, node => (isTreeNode(node) && node.kind === 'loadMore' ? view.loadMore(node) : undefined));
+  add(commands.revealInTree, (target, options) => {
+    const key = revealTargetOf(target);
+    return key
+      ? view.revealAndReport(key, { preserveFocus: isRecord(options) && options.preserveFocus === true })
+      : void showInformationMessage(l10n.t('Open a key to reveal it in the etcd view.'));
+  });
+  add(commands.deleteSelected, async () => (await rowKeys()).deleteFocusedRow(view, services));
+  add(commands.renameSelected, async () => (await rowKeys()).renameFocusedRow(view, services));
+  add(commands.copyKey, async (target, selected) => {
+    const { copyKeys, rowsInFocus } = await rowKeys();
+    // The key binding in package.json passes `focused` to copy the row that has the focus.
+    await copyKeys(target === 'focused' ? await rowsInFocus(view) : rowsOf(target, target ? selected : view.selection));
+  });
+  add(commands.copyName, async (target, selected) =>
+    (await rowKeys()).copyNames(rowsOf(target, target ? selected : view.selection)),
+  );
+  return disposables;
+}
+
+/** Returns what to reveal: the target that the caller passed, the document of an editor's title, or the active document. */
+function revealTargetOf(target: unknown): ConnectionTarget | undefined {
+  if (isConnectionTarget(target)) {
+    return target;
+  }
+  const uri = target instanceof vscode.Uri ? target : activeUri();
+  return uri?.scheme === keyScheme ? targetFromUri(uri) : undefined;
+}
+
+/** Returns the URI of the document in the active tab, regardless of the kind of editor. */
+function activeUri(): vscode.Uri | undefined {
+  const input = vscode.window.tabGroups.activeTabGroup.activeTab?.input;
+  return input instanceof vscode.TabInputText || input instanceof vscode.TabInputCustom ? input.uri : undefined;
+}

@@ -1,0 +1,103 @@
+import type { AtRestValues } from '../../capabilities/encryption/atRest/atRestValues';
+import { hasCode } from '../../core/base/errors';
+import { Limiter } from '../../core/base/limiter';
+import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
+import type { KeyNode, LevelNode, ParentNode } from './treeNode';
+
+export interface RowDetailsOptions {
+  /** Returns true if the user enabled the details. */
+  isWanted(): boolean;
+  /** Returns the number of rows per page. */
+  pageSize(): number;
+  /** Called with rows whose details changed. */
+  changed(rows: readonly KeyNode[]): void;
+  logProblem(error: unknown): void;
+  /** Decrypts values. */
+  readonly atRest?: Pick<AtRestValues, 'open'>;
+}
+
+/** The source of the rows, such as the loaded tree of a connection. */
+export interface RowSource {
+  readonly reader: KeyspaceReader;
+  readonly signal: AbortSignal;
+}
+
+/** Milliseconds after which the details that are available are shown while others are still being read. */
+const longestSilence = 500;
+
+/**
+ * Reads details about the objects of rows after the rows are visible: one page of one level at a time for each connection. Rows
+ * whose details cannot be read show none, and errors are only logged.
+ */
+export class RowDetails {
+  private readonly limiters = new WeakMap<KeyspaceReader, Limiter>();
+  private readonly underWay = new WeakMap<ParentNode, AbortController>();
+
+  constructor(private readonly options: RowDetailsOptions) {}
+
+  /** Reads the details of a level that was listed, including those of its existing rows. */
+  followListing(source: RowSource, parent: ParentNode, rows: readonly LevelNode[]): void {
+    this.underWay.get(parent)?.abort();
+    this.underWay.set(parent, new AbortController());
+    this.followMore(source, parent, rows);
+  }
+
+  /** Reads the details of rows that were added to a level, or whose values changed. */
+  followMore(source: RowSource, parent: ParentNode, rows: readonly LevelNode[]): void {
+    if (!this.options.isWanted()) {
+      return;
+    }
+    const ends = [source.signal, this.underWay.get(parent)?.signal].filter(signal => signal !== undefined);
+    void this.readPages(source.reader, rows, AbortSignal.any(ends));
+  }
+
+  /** Reads the details of all rows, page by page. Ends after the first page that fails. */
+  private async readPages(reader: KeyspaceReader, rows: readonly LevelNode[], signal: AbortSignal): Promise<void> {
+    const size = this.options.pageSize();
+    for (let start = 0, isRead = true; isRead && start < rows.length; start += size) {
+      const { runsOfObjects } = await import('./readRowDetails');
+      const runs = runsOfObjects(rows.slice(start, start + size), reader.etcdPrefixes);
+      isRead = runs.length === 0 || (await this.readPage(reader, runs, signal));
+    }
+  }
+
+  /** Returns false if the details could not be read. */
+  private async readPage(
+    reader: KeyspaceReader,
+    runs: readonly (readonly KeyNode[])[],
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    const limiter = this.limiters.get(reader) ?? new Limiter(1);
+    this.limiters.set(reader, limiter);
+    const waiting: KeyNode[] = [];
+    let shownAt = Date.now();
+    const show = () => {
+      shownAt = Date.now();
+      if (waiting.length > 0) {
+        this.options.changed(waiting.splice(0));
+      }
+    };
+    let isRead = true;
+    try {
+      await limiter.run(async () => {
+        const { readRowDetails } = await import('./readRowDetails');
+        const changed = (row: KeyNode) => {
+          waiting.push(row);
+          if (Date.now() - shownAt > longestSilence) {
+            show();
+          }
+        };
+        await readRowDetails(reader, runs, signal, changed, this.options.atRest);
+      }, signal);
+    } catch (error) {
+      isRead = false;
+      if (!hasCode(error, 'cancelled')) {
+        this.options.logProblem(error);
+      }
+    }
+    if (!signal.aborted) {
+      show();
+    }
+    return isRead;
+  }
+}

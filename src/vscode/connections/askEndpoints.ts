@@ -1,0 +1,151 @@
+import * as l10n from '@vscode/l10n';
+import { loadEtcd } from '../../core/lazy';
+import { errorSentence } from '../../report/errors/errorSentences';
+import { shortened } from '../../report/messageText';
+import type { Reach } from '../../sources/tunnels/nodeFinder';
+import {
+  type EndpointProblem,
+  parseEndpoint,
+  type Scheme,
+  schemeOf,
+  splitEndpoints,
+  usesTls,
+} from '../../sources/settings/endpointInput';
+import { clusterOfCommand, type FoundCluster } from './foundClusters';
+import { askText } from './quickInputs';
+import { type Answer, mapAnswer, type StepPlace } from './stepSequence';
+
+/** API servers whose etcd only their providers can reach: Amazon EKS and Azure AKS. Those of GKE have no names. */
+const managedApiServer = /\.(eks\.amazonaws\.com(\.cn)?|azmk8s\.io)(:\d+)?\/?$/i;
+
+/** Milliseconds to wait for a server to show whether it uses TLS. */
+const detectionTimeout = 3000;
+/** The maximum number of endpoints that are probed for TLS. One answer is enough, and etcd recommends at most seven members. */
+const maxProbed = 8;
+
+/**
+ * Asks for endpoints. They can be entered as `host:port`, as for etcdctl. The result always has `https://` or `http://`,
+ * depending on what the servers use. A pasted command line of etcdctl or kube-apiserver also gives the certificates and the user.
+ * @param typed What the user has already entered.
+ */
+export async function askEndpoints(place: StepPlace, current: Reach, typed = ''): Promise<Answer<Reach>> {
+  const { endpoints, ssh, kubectl, tls } = current;
+  // Behind a tunnel, an address is not that of this machine, which must not dial it to detect TLS.
+  const isRemote = (ssh ?? kubectl ?? tls?.source) !== undefined;
+  const assumed = !isRemote
+    ? undefined
+    : endpoints.length === 0 || tls?.source || usesTls(endpoints)
+      ? 'https'
+      : 'http';
+  let pasted: FoundCluster['draft'] | undefined;
+  const answer = await askText({
+    ...place,
+    value: typed || endpoints.join(', '),
+    isAccepted: typed !== '',
+    prompt: l10n.t(
+      'Client addresses of the members, separated by commas. One is enough. If you enter all of them, the connection keeps working when a member fails.',
+    ),
+    placeholder: tls?.source === 'talosctl' ? '10.0.0.1, 10.0.0.2' : '127.0.0.1:2379',
+    validate: text => endpointsProblem(clusterOfCommand(text)?.endpoints.join() ?? text),
+    complete: text => {
+      pasted = clusterOfCommand(text) ?? pasted;
+      return withScheme(clusterOfCommand(text)?.endpoints.join() ?? text, assumed);
+    },
+  });
+  return mapAnswer(answer, text => ({
+    ssh,
+    kubectl,
+    tls,
+    ...(current.username && { username: current.username }),
+    ...pasted,
+    // A command line for these endpoints runs on the host.
+    ...(ssh !== undefined && pasted?.tls?.caFile && { tls: { source: 'ssh', ...pasted.tls } }),
+    endpoints: splitEndpoints(text),
+  }));
+}
+
+function endpointsProblem(text: string): string | undefined {
+  const parts = splitEndpoints(text);
+  if (parts.length === 0) {
+    return l10n.t('Enter at least one endpoint, such as {0}.', '127.0.0.1:2379');
+  }
+  for (const part of parts) {
+    if (managedApiServer.test(part)) {
+      return l10n.t(
+        '{0} is an API server. The provider of this cluster keeps its etcd, and nobody else can connect to it.',
+        shortened(part),
+      );
+    }
+    const result = parseEndpoint(part, 'https');
+    if ('problem' in result) {
+      return endpointProblemText(result.problem, shortened(part));
+    }
+  }
+  return new Set(writtenSchemes(parts)).size > 1
+    ? l10n.t('Use either https:// or http:// for all endpoints.')
+    : undefined;
+}
+
+function endpointProblemText(problem: EndpointProblem, endpoint: string): string {
+  switch (problem) {
+    case 'unknownScheme':
+      return l10n.t('{0} must begin with https:// or http://, or be a socket such as unix:///run/kine.sock.', endpoint);
+    case 'noHost':
+      return l10n.t('{0} is not a host and port, such as 10.0.0.1:2379 or [::1]:2379.', endpoint);
+    case 'badPort':
+      return l10n.t('{0} must have a port between 1 and 65535.', endpoint);
+    case 'addressZone':
+      return l10n.t(
+        '{0} is an IPv6 address with a zone, which is not supported. Use another address of the member.',
+        endpoint,
+      );
+    case 'credentialsInside':
+      return l10n.t('Remove the part before the @. The user has a separate field, and you are asked for the password.');
+    case 'moreThanHostAndPort':
+      return l10n.t('{0} must end after the port.', endpoint);
+  }
+}
+
+/** Adds a scheme to endpoints without one: that of another endpoint, or the one that the servers use. */
+async function withScheme(
+  text: string,
+  assumed: Scheme | undefined,
+): Promise<{ readonly value: string } | { readonly problem: string }> {
+  const parts = splitEndpoints(text);
+  const [written] = writtenSchemes(parts);
+  let scheme: Scheme | undefined;
+  try {
+    scheme =
+      written === undefined ? (assumed ?? (await detectedScheme(parts))) : written === 'https' ? 'https' : 'http';
+  } catch (error) {
+    return { problem: errorSentence(error, { all: [] }) };
+  }
+  if (scheme === undefined) {
+    const [first = ''] = parts;
+    return {
+      problem: l10n.t(
+        '{0} does not answer, so TLS cannot be detected. Begin with https:// if the cluster uses TLS, otherwise with http://.',
+        shortened(first),
+      ),
+    };
+  }
+  const endpoints = parts.map(part => parseEndpoint(part, scheme));
+  const urls = new Set(endpoints.flatMap(result => ('endpoint' in result ? [result.endpoint] : [])));
+  return { value: [...urls].join(', ') };
+}
+
+function writtenSchemes(parts: readonly string[]): readonly string[] {
+  return parts.map(schemeOf).filter(scheme => scheme !== undefined);
+}
+
+/**
+ * Returns `https` if any of the endpoints uses TLS, so that a wrong answer from one of them cannot cause a password to be sent
+ * unencrypted.
+ */
+async function detectedScheme(parts: readonly string[]): Promise<Scheme | undefined> {
+  const { detectTls } = await loadEtcd();
+  const answers = await Promise.all(
+    parts.slice(0, maxProbed).map(part => detectTls(part, { timeoutMilliseconds: detectionTimeout })),
+  );
+  return answers.includes(true) ? 'https' : answers.includes(false) ? 'http' : undefined;
+}

@@ -1,0 +1,172 @@
+/**
+ * The commands for connections. Loaded when one of them runs first: in most windows, connections are only opened by expanding a
+ * row.
+ */
+
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import { isRecord } from '../../core/base/isRecord';
+import type { Connection, Connections } from '../shared/connections/connection';
+import { type ConnectionQuestion, connectionOfRow, pickConnection } from '../shared/dialogs/chooseConnection';
+import { confirmDanger } from '../shared/dialogs/confirmation';
+import { targetFromUri } from '../shared/targets/keyUri';
+import type { Services } from '../shared/services';
+import { commands } from '../../manifest/commands';
+import { extensionId, keyScheme, views } from '../../manifest/ids';
+import { isCluster } from '../../report/connectionConfiguration';
+import { andMore } from '../../report/firstTexts';
+import { quoted } from '../../report/keyInput';
+import { connectAndReport } from './connectAndReport';
+import { fieldsOf } from './connectionDraft';
+import type { ConnectionFeatureServices } from './connectionServices';
+import { acceptedValue } from './stepSequence';
+
+/** Set in `memory` once the user has added a connection, and has seen its Overview. */
+const hasAddedKey = 'hasAddedConnection';
+
+/** @param given Can have the endpoints and the name of a member that another feature started. */
+export async function addConnection(services: ConnectionFeatureServices, given?: unknown): Promise<void> {
+  const { askNewConnection, programTools, testConnection } = await import('./connectionDialogs');
+  const endpoints = isRecord(given) && Array.isArray(given.endpoints) ? given.endpoints.map(String) : [];
+  const draft = await askNewConnection({
+    endpoints,
+    // The button in the title of the view passes the focused row, which can have a name too.
+    ...(endpoints.length > 0 && isRecord(given) && typeof given.name === 'string' && { name: given.name }),
+    otherNames: namesOfOthers(services),
+    programs: programTools(services.log),
+    test: tested =>
+      testConnection(services, { id: services.connectionSettings.newId(tested.name), ...fieldsOf(tested) }),
+  });
+  if (draft !== undefined) {
+    const isFirst = !services.connections.all.some(isCluster) && !services.memory?.get(hasAddedKey);
+    const id = await services.connectionSettings.add(draft.readOnly ? draft : { ...draft, askBeforeFirstChange: true });
+    if (isFirst) {
+      void services.memory?.update(hasAddedKey, true);
+      // Before connecting, which can take long: by then, the user may have opened something else.
+      await vscode.commands.executeCommand(commands.showOverview, { connectionId: id, isUnasked: true });
+    }
+    await vscode.commands.executeCommand(`${views.keyspace}.focus`);
+    await connectAndReport(services, id);
+  }
+}
+
+export async function editConnection(services: ConnectionFeatureServices, target: unknown): Promise<void> {
+  const title = l10n.t('Edit Connection');
+  const connection = await chosenConnection(services.connections, target, { title, applies: isCluster });
+  if (connection !== undefined) {
+    await (await import('./connectionDialogs')).editConnection(
+      services,
+      connection,
+      namesOfOthers(services, connection),
+    );
+  }
+}
+
+export async function renameConnection(services: ConnectionFeatureServices, target: unknown): Promise<void> {
+  const title = l10n.t('Rename Connection');
+  const connection = await chosenConnection(services.connections, target, { title, applies: isCluster });
+  if (connection !== undefined) {
+    const { id, name } = connection.configuration;
+    const { askName } = await import('./connectionDialogs');
+    const newName = acceptedValue(await askName({ title }, name, namesOfOthers(services, connection)));
+    if (newName !== undefined && newName !== name) {
+      await services.connectionSettings.update(id, { name: newName });
+    }
+  }
+}
+
+export async function removeConnection(services: ConnectionFeatureServices, target: unknown): Promise<void> {
+  const title = l10n.t('Remove Connection');
+  const connection = await chosenConnection(services.connections, target, { title, applies: isCluster });
+  if (connection !== undefined && (await confirmRemoval(connection))) {
+    await services.connectionSettings.remove(connection.configuration.id);
+    await services.connectionSecrets.remove(connection.configuration);
+  }
+}
+
+/**
+ * Connects to a cluster.
+ * @returns True if the connection is established.
+ */
+export async function connect(services: Services, target: unknown): Promise<boolean> {
+  const connection = await chosenConnection(services.connections, target, {
+    title: l10n.t('Connect'),
+    applies: ({ state }) => state.kind === 'disconnected' || state.kind === 'failed',
+    none: l10n.t('Every connection is connected already.'),
+  });
+  return connection !== undefined && connectAndReport(services, connection.configuration.id);
+}
+
+/**
+ * Connects again after a failure.
+ * @returns True if the connection is established.
+ */
+export async function retryConnection(services: Services, target: unknown): Promise<boolean> {
+  const connection = await chosenConnection(services.connections, target, {
+    title: l10n.t('Retry'),
+    applies: ({ state }) => state.kind === 'failed',
+    none: l10n.t('No connection has failed.'),
+  });
+  return connection !== undefined && connectAndReport(services, connection.configuration.id);
+}
+
+export async function disconnect({ connections }: Services, target: unknown): Promise<void> {
+  const connection = await chosenConnection(connections, target, {
+    title: l10n.t('Disconnect'),
+    applies: ({ state }) => state.kind === 'connected' || state.kind === 'connecting',
+    none: l10n.t('No connection is connected.'),
+  });
+  if (connection !== undefined) {
+    await connections.disconnect(connection.configuration.id);
+  }
+}
+
+/** Opens the settings of connections. Connections belong to the machine that the extension runs on, and so do their settings. */
+export async function openSettings(): Promise<void> {
+  const query = `@ext:${extensionId}`;
+  await (vscode.env.remoteName === undefined
+    ? vscode.commands.executeCommand('workbench.action.openSettings', query)
+    : vscode.commands.executeCommand('workbench.action.openRemoteSettings', { query }));
+}
+
+function namesOfOthers({ connections }: Services, connection?: Connection): readonly string[] {
+  return connections.all
+    .filter(({ configuration }) => configuration.id !== connection?.configuration.id)
+    .map(({ configuration }) => configuration.name);
+}
+
+/** Maximum number of unsaved keys to name in the question. */
+const maxNamed = 10;
+
+function confirmRemoval({ configuration: { id, name } }: Connection): Promise<boolean> {
+  const unsaved = vscode.workspace.textDocuments.filter(
+    ({ uri, isDirty }) => isDirty && uri.scheme === keyScheme && uri.authority === id,
+  );
+  const names = unsaved.slice(0, maxNamed).map(({ uri }) => quoted(targetFromUri(uri).key));
+  return confirmDanger({
+    message: l10n.t("Remove the connection '{0}'?", name),
+    detail: [
+      ...(names.length > 0
+        ? [
+            l10n.t('These keys have unsaved changes, which can no longer be saved:'),
+            ...names,
+            ...andMore(unsaved.length - names.length),
+            '',
+          ]
+        : []),
+      l10n.t(
+        'Its settings and its stored password and certificates, if any, are removed from VS Code. The cluster and its keys are not changed.',
+      ),
+    ].join('\n'),
+    confirmLabel: l10n.t('Remove'),
+  });
+}
+
+/** Returns the connection of the row that a command was called on; otherwise, the one that the user picks. */
+export async function chosenConnection(
+  connections: Connections,
+  target: unknown,
+  question: ConnectionQuestion,
+): Promise<Connection | undefined> {
+  return connectionOfRow(connections, target) ?? pickConnection(connections, question);
+}

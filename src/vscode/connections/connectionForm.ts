@@ -1,0 +1,291 @@
+import { isDeepStrictEqual } from 'node:util';
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import { askConfigurationFile } from '../shared/atRest/askConfigurationFile';
+import type { Connection } from '../shared/connections/connection';
+import { programTools } from '../shared/connections/remotePrompts';
+import { showWarningMessage } from '../shared/dialogs/dialogs';
+import { placeOf } from '../../report/connectionConfiguration';
+import type { ProgramTools } from '../../sources/tunnels/programs';
+import { usesTls } from '../../sources/settings/endpointInput';
+import { askEndpoints } from './askEndpoints';
+import { askPolicy } from './askPolicy';
+import { askWhere } from './askWhere';
+import { askCertificates, describeTls, isHalfPair } from './certificatesForm';
+import { connectAndReport } from './connectAndReport';
+import { type ConnectionDraft, fieldsOf } from './connectionDraft';
+import { askColor, askDelimiter, askLabel, askName, askUsername } from './connectionFields';
+import type { ConnectionFeatureServices } from './connectionServices';
+import { askPluginName, askSocket, withPlugin } from './kmsPluginQuestions';
+import { askChoice, type Choice, separator } from './quickInputs';
+import { type Answer, acceptedValue, type FormAnswer, mapAnswer, type StepPlace } from './stepSequence';
+import { testConnection } from './testConnection';
+
+type Field = Exclude<keyof ConnectionDraft, 'group' | 'ssh' | 'kubectl' | 'askBeforeFirstChange'> | 'where';
+type Action = 'done' | 'test' | 'more' | Field;
+
+export interface FormOptions {
+  readonly place: StepPlace;
+  /** The label of the row that accepts the form. */
+  readonly acceptLabel: string;
+  readonly otherNames: readonly string[];
+  readonly programs: ProgramTools;
+  /** True for a connection that is not in the settings yet. */
+  readonly isNew?: boolean;
+  /** Connects with a draft and shows the result. Returns true if the cluster accepted the connection. */
+  readonly test: (draft: ConnectionDraft) => Promise<boolean>;
+}
+
+/**
+ * Shows all fields of a connection in one list. Choosing an option toggles it; choosing any other row asks for its field. Then
+ * the first row, which accepts the form, is selected again. Asks before it discards changes.
+ */
+export async function askConnection(
+  draft: ConnectionDraft,
+  options: FormOptions,
+): Promise<FormAnswer<ConnectionDraft>> {
+  let current = draft;
+  let selected: Action = 'done';
+  // A new connection rarely needs more than where it is and how it is protected.
+  let showsAll = !options.isNew;
+  for (;;) {
+    const answer: Answer<Action> = await askChoice<Action>({
+      ...options.place,
+      placeholder: l10n.t('Choose what to change'),
+      choices: choicesOf(current, options, showsAll),
+      active: selected,
+    });
+    if (answer === 'back') {
+      return { backWith: current };
+    }
+    const chosen: Action | 'discard' | 'stay' = answer?.value ?? (await askAboutChanges(draft, current, options));
+    if (chosen === 'discard') {
+      return undefined;
+    }
+    if (chosen === 'stay') {
+      continue;
+    }
+    // A client certificate requires its key, and the reverse.
+    const isIncomplete = usesTls(current.endpoints) && isHalfPair(current.tls ?? {});
+    const action: Action = isIncomplete && (chosen === 'done' || chosen === 'test') ? 'tls' : chosen;
+    if (action === 'done') {
+      return { value: current };
+    }
+    if (action === 'more') {
+      showsAll = true;
+      selected = 'encryptionConfigurationFile';
+      continue;
+    }
+    if (action === 'test') {
+      selected = (await options.test(current)) ? 'done' : 'test';
+      continue;
+    }
+    selected = action === 'where' ? 'endpoints' : action;
+    const changed = await askField(action, current, options);
+    // Closing the input of a field does not close the form.
+    if (changed !== undefined && changed !== 'back') {
+      current = { ...current, ...('value' in changed ? changed.value : changed.backWith) };
+      selected = 'done';
+    }
+  }
+}
+
+/** If a closed form has changes, asks whether to keep them. */
+async function askAboutChanges(
+  before: ConnectionDraft,
+  after: ConnectionDraft,
+  { acceptLabel, isNew = false }: FormOptions,
+): Promise<'done' | 'discard' | 'stay'> {
+  if (isDeepStrictEqual(fieldsOf(after), fieldsOf(before))) {
+    return 'discard';
+  }
+  const discard = l10n.t("Don't Save");
+  const answer = await showWarningMessage(
+    isNew
+      ? l10n.t("Do you want to save the new connection '{0}'?", after.name)
+      : l10n.t("Do you want to save the changes you made to '{0}'?", after.name),
+    { modal: true, detail: l10n.t("Your changes will be lost if you don't save them.") },
+    acceptLabel,
+    discard,
+  );
+  return answer === acceptLabel ? 'done' : answer === discard ? 'discard' : 'stay';
+}
+
+function choicesOf(
+  draft: ConnectionDraft,
+  { acceptLabel, isNew }: FormOptions,
+  showsAll: boolean,
+): readonly (Choice<Action> | vscode.QuickPickItem)[] {
+  const row = (value: Action, label: string, icon: string, description: string): Choice<Action> => ({
+    label,
+    iconPath: new vscode.ThemeIcon(icon),
+    description,
+    value,
+  });
+  const mark = (value: Action, label: string, isOn: boolean | undefined, meaning: string): Choice<Action> => ({
+    label,
+    iconPath: new vscode.ThemeIcon(isOn ? 'pass-filled' : 'circle-large-outline'),
+    description: isOn ? l10n.t('on') : l10n.t('off'),
+    detail: meaning,
+    value,
+  });
+  const none = l10n.t('none');
+  const asksFirst = !draft.readOnly && (isNew || draft.askBeforeFirstChange);
+  const first: (Choice<Action> | vscode.QuickPickItem)[] = [
+    { label: acceptLabel, iconPath: new vscode.ThemeIcon('check'), value: 'done' },
+    { label: l10n.t('Test Connection'), iconPath: new vscode.ThemeIcon('pulse'), value: 'test' },
+    separator(l10n.t('Cluster')),
+    {
+      ...row('endpoints', l10n.t('Endpoints…'), 'globe', placeOf({ id: '', ...draft })),
+      buttons: [{ iconPath: new vscode.ThemeIcon('remote'), tooltip: l10n.t('Change Where the Cluster Is…') }],
+      buttonValue: 'where',
+    },
+    row('name', l10n.t('Name…'), 'edit', draft.name),
+    ...(usesTls(draft.endpoints)
+      ? [row('tls', l10n.t('Certificates…'), 'verified', describeTls(draft.tls ?? {}))]
+      : []),
+    row('username', l10n.t('User…'), 'person', draft.username || none),
+    separator(l10n.t('Safety')),
+    {
+      ...mark('readOnly', l10n.t('Read-only'), draft.readOnly, l10n.t('Refuses every write on this connection')),
+      ...(asksFirst && { description: l10n.t('off, but asks before the first change to a Kubernetes cluster') }),
+    },
+    mark(
+      'production',
+      l10n.t('Production'),
+      draft.production,
+      l10n.t('Marked in the view; deletions, restores and maintenance require typed confirmation'),
+    ),
+  ];
+  if (!showsAll) {
+    return [...first, row('more', l10n.t('More…'), 'ellipsis', l10n.t('Encryption at rest, color, label, delimiter'))];
+  }
+  return [
+    ...first,
+    separator(l10n.t('Encryption at rest')),
+    row(
+      'encryptionConfigurationFile',
+      l10n.t('EncryptionConfiguration…'),
+      'lock',
+      draft.encryptionConfigurationFile ?? none,
+    ),
+    row('kmsPlugins', l10n.t('KMS Plugins…'), 'plug', Object.keys(draft.kmsPlugins ?? {}).join(', ') || none),
+    row(
+      'encryptionPolicy',
+      l10n.t('Encryption Policy…'),
+      'shield',
+      Object.keys(draft.encryptionPolicy ?? {}).join(', ') || none,
+    ),
+    separator(l10n.t('View')),
+    row('color', l10n.t('Color…'), 'symbol-color', draft.color ?? l10n.t('default')),
+    row('label', l10n.t('Label…'), 'tag', draft.label || none),
+    row('delimiter', l10n.t('Delimiter…'), 'list-tree', describeDelimiter(draft.delimiter)),
+    mark(
+      'connectOnStart',
+      l10n.t('Connect on start'),
+      draft.connectOnStart,
+      l10n.t('Connects as soon as the view is first shown'),
+    ),
+  ];
+}
+
+function describeDelimiter(delimiter: string | undefined): string {
+  if (delimiter === undefined) {
+    return l10n.t('as in the settings');
+  }
+  return delimiter === '' ? l10n.t('no levels') : delimiter;
+}
+
+async function askField(
+  field: Field,
+  draft: ConnectionDraft,
+  { place: { title }, otherNames, programs }: FormOptions,
+): Promise<FormAnswer<Partial<ConnectionDraft>>> {
+  const place: StepPlace = { title, canGoBack: true };
+  switch (field) {
+    case 'endpoints':
+      return askEndpoints(place, draft);
+    case 'where':
+      return askWhere(place, draft, programs);
+    case 'name':
+      return mapAnswer(await askName(place, draft.name, otherNames), name => ({ name }));
+    case 'tls':
+      return mapAnswer(await askCertificates(place, draft), tls => ({ tls }));
+    case 'username':
+      return mapAnswer(await askUsername(place, draft.username ?? ''), username => ({ username }));
+    case 'encryptionConfigurationFile': {
+      const answer = await askConfigurationFile({
+        title,
+        placeHolder: l10n.t('Choose the EncryptionConfiguration of the API server to decrypt and encrypt values'),
+        files: [draft.encryptionConfigurationFile],
+        without: { label: l10n.t('Without a Configuration'), iconPath: new vscode.ThemeIcon('circle-slash') },
+      });
+      return answer && { value: { encryptionConfigurationFile: answer.file } };
+    }
+    case 'kmsPlugins': {
+      const { kmsPlugins } = draft;
+      const name = await askPluginName(title, Object.keys(kmsPlugins ?? {}));
+      const socket = name && (await askSocket(title, name, kmsPlugins?.[name] ?? ''));
+      return name && socket !== undefined ? { value: { kmsPlugins: withPlugin(kmsPlugins, name, socket) } } : undefined;
+    }
+    case 'encryptionPolicy': {
+      const answer = await askPolicy(title, draft.encryptionPolicy ?? {});
+      return answer && { value: { encryptionPolicy: Object.keys(answer).length > 0 ? answer : undefined } };
+    }
+    case 'color':
+      return askColor(place, draft.color);
+    case 'label':
+      return mapAnswer(await askLabel(place, draft.label ?? ''), label => ({ label }));
+    case 'delimiter':
+      return askDelimiter(place, draft.delimiter);
+    case 'readOnly':
+    case 'production':
+    case 'connectOnStart':
+      return { value: { [field]: !draft[field] } };
+  }
+}
+
+/** All optional fields, so that an update also removes the fields that the draft no longer has. */
+const emptyDraft = {
+  ssh: undefined,
+  kubectl: undefined,
+  tls: undefined,
+  username: undefined,
+  readOnly: undefined,
+  askBeforeFirstChange: undefined,
+  production: undefined,
+  label: undefined,
+  color: undefined,
+  group: undefined,
+  delimiter: undefined,
+  encryptionConfigurationFile: undefined,
+  kmsPlugins: undefined,
+  encryptionPolicy: undefined,
+  connectOnStart: undefined,
+} satisfies Record<keyof Omit<ConnectionDraft, 'name' | 'endpoints'>, undefined>;
+
+/** Shows the form of a connection and saves the changes. Reconnects unless the connection was disconnected. */
+export async function editConnection(
+  services: ConnectionFeatureServices,
+  { configuration: { id, ...before } }: Connection,
+  otherNames: readonly string[],
+): Promise<void> {
+  const draft = acceptedValue(
+    await askConnection(before, {
+      place: { title: l10n.t('Edit Connection: {0}', before.name) },
+      acceptLabel: l10n.t('Save'),
+      otherNames,
+      programs: programTools(services.log),
+      test: tested => testConnection(services, { id, ...fieldsOf(tested) }),
+    }),
+  );
+  if (draft === undefined) {
+    return;
+  }
+  const after = fieldsOf(draft);
+  const wasIdle = services.connections.find(id)?.state.kind === 'disconnected';
+  await services.connectionSettings.update(id, { ...emptyDraft, ...after });
+  if (!wasIdle) {
+    await connectAndReport(services, id);
+  }
+}

@@ -1,0 +1,97 @@
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import type { AuditRequest } from '../../../capabilities/encryption/audit/auditRun';
+import { equalBytes } from '../../../core/base/bytes';
+import { policyRuleFor } from '../../../core/encryption/audit/policy';
+import { policyPrefixes } from '../../../core/encryption/audit/policyPrefixes';
+import { type AuditableResource, findResources, secretsPrefixes } from '../../../core/encryption/audit/storedResources';
+import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
+import { type Registries, registryPrefixes } from '../../../core/kubernetes/registryPath';
+import { pickSeveral } from '../../shared/dialogs/pickSeveral';
+import type { Services } from '../../shared/services';
+import { shortened } from '../../../report/messageText';
+import { numberText } from '../../../report/numberText';
+import { auditedReader } from './chooseConfiguration';
+
+interface ResourceItem extends vscode.QuickPickItem {
+  readonly prefixes: readonly Uint8Array[];
+}
+
+/** Asks which resources to audit. Returns undefined if the user closed the list. */
+export async function chooseResources(
+  { connections }: Pick<Services, 'connections'>,
+  request: AuditRequest,
+): Promise<AuditRequest | undefined> {
+  let registries: Registries = { found: [], isComplete: false };
+  let ofPolicy: readonly string[] = [];
+  const policy = connections.find(request.connectionId)?.configuration.encryptionPolicy ?? {};
+  const isChosen = (item: ResourceItem) =>
+    policyRuleFor(item.label, policy) !== undefined ||
+    item.prefixes.some(prefix => request.prefixes.some(wanted => equalBytes(wanted, prefix)));
+  const listItems = async () => {
+    const reader = await auditedReader(connections, request.connectionId);
+    registries = await findRegistries(reader);
+    const items = itemsOf((await findResources(reader, registries)).resources, registries.found);
+    ofPolicy = items.filter(isResource).flatMap(({ label }) => (policyRuleFor(label, policy) ? [label] : []));
+    return items.map(item => (isResource(item) ? { ...item, picked: isChosen(item) } : item));
+  };
+  const chosen = await pickSeveral(listItems(), {
+    title: l10n.t('Audit Encryption at Rest'),
+    placeholder: l10n.t('Choose the resources to audit'),
+    ignoreFocusOut: true,
+  });
+  const names = chosen?.map(({ label }) => label) ?? [];
+  const prefixes = chosen?.filter(isResource).flatMap(item => item.prefixes) ?? [];
+  if (ofPolicy.length > 0 && ofPolicy.every(name => names.includes(name))) {
+    const reader = await auditedReader(connections, request.connectionId);
+    const needed = (await policyPrefixes(reader, policy, registries)).prefixes;
+    prefixes.push(...needed.filter(prefix => !prefixes.some(each => equalBytes(each, prefix))));
+  }
+  return prefixes.length === 0 ? undefined : { ...request, prefixes, registries };
+}
+
+/** Returns the items of the list: Secrets first, then resources that often contain secrets, then all others. */
+function itemsOf(
+  resources: readonly AuditableResource[],
+  registries: readonly string[],
+): readonly (ResourceItem | vscode.QuickPickItem)[] {
+  const item = ({ name, prefix, count, registry }: AuditableResource): ResourceItem => ({
+    label: shortened(name),
+    description: [
+      numberText(count),
+      // Different API servers can have resources of the same name.
+      ...(registryPrefixes.includes(registry) ? [] : [shortened(registry)]),
+    ].join(' · '),
+    prefixes: [prefix],
+  });
+  const secrets = resources.filter(isSecrets);
+  const count = secrets.reduce((sum, secret) => sum + secret.count, 0);
+  const rest = resources.filter(resource => !isSecrets(resource));
+  const isFirst = ({ name, isCustom }: AuditableResource) => name === 'configmaps' && !isCustom;
+  const custom = rest.filter(({ isCustom }) => isCustom);
+  const builtIn = rest.filter(resource => !resource.isCustom && !isFirst(resource));
+  return [
+    {
+      label: 'secrets',
+      description: numberText(count),
+      prefixes: secretsPrefixes(registries),
+    },
+    ...rest.filter(isFirst).map(item),
+    ...(custom.length > 0 ? [separator(l10n.t('Custom Resources'))] : []),
+    ...custom.map(item),
+    ...(builtIn.length > 0 ? [separator(l10n.t('Other Resources'))] : []),
+    ...builtIn.map(item),
+  ];
+}
+
+function isSecrets({ name, isCustom }: AuditableResource): boolean {
+  return name === 'secrets' && !isCustom;
+}
+
+function separator(label: string): vscode.QuickPickItem {
+  return { label, kind: vscode.QuickPickItemKind.Separator };
+}
+
+function isResource(item: vscode.QuickPickItem): item is ResourceItem {
+  return 'prefixes' in item;
+}

@@ -1,0 +1,143 @@
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import { RecentMap } from '../../../core/base/collections';
+import type { DisposableStore } from '../../../core/base/disposable';
+import { EtcdscopeError } from '../../../core/base/errors';
+import { parseAtRest } from '../../../core/encryption';
+import { keyText } from '../../../core/keyspace/keyText';
+import { isReadableAtRest } from '../../../core/kubernetes/atRest/atRestLabel';
+import { loadKubernetes } from '../../../core/lazy';
+import { signalOf } from '../../shared/dialogs/progress';
+import type { KeyTarget } from '../../shared/targets/keyTarget';
+import type { Services } from '../../shared/services';
+import { errorSentence } from '../../../report/errors/errorSentences';
+import { shortened } from '../../../report/messageText';
+import { numberText } from '../../../report/numberText';
+import { envelopeFacts, labelledEnvelope, labelledPlaintext } from './byteLabels';
+import {
+  bytesText,
+  type LabelledBytes,
+  type RawBytesText,
+  rawBytesText,
+  type Tone,
+  type ToneRange,
+  toneNames,
+} from './rawBytesText';
+
+/**
+ * Returns the text of a document with raw bytes. If they cannot be read, the text is the error message, because a virtual
+ * document cannot report errors in any other way.
+ */
+export async function provideRawBytes(
+  { connections, log }: Services,
+  target: KeyTarget,
+  uri: vscode.Uri,
+  token: vscode.CancellationToken,
+): Promise<string> {
+  try {
+    const reader = await connections.reader(target.connectionId);
+    const { keyValues } = await reader.range(
+      { key: target.key, revision: target.revision },
+      { signal: signalOf(token) },
+    );
+    const [keyValue] = keyValues;
+    if (keyValue === undefined) {
+      throw new EtcdscopeError('key.notFound', { connectionId: target.connectionId, key: keyText(target.key) });
+    }
+    const name = connections.find(target.connectionId)?.configuration.name ?? target.connectionId;
+    const head = [
+      shortened(keyText(target.key)),
+      l10n.t('{connection} · revision {revision} · {size}', {
+        connection: shortened(name),
+        revision: numberText(keyValue.modRevision),
+        size: bytesText(keyValue.value.length),
+      }),
+    ];
+    const { text, ranges } = await describe(target.key, keyValue.value, head);
+    rangesByUri.set(uri.toString(), ranges);
+    return text;
+  } catch (error) {
+    log.error(`Raw bytes of ${keyText(target.key)}`, error);
+    return `${errorSentence(error, connections)}\n`;
+  }
+}
+
+async function describe(key: Uint8Array, value: Uint8Array, head: readonly string[]): Promise<RawBytesText> {
+  const envelope = parseAtRest(value);
+  if (envelope && isReadableAtRest(value)) {
+    const { bodyStart } = envelope;
+    const runs: readonly LabelledBytes[] = [
+      { start: 0, end: bodyStart, label: l10n.t('Label of an encrypted value'), tone: 'name' },
+      { start: bodyStart, end: value.length, label: l10n.t('Readable'), tone: 'readable' },
+    ];
+    const fact = l10n.t(
+      'Labeled as encrypted, but not encrypted: anyone who can read etcd, its data directory or a backup can read this',
+    );
+    return rawBytesText(value, runs, [...head, fact]);
+  }
+  if (envelope) {
+    return rawBytesText(value, labelledEnvelope(envelope), [...head, ...envelopeFacts(envelope)]);
+  }
+  const { decodeValue } = await loadKubernetes();
+  const decoded = decodeValue(key, value);
+  const runs = labelledPlaintext(value, decoded);
+  const isReadable = runs.some(({ tone }) => tone === 'readable');
+  const facts = [
+    l10n.t('Not encrypted: anyone who can read etcd, its data directory or a backup can read this'),
+    ...(isReadable ? [l10n.t('The data of the Secret is highlighted below')] : []),
+  ];
+  return rawBytesText(value, runs, [...head, ...facts]);
+}
+
+const maxRemembered = 50;
+
+/** The colored ranges of documents that may be visible, by URI. */
+const rangesByUri = new RecentMap<string, readonly ToneRange[]>(maxRemembered);
+
+const colors: Readonly<Record<Tone, string | undefined>> = {
+  name: 'charts.blue',
+  nonce: 'charts.yellow',
+  tag: 'charts.purple',
+  key: 'charts.green',
+  ciphertext: 'descriptionForeground',
+  readable: 'charts.red',
+  other: undefined,
+};
+
+let types: Readonly<Record<Tone, vscode.TextEditorDecorationType>> | undefined;
+
+/** Colors the parts of the value. Their descriptions contain the same information. */
+export function decorateRawBytes(editors: readonly vscode.TextEditor[], disposables: DisposableStore): void {
+  types ??= createTypes(disposables);
+  for (const editor of editors) {
+    const ranges = rangesByUri.get(editor.document.uri.toString()) ?? [];
+    for (const tone of toneNames) {
+      const shown = ranges.filter(range => range.tone === tone);
+      editor.setDecorations(
+        types[tone],
+        shown.map(({ line, start, end }) => new vscode.Range(line, start, line, end)),
+      );
+    }
+  }
+}
+
+function createTypes(disposables: DisposableStore): Readonly<Record<Tone, vscode.TextEditorDecorationType>> {
+  const create = (tone: Tone) => {
+    const color = colors[tone];
+    return disposables.add(
+      vscode.window.createTextEditorDecorationType({
+        ...(color !== undefined && { color: new vscode.ThemeColor(color) }),
+        ...(tone === 'readable' && { fontWeight: 'bold', overviewRulerColor: new vscode.ThemeColor('charts.red') }),
+      }),
+    );
+  };
+  return {
+    name: create('name'),
+    nonce: create('nonce'),
+    tag: create('tag'),
+    key: create('key'),
+    ciphertext: create('ciphertext'),
+    readable: create('readable'),
+    other: create('other'),
+  };
+}

@@ -1,0 +1,63 @@
+import * as l10n from '@vscode/l10n';
+import type { AuditRequest } from '../../../capabilities/encryption/audit/auditRun';
+import type { KeptVerdict, Verdict } from '../../../capabilities/encryption/audit/savedVerdict';
+import { hasCode } from '../../../core/base/errors';
+import { flag, list, optional, record, type ShapeType, text } from '../../../core/base/shape';
+import { keyFromPath, pathFromKey } from '../../../core/keyspace/keyPath';
+import { textLanguage } from '../../../report/numberText';
+import { dateTimeText } from '../../../report/timeText';
+
+/** Enough for all resources of a large cluster, with API group names of the usual length. */
+const maxPrefixes = 500;
+const prefix = text(1000);
+
+const shape = record({
+  connectionId: text(500),
+  prefixes: list(prefix, maxPrefixes),
+  registries: optional(record({ found: list(prefix, maxPrefixes), isComplete: flag })),
+});
+
+/**
+ * Returns the state that the tab of an audit keeps for the next window: its scope, but neither the configuration nor a result.
+ */
+export function keptAudit({ connectionId, prefixes, registries }: AuditRequest): ShapeType<typeof shape> | undefined {
+  const kept = { connectionId, prefixes: prefixes.map(pathFromKey), ...(registries && { registries }) };
+  return shape(kept) ? kept : undefined;
+}
+
+/** Returns the audit from the saved state of a tab. Undefined for any value that {@link keptAudit} does not return. */
+export function auditOf(kept: unknown): AuditRequest | undefined {
+  if (!shape(kept)) {
+    return undefined;
+  }
+  const { connectionId, prefixes, registries } = kept;
+  try {
+    return { connectionId, prefixes: prefixes.map(keyFromPath), ...(registries && { registries }) };
+  } catch (error) {
+    if (hasCode(error, 'key.invalid')) {
+      return undefined;
+    }
+    throw error;
+  }
+}
+
+/**
+ * Returns the verdict that a restored tab shows until the audit runs again. It is never shown as good, because it may be
+ * outdated.
+ */
+export function earlierVerdict(verdict: KeptVerdict | undefined): Verdict {
+  const detail = l10n.t(
+    'The details were not kept when the window reloaded. Run the audit again to see them and the current state.',
+  );
+  if (!verdict) {
+    return { level: 'information', sentence: l10n.t('This audit has no result.'), summary: '', detail };
+  }
+  const { level, sentence, summary, at } = verdict;
+  const time = dateTimeText(at, textLanguage);
+  return {
+    level: level === 'good' ? 'information' : level,
+    sentence: l10n.t('Result of {time}: {sentence}', { time, sentence }),
+    summary,
+    detail,
+  };
+}

@@ -1,0 +1,133 @@
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import { decrypting } from '../../capabilities/encryption/atRest/decrypting';
+import type { RunContext } from '../../capabilities/capability';
+import { headerOf, omissionLines } from '../../capabilities/export/manifestHeader';
+import { collectManifests, type ReadObjects } from '../../capabilities/export/manifestSource';
+import { errorAbout } from '../../capabilities/keys/errorAbout';
+import { knownRegistries } from '../../capabilities/knownRegistries';
+import { emptyBytes } from '../../core/base/bytes';
+import type { ManifestList } from '../../core/kubernetes';
+import { shownSource } from '../shared/connections/connectedSource';
+import { chooseConnection } from '../shared/dialogs/chooseConnection';
+import { showInformationMessage, showWarningMessage } from '../shared/dialogs/dialogs';
+import { withCancellableProgress } from '../shared/dialogs/progress';
+import { askForFile, writeChosenFile } from '../shared/dialogs/saveText';
+import {
+  type ConnectionTarget,
+  isConnectionTarget,
+  isKeysTarget,
+  isKeyTarget,
+  isPrefixTarget,
+} from '../shared/targets/keyTarget';
+import { connectionIdOf, givenRows, keyRowsOf } from '../shared/targets/selectedRows';
+import type { Services } from '../shared/services';
+import { lastSegment } from '../../report/keyInput';
+import { shortened } from '../../report/messageText';
+import { numberText } from '../../report/numberText';
+
+/**
+ * Exports Kubernetes objects as a YAML file for `kubectl apply`: those of the selected rows, of a namespace, or those that another
+ * feature lists. This is how to restore objects through the API server, which validates them and makes what belongs to them.
+ */
+export async function exportManifests(services: Services, given: unknown, selected: unknown): Promise<void> {
+  const title = l10n.t('Export as YAML for kubectl apply');
+  const all = givenRows(services, given, selected);
+  const target = [given, all[0]].find(isConnectionTarget) ?? (await chosenTarget(services, title));
+  const rows = keyRowsOf(given, all);
+  if (!target || (rows.length > 1 && connectionIdOf(rows) === undefined)) {
+    return;
+  }
+  const targets = rows.length > 1 ? rows : [target];
+  try {
+    const objects = await withCancellableProgress(l10n.t('Reading objects'), undefined, (report, signal) =>
+      collect(services, targets, { progress: share => report({ share }), signal }),
+    );
+    await save(services, target, { title, ...objects });
+  } catch (error) {
+    const { connectionId } = target;
+    throw errorAbout(
+      error,
+      isKeyTarget(target) || isPrefixTarget(target) ? target : { connectionId, prefix: emptyBytes },
+    );
+  }
+}
+
+async function chosenTarget(services: Services, title: string): Promise<ConnectionTarget | undefined> {
+  const connection = await chooseConnection(services, undefined, { title });
+  return connection && { connectionId: connection.configuration.id };
+}
+
+async function collect(
+  services: Services,
+  targets: readonly ConnectionTarget[],
+  context: RunContext,
+): Promise<ReadObjects> {
+  const { connections } = services;
+  const [{ connectionId }] = targets as [ConnectionTarget];
+  // Listed keys have revisions of their own; everything else is exported as the tree shows it.
+  const { reader: shown } = await shownSource(connections, connectionId);
+  const reader = targets.some(isKeysTarget) ? await connections.reader(connectionId) : shown;
+  await knownRegistries(shown);
+  const wanted = targets.map(target =>
+    isKeysTarget(target) || isKeyTarget(target) || isPrefixTarget(target) ? target : { prefix: emptyBytes },
+  );
+  return collectManifests(reader, wanted, { ...context, decrypt: decrypting(services, connectionId, context.signal) });
+}
+
+async function save(
+  services: Services,
+  target: ConnectionTarget,
+  { title, list, withoutValue }: ReadObjects & { readonly title: string },
+): Promise<void> {
+  const omitted = omissionLines(list.omitted);
+  if (list.count === 0) {
+    const nothing = l10n.t('There are no Kubernetes objects to export here.');
+    void showInformationMessage([nothing, ...omitted].join(' '));
+    return;
+  }
+  const secrets = await choiceOfSecrets(list);
+  if (!secrets) {
+    return;
+  }
+  const uri = await askForFile({ title, name: nameOf(services, target), ending: 'yaml', format: 'YAML' });
+  if (!uri) {
+    return;
+  }
+  const connection = services.connections.find(target.connectionId);
+  const header = headerOf(list, {
+    connection: connection?.configuration.name ?? target.connectionId,
+    revision: connection?.browsedRevision,
+    hasSecrets: secrets === 'included',
+    withoutValue,
+  });
+  const bytes = Buffer.from(header + list.text({ withoutSecrets: secrets === 'leftOut' }));
+  await writeChosenFile(uri, bytes);
+  // Unlike an extension, VS Code itself can open a file of more than 50 MB.
+  await vscode.commands.executeCommand('vscode.open', uri, { preview: true });
+}
+
+/** Secrets are readable in the file, so the user decides about them. Returns undefined if the user closes the question. */
+async function choiceOfSecrets({ count, secrets }: ManifestList): Promise<'included' | 'leftOut' | undefined> {
+  if (secrets === 0) {
+    return 'included';
+  }
+  const include = l10n.t('Include Secrets');
+  const leaveOut = l10n.t('Leave Out Secrets');
+  const message =
+    secrets === 1
+      ? l10n.t('Include 1 Secret in the file?')
+      : l10n.t('Include {0} Secrets in the file?', numberText(secrets));
+  const detail = l10n.t(
+    'Everyone who can read the file can read them: base64 is not encryption. Delete the file when you no longer need it.',
+  );
+  const choices = secrets < count ? [include, leaveOut] : [include];
+  const chosen = await showWarningMessage(message, { modal: true, detail }, ...choices);
+  return chosen === include ? 'included' : chosen === leaveOut ? 'leftOut' : undefined;
+}
+
+function nameOf({ connections }: Services, target: ConnectionTarget): string {
+  const bytes = isKeyTarget(target) ? target.key : isPrefixTarget(target) ? target.prefix : emptyBytes;
+  const name = bytes.length === 0 ? undefined : lastSegment(bytes);
+  return shortened(name || (connections.find(target.connectionId)?.configuration.name ?? 'objects'));
+}

@@ -1,0 +1,156 @@
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import { decrypting } from '../../capabilities/encryption/atRest/decrypting';
+import { unexportedSentences } from '../../capabilities/export/exportCapabilities';
+import { errorAbout } from '../../capabilities/keys/errorAbout';
+import { emptyBytes } from '../../core/base/bytes';
+import { replacePrivateFile } from '../../core/base/partialFiles';
+import type { ExportFormat, ExportOptions } from '../../core/inspection';
+import { keyText } from '../../core/keyspace/keyText';
+import { loadInspection } from '../../core/lazy';
+import { shownSource } from '../shared/connections/connectedSource';
+import { chooseConnection } from '../shared/dialogs/chooseConnection';
+import { showErrorMessage, showInformationMessage, showQuickPick } from '../shared/dialogs/dialogs';
+import { withCancellableProgress } from '../shared/dialogs/progress';
+import { askForFile } from '../shared/dialogs/saveText';
+import { connectionIdOf, givenRows, type KeysRow, keyRowsOf, readerOfRows } from '../shared/targets/selectedRows';
+import type { Services } from '../shared/services';
+import { lastSegment } from '../../report/keyInput';
+import { shortened } from '../../report/messageText';
+import { notWrittenSentence } from '../../report/notWrittenSentence';
+import { keysText, numberText } from '../../report/numberText';
+
+interface FormatItem extends vscode.QuickPickItem {
+  /** Absent for a folder of files. */
+  readonly format?: ExportFormat;
+  readonly ending?: string;
+}
+
+/** Writes the keys of a connection, or of the selected rows, to a file that only its owner can read. */
+export async function exportKeys(services: Services, row: unknown, selected: unknown): Promise<void> {
+  const { connections, log } = services;
+  const title = l10n.t('Export Keys');
+  const selectedRows = keyRowsOf(row, givenRows(services, row, selected));
+  if (selectedRows.length > 0 && connectionIdOf(selectedRows) === undefined) {
+    return;
+  }
+  const connection = await chooseConnection(services, selectedRows[0] ?? row, { title });
+  if (!connection) {
+    return;
+  }
+  const { id: connectionId, name: connectionName } = connection.configuration;
+  const chosen = await showQuickPick(formats(), {
+    title: `${title}: ${[connectionName, ...namesOf(selectedRows)].map(shortened).join(' · ')}`,
+    placeHolder: l10n.t('Choose a format'),
+  });
+  if (!chosen) {
+    return;
+  }
+  const rows = selectedRows.length > 0 ? selectedRows : [{ connectionId, prefix: emptyBytes }];
+  const [only] = rows;
+  const prefix = rows.length === 1 && only && 'prefix' in only ? only.prefix : emptyBytes;
+  const name = (prefix.length > 0 && lastSegment(prefix.subarray(0, -1))) || shortened(connectionName);
+  const { format, ending } = chosen;
+  const uri =
+    ending === undefined
+      ? await askForFolder(title, name)
+      : await askForFile({ title, name, ending, format: chosen.label });
+  if (!uri) {
+    return;
+  }
+  if (uri.scheme !== 'file') {
+    void showErrorMessage(
+      l10n.t(
+        '{0} is not on the machine where the extension runs. Choose a folder of that machine.',
+        shortened(uri.toString(true)),
+      ),
+    );
+    return;
+  }
+  try {
+    const shown = await shownSource(connections, connectionId);
+    const { reader, prefixes } = readerOfRows(shown.reader, rows);
+    const { exportFolder, exportKeys: read } = await loadInspection();
+    let omitted = 0;
+    const { inspected, withoutValue } = await withCancellableProgress(
+      l10n.t('Exporting keys'),
+      undefined,
+      async (report, signal) => {
+        let result = { inspected: 0, withoutValue: 0 };
+        const options: ExportOptions = {
+          prefixes,
+          signal,
+          decrypt: decrypting(services, connectionId, signal),
+          onOmitted: () => omitted++,
+          onProgress: progress => {
+            result = progress;
+            report({ share: progress.inspected / Math.max(1, progress.total) });
+          },
+        };
+        await (format === undefined
+          ? exportFolder(reader, uri.fsPath, options)
+          : replacePrivateFile(uri.fsPath, read(reader, format, options)));
+        return result;
+      },
+    );
+    const count = inspected - withoutValue - omitted;
+    log.info(`Exported ${count} keys of ${connectionId} as ${format ?? 'folder'}`);
+    const [open, command] =
+      format === undefined ? [l10n.t('Open Folder'), 'revealFileInOS'] : [l10n.t('Open File'), 'vscode.open'];
+    const sentences = [l10n.t('Exported {0}.', keysText(count)), ...unexportedSentences(withoutValue, omitted)];
+    if ((await showInformationMessage(sentences.join(' '), open)) === open) {
+      await vscode.commands.executeCommand(command, uri);
+    }
+  } catch (error) {
+    // Errors of a cluster are typed, so a failed system call is one of writing the files.
+    throw (error as NodeJS.ErrnoException).syscall === undefined
+      ? errorAbout(error, { connectionId, prefix })
+      : new vscode.FileSystemError(notWrittenSentence(uri.fsPath, error));
+  }
+}
+
+/** Says which keys are exported, because a command of the Command Palette does not show what it is about. */
+function namesOf(rows: readonly KeysRow[]): readonly string[] {
+  return rows.length > 1
+    ? [l10n.t('{0} selected rows', numberText(rows.length))]
+    : rows.map(row => keyText('key' in row ? row.key : row.prefix));
+}
+
+/** Asks for the name of a folder that does not exist yet. */
+function askForFolder(title: string, name: string): Thenable<vscode.Uri | undefined> {
+  const [workspace] = vscode.workspace.workspaceFolders ?? [];
+  return vscode.window.showSaveDialog({
+    title,
+    saveLabel: l10n.t('Create Folder'),
+    ...(workspace && {
+      defaultUri: vscode.Uri.joinPath(workspace.uri, name.replaceAll(/[^\w.-]+/g, '-').slice(0, 80)),
+    }),
+  });
+}
+
+function formats(): readonly FormatItem[] {
+  return [
+    {
+      label: 'JSON Lines',
+      detail: l10n.t('Every byte and lease. Import Keys reads it.'),
+      format: 'jsonLines',
+      ending: 'jsonl',
+    },
+    {
+      label: 'YAML',
+      detail: l10n.t('Decoded and decrypted values, to read and to compare.'),
+      format: 'yaml',
+      ending: 'yaml',
+    },
+    {
+      label: l10n.t('Folder'),
+      detail: l10n.t('A file for each key, decoded and decrypted.'),
+    },
+    {
+      label: l10n.t('Script'),
+      detail: l10n.t('Commands for bash that write the keys with etcdctl.'),
+      format: 'script',
+      ending: 'sh',
+    },
+  ];
+}

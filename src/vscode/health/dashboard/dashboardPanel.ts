@@ -1,0 +1,259 @@
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import { parseThresholds } from '../../../capabilities/health/checks/thresholdSetting';
+import { type ClusterView, clusterView } from '../../../capabilities/health/members/dashboardView';
+import { memberText, statusJson } from '../../../capabilities/health/members/statusJson';
+import { type Disposable, DisposableStore } from '../../../core/base/disposable';
+import { EtcdscopeError, hasCode } from '../../../core/base/errors';
+import type { EtcdStore } from '../../../core/etcd';
+import type { ClusterFacts } from '../../../core/health';
+import { thresholdsWith } from '../../../core/health/thresholds';
+import { loadHealth } from '../../../core/lazy';
+import type { Connection } from '../../shared/connections/connection';
+import { resumeConnection } from '../../shared/connections/resumeConnection';
+import { showErrorMessage } from '../../shared/dialogs/dialogs';
+import { Panel } from '../../shared/panels/panel';
+import type { Services } from '../../shared/services';
+import { dashboardIntervalSeconds, healthThresholds } from '../../shared/settings';
+import type { CommandId } from '../../../manifest/commands';
+import { commands } from '../../../manifest/commands';
+import type { StartData } from '../../../protocol/contract';
+import { dashboard } from '../../../protocol/dashboard';
+import { errorSentence } from '../../../report/errors/errorSentences';
+import { type DashboardView, factLabels, type SampleView } from '../../../report/membersView';
+import { shortened } from '../../../report/messageText';
+import { textLanguage } from '../../../report/numberText';
+import type { ClusterMemory } from './clusterMemory';
+import { ClusterWatch, type Sample } from './clusterWatch';
+import type { StatusDocuments } from './statusDocuments';
+
+/**
+ * The deadline for checking the members, in milliseconds. With the default interval, a member that hangs is shown within
+ * four seconds.
+ */
+const deadlineMilliseconds = 2000;
+
+/** Milliseconds during which the answers of several members are collected for one update of the page. */
+const togetherMilliseconds = 50;
+
+/** Objects that outlive a tab. */
+interface Lasting {
+  readonly documents: StatusDocuments;
+  readonly memory: ClusterMemory;
+}
+
+/** The dashboard of a cluster's members in an editor tab. It checks them while it is visible. */
+export class DashboardPanel implements Disposable {
+  private readonly disposables = new DisposableStore();
+  private readonly panel: Panel<typeof dashboard>;
+  private readonly watch: ClusterWatch;
+  private showTimer: NodeJS.Timeout | undefined;
+  private lastView: DashboardView | undefined;
+  /** Samples to send with the next view, so that they are drawn together. */
+  private unsent: SampleView[] = [];
+  private mayConnect: boolean;
+
+  readonly onDidDispose: (listener: () => void) => Disposable;
+
+  constructor(
+    private readonly services: Services,
+    private readonly connectionId: string,
+    private readonly lasting: Lasting,
+    restoredTab?: vscode.WebviewPanel,
+  ) {
+    this.mayConnect = restoredTab === undefined;
+    this.watch = this.disposables.add(
+      new ClusterWatch({
+        collect: sample => this.collect(sample),
+        intervalMilliseconds: () => dashboardIntervalSeconds() * 1000,
+        generation: () => this.generation,
+        memory: lasting.memory,
+      }),
+    );
+    this.panel = this.disposables.add(
+      new Panel(services, {
+        name: 'dashboard',
+        connectionId,
+        title: l10n.t('Members: {0}', this.connectionName),
+        icon: 'dashboard',
+        contract: dashboard,
+        startData: { language: textLanguage, translations: vscode.l10n.bundle } satisfies StartData,
+        kept: () => ({ connectionId }),
+        restoredTab,
+        handlers: {
+          requests: {},
+          events: {
+            ready: () => this.showAll(),
+            refresh: () => this.refresh(),
+            openStatus: () => this.inBackground(() => this.openStatus()),
+            checkHealth: () => this.inBackground(() => this.runCommand(commands.runHealthCheck)),
+            freeSpace: () => this.inBackground(() => this.runCommand(commands.freeSpace)),
+            moveLeader: () => this.inBackground(() => this.runCommand(commands.moveLeader)),
+            copyMember: ({ key }) => this.inBackground(() => this.copyMember(key)),
+          },
+        },
+      }),
+    );
+    this.onDidDispose = this.panel.onDidDispose;
+    this.panel.onDidDispose(() => this.dispose());
+    this.panel.onDidChangeVisibility(isVisible => (isVisible ? this.watch.start() : this.watch.stop()));
+    this.disposables.add(this.watch.onDidChange(() => this.planShow()));
+    this.disposables.add(this.watch.onDidSample(sample => this.planSample(sample)));
+    this.disposables.add(services.connections.onDidChangeState(connection => this.onConnection(connection)));
+    this.watch.start();
+  }
+
+  /** True while the members are being checked. */
+  get isLooking(): boolean {
+    return this.watch.isRunning;
+  }
+
+  /** The view that was sent last. */
+  get view(): DashboardView | undefined {
+    return this.lastView;
+  }
+
+  reveal(): void {
+    this.panel.reveal();
+  }
+
+  dispose(): void {
+    clearTimeout(this.showTimer);
+    this.disposables.dispose();
+  }
+
+  private get connectionName(): string {
+    const { connectionId } = this;
+    return shortened(this.services.connections.find(connectionId)?.configuration.name ?? connectionId);
+  }
+
+  private get generation(): number | undefined {
+    return this.services.connections.find(this.connectionId)?.generation;
+  }
+
+  private async collect(sample: Sample): Promise<ClusterFacts> {
+    const [{ collectMembers }, store] = await Promise.all([loadHealth(), this.store()]);
+    return collectMembers(store, { ...sample, isLinearizableEnough: true, isCompared: true, deadlineMilliseconds });
+  }
+
+  /**
+   * Returns the store of the connection. Connects when a tab is opened and when the user refreshes it. A connection that the user
+   * has disconnected stays disconnected.
+   */
+  private async store(): Promise<EtcdStore> {
+    const { connections } = this.services;
+    const { connectionId } = this;
+    if (this.mayConnect) {
+      this.mayConnect = false;
+      await connections.connect(connectionId);
+    } else {
+      await resumeConnection(connections, connectionId);
+    }
+    const { state, source } = connections.find(connectionId) ?? {};
+    if (source?.store) {
+      return source.store;
+    }
+    if (state?.kind === 'failed') {
+      throw state.error;
+    }
+    throw new EtcdscopeError('connection.closed', { connectionId });
+  }
+
+  private refresh(): void {
+    this.mayConnect = true;
+    this.watch.readNow();
+  }
+
+  private onConnection({ configuration, state }: Connection): void {
+    if (configuration.id === this.connectionId && state.kind !== 'connecting' && this.panel.isVisible) {
+      this.watch.readNow();
+    }
+  }
+
+  private showAll(): void {
+    this.lastView = undefined;
+    // The history that is sent below contains them.
+    this.unsent = [];
+    this.show();
+    this.panel.post('history', this.watch.history.view);
+  }
+
+  private planSample(sample: SampleView): void {
+    this.unsent.push(sample);
+    this.planShow();
+  }
+
+  private planShow(): void {
+    this.showTimer ??= setTimeout(() => {
+      this.showTimer = undefined;
+      this.show();
+    }, togetherMilliseconds);
+  }
+
+  private show(): void {
+    this.lastView = {
+      phase: this.watch.state.phase,
+      connectionId: this.connectionId,
+      name: this.connectionName,
+      isWritable: this.services.connections.find(this.connectionId)?.configuration.readOnly !== true,
+      ...this.clusterView(),
+    };
+    this.panel.post('view', this.lastView);
+    for (const sample of this.unsent) {
+      this.panel.post('sample', sample);
+    }
+    this.unsent = [];
+  }
+
+  private clusterView(): ClusterView {
+    const { state, leaderChanges, known } = this.watch;
+    if (state.phase === 'live') {
+      const { connections } = this.services;
+      const context = {
+        connections,
+        now: state.facts.takenAt,
+        thresholds: thresholdsWith(parseThresholds(healthThresholds()).changes),
+      };
+      const options = {
+        leaderChanges,
+        intervalSeconds: dashboardIntervalSeconds(),
+        known: known.of(this.generation),
+        history: this.watch.history.view,
+      };
+      return clusterView(state.facts, options, context);
+    }
+    const problem = state.phase === 'failed' ? this.failureSentence(state.error) : undefined;
+    return { facts: [], tiles: [], members: [], metricsNotes: [], ...(problem !== undefined && { problem }) };
+  }
+
+  private failureSentence(error: unknown): string {
+    return hasCode(error, 'cancelled', 'connection.closed')
+      ? l10n.t("'{0}' is not connected. Refresh connects it.", this.connectionName)
+      : errorSentence(error, this.services.connections);
+  }
+
+  private async openStatus(): Promise<void> {
+    const { state } = this.watch;
+    if (state.phase === 'live') {
+      await this.lasting.documents.show(this.connectionId, this.connectionName, statusJson(state.facts));
+    }
+  }
+
+  private async runCommand(command: CommandId): Promise<void> {
+    await vscode.commands.executeCommand(command, { connectionId: this.connectionId });
+  }
+
+  private async copyMember(key: string): Promise<void> {
+    const member = this.lastView?.members.find(each => each.key === key);
+    if (member) {
+      await vscode.env.clipboard.writeText(memberText(member, factLabels(l10n)));
+    }
+  }
+
+  private inBackground(work: () => Promise<void>): void {
+    work().catch((error: unknown) => {
+      this.services.log.error('The member dashboard', error);
+      void showErrorMessage(errorSentence(error, this.services.connections));
+    });
+  }
+}

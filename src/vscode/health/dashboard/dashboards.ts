@@ -1,0 +1,110 @@
+import * as l10n from '@vscode/l10n';
+import type * as vscode from 'vscode';
+import { type Disposable, DisposableStore } from '../../../core/base/disposable';
+import { record, text } from '../../../core/base/shape';
+import { chooseConnection } from '../../shared/dialogs/chooseConnection';
+import { isConnectionTarget } from '../../shared/targets/keyTarget';
+import type { Services } from '../../shared/services';
+import { isCluster } from '../../../report/connectionConfiguration';
+import { ClusterMemory } from './clusterMemory';
+import { DashboardPanel } from './dashboardPanel';
+import { StatusDocuments } from './statusDocuments';
+
+/** The state that a tab keeps for the next window. */
+const keptDashboard = record({ connectionId: text(500) });
+
+/** The dashboards of this window, one tab per connection. */
+export class Dashboards implements Disposable {
+  private readonly disposables = new DisposableStore();
+  private readonly panels = new Map<string, DashboardPanel>();
+  /** Kept after a tab is closed, so that its charts continue when it is opened again. */
+  private readonly memories = new Map<string, { readonly endpoints: string; readonly memory: ClusterMemory }>();
+  private readonly documents = this.disposables.add(new StatusDocuments());
+
+  constructor(private readonly services: Services) {
+    this.disposables.add(services.connections.onDidChangeList(() => this.closeRemoved()));
+  }
+
+  /** Shows the tab of a connection. Asks for the connection if the target names none. */
+  async show(target: unknown): Promise<void> {
+    const connectionId = await this.connectionOf(target);
+    if (connectionId === undefined) {
+      return;
+    }
+    this.services.connections.find(connectionId)?.source?.store?.requireEtcd();
+    const existing = this.panels.get(connectionId);
+    if (existing) {
+      existing.reveal();
+    } else {
+      this.open(connectionId);
+    }
+  }
+
+  /** Restores a tab of an earlier window. Returns false if its connection no longer exists. */
+  restore(tab: vscode.WebviewPanel, kept: unknown): boolean {
+    if (!keptDashboard(kept) || !this.services.connections.find(kept.connectionId)) {
+      return false;
+    }
+    const existing = this.panels.get(kept.connectionId);
+    if (existing) {
+      tab.dispose();
+      existing.reveal();
+    } else {
+      this.open(kept.connectionId, tab);
+    }
+    return true;
+  }
+
+  dispose(): void {
+    this.disposables.dispose();
+  }
+
+  private open(connectionId: string, restoredTab?: vscode.WebviewPanel): void {
+    const lasting = { documents: this.documents, memory: this.memoryOf(connectionId) };
+    const panel = this.disposables.add(new DashboardPanel(this.services, connectionId, lasting, restoredTab));
+    this.panels.set(connectionId, panel);
+    panel.onDidDispose(() => {
+      this.panels.delete(connectionId);
+      this.disposables.delete(panel);
+    });
+  }
+
+  /**
+   * Returns the data of a connection. It starts empty if the endpoints have changed, because they can belong to a different
+   * cluster.
+   */
+  private memoryOf(connectionId: string): ClusterMemory {
+    const endpoints = this.services.connections.find(connectionId)?.configuration.endpoints.join(' ') ?? '';
+    const kept = this.memories.get(connectionId);
+    if (kept?.endpoints === endpoints) {
+      return kept.memory;
+    }
+    const memory = new ClusterMemory();
+    this.memories.set(connectionId, { endpoints, memory });
+    return memory;
+  }
+
+  private closeRemoved(): void {
+    const isGone = (connectionId: string) => this.services.connections.find(connectionId) === undefined;
+    for (const [connectionId, panel] of [...this.panels]) {
+      if (isGone(connectionId)) {
+        panel.dispose();
+      }
+    }
+    for (const connectionId of [...this.memories.keys()].filter(isGone)) {
+      this.memories.delete(connectionId);
+    }
+  }
+
+  private async connectionOf(target: unknown): Promise<string | undefined> {
+    if (isConnectionTarget(target)) {
+      return target.connectionId;
+    }
+    const connection = await chooseConnection(this.services, undefined, {
+      title: l10n.t('Show Member Dashboard'),
+      applies: isCluster,
+      none: l10n.t('There is no connection to a cluster. Add one first.'),
+    });
+    return connection?.configuration.id;
+  }
+}

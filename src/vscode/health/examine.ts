@@ -1,0 +1,44 @@
+import { healthCapability } from '../../capabilities/health/checks/healthCapability';
+import { type HealthOutcome, storesKubernetes } from '../../capabilities/health/checks/healthOutcome';
+import type { ClusterSource } from '../../capabilities/source';
+import { isOutage } from '../../core/base/errors';
+import type { ThresholdChanges } from '../../core/health';
+import { connectedCluster } from '../shared/connections/connectedSource';
+import type { Connections } from '../shared/connections/connection';
+
+export interface ExamineOptions {
+  readonly changes: ThresholdChanges;
+  readonly signal: AbortSignal;
+  /** See `CollectFactsOptions`. */
+  readonly isLight?: boolean;
+  /** The outcome of the last check of the connection. */
+  readonly previous: HealthOutcome | undefined;
+}
+
+/**
+ * Collects the facts of a cluster and evaluates them. Connects first if necessary.
+ * @throws {EtcdscopeError} The reason why the connection cannot be opened, unless the cluster is down; `cancelled`;
+ *   `store.notLive` for a snapshot.
+ */
+export async function examine(
+  connections: Connections,
+  connectionId: string,
+  { changes, signal, isLight = false, previous }: ExamineOptions,
+): Promise<HealthOutcome> {
+  const storedKubernetes = previous && storesKubernetes(previous);
+  const known = storedKubernetes === undefined ? {} : { storedKubernetes };
+  let source: ClusterSource;
+  try {
+    source = await connectedCluster(connections, connectionId);
+  } catch (error) {
+    const connection = connections.find(connectionId);
+    if (connection === undefined || !isOutage(error)) {
+      throw error;
+    }
+    return { kind: 'unreached', configuration: connection.configuration, error, takenAt: Date.now(), ...known };
+  }
+  return {
+    ...(await healthCapability.run(source, { thresholds: changes, isLight }, { signal })),
+    ...known,
+  };
+}

@@ -1,0 +1,181 @@
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import { type ClusterKnowledge, overviewView } from '../../capabilities/health/overview/overviewView';
+import { type Disposable, DisposableStore } from '../../core/base/disposable';
+import { isRecord } from '../../core/base/isRecord';
+import type { ClusterStatus } from '../shared/connections/clusterStatus';
+import { type Connection, isKine } from '../shared/connections/connection';
+import { FollowedConnections } from '../shared/connections/followedConnections';
+import { resumeConnection } from '../shared/connections/resumeConnection';
+import { chooseConnection } from '../shared/dialogs/chooseConnection';
+import type { RecentWrites } from '../shared/writes/recentWrites';
+import { type ReportTab, ReportTabs } from '../shared/panels/reportTabs';
+import { runTask } from '../shared/panels/runTask';
+import type { Services } from '../shared/services';
+import { commands } from '../../manifest/commands';
+import { type ConnectionConfiguration, isCluster, sourceKind } from '../../report/connectionConfiguration';
+import { failureSentence } from '../../report/errors/errorSentences';
+import type { ReportView } from '../../report/reportView';
+import { pickCluster } from './allClusters';
+import { Health } from './health';
+import { LiveMembers } from './liveMembers';
+
+/** The number of the user's changes that are listed. */
+const maxChanges = 5;
+const undoPrefix = 'undo:';
+
+/** The Overview tabs of clusters. A tab stores no content: it shows what is currently known about its cluster. */
+export class Overviews implements Disposable {
+  private readonly disposables = new DisposableStore();
+  private readonly tabs: ReportTabs<undefined>;
+  private readonly live: LiveMembers;
+  readonly health: Health;
+
+  constructor(
+    private readonly services: Services,
+    private readonly status: ClusterStatus,
+    private readonly writes: RecentWrites,
+  ) {
+    const { connections } = services;
+    const own = <T extends Disposable>(item: T) => this.disposables.add(item);
+    this.health = own(new Health(services, status));
+    this.tabs = own(
+      new ReportTabs<undefined>(services, 'health', {
+        restore: connectionId => {
+          // A failure is not reported here, because the Overview shows it.
+          resumeConnection(connections, connectionId).catch(() => undefined);
+          return undefined;
+        },
+        icon: 'home',
+        tabTitle: name => l10n.t('Overview: {0}', name),
+        view: tab => overviewView(this.knowledgeOf(tab)),
+        act: (action, tab) => this.act(action, tab),
+        shown: connectionId => this.read(connectionId),
+        closesWithConnection: true,
+      }),
+    );
+    const { tabs } = this;
+    this.live = own(new LiveMembers(services, { isShown: id => tabs.isVisible(id), changed: id => tabs.update(id) }));
+    // Connections with an open Overview are followed, so that changes of their condition are noticed.
+    const followed = own(new FollowedConnections(connections));
+    own(tabs.onDidChangeTabs(ids => followed.set(ids)));
+    const updateAll = () => connections.all.map(({ configuration }) => tabs.update(configuration.id));
+    own(status.onDidChange(updateAll));
+    own(writes.onDidChange(updateAll));
+    own(this.health.onDidChange(id => tabs.update(id)));
+    own(connections.onDidChangeCondition(({ configuration: { id } }) => this.live.readNow(id)));
+    own(connections.onDidChangeState(({ configuration: { id } }) => tabs.isVisible(id) && this.read(id)));
+  }
+
+  /**
+   * Shows the Overview of a cluster or a file immediately, and connects if necessary.
+   * @param target With `isUnasked`, the tab does not take the focus, and the caller must connect.
+   */
+  async show(target: unknown): Promise<void> {
+    const connection = await chooseConnection(this.services, target, { title: l10n.t('Open Overview') });
+    if (!connection) {
+      return;
+    }
+    const { configuration, state } = connection;
+    const connectionId = configuration.id;
+    if (!isCluster(connection)) {
+      const command = sourceKind(connection) === 'snapshot' ? commands.showSnapshotStatus : commands.showTimeline;
+      await vscode.commands.executeCommand(command, { connectionId });
+      return;
+    }
+    const isUnasked = isRecord(target) && target.isUnasked === true;
+    this.tabs.show(configuration, undefined, Date.now(), isUnasked);
+    this.read(connectionId);
+    if (state.kind === 'disconnected' && !isUnasked) {
+      // A failure is not reported here, because the Overview shows it.
+      await this.services.connections.connect(connectionId).catch(() => undefined);
+    }
+  }
+
+  /** Runs a full health check, and shows the Overview. Returns what it shows. */
+  async check(target: unknown): Promise<ReportView | undefined> {
+    const configuration = await this.chooseCluster(target, l10n.t('Run Health Check'));
+    if (!configuration) {
+      return undefined;
+    }
+    await this.health.examine(configuration.id);
+    return overviewView(this.knowledgeOf(this.tabs.show(configuration, undefined)));
+  }
+
+  async export(target: unknown): Promise<void> {
+    const configuration = await this.chooseCluster(target, l10n.t('Export Health Report'));
+    if (configuration) {
+      await this.health.export(configuration.id);
+    }
+  }
+
+  /** Lists all clusters, and shows the Overview of the one that the user picks. */
+  async showAll(): Promise<void> {
+    const connectionId = await pickCluster(this.status, id => this.health.glance(id));
+    if (connectionId !== undefined) {
+      await this.show({ connectionId });
+    }
+  }
+
+  /** Restores a tab of an earlier window. Returns false if its connection no longer exists. */
+  restore(tab: vscode.WebviewPanel, kept: unknown): boolean {
+    return this.tabs.restore(tab, kept);
+  }
+
+  dispose(): void {
+    this.disposables.dispose();
+  }
+
+  private async chooseCluster(target: unknown, title: string): Promise<ConnectionConfiguration | undefined> {
+    return (await chooseConnection(this.services, target, { title, applies: isCluster }))?.configuration;
+  }
+
+  private read(connectionId: string): void {
+    this.live.readNow(connectionId);
+    void this.health.glance(connectionId);
+  }
+
+  private knowledgeOf({ connectionId, name }: ReportTab<undefined>): ClusterKnowledge {
+    const { connections } = this.services;
+    const connection = connections.find(connectionId);
+    const state = connection?.state;
+    return {
+      name: connection?.configuration.name ?? name,
+      state: stateOf(connection),
+      failure: state?.kind === 'failed' ? failureSentence(state.error, connections) : undefined,
+      ...this.health.latest(connectionId),
+      ...this.live.last(connectionId),
+      kept: connection ? this.status.kept(connection.configuration) : {},
+      changes: this.changesOf(connection).map(({ write, at, id }) => ({
+        sentence: write.sentence,
+        at,
+        undo: undoPrefix + id,
+      })),
+      thresholds: this.health.thresholds(),
+      wording: { connections },
+      now: Date.now(),
+    };
+  }
+
+  /** Returns the writes that can be undone, which excludes those from before a restore of the cluster. */
+  private changesOf(connection: Connection | undefined): ReturnType<RecentWrites['of']> {
+    const all = connection ? this.writes.of(connection.configuration.id) : [];
+    return all.filter(({ write }) => write.generation === connection?.generation).slice(0, maxChanges);
+  }
+
+  private act(action: string, tab: ReportTab<undefined>): unknown {
+    const { connectionId } = tab;
+    const connection = this.services.connections.find(connectionId);
+    if (action.startsWith(undoPrefix)) {
+      const change = this.changesOf(connection).find(({ id }) => action === undoPrefix + id);
+      return change && vscode.commands.executeCommand(commands.undoLastChange, change.write);
+    }
+    return action === 'copyHealthSummary'
+      ? this.health.copySummary(connectionId)
+      : runTask(action, connectionId, isKine(connection) ? 'kine' : 'etcd');
+  }
+}
+
+function stateOf(connection: Connection | undefined): ClusterKnowledge['state'] {
+  return isKine(connection) ? 'kine' : (connection?.state.kind ?? 'disconnected');
+}

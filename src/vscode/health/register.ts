@@ -1,0 +1,47 @@
+import * as vscode from 'vscode';
+import { type Disposable, DisposableStore } from '../../core/base/disposable';
+import { registerTabs } from '../shared/panels/registerTabs';
+import type { Services } from '../shared/services';
+import { healthIntervalMinutes } from '../shared/settings';
+import { settings } from '../../manifest/ids';
+
+/** Registers the Overview of a cluster, and the health check behind it with its optional interval. */
+export function register(services: Services): Disposable {
+  const disposables = new DisposableStore();
+  let isLoaded = false;
+  const create = async () => {
+    isLoaded = true;
+    const [{ Overviews }, status, writes] = await Promise.all([
+      import('./overviews'),
+      services.clusterStatus(),
+      services.recentWrites(),
+    ]);
+    return new Overviews(services, status, writes);
+  };
+  const { load } = disposables.add(
+    registerTabs(services, 'health', create, {
+      showOverview: (overviews, target) => overviews.show(target),
+      showAllClusters: overviews => overviews.showAll(),
+      runHealthCheck: (overviews, target) => overviews.check(target),
+      exportHealthReport: (overviews, target) => overviews.export(target),
+    }),
+  );
+  const follow = async () => {
+    const minutes = healthIntervalMinutes();
+    if (isLoaded || minutes > 0) {
+      (await load()).health.repeatEvery(minutes);
+    }
+  };
+  const followInBackground = () => {
+    follow().catch((error: unknown) => services.log.error('The interval of health checks', error));
+  };
+  disposables.add(
+    vscode.workspace.onDidChangeConfiguration(event => {
+      if (event.affectsConfiguration(`${settings.section}.${settings.healthIntervalMinutes}`)) {
+        followInBackground();
+      }
+    }),
+  );
+  followInBackground();
+  return disposables;
+}

@@ -1,0 +1,236 @@
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import { unusedFileNotes } from '../../capabilities/history/joinFiles';
+import { keyHistory } from '../../capabilities/history/keyHistory';
+import { readTimes } from '../../capabilities/history/readTimes';
+import { readRevisionDetails } from '../../capabilities/history/revisionDetails';
+import { type RevisionRow, revisionRows } from '../../capabilities/history/revisionRow';
+import { errorAbout } from '../../capabilities/keys/errorAbout';
+import { type Disposable, DisposableStore } from '../../core/base/disposable';
+import { hasCode } from '../../core/base/errors';
+import type { KeyHistory } from '../../core/keyspace/history/liveHistory';
+import { keyText } from '../../core/keyspace/keyText';
+import { isInRange } from '../../core/keyspace/partition';
+import { readKey } from '../../core/keyspace/readKey';
+import { setContext } from '../shared/commandRegistry';
+import { connectedSource, otherFiles, readableReader } from '../shared/connections/connectedSource';
+import { etcdPrefixesOf } from '../shared/connections/connection';
+import { withCancellableProgress } from '../shared/dialogs/progress';
+import type { KeyTarget } from '../shared/targets/keyTarget';
+import type { Services } from '../shared/services';
+import { loadDescribeChange } from '../shared/values/messageTypes';
+import { contextKeys, views } from '../../manifest/ids';
+import { lastSegment } from '../../report/keyInput';
+import { shortened } from '../../report/messageText';
+import { HistoryFollower } from './historyFollower';
+import { revisionItem } from './revisionItem';
+
+/** The view below the keyspace that lists the revisions of a single key, newest first. Showing a different key replaces them. */
+export class HistoryView implements Disposable, vscode.TreeDataProvider<RevisionRow> {
+  private readonly disposables = new DisposableStore();
+  private readonly changes = this.disposables.add(new vscode.EventEmitter<RevisionRow[] | undefined>());
+  private readonly view: vscode.TreeView<RevisionRow>;
+  private rows: RevisionRow[] = [];
+  private target: KeyTarget | undefined;
+  private loading = new AbortController();
+  private readonly follower: HistoryFollower;
+
+  readonly onDidChangeTreeData = this.changes.event;
+
+  constructor(private readonly services: Services) {
+    this.view = this.disposables.add(vscode.window.createTreeView(views.history, { treeDataProvider: this }));
+    const { atRest, connections, keyChanges } = services;
+    this.disposables.add(
+      keyChanges.event(({ connectionId, ...range }) => {
+        if (this.target?.connectionId === connectionId && isInRange(this.target.key, range)) {
+          this.refresh().catch(error => this.services.log.error('Reading a history again', error));
+        }
+      }),
+    );
+    this.follower = this.disposables.add(
+      new HistoryFollower(services, () => {
+        this.refreshIfChanged().catch(error => {
+          if (!hasCode(error, 'cancelled')) {
+            this.services.log.error('Reading a history after a change', error);
+          }
+        });
+      }),
+    );
+    this.disposables.add(this.view.onDidChangeVisibility(() => this.follow()));
+    this.disposables.add(connections.onDidChangeState(() => this.follow()));
+    this.disposables.add(
+      atRest.onDidChange(connectionId => {
+        if (this.target?.connectionId === connectionId) {
+          void this.readDetails(connectionId, this.loading.signal);
+        }
+      }),
+    );
+    this.disposables.add(
+      connections.onDidChangeList(() => {
+        if (this.target && !connections.find(this.target.connectionId)) {
+          this.close();
+        }
+      }),
+    );
+  }
+
+  dispose(): void {
+    this.loading.abort();
+    this.disposables.dispose();
+  }
+
+  getChildren(row?: RevisionRow): RevisionRow[] {
+    return row ? [] : this.rows;
+  }
+
+  getParent(): undefined {
+    return undefined;
+  }
+
+  getTreeItem(row: RevisionRow): vscode.TreeItem {
+    const { connectionId, subjectId } = row;
+    const source = connectionId === subjectId ? undefined : this.services.connections.find(connectionId);
+    return revisionItem(row, source?.configuration.name);
+  }
+
+  /** Shows the history of a key, and selects its newest revision. */
+  async show({ connectionId, key }: KeyTarget): Promise<void> {
+    this.target = { connectionId, key };
+    await this.load(this.target);
+    const [newest] = this.rows;
+    await setContext(contextKeys.hasHistory, true);
+    await vscode.commands.executeCommand(`${views.history}.focus`);
+    if (newest) {
+      await this.view.reveal(newest, { select: true, focus: true });
+    }
+    this.follow();
+  }
+
+  /** Reads the same history again. Returns its revisions, newest first. */
+  async refresh(): Promise<readonly RevisionRow[]> {
+    if (this.target) {
+      await this.load(this.target);
+    }
+    return this.rows;
+  }
+
+  close(): void {
+    this.loading.abort();
+    this.target = undefined;
+    this.follow();
+    this.rows = [];
+    this.changes.fire(undefined);
+    void setContext(contextKeys.hasHistory, false);
+  }
+
+  /** Follows the writes of other clients while the view is visible. */
+  private follow(): void {
+    this.follower.follow(this.view.visible ? this.target : undefined);
+  }
+
+  private async refreshIfChanged(): Promise<void> {
+    const { target } = this;
+    const [newest] = this.rows;
+    const current =
+      target &&
+      (await readKey(await this.services.connections.reader(target.connectionId), target.key, { keysOnly: true }));
+    const isShown = current
+      ? current.modRevision === newest?.written.modRevision
+      : newest === undefined || newest.written.type === 'delete';
+    if (target && target === this.target && !isShown) {
+      await this.refresh();
+    }
+  }
+
+  private async load(target: KeyTarget): Promise<void> {
+    const { connections } = this.services;
+    const { connectionId, key } = target;
+    this.loading.abort();
+    this.loading = new AbortController();
+    const { signal } = this.loading;
+    const title = l10n.t("Reading the history of '{0}'", shortened(keyText(key)));
+    try {
+      const history = await withCancellableProgress(title, signal, async (_report, either) => {
+        const source = await connectedSource(connections, connectionId);
+        return keyHistory(source, key, { files: otherFiles(connections, connectionId), signal: either });
+      });
+      if (signal.aborted) {
+        return;
+      }
+      const connection = connections.find(connectionId)?.configuration.name ?? connectionId;
+      this.rows = revisionRows(target, history.revisions);
+      this.view.description = `${lastSegment(key)} · ${connection}`;
+      this.view.message = [messageOf(history) ?? [], unusedFileNotes(history)].flat().join(' ') || undefined;
+      this.changes.fire(undefined);
+      void this.readDetails(connectionId, signal);
+    } catch (error) {
+      throw errorAbout(error, target);
+    }
+  }
+
+  /** Reads the details of the rows after the rows are visible. Failures are only logged, because the details are optional. */
+  private async readDetails(connectionId: string, signal: AbortSignal): Promise<void> {
+    try {
+      const { connections } = this.services;
+      await readRevisionDetails(
+        id => connections.reader(id),
+        this.rows,
+        this.services.atRest,
+        signal,
+        etcdPrefixesOf(connections, connectionId),
+        await loadDescribeChange(etcdPrefixesOf(connections, connectionId)),
+      );
+      const store = connections.find(connectionId)?.source?.store;
+      for (const row of this.rows) {
+        if (row.details && store?.hasWritten(row.written.modRevision)) {
+          // The object itself still names the managers of earlier writes.
+          row.details = { ...row.details, origin: { kind: 'thisWindow' } };
+        }
+      }
+      removeRepeatedOrigins(this.rows);
+      await readTimes(await readableReader(connections, connectionId), this.rows, signal);
+    } catch (error) {
+      if (!hasCode(error, 'cancelled')) {
+        this.services.log.error('Reading the details of revisions', error);
+      }
+    }
+    if (!signal.aborted && this.rows.length > 0) {
+      this.changes.fire(undefined);
+    }
+  }
+}
+
+/**
+ * Removes the writer and time of objects that were written again with old bytes, as after a restore: those are of an earlier write.
+ * @param rows the newest first.
+ */
+function removeRepeatedOrigins(rows: readonly RevisionRow[]): void {
+  let latest = 0;
+  for (const row of rows.toReversed()) {
+    const { origin, ...details } = row.details ?? {};
+    if (origin?.kind === 'writer' && origin.time !== undefined) {
+      if (origin.time < latest) {
+        row.details = details as RevisionRow['details'];
+      }
+      latest = Math.max(latest, origin.time);
+    }
+  }
+}
+
+/** Returns a message about what the rows do not show themselves. */
+function messageOf({ revisions, end }: KeyHistory): string | undefined {
+  if (revisions.length === 0) {
+    return end === 'limit'
+      ? l10n.t('The key does not exist, and the latest revisions have no events for it.')
+      : l10n.t('No revision of this key can be read: it never existed, or its revisions were compacted.');
+  }
+  switch (end) {
+    case 'beginning':
+      return undefined;
+    case 'compacted':
+      // If the oldest revision created the key, there are no earlier ones to show.
+      return revisions[0]?.version === 1n ? undefined : l10n.t('Older revisions were compacted.');
+    case 'limit':
+      return l10n.t('Older revisions were not searched.');
+  }
+}

@@ -1,0 +1,83 @@
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import { type ClusterChange, noChange, questionOf, refusedChange } from '../../capabilities/clusterChange';
+import { applyingPlan } from '../../capabilities/keys/applyPlan';
+import { type ChangedCluster, undoLine } from '../../capabilities/keys/changedCluster';
+import { connectionLine, deletedList, deleteLabel, kubernetesLine } from '../../capabilities/keys/changeLines';
+import { tooManyText } from '../../capabilities/keys/deletionChanges';
+import { errorAbout } from '../../capabilities/keys/errorAbout';
+import { canUndo, maxUndoBytes } from '../../capabilities/keys/undoableWrite';
+import type { ChangePlan } from '../../core/writes';
+import { loadChanges } from '../../core/lazy';
+import { showInformationMessage } from '../shared/dialogs/dialogs';
+import { withCancellableProgress } from '../shared/dialogs/progress';
+import { changeCluster, clusterToChange } from '../shared/writes/clusterChanges';
+import { connectionIdOf, type KeysRow, keyRowsOf, rangeOfRow, readerOfRows } from '../shared/targets/selectedRows';
+import type { Services } from '../shared/services';
+import { commands } from '../../manifest/commands';
+import { quoted } from '../../report/keyInput';
+import { keysText } from '../../report/numberText';
+
+/** The maximum number of keys to delete from several rows. They are deleted one by one, unlike those of a directory. */
+const maxKeys = 10_000;
+
+/** Deletes the keys of all selected rows, after one question. Keys that are written after the question stay. */
+export async function deleteKeys(services: Services, row: unknown, selected: unknown): Promise<void> {
+  const rows = keyRowsOf(row, selected);
+  const [only] = rows;
+  // A row of an earlier revision can have the name of a current key.
+  if (rows.some(each => isAtEarlierRevision(services, each))) {
+    void showInformationMessage(l10n.t('These are keys at an earlier revision, which cannot be changed.'));
+    return;
+  }
+  if (only && rows.length === 1) {
+    await vscode.commands.executeCommand('key' in only ? commands.deleteKey : commands.deletePrefix, only);
+    return;
+  }
+  const connectionId = connectionIdOf(rows);
+  if (!only || connectionId === undefined) {
+    return;
+  }
+  try {
+    // Fails before anything is read.
+    const cluster = await clusterToChange(services, connectionId, rows.map(rangeOfRow), 'any');
+    const { reader, prefixes } = readerOfRows(cluster.store, rows);
+    const { planDeletion } = await loadChanges();
+    const plan = await withCancellableProgress(l10n.t('Reading keys'), undefined, (_report, signal) =>
+      planDeletion(reader, prefixes, { maxKeys, maxValueBytes: maxUndoBytes }, { signal }),
+    );
+    await changeCluster(services, cluster, plan ? deletionOf(cluster, plan) : refusedChange(tooManyText(maxKeys)));
+  } catch (error) {
+    throw errorAbout(error, only);
+  }
+}
+
+function deletionOf(cluster: ChangedCluster, plan: ChangePlan): ClusterChange {
+  const keys = plan.changes.map(({ key }) => key);
+  const [first] = keys;
+  if (!first) {
+    return noChange(l10n.t('These keys were already deleted.'));
+  }
+  return {
+    ...questionOf(cluster.configuration, {
+      question: l10n.t('Delete {0}?', keysText(keys.length)),
+      confirmLabel: deleteLabel(keys.length),
+      lines: [
+        connectionLine(cluster.configuration),
+        keys.map(key => kubernetesLine(key, cluster.etcdPrefixes)).find(Boolean),
+        undoLine(cluster, canUndo(plan.changes) && 'memory'),
+      ],
+      list: deletedList(keys),
+      extent: { existingKeys: keys.length },
+    }),
+    ...applyingPlan(cluster, plan, {
+      task: l10n.t('Deleting keys'),
+      done: (count, all) => l10n.t('Deleted {0} of {1}, such as {2}.', count, all, quoted(first)),
+    }),
+  };
+}
+
+function isAtEarlierRevision({ connections }: Services, row: KeysRow): boolean {
+  const isBrowsed = connections.find(row.connectionId)?.browsedRevision !== undefined;
+  return isBrowsed || ('key' in row && row.revision !== undefined);
+}

@@ -1,0 +1,73 @@
+import * as l10n from '@vscode/l10n';
+import { prefixDeletion } from '../../capabilities/keys/deletionChanges';
+import { errorAbout } from '../../capabilities/keys/errorAbout';
+import { hasCode } from '../../core/base/errors';
+import { prefixRange } from '../../core/base/keyValue';
+import { pickWritableConnection } from '../shared/dialogs/chooseConnection';
+import { showInputBox, showWarningMessage } from '../shared/dialogs/dialogs';
+import { changeCluster, clusterToChange } from '../shared/writes/clusterChanges';
+import { isPrefixTarget, type PrefixTarget } from '../shared/targets/keyTarget';
+import type { Services } from '../shared/services';
+import { prefixFromInput, prefixProblem, quoted } from '../../report/keyInput';
+import { shortened } from '../../report/messageText';
+
+/** Deletes all keys with the prefix of a row, or with one that the user enters, after showing how many and which ones. */
+export async function deletePrefix(services: Services, row: unknown): Promise<void> {
+  const target = isPrefixTarget(row) ? row : await askTarget(services);
+  if (!target) {
+    return;
+  }
+  try {
+    await askAndDelete(services, target, row);
+  } catch (error) {
+    throw errorAbout(error, target);
+  }
+}
+
+async function askTarget({ connections }: Services): Promise<PrefixTarget | undefined> {
+  const title = l10n.t('Delete Prefix');
+  const connection = await pickWritableConnection(connections, title);
+  if (!connection) {
+    return undefined;
+  }
+  const text = await showInputBox({
+    title: l10n.t('Delete Prefix: {0}', shortened(connection.configuration.name)),
+    prompt: l10n.t(
+      'The prefix of the keys to delete. They are counted and shown first. Leaving this empty selects EVERY key.',
+    ),
+    validateInput: value => prefixProblem(value),
+  });
+  return text === undefined ? undefined : { connectionId: connection.configuration.id, prefix: prefixFromInput(text) };
+}
+
+async function askAndDelete(
+  services: Services,
+  { connectionId, prefix }: PrefixTarget,
+  calledOn: unknown,
+): Promise<void> {
+  const range = prefixRange(prefix);
+  const cluster = await clusterToChange(services, connectionId, [range]);
+  do {
+    const change = await prefixDeletion(cluster, prefix);
+    if (!change.apply) {
+      services.keyChanges.fire({ connectionId, ...range, calledOn, isByOtherClient: true });
+    }
+    try {
+      await changeCluster(services, cluster, change, { calledOn });
+      return;
+    } catch (error) {
+      if (!hasCode(error, 'key.conflict')) {
+        throw error;
+      }
+    }
+  } while (await wantsToLookAgain(prefix));
+}
+
+async function wantsToLookAgain(prefix: Uint8Array): Promise<boolean> {
+  const lookAgain = l10n.t('Review Again');
+  const message =
+    prefix.length === 0
+      ? l10n.t('Nothing was deleted: keys were written in the meantime.')
+      : l10n.t('Nothing was deleted: keys with the prefix {0} were written in the meantime.', quoted(prefix));
+  return (await showWarningMessage(message, { modal: true }, lookAgain)) === lookAgain;
+}

@@ -1,0 +1,33 @@
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import { exportedKeys, importTexts } from '../../capabilities/keys/importCapability';
+import { emptyBytes } from '../../core/base/bytes';
+import { prefixRange } from '../../core/base/keyValue';
+import { writerOf } from '../shared/connections/writePermissions';
+import { connectionOfRow, pickWritableConnection } from '../shared/dialogs/chooseConnection';
+import type { Services } from '../shared/services';
+import { offeringRetry } from './tryAgain';
+import { writeKeys } from './writeKeys';
+
+/** Writes the keys of an exported file, after showing what that changes. Deletes nothing. */
+export async function importKeys(services: Services, row: unknown): Promise<void> {
+  const { connections } = services;
+  const title = l10n.t('Import Keys');
+  const connection = connectionOfRow(connections, row) ?? (await pickWritableConnection(connections, title));
+  if (!connection) {
+    return;
+  }
+  const { configuration } = connection;
+  // Fails before the user chooses a file.
+  await writerOf(connections, configuration.id, [prefixRange(emptyBytes)], 'any');
+  const [file] =
+    (await vscode.window.showOpenDialog({ title, filters: { 'JSON Lines': ['jsonl', 'ndjson', 'json'] } })) ?? [];
+  if (!file) {
+    return;
+  }
+  const desired = await exportedKeys(file.fsPath);
+  const nothing = (cluster: string) => l10n.t('Nothing was imported: {0} did not answer.', cluster);
+  await offeringRetry(services, nothing, () =>
+    writeKeys(services, configuration.id, desired, importTexts(file.fsPath, configuration)),
+  );
+}

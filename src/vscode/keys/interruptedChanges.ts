@@ -1,0 +1,111 @@
+import * as l10n from '@vscode/l10n';
+import { hexFromBytes } from '../../core/base/bytes';
+import type { Note } from '../../core/base/workNotes';
+import type { InterruptedChange } from '../../core/writes';
+import type { EtcdStore } from '../../core/etcd';
+import { countKeys } from '../../core/keyspace/countKeys';
+import { keyText } from '../../core/keyspace/keyText';
+import { loadChanges } from '../../core/lazy';
+import { showError } from '../shared/commandRegistry';
+import { liveStore } from '../shared/connections/connectedSource';
+import { showWarningMessage } from '../shared/dialogs/dialogs';
+import { showPreview } from '../shared/dialogs/showPreview';
+import type { Services } from '../shared/services';
+import { firstTexts } from '../../report/firstTexts';
+import { shortened } from '../../report/messageText';
+import { keysText, numberText, textLanguage } from '../../report/numberText';
+import { dateTimeText } from '../../report/timeText';
+import { askAndMove } from './renameKey';
+
+/** The maximum number of keys to list. */
+const maxListed = 5000;
+
+/** Reports the changes of a cluster that were interrupted with an earlier window, and offers to finish moves. */
+export async function reportInterruptedChanges(
+  services: Services,
+  connectionId: string,
+  store: EtcdStore,
+): Promise<void> {
+  const { connections, log } = services;
+  const { interruptedChanges } = await loadChanges();
+  const isConcerned = (id: string) => id === connectionId || !connections.find(id);
+  for await (const change of interruptedChanges(store, isConcerned)) {
+    const progress = await progressOf(store, change);
+    log.info(`Interrupted on ${connectionId}: ${change.task}. ${progress ?? 'It was complete.'}`);
+    if (progress === undefined) {
+      await change.remove();
+    } else {
+      // Several can wait for an answer.
+      offer(services, connectionId, { change, progress })
+        .then(change.remove)
+        .catch(error => showError(services, error));
+    }
+  }
+}
+
+/** Returns how far a change came; undefined if it was complete. */
+async function progressOf(store: EtcdStore, change: InterruptedChange): Promise<string | undefined> {
+  const { keys, count, move } = change;
+  if (move && !move.isCopy) {
+    const left = await countKeys(store, move.from);
+    return left > 0 ? l10n.t('Not moved yet: {0}.', keysText(left)) : undefined;
+  }
+  if (!keys) {
+    return '';
+  }
+  const { writtenKeys } = await loadChanges();
+  const { length } = (await writtenKeys(store, change)).written;
+  if (length === count) {
+    return undefined;
+  }
+  return length === keys.length
+    ? l10n.t('Changed: at least {0} of {1}.', numberText(length), keysText(count))
+    : l10n.t('Changed: {0} of {1}.', numberText(length), keysText(count));
+}
+
+interface Offer {
+  readonly change: InterruptedChange & Note;
+  readonly progress: string;
+}
+
+/** Says what was interrupted, until the user closes the message or finishes the change. */
+async function offer(services: Services, connectionId: string, { change, progress }: Offer): Promise<void> {
+  const { move, startedAt, task } = change;
+  const name = shortened(services.connections.find(connectionId)?.configuration.name ?? connectionId);
+  const began = dateTimeText(startedAt, textLanguage);
+  const message = l10n.t("{0} on '{1}' was interrupted when its window ended. It began at {2}.", task, name, began);
+  const finish = move?.isCopy ? l10n.t('Finish Copy') : l10n.t('Finish Move');
+  const show = l10n.t('Show Keys');
+  const ask = () => showWarningMessage([message, progress].join(' ').trim(), ...(move ? [finish] : []), show);
+  let answer = await ask();
+  while (answer === show) {
+    await showPreview(
+      [message, progress, '', ...(await keyLines(await liveStore(services.connections, connectionId), change))].join(
+        '\n',
+      ),
+      task,
+    );
+    answer = await ask();
+  }
+  if (move && answer === finish) {
+    // Fails for a read-only connection.
+    await services.connections.writer(connectionId);
+    // From now on, it is a new change. It asks again with what is there now, and overwrites nothing.
+    await change.remove();
+    await askAndMove(services, connectionId, move, { mustAsk: true, preserveFocus: true });
+  }
+}
+
+async function keyLines(store: EtcdStore, change: InterruptedChange): Promise<readonly string[]> {
+  const { writtenKeys } = await loadChanges();
+  const { written, isComplete } = await writtenKeys(store, change);
+  const names = new Set(written.map(hexFromBytes));
+  const others = (change.keys ?? []).map(({ key }) => key).filter(key => !names.has(hexFromBytes(key)));
+  const list = (keys: readonly Uint8Array[]) => firstTexts(keys, maxListed, keyText);
+  return [
+    ...(isComplete ? [] : [l10n.t('Only the first keys were checked.'), '']),
+    l10n.t('Changed since then, by this or a different client: {0}', keysText(written.length)),
+    ...list(written),
+    ...(others.length > 0 ? ['', l10n.t('Unchanged: {0}', keysText(others.length)), ...list(others)] : []),
+  ];
+}

@@ -1,0 +1,15 @@
+/** Each command runs the function of its name. They load together, with the first of them. */
+
+export { copyToConnection } from './copyToConnection';
+export { deleteKey } from './deleteKey';
+export { deleteKeys } from './deleteKeys';
+export { deletePrefix } from './deletePrefix';
+export { exportKeys } from '../export/exportToFile';
+export { goToKey } from '../search/keys/goToKey';
+export { importKeys } from './importKeys';
+export { searchKeys } from '../search/keys/keySearch';
+export { newKey } from './newKey';
+export { openKey } from './openKey';
+export { duplicateKey, renameKey } from './renameKey';
+export { undoLastChange } from './undoLastChange';
+export { copyAsCommand, copyValue, loadValue, saveValue } from './valueCommands';

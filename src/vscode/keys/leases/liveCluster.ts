@@ -1,0 +1,30 @@
+import * as l10n from '@vscode/l10n';
+import type { EtcdStore } from '../../../core/etcd';
+import { liveStore } from '../../shared/connections/connectedSource';
+import { chooseConnection } from '../../shared/dialogs/chooseConnection';
+import type { Services } from '../../shared/services';
+import { type ConnectionConfiguration, isCluster } from '../../../report/connectionConfiguration';
+
+export interface LiveCluster {
+  readonly configuration: ConnectionConfiguration;
+  readonly store: EtcdStore;
+}
+
+/** Returns the cluster that a command is about: snapshots have no leases that expire. Undefined if the user closes the list. */
+export async function chooseCluster(
+  services: Services,
+  target: unknown,
+  title: string,
+): Promise<LiveCluster | undefined> {
+  const connection = await chooseConnection(services, target, {
+    title,
+    applies: isCluster,
+    none: l10n.t('There is no connection to a cluster. Add one first.'),
+  });
+  return (
+    connection && {
+      configuration: connection.configuration,
+      store: await liveStore(services.connections, connection.configuration.id),
+    }
+  );
+}

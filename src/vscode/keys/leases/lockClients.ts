@@ -1,0 +1,86 @@
+/** Who holds a lock: what each client wrote into its key, and the other keys that it keeps alive with the same lease. */
+import { equalBytes, textFromBytes } from '../../../core/base/bytes';
+import { hasCode } from '../../../core/base/errors';
+import { type CallOptions, type KeyValue, leaseText } from '../../../core/base/keyValue';
+import { Limiter } from '../../../core/base/limiter';
+import type { Lease } from '../../../core/etcd/leases';
+import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
+import { keyText } from '../../../core/keyspace/keyText';
+import { loadKubernetes } from '../../../core/lazy';
+import { shortened } from '../../../report/messageText';
+import type { LiveCluster } from './liveCluster';
+
+export interface LockClient {
+  readonly keyValue: KeyValue;
+  /** True if the key no longer exists: the client has released the lock, or waits no more. */
+  readonly isGone: boolean;
+  /** What the client calls itself; absent if its key is empty, or does not contain text that can be shown. */
+  readonly name?: string;
+  /** Absent if it has expired, or if the user may not read it. */
+  readonly lease?: Lease | undefined;
+  /** The other keys of its lease, such as the address under which it can be reached. */
+  readonly otherKeys: readonly Uint8Array[];
+}
+
+/** Each takes two calls. */
+const maxClients = 1000;
+const maxReadsTogether = 16;
+/** Names, addresses and small JSON objects. */
+const maxNameLength = 300;
+
+/** Returns the clients behind keys of locks, up to 1000, in the same order. Those after them are only known by their leases. */
+export async function readClients(
+  { store }: LiveCluster,
+  reader: KeyspaceReader,
+  keys: readonly KeyValue[],
+  options: CallOptions,
+): Promise<readonly LockClient[]> {
+  const { isSecretByName } = await loadKubernetes();
+  const limiter = new Limiter(maxReadsTogether);
+  const read = async (keyValue: KeyValue): Promise<LockClient> => {
+    const [{ keyValues }, lease] = await Promise.all([
+      reader.range({ key: keyValue.key }, options),
+      readLease(store, keyValue.lease, options),
+    ]);
+    const current = keyValues[0] ?? keyValue;
+    const name = nameIn(current.value);
+    return {
+      keyValue: current,
+      isGone: keyValues.length === 0,
+      ...(name !== undefined && !isSecretByName(current.key, store.etcdPrefixes) && { name }),
+      lease,
+      otherKeys: lease?.keys.filter(key => !equalBytes(key, current.key)) ?? [],
+    };
+  };
+  return Promise.all(
+    keys.map((keyValue, index) =>
+      index < maxClients
+        ? limiter.run(() => read(keyValue), options.signal)
+        : { keyValue, isGone: false, otherKeys: [] },
+    ),
+  );
+}
+
+/** etcd returns the keys of a lease only to users who can read all of them, and they can be too many. */
+async function readLease(store: LiveCluster['store'], id: bigint, options: CallOptions): Promise<Lease | undefined> {
+  for (const withKeys of [true, false]) {
+    try {
+      return await store.leases.read(id, { ...options, withKeys });
+    } catch (error) {
+      if (!hasCode(error, 'auth.permissionDenied', 'message.tooLarge')) {
+        throw error;
+      }
+    }
+  }
+  return undefined;
+}
+
+function nameIn(value: Uint8Array): string | undefined {
+  const text = value.length > maxNameLength ? undefined : textFromBytes(value)?.trim();
+  return text && !/[^\P{Cc}\t\n\r]/u.test(text) ? text.replaceAll(/\s+/g, ' ') : undefined;
+}
+
+/** The best that is known of a client: its name, another key of its lease, or the id of the lease. */
+export function clientText({ name, otherKeys: [first], keyValue }: LockClient): string {
+  return shortened(name ?? (first ? keyText(first) : leaseText(keyValue.lease)));
+}

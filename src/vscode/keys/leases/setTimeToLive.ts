@@ -1,0 +1,104 @@
+import * as l10n from '@vscode/l10n';
+import { type ClusterChange, questionOf } from '../../../capabilities/clusterChange';
+import type { ChangedCluster } from '../../../capabilities/keys/changedCluster';
+import { connectionLine, kubernetesLine } from '../../../capabilities/keys/changeLines';
+import { errorAbout } from '../../../capabilities/keys/errorAbout';
+import { singleWrite } from '../../../capabilities/keys/undoableWrite';
+import { EtcdscopeError } from '../../../core/base/errors';
+import type { KeyValue } from '../../../core/base/keyValue';
+import { readKey } from '../../../core/keyspace/readKey';
+import { parseDuration } from '../../../core/kubernetes/encode/readTime';
+import { showInformationMessage, showInputBox } from '../../shared/dialogs/dialogs';
+import { changeCluster, clusterToChange } from '../../shared/writes/clusterChanges';
+import { givenTarget } from '../../shared/targets/commandTarget';
+import type { KeyTarget } from '../../shared/targets/keyTarget';
+import type { Services } from '../../shared/services';
+import { durationText } from '../../../report/durationText';
+import { quoted } from '../../../report/keyInput';
+
+/** Seconds. etcd refuses longer leases (etcd-io/etcd, server/lease/lessor.go, MaxLeaseTTL). */
+const maxSeconds = 9_000_000_000;
+
+/** Lets a key expire after some time, or never. */
+export async function setTimeToLive(services: Services, row: unknown): Promise<void> {
+  const target = givenTarget(row);
+  if (!target || target.revision !== undefined) {
+    void showInformationMessage(l10n.t('Open a key or select one in the etcd view first.'));
+    return;
+  }
+  try {
+    await askAndWrite(services, target);
+  } catch (error) {
+    throw errorAbout(error, target);
+  }
+}
+
+async function askAndWrite(services: Services, { connectionId, key }: KeyTarget): Promise<void> {
+  // Fails before the user types anything.
+  const cluster = await clusterToChange(services, connectionId, [{ key }]);
+  const { store } = cluster;
+  const current = await readKey(store, key);
+  if (!current) {
+    throw new EtcdscopeError('key.notFound', { key: quoted(key) });
+  }
+  const lease = current.lease === 0n ? undefined : await store.leases.read(current.lease);
+  const typed = await showInputBox({
+    title: l10n.t('Time to Live: {0}', quoted(key)),
+    prompt: lease
+      ? l10n.t(
+          'The key expires in {0}. Enter another time, such as 30s, 10m or 2h, or nothing to keep it.',
+          durationText(lease.remaining * 1000),
+        )
+      : l10n.t('The key does not expire. Enter a time after which etcd deletes it, such as 30s, 10m or 2h.'),
+    validateInput: text =>
+      text === '' || secondsFrom(text) !== undefined ? undefined : l10n.t('Enter a time such as 30s, 10m or 2h.'),
+  });
+  if (typed === undefined || (typed === '' && !lease)) {
+    return;
+  }
+  await changeCluster(services, cluster, expiry(cluster, current, secondsFrom(typed)), {
+    skipsDialog: !kubernetesLine(key, cluster.etcdPrefixes),
+  });
+}
+
+function expiry(cluster: ChangedCluster, before: KeyValue, seconds: number | undefined): ClusterChange {
+  const { configuration, store } = cluster;
+  const { key, value, modRevision: expectedModRevision } = before;
+  const time = seconds === undefined ? undefined : durationText(seconds * 1000);
+  return {
+    ...questionOf(configuration, {
+      question: time
+        ? l10n.t('Delete {0} in {1}?', quoted(key), time)
+        : l10n.t('Keep {0} until it is deleted?', quoted(key)),
+      confirmLabel: l10n.t('Set Time to Live'),
+      lines: [connectionLine(configuration), kubernetesLine(key, store.etcdPrefixes)],
+      extent: { existingKeys: 1 },
+    }),
+    apply: async () => {
+      const lease = seconds === undefined ? 0n : await store.leases.grant(seconds);
+      const { revision } = await store
+        .put(key, value, { expectedModRevision, expectedValue: value, lease })
+        .catch(async error => {
+          // Nothing else uses the new lease. If this fails as well, it expires.
+          await (lease === 0n ? undefined : store.leases.revoke(lease).catch(() => undefined));
+          throw error;
+        });
+      return {
+        level: 'good',
+        sentence: time
+          ? l10n.t('{0} expires in {1}.', quoted(key), time)
+          : l10n.t('{0} no longer expires.', quoted(key)),
+        logLine: `Set the time to live of a key on ${configuration.id}: ${seconds ?? 'none'}, revision ${revision}`,
+        changed: [{ key }],
+        undo: singleWrite(key, { before, value, revision }),
+      };
+    },
+  };
+}
+
+/** Returns whole seconds; undefined for a text that is not a time. A number alone means seconds. */
+function secondsFrom(text: string): number | undefined {
+  const nanoseconds = parseDuration(/^\d+$/.test(text.trim()) ? `${text.trim()}s` : text.trim());
+  const seconds = nanoseconds === undefined ? 0 : Math.ceil(Number(nanoseconds) / 1e9);
+  return seconds >= 1 && seconds <= maxSeconds ? seconds : undefined;
+}

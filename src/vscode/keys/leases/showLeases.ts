@@ -1,0 +1,140 @@
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import { type ClusterChange, noChange, questionOf } from '../../../capabilities/clusterChange';
+import { connectionLine, deletedList, kubernetesLine } from '../../../capabilities/keys/changeLines';
+import { hexFromBytes } from '../../../core/base/bytes';
+import { leaseText } from '../../../core/base/keyValue';
+import type { Lease } from '../../../core/etcd/leases';
+import { keyText } from '../../../core/keyspace/keyText';
+import { showInformationMessage, showQuickPick } from '../../shared/dialogs/dialogs';
+import { withCancellableProgress } from '../../shared/dialogs/progress';
+import { changeCluster, clusterToChange } from '../../shared/writes/clusterChanges';
+import type { Services } from '../../shared/services';
+import { commands } from '../../../manifest/commands';
+import { durationText } from '../../../report/durationText';
+import { shortened } from '../../../report/messageText';
+import { keysText, numberText } from '../../../report/numberText';
+import { chooseCluster, type LiveCluster } from './liveCluster';
+
+/** The maximum number of keys of a lease in a list. */
+const maxListed = 1000;
+
+/** Lists the leases of a cluster, those that expire first at the top, with the keys that expire with them. */
+export async function showLeases(services: Services, target: unknown): Promise<void> {
+  const title = l10n.t('Leases');
+  const cluster = await chooseCluster(services, target, title);
+  if (!cluster) {
+    return;
+  }
+  const name = shortened(cluster.configuration.name);
+  const { count, leases, isPartial } = await withCancellableProgress(
+    l10n.t('Reading leases'),
+    undefined,
+    async (_report, signal) => {
+      const ids = await cluster.store.leases.list({ signal });
+      return { count: ids.length, ...(await cluster.store.leases.readAll(ids, { signal, withKeys: true })) };
+    },
+  );
+  if (leases.length === 0) {
+    void showInformationMessage(l10n.t("'{0}' has no leases.", name));
+    return;
+  }
+  const items = leases.toSorted((a, b) => a.remaining - b.remaining).map(lease => ({ ...leaseItem(lease), lease }));
+  const unused = leases.filter(({ keys }) => keys.length === 0).length;
+  const chosen = await showQuickPick(items, {
+    title: isPartial ? l10n.t('Leases (partial): {0}', name) : `${title}: ${name}`,
+    placeHolder: isPartial
+      ? l10n.t('Only {0} of {1} leases were read: choose one', numberText(leases.length), numberText(count))
+      : unused > 1
+        ? l10n.t(
+            '{0} of {1} leases have no keys. Choose a lease to see its keys',
+            numberText(unused),
+            numberText(leases.length),
+          )
+        : l10n.t('Choose a lease to see its keys'),
+    matchOnDescription: true,
+    matchOnDetail: true,
+  });
+  if (chosen) {
+    await showKeys(services, cluster, chosen.lease);
+  }
+}
+
+function leaseItem({ id, remaining, granted, keys: [first, ...others] }: Lease): vscode.QuickPickItem {
+  const more =
+    others.length > 0
+      ? l10n.t('{0} and {1} more', shortened(keyText(first as Uint8Array)), numberText(others.length))
+      : '';
+  return {
+    label: first === undefined ? l10n.t('No keys') : more || shortened(keyText(first)),
+    description: l10n.t('expires in {0}', durationText(remaining * 1000)),
+    detail: l10n.t('Lease {0}, granted for {1}', leaseText(id), durationText(granted * 1000)),
+  };
+}
+
+interface KeyChoice extends vscode.QuickPickItem {
+  readonly key?: Uint8Array;
+}
+
+async function showKeys(services: Services, cluster: LiveCluster, lease: Lease): Promise<void> {
+  const { configuration, store } = cluster;
+  const revoke: KeyChoice = {
+    label: l10n.t('Revoke This Lease…'),
+    description: l10n.t('deletes {0}', keysText(lease.keys.length)),
+    iconPath: new vscode.ThemeIcon('trash'),
+  };
+  const { length: count } = lease.keys;
+  const keys = lease.keys.slice(0, maxListed).map((key): KeyChoice => ({ label: shortened(keyText(key)), key }));
+  const title = l10n.t('Lease {0}', leaseText(lease.id));
+  const chosen = await showQuickPick([...keys, ...(store.isReadOnly ? [] : [revoke])], {
+    title,
+    placeHolder:
+      count > maxListed
+        ? l10n.t('The first {0} of {1} keys: choose one to open it', numberText(maxListed), numberText(count))
+        : l10n.t('Choose a key to open it'),
+  });
+  if (chosen?.key) {
+    await vscode.commands.executeCommand(commands.openKey, { connectionId: configuration.id, key: chosen.key });
+  } else if (chosen) {
+    await changeCluster(
+      services,
+      await clusterToChange(services, configuration.id),
+      await revocation(cluster, lease.id),
+    );
+  }
+}
+
+/** Reads the keys of the lease again, because clients can have attached others since it was shown. */
+async function revocation({ configuration, store }: LiveCluster, id: bigint): Promise<ClusterChange> {
+  const { keys } = (await store.leases.read(id, { withKeys: true })) ?? {};
+  if (!keys) {
+    return noChange(l10n.t('The lease has already expired.'));
+  }
+  return {
+    ...questionOf(configuration, {
+      question: l10n.t('Revoke lease {0} and delete {1}?', leaseText(id), keysText(keys.length)),
+      confirmLabel: l10n.t('Revoke'),
+      lines: [
+        connectionLine(configuration),
+        keys.map(key => kubernetesLine(key, store.etcdPrefixes)).find(Boolean),
+        l10n.t('The client that has this lease is not asked. This cannot be undone.'),
+      ],
+      list: keys.length > 0 ? deletedList(keys) : undefined,
+      extent: { existingKeys: keys.length },
+    }),
+    apply: async () => {
+      const known = new Set(keys.map(hexFromBytes));
+      const now = await store.leases.read(id, { withKeys: true });
+      if (now?.keys.some(key => !known.has(hexFromBytes(key)))) {
+        return { level: 'warning', sentence: l10n.t('Nothing was deleted: keys were written in the meantime.') };
+      }
+      await store.leases.revoke(id);
+      return {
+        level: 'good',
+        sentence: l10n.t('Revoked the lease and deleted {0}.', keysText(keys.length)),
+        logLine: `Revoked lease ${leaseText(id)} on ${configuration.id}, ${keys.length} keys`,
+        changed: keys.map(key => ({ key })),
+      };
+    },
+  };
+}

@@ -1,0 +1,213 @@
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import { type ClusterChange, questionOf } from '../../../capabilities/clusterChange';
+import { connectionLine } from '../../../capabilities/keys/changeLines';
+import { leaseText } from '../../../core/base/keyValue';
+import { keyText } from '../../../core/keyspace/keyText';
+import { findLocks, isElection, type Lock } from '../../../core/keyspace/locks';
+import { readableReader } from '../../shared/connections/connectedSource';
+import { showInformationMessage, showQuickPick } from '../../shared/dialogs/dialogs';
+import { withCancellableProgress } from '../../shared/dialogs/progress';
+import { changeCluster, clusterToChange } from '../../shared/writes/clusterChanges';
+import { isPrefixTarget } from '../../shared/targets/keyTarget';
+import type { Services } from '../../shared/services';
+import { commands } from '../../../manifest/commands';
+import { durationText } from '../../../report/durationText';
+import { quoted } from '../../../report/keyInput';
+import { shortened } from '../../../report/messageText';
+import { numberText } from '../../../report/numberText';
+import { chooseCluster, type LiveCluster } from './liveCluster';
+import { clientText, type LockClient, readClients } from './lockClients';
+
+/** A lock, and who holds it. */
+interface HeldLock {
+  readonly lock: Lock;
+  readonly holder: LockClient;
+  readonly isElection: boolean;
+}
+
+/** The maximum number of other keys of a lease to name. */
+const maxNamed = 3;
+
+/** Lists the locks and elections of a cluster or a directory that the user can read: who holds them, and how many wait. */
+export async function showLocks(services: Services, target: unknown): Promise<void> {
+  const title = l10n.t('Locks and Elections');
+  const cluster = await chooseCluster(services, target, title);
+  if (!cluster) {
+    return;
+  }
+  const prefix = isPrefixTarget(target) ? target.prefix : new Uint8Array(0);
+  const name = prefix.length > 0 ? shortened(keyText(prefix)) : shortened(cluster.configuration.name);
+  const { locks, isPartial } = await withCancellableProgress(l10n.t('Looking for locks'), undefined, (report, signal) =>
+    readLocks(services, cluster, { prefix, signal, onProgress: share => report({ share }) }),
+  );
+  if (locks.length === 0) {
+    void showInformationMessage(
+      l10n.t(
+        "'{0}' has no locks of etcd's client libraries or of Vitess. Kubernetes uses Lease objects instead.",
+        name,
+      ),
+    );
+    return;
+  }
+  const placeHolder = isPartial
+    ? l10n.t('There are too many locks to list them all: choose one')
+    : l10n.t('Choose a lock to see who holds it and who waits');
+  const items = locks.map(held => ({ ...lockItem(held), held }));
+  const chosen = await showQuickPick(items, {
+    title: isPartial ? l10n.t('Locks and Elections (partial): {0}', name) : `${title}: ${name}`,
+    placeHolder,
+    matchOnDetail: true,
+  });
+  if (chosen) {
+    await showClients(services, cluster, chosen.held);
+  }
+}
+
+async function readLocks(
+  { connections }: Services,
+  cluster: LiveCluster,
+  options: NonNullable<Parameters<typeof findLocks>[1]> & { readonly signal: AbortSignal },
+): Promise<{ readonly locks: readonly HeldLock[]; readonly isPartial: boolean }> {
+  const reader = await readableReader(connections, cluster.configuration.id);
+  const { locks, isPartial } = await findLocks(reader, options);
+  const { signal } = options;
+  const holders = await readClients(
+    cluster,
+    reader,
+    locks.flatMap(({ keys: [holder] }) => holder ?? []),
+    { signal },
+  );
+  const held = locks.flatMap((lock, index) => {
+    const holder = holders[index];
+    return holder ? [{ lock, holder, isElection: isElection(lock, holder.keyValue.value) }] : [];
+  });
+  return { locks: held, isPartial };
+}
+
+function lockItem({ lock, holder, isElection }: HeldLock): vscode.QuickPickItem {
+  const waiting = lock.keys.length - 1;
+  const { lease, keyValue } = holder;
+  return {
+    label: shortened(keyText(lock.name)),
+    iconPath: new vscode.ThemeIcon(isElection ? 'star' : 'lock'),
+    description: waiting === 0 ? l10n.t('nobody waits') : l10n.t('{0} waiting', numberText(waiting)),
+    detail: [
+      ...holderTexts(holder),
+      l10n.t('since revision {0}', numberText(keyValue.createRevision)),
+      ...(lease
+        ? [l10n.t('expires in {0} unless its client keeps it alive', durationText(lease.remaining * 1000))]
+        : []),
+    ].join(' · '),
+  };
+}
+
+function holderTexts(client: LockClient): readonly string[] {
+  const lease = l10n.t('lease {0}', leaseText(client.keyValue.lease));
+  const text = clientText(client);
+  return text === leaseText(client.keyValue.lease) ? [lease] : [text, lease];
+}
+
+interface ClientItem extends vscode.QuickPickItem {
+  readonly key?: Uint8Array;
+}
+
+async function showClients(services: Services, cluster: LiveCluster, held: HeldLock): Promise<void> {
+  const { id: connectionId } = cluster.configuration;
+  const { lock, isElection } = held;
+  const reader = await readableReader(services.connections, connectionId);
+  const known = await withCancellableProgress(l10n.t('Reading clients'), undefined, (_report, signal) =>
+    readClients(cluster, reader, lock.keys, { signal }),
+  );
+  const clients = known.filter(({ isGone }) => !isGone);
+  const [holder] = clients;
+  if (!holder) {
+    void showInformationMessage(l10n.t('{0} has been released in the meantime.', quoted(lock.name)));
+    return;
+  }
+  const holds = isElection ? l10n.t('is the leader') : l10n.t('holds the lock');
+  const items = clients.map((client, index): ClientItem => {
+    const detail = clientDetail(client);
+    return {
+      label: clientText(client),
+      description: index === 0 ? holds : l10n.t('position {0} in the queue', numberText(index)),
+      ...(detail !== '' && { detail }),
+      key: client.keyValue.key,
+    };
+  });
+  const release: ClientItem = {
+    label: isElection ? l10n.t('End Its Leadership…') : l10n.t('Release the Lock…'),
+    iconPath: new vscode.ThemeIcon('unlock'),
+  };
+  const chosen = await showQuickPick([...items, ...(cluster.store.isReadOnly ? [] : [release])], {
+    title: shortened(keyText(lock.name)),
+    placeHolder: l10n.t('Choose a client to open its key'),
+    matchOnDetail: true,
+  });
+  if (chosen?.key) {
+    await vscode.commands.executeCommand(commands.openKey, { connectionId, key: chosen.key });
+  } else if (chosen) {
+    await changeCluster(
+      services,
+      await clusterToChange(services, connectionId),
+      lockRelease(cluster, { ...held, holder }, clients[1]),
+    );
+  }
+}
+
+/** Names the lease, and the other keys that show where the client runs. */
+function clientDetail(client: LockClient): string {
+  const { otherKeys } = client;
+  const more = otherKeys.length - maxNamed;
+  return [
+    ...holderTexts(client).slice(1),
+    ...otherKeys.slice(0, maxNamed).map(key => shortened(keyText(key))),
+    ...(more > 0 ? [l10n.t('and {0} more', numberText(more))] : []),
+  ].join(' · ');
+}
+
+function lockRelease(
+  { configuration, store }: LiveCluster,
+  { lock, holder, isElection }: HeldLock,
+  next: LockClient | undefined,
+): ClusterChange {
+  const name = quoted(lock.name);
+  const { key, modRevision } = holder.keyValue;
+  return {
+    ...questionOf(configuration, {
+      question: isElection
+        ? l10n.t('End the leadership of {0} in {1}?', clientText(holder), name)
+        : l10n.t('Release the lock {0}?', name),
+      confirmLabel: isElection ? l10n.t('End Leadership') : l10n.t('Release'),
+      lines: [connectionLine(configuration), ...consequences(isElection, next)],
+      extent: { existingKeys: 1 },
+    }),
+    apply: async () => {
+      // Only if the same client still holds it.
+      await store.delete(key, { expectedModRevision: modRevision });
+      return {
+        level: 'good',
+        sentence: isElection ? l10n.t('Ended the leadership in {0}.', name) : l10n.t('Released the lock {0}.', name),
+        logLine: `Released the lock ${keyText(lock.name)} on ${configuration.id}`,
+        changed: [{ key }],
+      };
+    },
+  };
+}
+
+function consequences(isElection: boolean, next: LockClient | undefined): readonly string[] {
+  if (isElection) {
+    return [
+      l10n.t('It is not stopped, and may still believe that it is the leader.'),
+      next
+        ? l10n.t('{0} becomes the leader at once. Both can then do the same work.', clientText(next))
+        : l10n.t('Any client can then become the leader.'),
+    ];
+  }
+  return [
+    l10n.t('Its holder is not stopped, and may still believe that it has the lock.'),
+    next
+      ? l10n.t('{0} gets the lock at once. Both can then do the same work.', clientText(next))
+      : l10n.t('Any client can then get the lock.'),
+  ];
+}

@@ -1,0 +1,35 @@
+import * as vscode from 'vscode';
+import { EtcdscopeError } from '../../core/base/errors';
+import { titleOfDocument } from '../shared/targets/documentTitle';
+import { isKeyTarget } from '../shared/targets/keyTarget';
+import { uriFromKey } from '../shared/targets/keyUri';
+import type { Services } from '../shared/services';
+
+/**
+ * Opens the document of a key, in a preview tab unless the caller specifies otherwise. If the key cannot be read, the editor
+ * shows why and offers to try again.
+ */
+export async function openKey(
+  { connections }: Pick<Services, 'connections'>,
+  target: unknown,
+  options?: unknown,
+): Promise<void> {
+  if (!isKeyTarget(target)) {
+    throw new EtcdscopeError('key.invalid');
+  }
+  const { connectionId } = target;
+  // Reading a document does not ask for a password, and does not reconnect a cluster that the user has disconnected.
+  if (connections.find(connectionId)?.state.kind !== 'connected') {
+    await connections.connect(connectionId);
+  }
+  await vscode.commands.executeCommand(
+    'vscode.open',
+    uriFromKey(target, { revision: target.revision }),
+    { preview: true, ...(isShowOptions(options) && options) } satisfies vscode.TextDocumentShowOptions,
+    titleOfDocument(target),
+  );
+}
+
+function isShowOptions(value: unknown): value is { readonly preview?: boolean; readonly preserveFocus?: boolean } {
+  return typeof value === 'object' && value !== null && ('preview' in value || 'preserveFocus' in value);
+}

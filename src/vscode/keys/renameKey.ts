@@ -1,0 +1,211 @@
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import { kubernetesLine } from '../../capabilities/keys/changeLines';
+import { errorAbout } from '../../capabilities/keys/errorAbout';
+import type { ChangedCopies } from '../../capabilities/keys/keyMoves';
+import { concatBytes, emptyBytes, equalBytes, startsWithBytes } from '../../core/base/bytes';
+import { EtcdscopeError } from '../../core/base/errors';
+import { prefixRange } from '../../core/base/keyValue';
+import type { MoveRequest } from '../../core/writes';
+import { delimiterAtEnd, delimitersFrom, parentOf } from '../../core/keyspace/delimiters';
+import { keyText } from '../../core/keyspace/keyText';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
+import { loadChanges } from '../../core/lazy';
+import { etcdPrefixesOf } from '../shared/connections/connection';
+import { writerOf } from '../shared/connections/writePermissions';
+import { showInformationMessage, showInputBox } from '../shared/dialogs/dialogs';
+import { askToMove } from '../shared/writes/askToMove';
+import { clusterToChange } from '../shared/writes/clusterChanges';
+import { givenTarget } from '../shared/targets/commandTarget';
+import { isPrefixTarget, type KeyTarget, type PrefixTarget } from '../shared/targets/keyTarget';
+import { rangeOfRow } from '../shared/targets/selectedRows';
+import { unsavedKey } from '../shared/writes/unsavedKey';
+import type { Services } from '../shared/services';
+import { delimiterOf } from '../shared/settings';
+import { commands } from '../../manifest/commands';
+import { keyFromInput, quoted } from '../../report/keyInput';
+import { shortened } from '../../report/messageText';
+import { numberText } from '../../report/numberText';
+import { followKeys } from './followEditors';
+import { keyNameValidation, type NameProblem, nameError } from './keyNameInput';
+
+/**
+ * Gives a key, or all keys with a prefix, a new name.
+ * @param to the new name; the user enters it if it is absent.
+ */
+export function renameKey(services: Services, row: unknown, to?: unknown): Promise<void> {
+  return move(services, row, { isCopy: false, to: to instanceof Uint8Array ? to : undefined });
+}
+
+/** Copies a key, or all keys with a prefix, to a name that the user enters. */
+export function duplicateKey(services: Services, row: unknown): Promise<void> {
+  return move(services, row, { isCopy: true, to: undefined });
+}
+
+async function move(
+  services: Services,
+  row: unknown,
+  { isCopy, to: given }: { readonly isCopy: boolean; readonly to: Uint8Array | undefined },
+): Promise<void> {
+  const target: KeyTarget | PrefixTarget | undefined = isPrefixTarget(row) ? row : givenTarget(row);
+  if (!target) {
+    void showInformationMessage(l10n.t('Open a key or select one in the etcd view first.'));
+    return;
+  }
+  if ('key' in target && target.revision !== undefined) {
+    const revision = numberText(target.revision);
+    void showInformationMessage(
+      l10n.t('This is the key at revision {0}. Earlier revisions cannot be changed.', revision),
+    );
+    return;
+  }
+  const { connectionId } = target;
+  try {
+    // Fails before the user types anything. A copy can have any name that the user may write.
+    const ranges = [isCopy ? prefixRange(emptyBytes) : rangeOfRow(target)];
+    await writerOf(services.connections, connectionId, ranges, isCopy ? 'any' : 'all');
+    const isPrefix = 'prefix' in target;
+    const from = isPrefix ? target.prefix : target.key;
+    const to = given ?? (await askName(services, connectionId, { from, isPrefix, isCopy }));
+    if (!to || equalBytes(from, to)) {
+      return;
+    }
+    const request = { from, to, isPrefix, isCopy };
+    const problem = given && (await problemOf(services, connectionId, request));
+    if (problem?.severity === vscode.InputBoxValidationSeverity.Error) {
+      void showInformationMessage(problem.message);
+      return;
+    }
+    const isProduction = services.connections.find(connectionId)?.configuration.production === true;
+    // A single key can be renamed without a question, because it can be undone. Dragging can happen by accident.
+    const mustAsk = isPrefix || isProduction || given !== undefined;
+    const options = { mustAsk, preserveFocus: row === undefined };
+    if (isCopy && isPrefix && !kubernetesLine(from, etcdPrefixesOf(services.connections, connectionId))) {
+      const { duplicateDirectory } = await import('./duplicateDirectory');
+      await duplicateDirectory(services, connectionId, request, changed =>
+        askAndMove(services, connectionId, request, { ...options, ...(changed && { changed }) }),
+      );
+    } else {
+      await askAndMove(services, connectionId, request, options);
+    }
+  } catch (error) {
+    throw errorAbout(error, target);
+  }
+}
+
+export interface MoveSettings {
+  readonly mustAsk: boolean;
+  readonly preserveFocus: boolean;
+  readonly changed?: ChangedCopies;
+}
+
+/** Carries out a request whose names were checked, and shows the new keys in the tree. Returns false if nothing was tried. */
+export async function askAndMove(
+  services: Services,
+  connectionId: string,
+  request: MoveRequest,
+  { mustAsk, preserveFocus, changed }: MoveSettings,
+): Promise<boolean> {
+  const { from, to, isPrefix, isCopy } = request;
+  const unsaved = isCopy ? undefined : unsavedKey(connectionId, isPrefix ? prefixRange(from) : { key: from });
+  if (unsaved) {
+    void showInformationMessage(l10n.t('Save or undo your changes to {0} first.', quoted(unsaved)));
+    return false;
+  }
+  const cluster = await clusterToChange(services, connectionId);
+  const { moved, isTried } = await followKeys(connectionId, request, async () => {
+    const outcome = await askToMove(services, cluster, request, { skipsDialog: !mustAsk, changed });
+    return { moved: outcome?.moved ?? 0, isTried: outcome !== undefined };
+  });
+  if (moved > 0) {
+    const renamed = isPrefix ? { connectionId, prefix: to } : { connectionId, key: to };
+    await vscode.commands.executeCommand(commands.revealInTree, renamed, { preserveFocus });
+  }
+  return isTried;
+}
+
+async function askName(
+  services: Services,
+  connectionId: string,
+  { from, isPrefix, isCopy }: Omit<MoveRequest, 'to'>,
+): Promise<Uint8Array | undefined> {
+  const connection = services.connections.find(connectionId);
+  if (!connection) {
+    throw new EtcdscopeError('configuration.invalid', { reason: 'unknownConnection' });
+  }
+  const delimiters = delimitersFrom(delimiterOf(connection.configuration));
+  const ending = isPrefix ? delimiterAtEnd(from, delimiters) : undefined;
+  // Without it, a name would be joined to those of the keys.
+  const complete = (name: Uint8Array) =>
+    ending && !delimiterAtEnd(name, delimiters) ? concatBytes(name, ending) : name;
+  const value = keyText(from);
+  const start = keyText(parentOf(from, delimiters)).length;
+  const end = value.length - (ending ? keyText(ending).length : 0);
+  const name = shortened(connection.configuration.name);
+  const text = await showInputBox({
+    title: isCopy
+      ? l10n.t('Duplicate {0} on {1}', quoted(from), name)
+      : l10n.t('Rename or Move {0} on {1}', quoted(from), name),
+    prompt: promptOf(from, isPrefix, isCopy, etcdPrefixesOf(services.connections, connectionId)),
+    value,
+    valueSelection: [start, end],
+    validateInput: keyNameValidation(services, connectionId, typed =>
+      problemOf(services, connectionId, { from, to: complete(typed), isPrefix, isCopy }),
+    ),
+  });
+  return text === undefined ? undefined : complete(keyFromInput(text));
+}
+
+function promptOf(from: Uint8Array, isPrefix: boolean, isCopy: boolean, etcdPrefixes: EtcdPrefixes): string {
+  if (isPrefix) {
+    return l10n.t('The new prefix of these keys. You see a preview first.');
+  }
+  if (kubernetesLine(from, etcdPrefixes)) {
+    return l10n.t(
+      'A Kubernetes object keeps its name. To create it with another one, run Export as YAML for kubectl apply.',
+    );
+  }
+  return isCopy
+    ? l10n.t('The key of the copy. It has the same value and the same lease.')
+    : l10n.t('The full key. Its value and its lease stay the same.');
+}
+
+async function problemOf(services: Services, connectionId: string, request: MoveRequest): Promise<NameProblem> {
+  const { from, to, isPrefix } = request;
+  if (equalBytes(from, to)) {
+    return undefined;
+  }
+  if (isPrefix && startsWithBytes(to, from)) {
+    return nameError(l10n.t('A prefix cannot be moved into itself.'));
+  }
+  const reader = await services.connections.reader(connectionId);
+  const [source, destination] = await reader.ranges([
+    isPrefix ? { ...prefixRange(from), limit: 1 } : { key: from },
+    isPrefix ? { ...prefixRange(to), countOnly: true } : { key: to, countOnly: true },
+  ]);
+  const [first] = source?.keyValues ?? [];
+  const taken = destination?.count ?? 0;
+  if (!isPrefix && taken > 0) {
+    return nameError(l10n.t('{0} already exists.', quoted(to)));
+  }
+  const { obstacleTo } = await loadChanges();
+  switch (first && obstacleTo(first, concatBytes(to, first.key.subarray(from.length)), reader.etcdPrefixes)) {
+    case 'unnamed':
+      return nameError(l10n.t('A key has at least one byte.'));
+    case 'encrypted':
+      return nameError(l10n.t('This value can only be decrypted under its own name.'));
+    case 'kubernetes':
+      return nameError(
+        l10n.t(
+          'An API server could not use this key, because the object contains its old name. Run Export as YAML for kubectl apply instead.',
+        ),
+      );
+    case undefined:
+      return taken === 0
+        ? undefined
+        : {
+            message: l10n.t('Keys with this prefix already exist. None of them is overwritten.'),
+            severity: vscode.InputBoxValidationSeverity.Info,
+          };
+  }
+}

@@ -1,0 +1,300 @@
+import * as l10n from '@vscode/l10n';
+import { valueCodec } from '../../capabilities/encryption/atRest/connectionCodec';
+import { questionOf } from '../../capabilities/clusterChange';
+import { connectionLine } from '../../capabilities/keys/changeLines';
+import { emptiedText, withoutOwnerText } from '../../capabilities/keys/omittedObjects';
+import { recoveryNote } from '../../capabilities/keys/recoveryNote';
+import { hasCode } from '../../core/base/errors';
+import { prefixRange } from '../../core/base/keyValue';
+import type { JournaledChange, UndoOptions, UndoResult } from '../../core/writes';
+import type { EtcdStore } from '../../core/etcd';
+import { loadChanges } from '../../core/lazy';
+import { liveStore, readableReader } from '../shared/connections/connectedSource';
+import { etcdPrefixesOf } from '../shared/connections/connection';
+import { showInformationMessage, showWarningMessage } from '../shared/dialogs/dialogs';
+import { withCancellableProgress } from '../shared/dialogs/progress';
+import { confirmed, requireGeneration } from '../shared/writes/clusterChanges';
+import { selectedTarget } from '../shared/targets/commandTarget';
+import type { RecentWrite, RecentWrites } from '../shared/writes/recentWrites';
+import { untilSettled } from '../shared/writes/settleWrites';
+import { unsavedKey } from '../shared/writes/unsavedKey';
+import { connectionOfActiveTab } from '../shared/panels/openTabs';
+import type { Services } from '../shared/services';
+import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+import { errorSentence } from '../../report/errors/errorSentences';
+import { quoted } from '../../report/keyInput';
+import { shortened } from '../../report/messageText';
+import { keysText } from '../../report/numberText';
+import { followKeys } from './followEditors';
+
+/**
+ * Undoes the write whose message offered it, or the last one. The latter can be long ago, so the user sees which one it is before anything is
+ * written. The key binding of the etcd view passes `focused`: then it is the last one of the connection whose row has the focus.
+ */
+export async function undoLastChange(services: Services, given: unknown): Promise<void> {
+  const { connections, keyChanges, log } = services;
+  const recentWrites = await services.recentWrites();
+  const isLast = given === undefined || given === 'focused';
+  const chosen = isLast ? await lastWrite(services, recentWrites, given === 'focused') : (given as RecentWrite);
+  if (chosen?.isPending) {
+    void showInformationMessage(
+      l10n.t(
+        'It is not known yet whether the last change went through: {0}. You can undo it as soon as the cluster responds.',
+        chosen.sentence,
+      ),
+    );
+    return;
+  }
+  const write = recentWrites.take(chosen);
+  if (!write) {
+    if (!isLast) {
+      void showInformationMessage(l10n.t('This change is already undone.'));
+    }
+    return;
+  }
+  const { connectionId, generation, range, revision } = write;
+  const configuration = connections.find(connectionId)?.configuration;
+  if (!configuration) {
+    void showInformationMessage(l10n.t('The last change cannot be undone: its connection was removed.'));
+    return;
+  }
+  const places = write.applied?.map(({ change: { key } }) => ({ key })) ?? [range];
+  const unsaved = places.map(place => unsavedKey(connectionId, place)).find(key => key !== undefined);
+  if (unsaved) {
+    recentWrites.add(write);
+    void showInformationMessage(l10n.t('Save or undo your changes to {0} first.', quoted(unsaved)));
+    return;
+  }
+  if (!(await isConfirmed(configuration, write, isLast))) {
+    // It can still be undone.
+    recentWrites.add(write);
+    return;
+  }
+  let result: UndoResult;
+  try {
+    const store = await liveStore(connections, connectionId);
+    // Connecting shows whether this is still the cluster that was written to.
+    requireGeneration(connections, connectionId, generation);
+    const title = l10n.t('Undoing the last change');
+    const states = recentWrites.statesOf(connectionId);
+    const { journaled } = await loadChanges();
+    await untilSettled(connectionId, store);
+    result = await withCancellableProgress(title, undefined, (_report, signal) =>
+      journaled(store, journalOf(write, title), () =>
+        write.rewrite
+          ? takeBackRewrite(services, store, write, { states, signal })
+          : takeBack(store, write, { states, signal, codec: valueCodec(services, connectionId) }),
+      ),
+    );
+  } catch (error) {
+    if (!hasCode(error, 'cluster.replaced', 'revision.compacted')) {
+      // It can be tried again: keys that are already restored are left alone.
+      recentWrites.add(write);
+    }
+    throw error;
+  } finally {
+    keyChanges.fire({ connectionId, ...range });
+    if (write.move) {
+      keyChanges.fire({ connectionId, ...prefixRange(write.move.request.from) });
+    }
+  }
+  const isWhole = result.conflicts + result.failed + result.unknown === 0 && !result.reason && !result.isCancelled;
+  const isToContinue = result.isCancelled || (result.reason && result.withoutOwner);
+  if (!isWhole && (result.restored > 0 || isToContinue || !write.isRest)) {
+    // The former values are not lost: the user can remove what is in the way. Other changes come first, and nothing is offered for ever.
+    const moved = Math.max(0, (write.move?.report.moved ?? 0) - result.restored);
+    const { rewrite } = write;
+    const changed = Math.max(0, (rewrite?.report.changed ?? 0) - result.restored);
+    const rest: RecentWrite = {
+      ...write,
+      ...(rewrite && { rewrite: { ...rewrite, report: { ...rewrite.report, changed } } }),
+      ...(result.left && { applied: result.left }),
+      ...(write.move && { move: { ...write.move, report: { ...write.move.report, moved } } }),
+      isRest: true,
+    };
+    if (isToContinue) {
+      recentWrites.add(rest);
+    } else {
+      recentWrites.postpone(rest);
+    }
+  }
+  log.info(`Undid revision ${revision} on ${connectionId}: ${result.restored} keys, ${result.conflicts} conflicts`);
+  const show = isWhole ? showInformationMessage : showWarningMessage;
+  const reason = result.reason && errorSentence(result.reason, connections);
+  const replaced = (write.applied ?? []).flatMap(({ change: { key, value } }) => (value ? [{ key, value }] : []));
+  const note =
+    result.restored > 0 ? await recoveryNote(replaced, etcdPrefixesOf(connections, connectionId)) : undefined;
+  const sentences = sentencesOf(result, write, isWhole);
+  void services.incidents().then(journal => journal.did(connectionId, sentences.filter(Boolean).join(' ')));
+  void show([...sentences, note, reason].filter(Boolean).join(' '));
+}
+
+/**
+ * Returns the last write of the connection that the user works with. Says so if there is none.
+ * @param isFocused True for that of the focused row only. Otherwise, it is the last write of the window if this connection has none.
+ */
+async function lastWrite(
+  services: Services,
+  recentWrites: RecentWrites,
+  isFocused: boolean,
+): Promise<RecentWrite | undefined> {
+  const { connections, selection } = services;
+  const [focused] = (isFocused && (await selection.focused?.())) || [];
+  const connectionId = isFocused ? undefined : connectionOfActiveTab();
+  const row = focused ?? (connectionId === undefined ? selectedTarget(services) : { connectionId });
+  const found = (row && recentWrites.newest(row.connectionId)) ?? (isFocused ? undefined : recentWrites.newest());
+  if (!found) {
+    const name = isFocused && row && connections.find(row.connectionId)?.configuration.name;
+    void showInformationMessage(
+      name
+        ? l10n.t("There is no change to undo on '{0}'. Only those of this window can be undone.", shortened(name))
+        : l10n.t('There is no change to undo. Only those of this window can be undone.'),
+    );
+  }
+  return found;
+}
+
+/** Undoing a new key deletes it. What overwrites, renames or deletes is confirmed as the write itself; what brings keys back is not. */
+async function isConfirmed(
+  configuration: ConnectionConfiguration,
+  write: RecentWrite,
+  isOfPalette: boolean,
+): Promise<boolean> {
+  const applied = write.applied ?? [];
+  const moved = write.move?.report.moved ?? 0;
+  const copied = write.move?.request.isCopy ? moved : 0;
+  const deleted = copied + applied.filter(({ change }) => change.before === undefined).length;
+  const rewritten = write.rewrite?.report.changed ?? 0;
+  const overwritten = rewritten + applied.filter(({ change }) => change.before && change.value).length;
+  const existingKeys = deleted + overwritten + moved - copied;
+  const question = questionOf(configuration, {
+    question: l10n.t('Undo this change?'),
+    confirmLabel: l10n.t('Undo'),
+    lines: [
+      connectionLine(configuration),
+      write.sentence,
+      deleted > 0 && l10n.t('This deletes {0}.', keysText(deleted)),
+      overwritten > 0 && l10n.t('This overwrites {0} with the former value.', keysText(overwritten)),
+    ],
+    extent: { existingKeys },
+  });
+  const mustType = existingKeys > 0 ? question.mustType : undefined;
+  return (await confirmed({ ...question, mustType }, { skipsDialog: !isOfPalette && deleted === 0 })) !== undefined;
+}
+
+/** Undoing a move again would also move keys that were there before, so it cannot be finished. */
+function journalOf({ connectionId, applied = [], deletedPrefix, move }: RecentWrite, task: string): JournaledChange {
+  const createsBelow = deletedPrefix ?? (move?.request.isPrefix ? move.request.from : undefined);
+  const keys = applied.map(({ change: { key }, revision: modRevision = 0n }) => ({ key, modRevision }));
+  return { connectionId, task, ...(createsBelow ? { createsBelow } : { keys }) };
+}
+
+async function takeBackRewrite(
+  { connections }: Services,
+  store: EtcdStore,
+  { connectionId, rewrite }: RecentWrite,
+  options: UndoOptions,
+): Promise<UndoResult> {
+  const { undoRewrite } = await loadChanges();
+  const reader = await readableReader(connections, connectionId);
+  const { request, report } = rewrite as NonNullable<RecentWrite['rewrite']>;
+  return undoRewrite({ reader, store }, request, report, options);
+}
+
+async function takeBack(
+  store: EtcdStore,
+  {
+    connectionId,
+    applied = [],
+    deletedPrefix,
+    deletedSample: known,
+    deletionSpared: spared,
+    move,
+    revision,
+  }: RecentWrite,
+  options: UndoOptions,
+): Promise<UndoResult> {
+  const { undoChanges, undoDeletion, undoMove } = await loadChanges();
+  if (move) {
+    const { from, to } = move.request;
+    const back = { ...move.request, from: to, to: from };
+    const { moved, outcome, reason, unknown } = await followKeys(connectionId, back, () =>
+      undoMove(store, move.request, move.report, options),
+    );
+    const rest = Math.max(0, move.report.moved - moved - unknown.length);
+    return {
+      restored: moved,
+      conflicts: outcome === 'done' ? rest : 0,
+      failed: outcome === 'done' ? 0 : rest,
+      unknown: unknown.length,
+      ...(reason && { reason }),
+      ...(outcome === 'cancelled' && { isCancelled: true }),
+    };
+  }
+  return deletedPrefix
+    ? undoDeletion(store, deletedPrefix, revision, { ...options, known, spared })
+    : undoChanges(store, { changes: applied }, options);
+}
+
+/** Returns what was undone. A deletion is undone by restoring the keys. */
+function undoneText(restored: number, { range, applied, deletedPrefix }: RecentWrite): string {
+  const keys = restored === 1 && range.rangeEnd === undefined ? quoted(range.key) : keysText(restored);
+  return deletedPrefix || applied?.every(({ change }) => change.value === undefined)
+    ? l10n.t('Restored {0}.', keys)
+    : l10n.t('Undid the change to {0}.', keys);
+}
+
+function sentencesOf(result: UndoResult, write: RecentWrite, isWhole: boolean): readonly string[] {
+  const { restored, conflicts, gone = 0, unknown, firstConflict, leftToKubernetes = 0, emptied = [] } = result;
+  const unreached = unreachedSentence(result);
+  const again = result.reason && l10n.t('To finish, run Undo Last Change again.');
+  return [
+    ...(restored > 0 ? [undoneText(restored, write)] : []),
+    ...(restored + unknown > 0
+      ? []
+      : [isWhole ? l10n.t('There was nothing left to undo.') : l10n.t('Nothing was undone.')]),
+    ...(unknown > 0
+      ? [
+          l10n.t(
+            'It is unknown whether the change to {0} was undone: the cluster did not confirm it.',
+            keysText(unknown),
+          ),
+        ]
+      : []),
+    ...(conflicts > 0 ? [conflictSentence(conflicts, gone, firstConflict)] : []),
+    ...(unreached ? [unreached] : []),
+    ...(result.withoutOwner ? [withoutOwnerText(result.withoutOwner, again)] : []),
+    ...(emptied.length > 0 ? [emptiedText(emptied)] : []),
+    ...(leftToKubernetes > 0
+      ? [
+          l10n.t(
+            'Not written, because Kubernetes creates them again itself or would delete them again: {0}.',
+            keysText(leftToKubernetes),
+          ),
+        ]
+      : []),
+  ];
+}
+
+/** Says what happened to the other keys. After an early end, their number is unknown. */
+function unreachedSentence({ restored, unknown, failed, reason, isCancelled }: UndoResult): string | undefined {
+  if (isCancelled) {
+    return l10n.t('You cancelled it, so the other keys were not changed. To continue, run Undo Last Change again.');
+  }
+  if (reason) {
+    return restored + unknown > 0 ? l10n.t('The other keys were not changed.') : undefined;
+  }
+  return failed > 0 ? l10n.t('Not restored: {0}. A lease may have expired.', keysText(failed)) : undefined;
+}
+
+/** @param gone The number of keys that no longer exist. */
+function conflictSentence(conflicts: number, gone: number, first: Uint8Array | undefined): string {
+  if (first && conflicts === 1) {
+    return gone > 0
+      ? l10n.t('{0} no longer exists.', quoted(first))
+      : l10n.t('{0} was written again in the meantime, so it was left as it is.', quoted(first));
+  }
+  return gone > 0
+    ? l10n.t('Left as they are, because they were written again or no longer exist: {0}.', keysText(conflicts))
+    : l10n.t('Left as they are, because they were written again in the meantime: {0}.', keysText(conflicts));
+}

@@ -1,0 +1,72 @@
+import * as l10n from '@vscode/l10n';
+import { errorAbout } from '../../capabilities/keys/errorAbout';
+import { type KeyWrites, keyWrites, type WritingTexts } from '../../capabilities/keys/keyWrites';
+import { type LeaseTimes, leaseWords } from '../../capabilities/keys/leaseNotes';
+import { emptyBytes, equalBytes } from '../../core/base/bytes';
+import { yieldIfDue } from '../../core/base/yieldIfDue';
+import type { DesiredKey, PlannedChange } from '../../core/writes';
+import { keyText } from '../../core/keyspace/keyText';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
+import { withCancellableProgress } from '../shared/dialogs/progress';
+import { showPreview } from '../shared/dialogs/showPreview';
+import { changeCluster, clusterToChange } from '../shared/writes/clusterChanges';
+import type { Services } from '../shared/services';
+import { loadDescribeChange, loadMessageTypes } from '../shared/values/messageTypes';
+import { changeWords, unreadText } from '../../report/changeWords';
+import { numberText } from '../../report/numberText';
+
+/** The maximum number of changes that the preview lists. */
+const maxListed = 5000;
+
+/** Writes many keys to a cluster, after showing what that changes. Deletes nothing. */
+export async function writeKeys(
+  services: Services,
+  connectionId: string,
+  desired: readonly DesiredKey[],
+  texts: WritingTexts,
+): Promise<void> {
+  try {
+    const cluster = await clusterToChange(services, connectionId);
+    const typeOf = await loadMessageTypes(cluster.etcdPrefixes);
+    const change = await withCancellableProgress(l10n.t('Comparing keys'), undefined, (_report, signal) =>
+      keyWrites(cluster, desired, texts, { signal, typeOf }),
+    );
+    await changeCluster(services, cluster, change, { preview: () => preview(change, cluster.etcdPrefixes) });
+  } catch (error) {
+    throw errorAbout(error, { connectionId, prefix: emptyBytes });
+  }
+}
+
+async function preview({ question, planned }: KeyWrites, etcdPrefixes: EtcdPrefixes): Promise<string> {
+  const head = [question, ...(planned?.summary ?? [])];
+  const lines = planned ? await changeLines(planned.changes, planned.leases, etcdPrefixes) : [];
+  await showPreview([...head, '', ...lines].join('\n'), l10n.t('Planned Changes'));
+  return head.join(' ');
+}
+
+/** Returns a line for each change, without the values of Secrets. */
+async function changeLines(
+  changes: readonly PlannedChange[],
+  leases: LeaseTimes,
+  etcdPrefixes: EtcdPrefixes,
+): Promise<readonly string[]> {
+  const describeChange = await loadDescribeChange(etcdPrefixes);
+  const lines: string[] = [];
+  for (const change of changes.slice(0, maxListed)) {
+    await yieldIfDue();
+    const { key, before, value } = change;
+    const described = describeChange(
+      { key, ...(before && { before: before.value }), ...(value && { after: value }) },
+      etcdPrefixes,
+    );
+    const isSameValue = before && !before.isValueMissing && value && equalBytes(before.value, value);
+    const words = [
+      before?.isValueMissing ? unreadText() : isSameValue ? undefined : changeWords(described),
+      leaseWords(change, leases),
+    ];
+    lines.push(`${before ? '~' : '+'} ${keyText(key)}  ${words.filter(Boolean).join(' · ')}`.trimEnd());
+  }
+  return changes.length > maxListed
+    ? [...lines, l10n.t('and {0} more', numberText(changes.length - maxListed))]
+    : lines;
+}

@@ -1,0 +1,138 @@
+import { basename, join } from 'node:path';
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import {
+  type Check,
+  checked,
+  checkMembers,
+  etcdUpgradeCapability,
+} from '../../capabilities/maintenance/etcdUpgrade/etcdUpgradeCapability';
+import { etcdUpgradeActions } from '../../capabilities/maintenance/etcdUpgrade/etcdUpgradeView';
+import { EtcdscopeError, hasCode } from '../../core/base/errors';
+import { readRegularFile } from '../../core/base/regularFile';
+import type { ClusterFacts } from '../../core/health';
+import { loadHealth, loadOperations } from '../../core/lazy';
+import type { MemberConfiguration, MemberRecords } from '../../core/operations';
+import { liveStore } from '../shared/connections/connectedSource';
+import { showInformationMessage, showQuickPick } from '../shared/dialogs/dialogs';
+import { withCancellableProgress } from '../shared/dialogs/progress';
+import { capabilityReport } from '../shared/panels/capabilityReport';
+import type { ReportKind } from '../shared/panels/reportTabs';
+import type { Services } from '../shared/services';
+import { commandOfAction } from '../../manifest/commands';
+import { shortened } from '../../report/messageText';
+import { temporaryFolder } from '../../sources/files/temporaryFolder';
+
+/** Bytes. A manifest has a few thousand. */
+const maxFile = 1024 * 1024;
+
+/** Asks for a release of etcd, and shows what would go wrong if the members changed to it. */
+export function etcdUpgradeInspection(services: Services): ReportKind<Check> {
+  return capabilityReport(services, etcdUpgradeCapability, {
+    icon: 'versions',
+    tabTitle: name => l10n.t('etcd Upgrade: {0}', name),
+    exported: { title: l10n.t('Export the Upgrade Check'), suffix: 'etcd-upgrade' },
+    keptAs: 'etcdUpgrade',
+    inspect: async ({ configuration, reader }) => {
+      const facts = await membersOf(services, configuration.id, configuration.name);
+      const to = await chooseTarget(`${etcdUpgradeCapability.title}: ${shortened(configuration.name)}`, facts);
+      return to === undefined ? undefined : checkMembers(reader, { configuration, facts, to });
+    },
+    act: async (action, { content }, change) => {
+      const { facts, report, configuration, configurations, records } = content;
+      const known = { configuration, facts, to: report.to, configurations, records };
+      if (action === etcdUpgradeActions.flags) {
+        const files = await chosenFiles();
+        if (files.length > 0) {
+          change(await checked({ ...known, configurations: [...configurations, ...files] }));
+        }
+      } else if (action === etcdUpgradeActions.records) {
+        change(await checked({ ...known, records: await recordsOf(services, configuration.id, configuration.name) }));
+      } else {
+        await vscode.commands.executeCommand(commandOfAction(action), { connectionId: configuration.id });
+      }
+    },
+  });
+}
+
+async function membersOf({ connections }: Services, connectionId: string, name: string): Promise<ClusterFacts> {
+  const store = await liveStore(connections, connectionId);
+  const title = l10n.t("Checking the members of '{0}'", shortened(name));
+  return withCancellableProgress(title, undefined, async (_report, signal) => {
+    const { collectMembers } = await loadHealth();
+    return collectMembers(store, { isBrief: true, signal });
+  });
+}
+
+/** Asks for the release. Returns undefined, with a message, if none is possible. */
+async function chooseTarget(title: string, facts: ClusterFacts): Promise<string | undefined> {
+  const { clusterRelease, upgradeTargets } = await loadOperations();
+  const from = clusterRelease(facts);
+  if (from === undefined) {
+    void showInformationMessage(l10n.t('No member reported its release. Run a health check to find out why.'));
+    return undefined;
+  }
+  const targets = upgradeTargets(facts);
+  if (targets.length === 0) {
+    void showInformationMessage(l10n.t('No release of etcd is known to which etcd {0} can change.', from));
+    return undefined;
+  }
+  const items = targets.map(label => ({
+    label,
+    description: Number(label.split('.')[1]) > Number(from.split('.')[1]) ? l10n.t('upgrade') : l10n.t('downgrade'),
+  }));
+  const placeHolder = l10n.t('The members run etcd {0}: choose the release to change to', from);
+  return (await showQuickPick(items, { title, placeHolder }))?.label;
+}
+
+async function chosenFiles(): Promise<readonly MemberConfiguration[]> {
+  const files =
+    (await vscode.window.showOpenDialog({
+      title: l10n.t('Choose the Manifests, Unit Files or Configuration Files of the Members'),
+      openLabel: l10n.t('Check'),
+      canSelectMany: true,
+    })) ?? [];
+  return Promise.all(
+    files.map(async ({ fsPath }) => ({
+      source: basename(fsPath),
+      text: textOf(await reading(fsPath)),
+    })),
+  );
+}
+
+/** Adds the purpose of the file to an error. */
+async function reading(path: string): Promise<Buffer> {
+  try {
+    return await readRegularFile(path, maxFile);
+  } catch (error) {
+    throw hasCode(error, 'file.unreadable')
+      ? new EtcdscopeError(error.code, { ...error.facts, file: 'etcdConfiguration' }, { cause: error.cause })
+      : error;
+  }
+}
+
+/** Editors on Windows write UTF-16 with a mark at the beginning. */
+function textOf(bytes: Buffer): string {
+  return bytes.toString(bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf16le' : 'utf8');
+}
+
+async function recordsOf(
+  { connections }: Services,
+  connectionId: string,
+  name: string,
+): Promise<readonly MemberRecords[]> {
+  const store = await liveStore(connections, connectionId);
+  const title = l10n.t("Reading the databases of '{0}'", shortened(name));
+  return withCancellableProgress(title, undefined, async (report, signal) => {
+    const { readMemberRecords } = await loadOperations();
+    const folder = await temporaryFolder();
+    try {
+      return await readMemberRecords(store, join(folder.path, 'snapshot.db'), {
+        signal,
+        onProgress: (share, source) => report({ share, step: shortened(source) }),
+      });
+    } finally {
+      await folder.remove();
+    }
+  });
+}

@@ -1,0 +1,51 @@
+import * as l10n from '@vscode/l10n';
+import { kubernetesUpgradeCapability } from '../../capabilities/maintenance/kubernetesUpgrade/kubernetesUpgradeCapability';
+import { nodeRelease } from '../../capabilities/maintenance/kubernetesUpgrade/nodeRelease';
+import { objectsOf, type UpgradeCheck } from '../../capabilities/maintenance/kubernetesUpgrade/upgradeConcerns';
+import { findRegistries } from '../../core/health/kubernetes/findRegistries';
+import { loadInspection } from '../../core/lazy';
+import { showQuickPick } from '../shared/dialogs/dialogs';
+import { capabilityReport, runWithProgress } from '../shared/panels/capabilityReport';
+import type { ReportKind } from '../shared/panels/reportTabs';
+import type { Services } from '../shared/services';
+import { shortened } from '../../report/messageText';
+import { pickObject } from './pickObject';
+
+/** Asks for a release of Kubernetes, and shows which stored objects it cannot read. */
+export function kubernetesUpgradeInspection(services: Services): ReportKind<UpgradeCheck> {
+  return capabilityReport(services, kubernetesUpgradeCapability, {
+    icon: 'versions',
+    tabTitle: name => l10n.t('Kubernetes Upgrade: {0}', name),
+    exported: { title: l10n.t('Export the Upgrade Check'), suffix: 'kubernetes-upgrade' },
+    keptAs: 'kubernetesUpgrade',
+    inspect: async source => {
+      const { reader } = source;
+      const name = shortened(source.configuration.name);
+      const current = await nodeRelease(reader, (await findRegistries(reader)).found);
+      const release = await chooseRelease(`${kubernetesUpgradeCapability.title}: ${name}`, current);
+      const title = l10n.t("Reading the API versions of all objects in '{0}'", name);
+      return release === undefined
+        ? undefined
+        : runWithProgress(services, kubernetesUpgradeCapability, source, { input: { release }, title });
+    },
+    act: async (action, { connectionId, content }) => {
+      await pickObject(connectionId, objectsOf(content.stored)[Number(action)]);
+    },
+  });
+}
+
+/** Asks for the target release. The first one is that after the release of the nodes. */
+async function chooseRelease(title: string, current: string | undefined): Promise<string | undefined> {
+  const { knownReleases, minorRelease } = await loadInspection();
+  const next = current === undefined ? undefined : `1.${Number(current.split('.')[1]) + 1}`;
+  // Objects in versions that are too new for an older release are not in the table.
+  const possible = knownReleases.filter(release => minorRelease(release) >= minorRelease(current ?? '1.0'));
+  const items = (possible.length > 0 ? possible : knownReleases.slice(0, 1)).map(label => ({
+    label,
+    ...(label === next && { description: l10n.t('follows the release of the nodes') }),
+    ...(label === current && { description: l10n.t('the release of the nodes') }),
+  }));
+  const sorted = [...items.filter(({ label }) => label === next), ...items.filter(({ label }) => label !== next)];
+  const placeHolder = l10n.t('Choose the release that you want to upgrade to');
+  return (await showQuickPick(sorted, { title, placeHolder }))?.label;
+}

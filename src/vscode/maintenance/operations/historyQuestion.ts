@@ -1,0 +1,77 @@
+import * as l10n from '@vscode/l10n';
+import { parseRevision } from '../../../capabilities/history/resolveRevision';
+import { historyBounds, type KeptHistory, revisionToKeep } from '../../../capabilities/maintenance/operations/retention';
+import type { EtcdStore } from '../../../core/etcd';
+import { showInputBox, showQuickPick } from '../../shared/dialogs/dialogs';
+import { withCancellableProgress } from '../../shared/dialogs/progress';
+import { numberText } from '../../../report/numberText';
+
+/** Milliseconds. Kubernetes keeps five minutes itself. */
+const offered = [5 * 60_000, 60 * 60_000] as const;
+
+/** Asks how much history a compaction keeps. Returns undefined if the user closes the question. */
+export async function askHistoryToKeep(store: EtcdStore, title: string): Promise<KeptHistory | undefined> {
+  const [{ oldest, current }, recent] = await withCancellableProgress(
+    l10n.t('Finding out how old the revisions are'),
+    undefined,
+    async (_report, signal) => {
+      const bounds = await historyBounds(store, signal);
+      const find = (age: number) => revisionToKeep(store, age, bounds.oldest, signal).catch(() => undefined);
+      return [bounds, await Promise.all(offered.map(find))] as const;
+    },
+  );
+  const labels = [l10n.t('The Last 5 Minutes'), l10n.t('The Last Hour')];
+  const items = [
+    {
+      label: l10n.t('No History'),
+      description: l10n.t('frees the most'),
+      detail: l10n.t('Clients that watch have to list their keys again if they are behind.'),
+      revision: current,
+      age: 0,
+    },
+    ...recent.flatMap((revision, index) =>
+      revision !== undefined && revision > oldest
+        ? [
+            {
+              label: labels[index] ?? '',
+              description: l10n.t('from revision {0}', numberText(revision)),
+              revision,
+              age: offered[index],
+            },
+          ]
+        : [],
+    ),
+    { label: l10n.t('From a Revision…'), revision: undefined, age: undefined },
+  ];
+  const chosen = await showQuickPick(items, { title, placeHolder: l10n.t('Choose the history to keep') });
+  if (chosen?.revision === undefined) {
+    return chosen && askRevision({ oldest, current }, title);
+  }
+  const { revision, age } = chosen;
+  return { revision, ...(age !== undefined && { age }) };
+}
+
+async function askRevision(
+  { oldest, current }: { readonly oldest: bigint; readonly current: bigint },
+  title: string,
+): Promise<KeptHistory | undefined> {
+  const isValid = (revision = 0n) => revision > oldest && revision <= current;
+  const typed = await showInputBox({
+    title,
+    prompt: l10n.t(
+      'Enter the revision to keep. Earlier ones are removed. The current revision is {0}.',
+      numberText(current),
+    ),
+    value: String(current),
+    validateInput: text =>
+      isValid(parseRevision(text))
+        ? undefined
+        : l10n.t(
+            'Enter a revision from {0} to {1}. Earlier ones are already removed.',
+            numberText(oldest + 1n),
+            numberText(current),
+          ),
+  });
+  const revision = parseRevision(typed ?? '');
+  return revision === undefined ? undefined : { revision };
+}

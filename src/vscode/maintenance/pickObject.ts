@@ -1,0 +1,35 @@
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import { showQuickPick } from '../shared/dialogs/dialogs';
+import type { CommandId } from '../../manifest/commands';
+import { commands } from '../../manifest/commands';
+import type { FoundObjects } from '../../report/foundObjects';
+import { shortened } from '../../report/messageText';
+import { numberText } from '../../report/numberText';
+import { shownKey } from '../../report/shownKey';
+
+/** Lets the user choose one of the objects of a finding, and opens it or runs a different command about it. */
+export async function pickObject(
+  connectionId: string,
+  found: FoundObjects | undefined,
+  command: CommandId = commands.openKey,
+): Promise<void> {
+  if (!found) {
+    return;
+  }
+  const { resource, count, keys } = found;
+  const placeHolder =
+    count > keys.length
+      ? l10n.t('Choose one of the first {0} of {1} objects', numberText(keys.length), numberText(count))
+      : l10n.t('Choose an object');
+  const [only] = keys;
+  if (count === 1 && only) {
+    await vscode.commands.executeCommand(command, { connectionId, key: only });
+    return;
+  }
+  const items = keys.map(key => ({ label: shownKey(key), key }));
+  const chosen = await showQuickPick(items, { title: shortened(resource) || l10n.t('Objects'), placeHolder });
+  if (chosen) {
+    await vscode.commands.executeCommand(command, { connectionId, key: chosen.key });
+  }
+}

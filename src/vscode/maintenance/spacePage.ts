@@ -1,0 +1,87 @@
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import type { Source } from '../../capabilities/source';
+import { type EarlierAnalysis, minInterval, type SpaceAnalysis } from '../../capabilities/maintenance/space/spaceAnalysis';
+import { spaceCapability } from '../../capabilities/maintenance/space/spaceCapability';
+import { spaceActions, targetOf } from '../../capabilities/maintenance/space/spaceView';
+import { RecentMap } from '../../core/base/collections';
+import type { Totals } from '../../core/inspection';
+import { pickConnection } from '../shared/dialogs/chooseConnection';
+import { capabilityReport, inspectedKeyspace, runWithProgress } from '../shared/panels/capabilityReport';
+import type { ReportKind } from '../shared/panels/reportTabs';
+import type { Services } from '../shared/services';
+import { delimiterOf } from '../shared/settings';
+import { commands } from '../../manifest/commands';
+import { shortened } from '../../report/messageText';
+import { offerActions } from './keyMenu';
+
+/** The number of connections whose last analysis is kept to compare the next one with. */
+const maxKept = 20;
+
+/** Reads all keys of a cluster or file, and shows what takes the space. */
+export function spaceInspection(services: Services): ReportKind<SpaceAnalysis> {
+  /** By connection, also after its tab was closed. */
+  const last = new RecentMap<string, EarlierAnalysis>(maxKept);
+  return capabilityReport(services, spaceCapability, {
+    icon: 'pie-chart',
+    tabTitle: name => l10n.t('Space: {0}', name),
+    exported: { title: l10n.t('Export the Analysis'), suffix: 'space' },
+    inspect: async source => {
+      const { id } = source.configuration;
+      const analysis = await measure(services, source);
+      const before = last.get(id);
+      if (!before || analysis.takenAt - before.takenAt >= minInterval) {
+        last.set(id, earlierOf(analysis));
+      }
+      return { ...analysis, ...(before && { before }) };
+    },
+    act: async (action, { connectionId, content }, change) => {
+      if (action === spaceActions.freeSpace) {
+        await vscode.commands.executeCommand(commands.freeSpace, { connectionId });
+      } else if (action === spaceActions.compare) {
+        const before = await chooseEarlier(services, connectionId);
+        if (before) {
+          change({ ...content, before });
+        }
+      } else {
+        const target = targetOf(content.report, action);
+        if (target) {
+          await offerActions(services, connectionId, target);
+        }
+      }
+    },
+  });
+}
+
+function measure(services: Services, source: Source): Promise<SpaceAnalysis> {
+  const { configuration } = source;
+  const title = l10n.t("Reading all keys of '{0}'", shortened(configuration.name));
+  return runWithProgress(services, spaceCapability, source, {
+    input: { delimiter: delimiterOf(configuration) },
+    title,
+  });
+}
+
+/** Analyzes a different connection that the user chooses, such as the backup of last Monday. */
+async function chooseEarlier(services: Services, connectionId: string): Promise<EarlierAnalysis | undefined> {
+  const other = await pickConnection(services.connections, {
+    title: l10n.t('Compare With'),
+    applies: ({ configuration }) => configuration.id !== connectionId,
+    none: l10n.t('Open an earlier snapshot first, with "etcd: Open Snapshot File…".'),
+  });
+  if (!other) {
+    return undefined;
+  }
+  const { id, name } = other.configuration;
+  const { database: _, ...keys } = earlierOf(await measure(services, await inspectedKeyspace(services, other)));
+  return { ...keys, source: name || id };
+}
+
+function earlierOf({ report, database, takenAt, time }: SpaceAnalysis): EarlierAnalysis {
+  const { revision, prefixes, root } = report;
+  return { revision, prefixes, whole: totalsOf(root), ...(database && { database }), takenAt, time };
+}
+
+function totalsOf({ keys, bytes, writes, past }: Totals): Totals {
+  return { keys, bytes, writes, past };
+}

@@ -1,0 +1,195 @@
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import type { ComparedConnection, ComparisonRequest, Side } from '../../../capabilities/recovery/compare/comparisonRequest';
+import { type DifferenceList, differenceKinds } from '../../../capabilities/recovery/compare/differenceList';
+import { emptyBytes, equalBytes } from '../../../core/base/bytes';
+import type { DifferenceKind } from '../../../core/keyspace/compare/compareKeyspaces';
+import { delimitersFrom, endingLike } from '../../../core/keyspace/delimiters';
+import { keyText } from '../../../core/keyspace/keyText';
+import type { Connection, Connections } from '../../shared/connections/connection';
+import { pickConnection } from '../../shared/dialogs/chooseConnection';
+import { showInputBox, showQuickPick } from '../../shared/dialogs/dialogs';
+import { pickSeveral } from '../../shared/dialogs/pickSeveral';
+import { askRevision } from '../../shared/dialogs/askRevision';
+import { isConnectionTarget, isPrefixTarget } from '../../shared/targets/keyTarget';
+import { delimiterOf } from '../../shared/settings';
+import { isFile, placeOf } from '../../../report/connectionConfiguration';
+import { prefixFromInput, prefixProblem, quoted } from '../../../report/keyInput';
+import { shortened } from '../../../report/messageText';
+import { numberText } from '../../../report/numberText';
+import { nameOf } from './openDifference';
+
+/**
+ * Asks for everything that a comparison needs beyond the row it was called on. Returns undefined if the user dismisses a prompt.
+ */
+export async function askComparison(connections: Connections, target: unknown): Promise<ComparisonRequest | undefined> {
+  const own = isConnectionTarget(target)
+    ? connections.find(target.connectionId)
+    : await pickConnection(connections, {
+        title: l10n.t('Compare With'),
+        applies: () => true,
+        none: l10n.t('There is nothing to compare. Add a connection or open a snapshot file first.'),
+      });
+  const sides = own && (await askSides(connections, own));
+  const ownPrefix = sides && (isPrefixTarget(target) ? target.prefix : await askPrefix(own));
+  const otherPrefix = ownPrefix && (await askOtherPrefix(connections, sides, ownPrefix));
+  if (!sides || !ownPrefix || !otherPrefix) {
+    return undefined;
+  }
+  const { left, right, ownSide } = sides;
+  const [leftPrefix, prefix] = ownSide === 'left' ? [ownPrefix, otherPrefix] : [otherPrefix, ownPrefix];
+  return { left, right, prefix, ...(!equalBytes(leftPrefix, prefix) && { leftPrefix }) };
+}
+
+interface OtherItem extends vscode.QuickPickItem {
+  readonly connection: Connection;
+  readonly asksRevisions: boolean;
+}
+
+interface Sides extends Pick<ComparisonRequest, 'left' | 'right'> {
+  /** The side of the connection that the command was called on. */
+  readonly ownSide: Side;
+}
+
+/**
+ * Asks for the other side. Each connection is compared at the revision that its tree shows, unless the user enters a different
+ * one. The older state is on the left: a snapshot, an earlier revision, or else the row that the command was called on.
+ */
+async function askSides(connections: Connections, own: Connection): Promise<Sides | undefined> {
+  const title = l10n.t("Compare '{0}' With", shortened(own.configuration.name));
+  const others = connections.all.filter(connection => connection !== own);
+  const item = (connection: Connection, asksRevisions: boolean): OtherItem => ({
+    label: asksRevisions
+      ? l10n.t('{0} at a Revision…', shortened(connection.configuration.name))
+      : shortened(connection.configuration.name),
+    description:
+      connection !== own
+        ? shortened(placeOf(connection.configuration))
+        : asksRevisions
+          ? l10n.t('its own history')
+          : l10n.t('two prefixes in it'),
+    iconPath: new vscode.ThemeIcon(asksRevisions ? 'history' : isFile(connection) ? 'archive' : 'database'),
+    connection,
+    asksRevisions,
+  });
+  const items = [
+    ...others.map(other => item(other, false)),
+    item(own, true),
+    item(own, false),
+    ...others.map(other => item(other, true)),
+  ];
+  const chosen = await showQuickPick(items, {
+    title,
+    placeHolder: l10n.t('Choose what to compare it with'),
+    matchOnDescription: true,
+  });
+  if (!chosen) {
+    return undefined;
+  }
+  const { connection: other, asksRevisions } = chosen;
+  const revision = asksRevisions
+    ? await askRevision(connections, other.configuration.id, l10n.t('Compare at Revision'))
+    : other.browsedRevision;
+  if (asksRevisions && revision === undefined) {
+    return undefined;
+  }
+  const ownSide = sideOf(own, own.browsedRevision);
+  const otherSide = sideOf(other, revision);
+  const isOtherFirst = own === other ? isEarlier(otherSide, ownSide) : isFile(other) && !isFile(own);
+  return isOtherFirst
+    ? { left: otherSide, right: ownSide, ownSide: 'right' }
+    : { left: ownSide, right: otherSide, ownSide: 'left' };
+}
+
+/** @param revision Absent for the current revision. */
+function sideOf({ configuration: { id } }: Connection, revision: bigint | undefined): ComparedConnection {
+  return { connectionId: id, ...(revision !== undefined && { revision }) };
+}
+
+/** Returns true if the first side is the older state of the same connection. */
+function isEarlier({ revision: one }: ComparedConnection, { revision: other }: ComparedConnection): boolean {
+  return one !== undefined && (other === undefined || one < other);
+}
+
+function askPrefix({ configuration }: Connection): Promise<Uint8Array | undefined> {
+  return enterPrefix({
+    title: l10n.t('Compare Keys of {0}', shortened(configuration.name)),
+    prompt: l10n.t('The prefix of the keys to compare. Leave empty for all keys.'),
+    prefix: emptyBytes,
+  });
+}
+
+/** Asks for the prefix on the other side. The whole keyspace has none, except in itself. */
+async function askOtherPrefix(
+  connections: Connections,
+  { left, right, ownSide }: Sides,
+  prefix: Uint8Array,
+): Promise<Uint8Array | undefined> {
+  const isSameState = left.connectionId === right.connectionId && left.revision === right.revision;
+  if (prefix.length === 0 && !isSameState) {
+    return prefix;
+  }
+  const [own, other] = ownSide === 'left' ? [left, right] : [right, left];
+  const configuration = connections.find(own.connectionId)?.configuration;
+  const delimiters = delimitersFrom(configuration ? delimiterOf(configuration) : '/');
+  const complete = (typed: Uint8Array) => endingLike(typed, prefix, delimiters);
+  const typed = await enterPrefix({
+    title: l10n.t('Compare {0} of {1} With…', quoted(prefix), nameOf(connections, own.connectionId)),
+    prompt: isSameState
+      ? l10n.t('The prefix to compare it with, such as /shop/qa/ for /shop/staging/.')
+      : l10n.t(
+          'The prefix on {0}. Change it if these keys are below a different one there.',
+          nameOf(connections, other.connectionId),
+        ),
+    prefix,
+    problemOf: text =>
+      isSameState && equalBytes(complete(text), prefix) ? l10n.t('Enter a different prefix.') : undefined,
+  });
+  return typed && complete(typed);
+}
+
+interface PrefixQuestion {
+  readonly title: string;
+  readonly prompt: string;
+  readonly prefix: Uint8Array;
+  readonly problemOf?: (typed: Uint8Array) => string | undefined;
+}
+
+async function enterPrefix({ title, prompt, prefix, problemOf }: PrefixQuestion): Promise<Uint8Array | undefined> {
+  const value = keyText(prefix);
+  const text = await showInputBox({
+    title,
+    prompt,
+    value,
+    valueSelection: [value.length, value.length],
+    validateInput: typed => prefixProblem(typed) ?? problemOf?.(prefixFromInput(typed)),
+  });
+  return text === undefined ? undefined : prefixFromInput(text);
+}
+
+/** Returns the text to filter keys by; undefined if the user dismisses the prompt. */
+export async function askText({ filter }: DifferenceList): Promise<string | undefined> {
+  return showInputBox({
+    title: l10n.t('Filter Differences'),
+    prompt: l10n.t('Parts of a key with * and ?, or as for kubectl: cm app-config, -n shop. Leave empty for all keys.'),
+    value: filter.text,
+  });
+}
+
+/** Returns the kinds to show, or all kinds if none is selected; undefined if the user dismisses the prompt. */
+export async function askKinds(
+  list: DifferenceList,
+  wordOf: (kind: DifferenceKind) => string,
+): Promise<ReadonlySet<DifferenceKind> | undefined> {
+  const items = differenceKinds.map(difference => ({
+    label: wordOf(difference),
+    description: numberText(list.count(difference)),
+    picked: list.filter.kinds.has(difference),
+    difference,
+  }));
+  const chosen = await pickSeveral(items, {
+    title: l10n.t('Filter Differences'),
+    placeholder: l10n.t('Choose what is shown'),
+  });
+  return chosen && new Set(chosen.length === 0 ? differenceKinds : chosen.map(({ difference }) => difference));
+}

@@ -1,0 +1,122 @@
+/** Comparisons that find what can be restored: former keys of a row in the tree, and keys that were deleted. */
+
+import * as l10n from '@vscode/l10n';
+import type { ComparedPart, ComparisonRequest } from '../../../capabilities/recovery/compare/comparisonRequest';
+import { knownRegistries } from '../../../capabilities/knownRegistries';
+import { emptyBytes } from '../../../core/base/bytes';
+import { keyText } from '../../../core/keyspace/keyText';
+import { unitedSpans } from '../../../core/keyspace/limitedReader';
+import { sharedPrefixLength } from '../../../core/keyspace/partition';
+import { namespaceOfKey } from '../../../core/kubernetes/registryObjects';
+import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
+import { shownSource } from '../../shared/connections/connectedSource';
+import type { Connection } from '../../shared/connections/connection';
+import { chooseConnection, pickConnection, pickWritableConnection } from '../../shared/dialogs/chooseConnection';
+import { showInformationMessage } from '../../shared/dialogs/dialogs';
+import { isConnectionTarget, isDeletionTarget, isKeyTarget, isPrefixTarget } from '../../shared/targets/keyTarget';
+import { connectionIdOf, type KeysRow, keyRowsOf, rangeOfRow } from '../../shared/targets/selectedRows';
+import type { Services } from '../../shared/services';
+import { isCluster } from '../../../report/connectionConfiguration';
+
+export interface Restoration {
+  readonly request: ComparisonRequest;
+  /** Set if only this key is to be restored. */
+  readonly key?: Uint8Array;
+}
+
+/**
+ * Returns how to restore the selected rows of a snapshot, or of an earlier revision: from there to a cluster that the user chooses. For
+ * the key of a namespace, that is everything in the namespace. Returns undefined if the user dismisses a prompt.
+ */
+export async function askRestoration(
+  services: Services,
+  given: unknown,
+  selected: unknown,
+): Promise<Restoration | undefined> {
+  const { connections, selection } = services;
+  const rows = keyRowsOf(given, selected);
+  if (rows.length > 1 && connectionIdOf(rows) === undefined) {
+    return undefined;
+  }
+  const target = isConnectionTarget(given) ? given : selection.targets()[0];
+  const source = target && connections.find(target.connectionId);
+  if (!target || !source || !showsFormerKeys(source)) {
+    void showInformationMessage(
+      l10n.t('Select keys of a snapshot first, or of a cluster that you browse at an earlier revision.'),
+    );
+    return undefined;
+  }
+  const to = source.configuration.file ? await pickWritableConnection(connections, l10n.t('Restore To')) : source;
+  if (!to) {
+    return undefined;
+  }
+  const sides = {
+    left: {
+      connectionId: target.connectionId,
+      ...(source.browsedRevision !== undefined && { revision: source.browsedRevision }),
+    },
+    right: { connectionId: to.configuration.id },
+  };
+  await knownRegistries((await shownSource(connections, target.connectionId)).reader);
+  if (rows.length > 1) {
+    const parts = rows.map(row => partOf(row, source.etcdPrefixes));
+    const prefix = parts.some(part => 'namespace' in part) ? emptyBytes : commonPrefix(rows);
+    return { request: { ...sides, prefix, parts } };
+  }
+  if (!isKeyTarget(target)) {
+    return { request: { ...sides, prefix: isPrefixTarget(target) ? target.prefix : emptyBytes } };
+  }
+  const part = partOf(target, source.etcdPrefixes);
+  return 'namespace' in part
+    ? { request: { ...sides, prefix: emptyBytes, parts: [part] } }
+    : { request: { ...sides, prefix: target.key }, key: target.key };
+}
+
+/** Returns the prefix that all rows share, so that nothing else is compared. */
+function commonPrefix(rows: readonly KeysRow[]): Uint8Array {
+  const spans = unitedSpans(rows.map(rangeOfRow));
+  const [first, last] = [spans[0], spans.at(-1)];
+  return first && last
+    ? first.key.subarray(0, sharedPrefixLength({ first: first.key, rangeEnd: last.rangeEnd }))
+    : emptyBytes;
+}
+
+function partOf(row: KeysRow, etcdPrefixes: EtcdPrefixes): ComparedPart {
+  const namespace = 'key' in row ? namespaceOfKey(row.key, etcdPrefixes) : undefined;
+  return namespace ?? ('key' in row ? { key: row.key } : { prefix: row.prefix });
+}
+
+function showsFormerKeys({ configuration, browsedRevision }: Connection): boolean {
+  return configuration.file !== undefined || browsedRevision !== undefined;
+}
+
+/**
+ * Returns the search for keys that were deleted below a row, or in a connection. For a snapshot or a write-ahead log, these are the ones that are missing
+ * in its cluster, to which they can be restored.
+ */
+export async function askDeletedKeys(services: Services, given: unknown): Promise<ComparisonRequest | undefined> {
+  const title = l10n.t('Show Deleted Keys');
+  const connection = await chooseConnection(services, given, { title });
+  const target = connection?.configuration.file ? await clusterOfFile(services, connection, title) : connection;
+  if (!connection || !target) {
+    return undefined;
+  }
+  const { keys, omitsExpired } = isDeletionTarget(given) ? given : {};
+  return {
+    left: { connectionId: connection.configuration.id },
+    right: { connectionId: target.configuration.id },
+    prefix: isPrefixTarget(given) ? given.prefix : emptyBytes,
+    findsDeletedKeys: true,
+    ...(omitsExpired && { omitsExpired }),
+    ...(keys && { deleted: new Set(keys.map(keyText)) }),
+  };
+}
+
+/** Returns the file itself if there is no cluster. Its keys can still be read and exported. */
+async function clusterOfFile(
+  { connections }: Services,
+  file: Connection,
+  title: string,
+): Promise<Connection | undefined> {
+  return connections.all.some(isCluster) ? pickConnection(connections, { title, applies: isCluster }) : file;
+}

@@ -1,0 +1,80 @@
+import * as vscode from 'vscode';
+import type { ComparisonRequest } from '../../../capabilities/recovery/compare/comparisonRequest';
+import type { ListedDifference } from '../../../capabilities/recovery/compare/differenceList';
+import { changeLine } from '../../../capabilities/keys/changeLines';
+import { errorAbout } from '../../../capabilities/keys/errorAbout';
+import { keyRestoration, readFormerState } from '../../../capabilities/recovery/restore/keyRestoration';
+import { adoptPrefixes } from '../../../capabilities/recovery/restore/restoreSource';
+import { emptyBytes } from '../../../core/base/bytes';
+import { differenceOf } from '../../../core/keyspace/compare/compareKeyspaces';
+import { connectedSource } from '../../shared/connections/connectedSource';
+import { changeCluster, clusterToChange } from '../../shared/writes/clusterChanges';
+import { untilUnchanged } from '../../shared/writes/keyChanges';
+import type { KeyTarget } from '../../shared/targets/keyTarget';
+import type { Services } from '../../shared/services';
+import { loadDescribeChange } from '../../shared/values/messageTypes';
+import { commands } from '../../../manifest/commands';
+import { closeDifference, openDifference } from '../compare/openDifference';
+import { followRestoration } from './restoreCheck';
+
+/**
+ * Restores a key from the left side to the right side, after showing a diff and asking for confirmation. The transaction expects
+ * the value that was shown, so that a change in the meantime is not overwritten. Returns true if the key was written.
+ * @throws EtcdscopeError `store.readOnly` before the user is asked; `key.notFound` if the left side does not have the key.
+ */
+export async function restoreKey(
+  services: Services,
+  request: ComparisonRequest,
+  difference: ListedDifference,
+): Promise<boolean> {
+  const target: KeyTarget = { connectionId: request.right.connectionId, key: difference.key };
+  try {
+    return await showAndRestore(services, request, difference, target);
+  } catch (error) {
+    throw errorAbout(error, target);
+  }
+}
+
+async function showAndRestore(
+  services: Services,
+  request: ComparisonRequest,
+  listed: ListedDifference,
+  target: KeyTarget,
+): Promise<boolean> {
+  const { key } = target;
+  const cluster = await clusterToChange(services, target.connectionId, [{ key }]);
+  const source = await connectedSource(services.connections, request.left.connectionId).catch(error => {
+    throw errorAbout(error, { connectionId: request.left.connectionId, key });
+  });
+  await adoptPrefixes(cluster, source);
+  const former = await readFormerState(source, listed);
+  const describeChange = await loadDescribeChange(cluster.etcdPrefixes);
+  return untilUnchanged(async isRetry => {
+    const { keyValues, revision: now } = await cluster.store.range({ key });
+    const [current] = keyValues;
+    const valueLine = (after: Uint8Array) =>
+      changeLine(describeChange({ key, before: current?.value ?? emptyBytes, after }, cluster.etcdPrefixes));
+    const change = await keyRestoration(cluster, source, former, current, { isRetry, valueLine });
+    if (!change.apply) {
+      services.keyChanges.fire(target);
+    }
+    // Open the diff first, so that the user sees it behind the confirmation: what the restoration changes, not how the sides differ.
+    const shown = {
+      ...differenceOf(current, former.keyValue),
+      leftRevision: now,
+      rightRevision: former.difference.leftRevision,
+    };
+    const restoration = { ...request, left: request.right, right: request.left };
+    const opened = change.apply && (await openDifference(services, restoration, shown, { preserveFocus: true }));
+    const afterWrite = async () => {
+      await (opened && closeDifference(opened));
+      // The diff has replaced the editor from which the key was restored, if that was a preview.
+      await vscode.commands.executeCommand(commands.openKey, target, { preserveFocus: true });
+    };
+    const outcome = await changeCluster(services, cluster, change, { afterWrite });
+    if (outcome?.write) {
+      void followRestoration(services, outcome.write, { newUids: outcome.restored?.uids.values() });
+    }
+    return outcome !== undefined;
+  });
+}

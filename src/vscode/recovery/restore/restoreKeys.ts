@@ -1,0 +1,73 @@
+import * as l10n from '@vscode/l10n';
+import type { ComparisonRequest } from '../../../capabilities/recovery/compare/comparisonRequest';
+import { withoutOwnerText } from '../../../capabilities/keys/omittedObjects';
+import { type ComparedKeys, keysRestoration } from '../../../capabilities/recovery/restore/keysRestoration';
+import { adoptPrefixes } from '../../../capabilities/recovery/restore/restoreSource';
+import { isOutage } from '../../../core/base/errors';
+import { prefixRange } from '../../../core/base/keyValue';
+import { showError } from '../../shared/commandRegistry';
+import { connectedSource } from '../../shared/connections/connectedSource';
+import { showWarningMessage } from '../../shared/dialogs/dialogs';
+import { withCancellableProgress } from '../../shared/dialogs/progress';
+import { changeCluster, clusterToChange, requireGeneration } from '../../shared/writes/clusterChanges';
+import type { Services } from '../../shared/services';
+import { keysText } from '../../../report/numberText';
+import { followRestoration } from './restoreCheck';
+
+/**
+ * Restores many keys from the left side to the right side, after one question.
+ * @param generation That of the right side when it was compared. Its revisions say nothing about a different cluster at the same address.
+ */
+export async function restoreKeys(
+  services: Services,
+  request: ComparisonRequest,
+  compared: ComparedKeys,
+  generation: number | undefined,
+): Promise<void> {
+  const { connectionId } = request.right;
+  const cluster = await clusterToChange(
+    services,
+    connectionId,
+    compared.differences.map(({ key }) => ({ key })),
+  );
+  requireGeneration(services.connections, connectionId, generation);
+  const source = await connectedSource(services.connections, request.left.connectionId);
+  await adoptPrefixes(cluster, source);
+  const preparing = l10n.t(
+    'Preparing to restore {0}',
+    keysText(compared.differences.filter(({ left }) => left).length),
+  );
+  const change = await withCancellableProgress(preparing, undefined, (_report, signal) =>
+    keysRestoration(cluster, source, compared, { signal }),
+  );
+  const { restored, write, sentence = '' } = (await changeCluster(services, cluster, change)) ?? {};
+  if (!restored) {
+    return;
+  }
+  const { applied, uids, withoutOwner, rest } = restored;
+  // Also what is too large to undo is checked.
+  const followed = write ?? { connectionId, generation, sentence, range: prefixRange(request.prefix), revision: 0n };
+  void followRestoration(services, followed, { applied, newUids: uids.values() });
+  if (withoutOwner.length > 0 && rest) {
+    const finish = async () => restoreKeys(services, request, await rest(), generation);
+    offerToFinish(services, withoutOwner, finish).catch(error => showError(services, error));
+  } else if (withoutOwner.length > 0) {
+    void showWarningMessage(withoutOwnerText(withoutOwner, undefined));
+  }
+}
+
+/** These objects exist, so a search for deleted keys no longer finds them: only this button gives them their owners. */
+async function offerToFinish(services: Services, keys: readonly Uint8Array[], finish: () => Promise<void>) {
+  const button = l10n.t('Finish Restoring');
+  const text = withoutOwnerText(keys, l10n.t('Choose Finish Restoring as soon as the cluster accepts writes.'));
+  while ((await showWarningMessage(text, button)) === button) {
+    try {
+      return await finish();
+    } catch (error) {
+      if (!isOutage(error)) {
+        throw error;
+      }
+      void showError(services, error);
+    }
+  }
+}

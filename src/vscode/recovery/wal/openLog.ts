@@ -1,0 +1,45 @@
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import { showQuickPick } from '../../shared/dialogs/dialogs';
+import type { Services } from '../../shared/services';
+import { commands } from '../../../manifest/commands';
+
+/**
+ * Opens the copy of a write-ahead log like a snapshot, and shows its timeline. Returns true if it is open.
+ * @param given A file or folder of the Explorer. By default, the user chooses one.
+ */
+export async function openLog({ connections }: Pick<Services, 'connections'>, given: unknown): Promise<boolean> {
+  const file = given instanceof vscode.Uri ? given : await chooseLog();
+  if (!file || !(await vscode.commands.executeCommand(commands.openSnapshot, file))) {
+    return false;
+  }
+  const log = connections.all.find(({ configuration }) => configuration.file?.path === file.fsPath);
+  await vscode.commands.executeCommand(commands.showTimeline, log && { connectionId: log.configuration.id });
+  return true;
+}
+
+async function chooseLog(): Promise<vscode.Uri | undefined> {
+  const title = l10n.t('Open Write-Ahead Log');
+  const folder = {
+    label: l10n.t('Choose a Folder…'),
+    description: l10n.t('a copy of a data directory, or of its folder member'),
+    iconPath: new vscode.ThemeIcon('folder-opened'),
+  };
+  const archive = {
+    label: l10n.t('Choose an Archive…'),
+    description: '.tar.gz, .tgz, .tar, .zip',
+    iconPath: new vscode.ThemeIcon('file-zip'),
+  };
+  // Not every system has a dialog for both.
+  const chosen = await showQuickPick([folder, archive], { title });
+  const files =
+    chosen &&
+    (await vscode.window.showOpenDialog({
+      title,
+      openLabel: l10n.t('Open'),
+      canSelectFiles: chosen === archive,
+      canSelectFolders: chosen === folder,
+      ...(chosen === archive && { filters: { [l10n.t('Archives')]: ['gz', 'tgz', 'tar', 'zip'] } }),
+    }));
+  return files?.[0];
+}

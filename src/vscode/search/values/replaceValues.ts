@@ -1,0 +1,161 @@
+import * as l10n from '@vscode/l10n';
+import { hexFromBytes } from '../../../core/base/bytes';
+import { type KeyRange, prefixRange } from '../../../core/base/keyValue';
+import type { Rewrite } from '../../../core/writes';
+import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
+import { readableReader } from '../../shared/connections/connectedSource';
+import { canWriteKey, readWritePermissions } from '../../shared/connections/writePermissions';
+import { showInformationMessage, showInputBox } from '../../shared/dialogs/dialogs';
+import { withCancellableProgress } from '../../shared/dialogs/progress';
+import { changeCluster, clusterToChange, requireGeneration } from '../../shared/writes/clusterChanges';
+import { unsavedKey } from '../../shared/writes/unsavedKey';
+import { keptSentences } from '../../shared/replacements/skippedSentences';
+import {
+  type LeftOut,
+  type PlannedReplacements,
+  planReplacements,
+  type ReplacementRequest,
+  replacerOf,
+  wantedIn,
+  withoutInvalid,
+} from '../../shared/replacements/planReplacements';
+import type { TextChange, ValueReplacer } from '../../shared/replacements/replaceInValue';
+import { reviewReplacements } from '../../shared/replacements/reviewReplacements';
+import { replacementChange } from '../../shared/replacements/writeReplacements';
+import type { Services } from '../../shared/services';
+import { loadMessageTypes } from '../../shared/values/messageTypes';
+import { quoted } from '../../../report/keyInput';
+import { shortened } from '../../../report/messageText';
+import { keysText } from '../../../report/numberText';
+import type { ValueSearch } from './valueSearch';
+
+/**
+ * Replaces what a search has found, also the keys that it does not list because there are too many. The user reviews all changes first. After
+ * one question, the values are written, except those that a different client has changed in the meantime. Returns true if anything may have been
+ * written.
+ */
+export async function replaceValues(services: Services, search: ValueSearch): Promise<boolean> {
+  const { connections } = services;
+  const { place, request, state } = search;
+  const { connectionId } = place;
+  const { query, text, prefix } = request;
+  if (query.kind === 'field') {
+    void showInformationMessage(l10n.t('Only the results of a search for text can be replaced.'));
+    return false;
+  }
+  // Fails for a read-only connection before the user types anything.
+  await connections.writer(connectionId);
+  if (place.revision !== undefined) {
+    void showInformationMessage(l10n.t('These are keys at an earlier revision, which cannot be changed.'));
+    return false;
+  }
+  // The lines of Secrets and of decrypted values are not listed, and neither would their changes be.
+  const found = search.found.filter(({ lines }) => lines.length > 0).map(({ key }) => key);
+  const isAll = state.kind === 'full';
+  const nothing = l10n.t('There is nothing to replace. Secrets and decrypted values can only be changed one by one.');
+  if (found.length === 0 && !isAll) {
+    void showInformationMessage(nothing);
+    return false;
+  }
+  const connection = connections.find(connectionId);
+  await readWritePermissions(connection);
+  const canWrite = (key: Uint8Array) => canWriteKey(connection, key);
+  if (!isAll && !found.some(canWrite)) {
+    void showInformationMessage(l10n.t('You have no write permission for these keys.'));
+    return false;
+  }
+  const isSaved = () => isAllSaved(connectionId, isAll ? [prefixRange(prefix)] : found.map(key => ({ key })));
+  if (!isSaved()) {
+    return false;
+  }
+  const title = l10n.t('Replace in Values');
+  const replacement = await showInputBox({
+    title,
+    prompt: isAll
+      ? l10n.t("The text that replaces '{0}' in all keys that have it. You see the changes first.", shortened(text))
+      : l10n.t(
+          "The text that replaces '{0}' in {1}. You see all changes first.",
+          shortened(text),
+          keysText(found.length),
+        ),
+  });
+  if (replacement === undefined) {
+    return false;
+  }
+  const changes: readonly TextChange[] = [{ query, replacement }];
+  const reader = await readableReader(connections, connectionId);
+  const generation = connections.find(connectionId)?.generation;
+  const wanted: ReplacementRequest = {
+    connectionId,
+    changes,
+    messageTypeOf: await loadMessageTypes(reader.etcdPrefixes),
+    source: isAll ? { prefix } : { keys: found },
+    isConcerned: key => !search.dismissed.has(hexFromBytes(key)),
+    canWrite,
+  };
+  const planned = await withCancellableProgress(l10n.t('Preparing the changes'), undefined, (report, signal) => {
+    const all = isAll ? (search.progress?.total ?? 0) : found.length;
+    return planReplacements(reader, wanted, {
+      signal,
+      onProgress: read => report({ share: read / Math.max(all, read) }),
+    });
+  });
+  if (planned.count === 0) {
+    void showInformationMessage([nothing, ...keptSentences(planned.kept)].join(' '));
+    return false;
+  }
+  const replacer = await replacerOf(wanted, reader.etcdPrefixes);
+  const plan = { planned, wanted, replacer, reader, generation };
+  const apply = async (leftOut: LeftOut) => isSaved() && askAndWrite(services, plan, leftOut);
+  return reviewReplacements(services, { connectionId, title, planned, replacer, apply });
+}
+
+interface Plan {
+  readonly planned: PlannedReplacements;
+  readonly wanted: ReplacementRequest;
+  readonly replacer: ValueReplacer;
+  readonly reader: KeyspaceReader;
+  /** That of the connection when the values were read. */
+  readonly generation: number | undefined;
+}
+
+/** Returns false if the user declines. */
+async function askAndWrite(
+  services: Services,
+  { planned, wanted, replacer, reader, generation }: Plan,
+  chosen: LeftOut,
+): Promise<boolean> {
+  const { connections } = services;
+  const { connectionId, isConcerned = () => true, canWrite = () => true } = wanted;
+  const { leftOut, kept } = await withoutInvalid(reader, { planned, replacer }, chosen);
+  const omitted = [...leftOut.values()].filter(places => places === 'all').length;
+  const keys = planned.keys.filter(({ key }) => leftOut.get(hexFromBytes(key)) !== 'all');
+  const request = { ...planned, keys, count: planned.count - omitted };
+  if (request.count === 0) {
+    void showInformationMessage(l10n.t('Select at least one change.'));
+    return false;
+  }
+  const cluster = await clusterToChange(services, connectionId);
+  requireGeneration(connections, connectionId, generation);
+  const rewrite: Rewrite = async keyValue => {
+    const { key } = keyValue;
+    const result =
+      isConcerned(key) && canWrite(key) ? await replacer.replace(keyValue, wantedIn(leftOut, key)) : undefined;
+    return typeof result === 'object' ? result.value : result === 'skipped' ? result : undefined;
+  };
+  const change = replacementChange(cluster, request, {
+    rewrite,
+    reader: () => readableReader(connections, connectionId),
+    notes: keptSentences(kept),
+  });
+  return (await changeCluster(services, cluster, change)) !== undefined;
+}
+
+/** Returns false, and says why, if a document of some keys has unsaved changes. */
+function isAllSaved(connectionId: string, ranges: readonly KeyRange[]): boolean {
+  const unsaved = ranges.map(range => unsavedKey(connectionId, range)).find(key => key !== undefined);
+  if (unsaved) {
+    void showInformationMessage(l10n.t('Save or undo your changes to {0} first.', quoted(unsaved)));
+  }
+  return unsaved === undefined;
+}

@@ -1,0 +1,31 @@
+import type { AtRestValues } from '../../../capabilities/encryption/atRest/atRestValues';
+import { DisposableStore } from '../../../core/base/disposable';
+import { Emitter } from '../../../core/base/emitter';
+import type { Connections } from '../connections/connection';
+import type { Log } from '../log';
+
+/** Creates a wrapper that loads the decryption code when it is first used. */
+export function createAtRestValues(services: { readonly connections: Connections; readonly log: Log }): AtRestValues {
+  const disposables = new DisposableStore();
+  const changes = disposables.add(new Emitter<string>());
+  let loading: Promise<Omit<AtRestValues, 'onDidChange'>> | undefined;
+  const create = async () => {
+    const [{ ConnectionVaults }, { watchFile }] = await Promise.all([
+      import('../../../capabilities/encryption/atRest/connectionVaults'),
+      import('../watchFile'),
+    ]);
+    return disposables.add(new ConnectionVaults({ ...services, watchFile }, id => changes.fire(id)));
+  };
+  const load = () => {
+    loading ??= create();
+    return loading;
+  };
+  return {
+    onDidChange: changes.event,
+    open: async (target, value, options) => (await load()).open(target, value, options),
+    seal: async (target, plaintext, options) => (await load()).seal(target, plaintext, options),
+    kmsDecrypt: connectionId => async request => (await load()).kmsDecrypt(connectionId)(request),
+    kmsKeyId: connectionId => async (plugin, options) => (await load()).kmsKeyId(connectionId)(plugin, options),
+    dispose: () => disposables.dispose(),
+  };
+}

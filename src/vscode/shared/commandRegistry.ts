@@ -1,0 +1,84 @@
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import { type Disposable, DisposableStore } from '../../core/base/disposable';
+import { hasCode } from '../../core/base/errors';
+import type { CommandId, CommandName } from '../../manifest/commands';
+import { commands } from '../../manifest/commands';
+import type { ContextKey } from '../../manifest/ids';
+import { showErrorMessage } from './dialogs/dialogs';
+import type { Services } from './services';
+
+/**
+ * Registers a command. If the command fails, shows one sentence with a button that opens the log. If it is cancelled,
+ * shows nothing. The handler receives the caller's arguments unchecked: tree items pass a target, the Command Palette
+ * passes nothing. If several connections are selected, it runs once for each.
+ */
+export function registerCommand(
+  services: Pick<Services, 'log' | 'connections'>,
+  id: CommandId,
+  handler: (...args: readonly unknown[]) => unknown,
+): Disposable {
+  const run = async (...args: readonly unknown[]): Promise<unknown> => {
+    try {
+      return await handler(...args);
+    } catch (error) {
+      if (!hasCode(error, 'cancelled')) {
+        services.log.error(id, error);
+        void showError(services, error);
+      }
+      return undefined;
+    }
+  };
+  return vscode.commands.registerCommand(id, async (...args: readonly unknown[]) => {
+    const [, selected] = args;
+    if (!Array.isArray(selected) || selected.length < 2 || selected.some(row => row?.kind !== 'connection')) {
+      return run(...args);
+    }
+    for (const row of selected) {
+      await run(row);
+    }
+    return undefined;
+  });
+}
+
+/**
+ * Registers commands that load their code with the first call, usually to run what has the name of the command.
+ * @param run receives the name of the command and the caller's arguments.
+ */
+export function registerCommands<Name extends CommandName>(
+  services: Pick<Services, 'log' | 'connections'>,
+  names: readonly Name[],
+  run: (name: Name, ...args: readonly unknown[]) => unknown,
+): Disposable {
+  const disposables = new DisposableStore();
+  for (const name of names) {
+    disposables.add(registerCommand(services, commands[name], (...args) => run(name, ...args)));
+  }
+  return disposables;
+}
+
+/** What {@link setContext} has set. VS Code does not return it. */
+export const contextValues = new Map<string, unknown>();
+
+/** Sets a value for the `when` clauses of package.json, which decide where commands and views are shown. */
+export function setContext(key: ContextKey, value: boolean | readonly string[]): Thenable<void> {
+  contextValues.set(key, value);
+  return vscode.commands.executeCommand('setContext', key, value);
+}
+
+/** Shows an error as one sentence, with a button that opens the log. Resolves when the user closes the message. */
+export async function showError(services: Pick<Services, 'connections'>, error: unknown): Promise<void> {
+  const [{ errorSentence }, { withoutLinks }] = await Promise.all([
+    import('../../report/errors/errorSentences'),
+    import('./dialogs/inertText'),
+  ]);
+  const showLog = l10n.t('Show Log');
+  // Its message is one of ours, or of VS Code.
+  const sentence =
+    error instanceof vscode.FileSystemError
+      ? withoutLinks(error.message.replace(/^\w+ \(FileSystemError\): (Error: )?/, ''))
+      : errorSentence(error, services.connections);
+  if ((await showErrorMessage(sentence, showLog)) === showLog) {
+    await vscode.commands.executeCommand(commands.showLog);
+  }
+}

@@ -1,0 +1,210 @@
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import {
+  bySeverity,
+  byUrgency,
+  type CheckResult,
+  isAboutAvailability,
+  type Standing,
+  standingOf,
+} from '../../../capabilities/health/overview/clusterSummary';
+import {
+  type KeptResult,
+  type KeptSubject,
+  type ResultsOfCluster,
+  resultsOf,
+  withResult,
+} from '../../../capabilities/health/overview/savedResults';
+import { type Disposable, DisposableStore } from '../../../core/base/disposable';
+import { Emitter } from '../../../core/base/emitter';
+import { commands } from '../../../manifest/commands';
+import { type ConnectionConfiguration, isCluster } from '../../../report/connectionConfiguration';
+import { ageText } from '../../../report/durationText';
+import { errorSummary } from '../../../report/errors/errorSentences';
+import { firstTexts } from '../../../report/firstTexts';
+import { shortened } from '../../../report/messageText';
+import { numberText, textLanguage } from '../../../report/numberText';
+import { timeText } from '../../../report/timeText';
+import { commandLink } from '../dialogs/commandLink';
+import { StatusBarEntry } from '../dialogs/dialogs';
+import { appendPlainText } from '../dialogs/inertText';
+import type { Connection, Connections } from './connection';
+
+export interface ClusterVerdict extends CheckResult {
+  /** What was checked, for example "Health". */
+  readonly subject: string;
+  readonly icon: string;
+  /** Milliseconds since 1970. */
+  readonly checkedAt: number;
+  /** Shows the details. `arguments` must be serializable. */
+  readonly command: vscode.Command;
+}
+
+/** How a cluster is doing, by its connection and by the checks that were run. */
+export interface ClusterStanding extends Standing {
+  readonly connection: Connection;
+  readonly name: string;
+  /** The most severe first. */
+  readonly verdicts: readonly ClusterVerdict[];
+}
+
+/** To the left of the items for the active document. */
+const priority = 90;
+/** The maximum number of problems per verdict, and of clusters, in a tooltip. */
+const maxNamed = 5;
+/** Milliseconds between two updates of the ages in tooltips. */
+const ageInterval = 60_000;
+/** Its name in the data that VS Code stores between windows. */
+const memoryKey = 'keptResults';
+
+/**
+ * What checks have found out about the clusters, and one status bar entry for all of them, which names the one that needs somebody
+ * first. It never connects.
+ */
+export class ClusterStatus implements Disposable {
+  private readonly disposables = new DisposableStore();
+  private readonly changes = this.disposables.add(new Emitter<void>());
+  private readonly entry = this.disposables.add(
+    new StatusBarEntry('etcdscope.clusters', l10n.t('etcd Clusters'), vscode.StatusBarAlignment.Left, priority),
+  );
+  /** By connection, then by subject. */
+  private readonly verdicts = new Map<string, Map<string, ClusterVerdict>>();
+
+  readonly onDidChange = this.changes.event;
+
+  constructor(
+    private readonly connections: Connections,
+    private readonly memory?: Pick<vscode.Memento, 'get' | 'update'>,
+  ) {
+    const timer = setInterval(() => this.refresh(), ageInterval);
+    this.disposables.add({ dispose: () => clearInterval(timer) });
+    this.disposables.add(connections.onDidChangeList(() => this.refresh()));
+    this.disposables.add(connections.onDidChangeState(() => this.refresh()));
+    this.disposables.add(connections.onDidChangeCondition(() => this.refresh()));
+  }
+
+  /** All clusters, the most urgent first. */
+  get clusters(): readonly ClusterStanding[] {
+    return byUrgency(this.connections.all.filter(isCluster).map(connection => this.standingOf(connection)));
+  }
+
+  has(connectionId: string, subject: string): boolean {
+    return this.verdicts.get(connectionId)?.has(subject) ?? false;
+  }
+
+  set(connectionId: string, verdict: ClusterVerdict): void {
+    const ofConnection = this.verdicts.get(connectionId) ?? new Map<string, ClusterVerdict>();
+    this.verdicts.set(connectionId, ofConnection.set(verdict.subject, verdict));
+    this.refresh();
+  }
+
+  delete(connectionId: string, subject: string): void {
+    this.verdicts.get(connectionId)?.delete(subject);
+    this.refresh();
+  }
+
+  /** Returns the results for the Overview of a connection, also those of earlier windows. */
+  kept(configuration: ConnectionConfiguration): ResultsOfCluster {
+    return resultsOf(this.memory?.get(memoryKey), configuration);
+  }
+
+  /** Keeps a result of this moment for the Overview. */
+  keep(configuration: ConnectionConfiguration, subject: KeptSubject, result: Omit<KeptResult, 'at'>): void {
+    const stored = withResult(this.memory?.get(memoryKey), configuration, subject, { ...result, at: Date.now() });
+    // If it cannot be written, the next window says that this was not checked.
+    this.memory?.update(memoryKey, stored).then(undefined, () => undefined);
+    this.changes.fire();
+  }
+
+  dispose(): void {
+    this.disposables.dispose();
+  }
+
+  private standingOf(connection: Connection): ClusterStanding {
+    const { configuration, state, condition } = connection;
+    const verdicts = bySeverity([...(this.verdicts.get(configuration.id)?.values() ?? [])]);
+    const outage = condition?.outage ?? condition?.alarm;
+    const signs = {
+      isClosed: state.kind === 'disconnected',
+      outage: outage && errorSummary(outage),
+      failure: state.kind === 'failed' ? errorSummary(state.error) : undefined,
+      unreachable: condition?.unreachable ?? [],
+    };
+    return { ...standingOf(signs, verdicts), connection, name: configuration.name, verdicts };
+  }
+
+  private refresh(): void {
+    for (const id of [...this.verdicts.keys()].filter(each => !this.connections.find(each))) {
+      this.verdicts.delete(id);
+    }
+    // Files are audited, too.
+    const all = this.connections.all.map(connection => this.standingOf(connection));
+    const known = all.filter(
+      each => each.verdicts.length > 0 || (isCluster(each.connection) && isAboutAvailability(each)),
+    );
+    this.show(byUrgency(known));
+    this.changes.fire();
+  }
+
+  private show(standings: readonly ClusterStanding[]): void {
+    const [first, ...others] = standings;
+    if (!first) {
+      this.entry.hide();
+      return;
+    }
+    const { name, summary, urgency, verdicts, connection } = first;
+    const [worst] = verdicts;
+    const more = others.filter(each => isAboutAvailability(each) || each.urgency === 'findings').length;
+    const text = [
+      `${shortened(name)}: ${summary}`,
+      ...(urgency === 'closed' && worst ? [`(${ageText(worst.checkedAt)})`] : []),
+      ...(more > 0
+        ? [`· ${more === 1 ? l10n.t('1 more cluster') : l10n.t('{0} more clusters', numberText(more))}`]
+        : []),
+    ].join(' ');
+    const overview = {
+      command: commands.showOverview,
+      title: l10n.t('Open Overview'),
+      arguments: [{ connectionId: connection.configuration.id }],
+    };
+    const details = isAboutAvailability(first) ? overview : (worst?.command ?? overview);
+    this.entry.show({
+      icon: urgency === 'outage' ? 'error' : urgency === 'threat' ? 'warning' : (worst?.icon ?? 'question'),
+      text,
+      tooltip: others.length > 0 ? listTooltip(standings) : tooltipOf(verdicts),
+      label: l10n.t('etcd cluster {0}', text),
+      command: more > 0 ? { command: commands.showAllClusters, title: l10n.t('All Clusters') } : details,
+      // The result of a closed connection is outdated, so it has no color.
+      background: urgency === 'outage' ? 'error' : ['threat', 'findings'].includes(urgency) ? 'warning' : undefined,
+    });
+  }
+}
+
+function listTooltip(standings: readonly ClusterStanding[]): vscode.MarkdownString {
+  const tooltip = new vscode.MarkdownString('', true);
+  tooltip.isTrusted = { enabledCommands: [commands.showAllClusters] };
+  for (const line of firstTexts(standings, maxNamed, ({ name, summary }) => `${shortened(name)}: ${summary}`)) {
+    appendPlainText(tooltip.appendMarkdown('- '), line).appendMarkdown('\n');
+  }
+  return tooltip.appendMarkdown(
+    `\n${commandLink({ command: commands.showAllClusters, title: l10n.t('All Clusters') })}`,
+  );
+}
+
+function tooltipOf(verdicts: readonly ClusterVerdict[]): vscode.MarkdownString {
+  const tooltip = new vscode.MarkdownString('', true);
+  tooltip.isTrusted = { enabledCommands: verdicts.map(({ command }) => command.command) };
+  for (const { subject, summary, problems, checkedAt, command } of verdicts) {
+    appendPlainText(tooltip.appendMarkdown('**'), `${subject}: ${shortened(summary)}`).appendMarkdown('**\n\n');
+    for (const problem of problems.slice(0, maxNamed)) {
+      appendPlainText(tooltip.appendMarkdown('- '), shortened(problem)).appendMarkdown('\n');
+    }
+    if (problems.length > maxNamed) {
+      appendPlainText(tooltip.appendMarkdown('- '), l10n.t('{0} more', numberText(problems.length - maxNamed)));
+    }
+    const time = timeText(checkedAt, textLanguage);
+    const checked = l10n.t('Checked {0}, at {1}', ageText(checkedAt), time);
+    appendPlainText(tooltip.appendMarkdown('\n\n'), checked).appendMarkdown(` · ${commandLink(command)}\n\n`);
+  }
+  return tooltip;
+}

@@ -1,0 +1,62 @@
+/** The sources of the connections of this window. The asynchronous functions connect if necessary, and throw the errors of connecting. */
+
+import type { ClusterSource, FileSource, Source } from '../../../capabilities/source';
+import { sourceAt } from '../../../capabilities/source';
+import { EtcdscopeError } from '../../../core/base/errors';
+import type { EtcdStore } from '../../../core/etcd/etcdStore';
+import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
+import type { Span } from '../../../core/keyspace/partition';
+import type { Connections } from './connection';
+
+/** Returns the source of a connection, at its current revision. */
+export async function connectedSource(connections: Connections, connectionId: string): Promise<Source> {
+  await connections.connect(connectionId);
+  const source = connections.find(connectionId)?.source;
+  if (!source) {
+    throw new EtcdscopeError('connection.closed', { connectionId });
+  }
+  return source;
+}
+
+/** Returns the source as the tree shows it: at the browsed revision. */
+export async function shownSource(connections: Connections, connectionId: string): Promise<Source> {
+  return sourceAt(await connectedSource(connections, connectionId), connections.find(connectionId)?.browsedRevision);
+}
+
+/**
+ * Returns the source of a live cluster, for calls about its members.
+ * @throws EtcdscopeError `store.notLive` for a file; `call.unsupported` for kine.
+ */
+export async function connectedCluster(connections: Connections, connectionId: string): Promise<ClusterSource> {
+  const source = await connectedSource(connections, connectionId);
+  if (source.kind !== 'cluster') {
+    throw new EtcdscopeError('store.notLive', { connectionId });
+  }
+  source.store.requireEtcd();
+  return source;
+}
+
+/** Returns the store of {@link connectedCluster}. */
+export async function liveStore(connections: Connections, connectionId: string): Promise<EtcdStore> {
+  return (await connectedCluster(connections, connectionId)).store;
+}
+
+/** Returns a reader for the current keys that the user can read. */
+export async function readableReader(connections: Connections, connectionId: string): Promise<KeyspaceReader> {
+  return (await connectedSource(connections, connectionId)).reader;
+}
+
+/** Returns the parts of the keyspace that the user can read; undefined if that is everything. */
+export async function readableParts(
+  connections: Connections,
+  connectionId: string,
+): Promise<readonly Span[] | undefined> {
+  return (await connectedSource(connections, connectionId)).readable?.parts();
+}
+
+/** Returns the snapshots and write-ahead logs that are open, except that of one connection. Opens none. */
+export function otherFiles({ all }: Pick<Connections, 'all'>, connectionId: string): readonly FileSource[] {
+  return all.flatMap(({ configuration, source }) =>
+    source?.file && configuration.id !== connectionId ? [source] : [],
+  );
+}

@@ -1,0 +1,227 @@
+import type { Disposable } from '../../../core/base/disposable';
+import { Emitter } from '../../../core/base/emitter';
+import { EtcdscopeError, hasCode } from '../../../core/base/errors';
+import type { KeyspaceReader, KeyWriter } from '../../../core/keyspace/keyspaceReader';
+import { type ConnectionConfiguration, placeOf } from '../../../report/connectionConfiguration';
+import type { OpenConnection } from '../../../sources/openedConnection';
+import type { Connection, ConnectionIntent, Connections, ConnectOptions } from './connection';
+import { ConnectionChecks } from './connectionChecks';
+import { ConnectionSession, type SessionListener } from './connectionSession';
+
+/** Receives the messages of the manager, such as the log of the window. */
+export interface ConnectionLog {
+  info(message: string): void;
+  error(what: string, error: unknown): void;
+}
+
+/** Keeps one session for each configured connection, and applies changes of the configuration. */
+export class ConnectionManager implements Connections, Disposable {
+  private readonly listChanges = new Emitter<void>();
+  private readonly stateChanges = new Emitter<Connection>();
+  private readonly conditionChanges = new Emitter<Connection>();
+  private readonly checks = new ConnectionChecks(
+    (id, signal) => this.sessions.get(id)?.check(signal) ?? Promise.resolve(true),
+  );
+  private readonly replacements = new Emitter<EtcdscopeError>();
+  private sessions: ReadonlyMap<string, ConnectionSession> = new Map();
+
+  readonly onDidChangeList = this.listChanges.event;
+  readonly onDidChangeState = this.stateChanges.event;
+  readonly onDidChangeCondition = this.conditionChanges.event;
+  /** Fires with `cluster.replaced` when a connection has a new generation, before it reconnects. */
+  readonly onDidReplaceCluster = this.replacements.event;
+
+  constructor(
+    private readonly open: OpenConnection,
+    private readonly log: ConnectionLog,
+    /** What the user last did with a connection, in earlier windows of the workspace. */
+    private readonly intentOf: (id: string) => ConnectionIntent | undefined = () => undefined,
+    /** Rejects unless the user allows changes on a connection with `askBeforeFirstChange`. */
+    private readonly allow?: (configuration: ConnectionConfiguration, reader: KeyspaceReader) => Promise<void>,
+  ) {}
+
+  get all(): readonly Connection[] {
+    return [...this.sessions.values()];
+  }
+
+  find(id: string): Connection | undefined {
+    return this.sessions.get(id);
+  }
+
+  /**
+   * Replaces the list of connections. Closes connections that were removed, and those whose endpoints, TLS files, user,
+   * read-only mode or snapshot changed; the latter reconnect if they were connected. All others are not affected.
+   */
+  setConfigurations(configurations: readonly ConnectionConfiguration[]): void {
+    const before = this.sessions;
+    const after = new Map<string, ConnectionSession>();
+    const reconnecting: ConnectionSession[] = [];
+    let changed = !sameOrder([...before.keys()], configurations);
+    for (const configuration of configurations) {
+      const session = before.get(configuration.id) ?? this.createSession(configuration);
+      after.set(configuration.id, session);
+      const previous = session.configuration;
+      if (!isSame(previous, configuration)) {
+        changed = true;
+        const wasWanted = session.isWanted;
+        if (!isReachedTheSameWay(previous, configuration)) {
+          session.disconnect();
+          if (wasWanted) {
+            reconnecting.push(session);
+          }
+        }
+        session.setConfiguration(configuration);
+      }
+    }
+    this.sessions = after;
+    for (const [id, session] of before) {
+      if (!after.has(id)) {
+        session.dispose();
+      }
+    }
+    if (changed) {
+      this.listChanges.fire();
+    }
+    for (const session of reconnecting) {
+      void this.connectInBackground(session);
+    }
+  }
+
+  async reader(id: string): Promise<KeyspaceReader> {
+    return (await this.connected(id)).wholeReader;
+  }
+
+  async writer(id: string): Promise<KeyWriter> {
+    const { readOnly, file } = this.session(id).configuration;
+    if (readOnly) {
+      throw new EtcdscopeError('store.readOnly', { connectionId: id, ...(file && { reason: 'snapshot' }) });
+    }
+    const { store, reader } = await this.connected(id);
+    if (store === undefined || store.isKine) {
+      throw new EtcdscopeError('store.readOnly', { connectionId: id, ...(store && { reason: 'kine' }) });
+    }
+    // Whoever writes warns of what this does to Kubernetes.
+    const { knownRegistries } = await import('../../../capabilities/knownRegistries');
+    await knownRegistries(reader).catch(error => this.log.error('Looking for Kubernetes', error));
+    const { configuration } = this.session(id);
+    if (configuration.askBeforeFirstChange) {
+      await this.allow?.(configuration, reader);
+    }
+    return store;
+  }
+
+  async connect(id: string, options?: ConnectOptions): Promise<void> {
+    await this.session(id).connect(options);
+  }
+
+  async disconnect(id: string): Promise<void> {
+    this.sessions.get(id)?.disconnect();
+  }
+
+  follow(id: string): Disposable {
+    return this.checks.follow(id);
+  }
+
+  async check(id: string): Promise<void> {
+    await this.sessions.get(id)?.check(new AbortController().signal);
+  }
+
+  browseAt(id: string, revision: bigint | undefined): void {
+    this.session(id).browsedRevision = revision;
+    this.listChanges.fire();
+  }
+
+  dispose(): void {
+    this.checks.dispose();
+    this.listChanges.dispose();
+    this.stateChanges.dispose();
+    this.conditionChanges.dispose();
+    this.replacements.dispose();
+    for (const session of this.sessions.values()) {
+      session.dispose();
+    }
+    this.sessions = new Map();
+  }
+
+  private createSession(configuration: ConnectionConfiguration): ConnectionSession {
+    const listener: SessionListener = {
+      didChangeState: session => {
+        this.logState(session);
+        this.stateChanges.fire(session);
+        if (session.state.kind === 'connected') {
+          this.checks.checkNow(configuration.id);
+        }
+      },
+      didChangeCondition: session => {
+        this.logCondition(session);
+        this.conditionChanges.fire(session);
+      },
+      didChangeSource: () => this.listChanges.fire(),
+      didReplaceCluster: error => {
+        this.log.error(`Connection ${configuration.id}`, error);
+        this.replacements.fire(error);
+      },
+    };
+    return new ConnectionSession(configuration, this.open, listener, this.intentOf(configuration.id));
+  }
+
+  private session(id: string): ConnectionSession {
+    const session = this.sessions.get(id);
+    if (session === undefined) {
+      throw new EtcdscopeError('configuration.invalid', { reason: 'unknownConnection', connectionId: id });
+    }
+    return session;
+  }
+
+  private connected(id: string): ReturnType<ConnectionSession['connect']> {
+    return this.session(id).connect();
+  }
+
+  private async connectInBackground(session: ConnectionSession): Promise<void> {
+    try {
+      await session.connect();
+    } catch (error) {
+      // The user sees the state, and the log already contains its change.
+      if (!hasCode(error, 'cancelled') && session.state.kind !== 'failed') {
+        this.log.error(`Reconnecting ${session.configuration.id}`, error);
+      }
+    }
+  }
+
+  private logCondition({ configuration: { id }, condition }: ConnectionSession): void {
+    const problem = condition?.outage ?? condition?.alarm;
+    if (problem) {
+      this.log.error(`Connection ${id} refuses writes`, problem);
+    } else {
+      const missing = condition?.unreachable.length ?? 0;
+      this.log.info(`Connection ${id} can be used${missing > 0 ? `, ${missing} members are not reachable` : ''}`);
+    }
+  }
+
+  private logState({ configuration, state, source }: ConnectionSession): void {
+    const { id } = configuration;
+    if (state.kind === 'failed') {
+      this.log.error(`Connection ${id} to ${placeOf(configuration)}`, state.error);
+    } else {
+      const version = source?.kind === 'cluster' && source.version !== '' ? ` to etcd ${source.version}` : '';
+      this.log.info(`Connection ${id} is ${state.kind}${version}`);
+    }
+  }
+}
+
+function sameOrder(ids: readonly string[], configurations: readonly ConnectionConfiguration[]): boolean {
+  return ids.length === configurations.length && configurations.every(({ id }, index) => id === ids[index]);
+}
+
+/** Parsed configurations have their fields in a fixed order, so that equal ones have equal JSON. */
+function isSame(a: unknown, b: unknown): boolean {
+  return JSON.stringify(a) === JSON.stringify(b);
+}
+
+function isReachedTheSameWay(a: ConnectionConfiguration, b: ConnectionConfiguration): boolean {
+  const way = (configuration: ConnectionConfiguration) =>
+    (['endpoints', 'ssh', 'kubectl', 'tls', 'username', 'readOnly', 'file'] as const).map(
+      field => configuration[field],
+    );
+  return isSame(way(a), way(b));
+}

@@ -1,0 +1,99 @@
+import type * as vscode from 'vscode';
+import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
+
+/**
+ * `consent` is the user's permission to send the password without TLS. `neverSave` means that the user does not want to
+ * be asked again whether to save the password or the passphrase. `credentials` are what ssh, kubectl or talosctl have read.
+ */
+const kinds = ['password', 'passphrase', 'consent', 'neverSave', 'credentials'] as const;
+type Kind = (typeof kinds)[number];
+
+/** The owner of a secret. The secret is never used for a connection that differs in any of these fields. */
+export type SecretOwner = Pick<ConnectionConfiguration, 'id' | 'endpoints' | 'ssh' | 'kubectl' | 'username' | 'tls'>;
+
+/**
+ * The password of a connection's user, the passphrase of its key, and what the user has allowed to do with the
+ * password. They are stored under the connection's id, endpoints and user, so that a changed address or a new
+ * connection with an earlier name never receives them. Secrets that the user does not want to store are kept for this
+ * window only.
+ */
+export class ConnectionSecrets {
+  private readonly untilClosed = new Map<string, string>();
+  private readonly memoryKey: string;
+
+  /**
+   * @param memory stores the names of the secrets, because VS Code does not list them.
+   * @param machine the machine that the connections belong to. Windows on several machines share one secret storage and
+   *   one memory.
+   */
+  constructor(
+    private readonly storage: Pick<vscode.SecretStorage, 'get' | 'store' | 'delete'>,
+    private readonly memory: Pick<vscode.Memento, 'get' | 'update'>,
+    machine: string,
+  ) {
+    this.memoryKey = `storedSecrets ${machine}`;
+  }
+
+  async get(owner: SecretOwner, kind: Kind): Promise<string | undefined> {
+    const name = secretName(owner, kind);
+    const secret = this.untilClosed.get(name) ?? (await this.storage.get(name));
+    if (secret === undefined) {
+      // Early builds stored secrets under the id alone, which does not identify the address that they belong to.
+      await this.storage.delete(`etcdscope.connection.${owner.id}.${kind}`);
+    }
+    return secret;
+  }
+
+  remember(owner: SecretOwner, kind: Kind, secret: string): void {
+    this.untilClosed.set(secretName(owner, kind), secret);
+  }
+
+  async store(owner: SecretOwner, kind: Kind, secret: string): Promise<void> {
+    const name = secretName(owner, kind);
+    this.untilClosed.set(name, secret);
+    await this.memory.update(this.memoryKey, [...new Set([...this.storedNames(), name])]);
+    await this.storage.store(name, secret);
+    this.untilClosed.delete(name);
+  }
+
+  /** Removes everything that belongs to a connection. */
+  async remove(owner: SecretOwner): Promise<void> {
+    await this.removeNames(kinds.map(kind => secretName(owner, kind)));
+  }
+
+  /** Removes the secrets of connections that were removed, or that now have different endpoints or a different user. */
+  async removeUnused(owners: readonly SecretOwner[]): Promise<void> {
+    const used = new Set(owners.flatMap(owner => kinds.map(kind => secretName(owner, kind))));
+    const unused = this.storedNames().filter(name => !used.has(name));
+    if (unused.length > 0) {
+      await this.removeNames(unused);
+    }
+  }
+
+  private async removeNames(names: readonly string[]): Promise<void> {
+    for (const name of names) {
+      this.untilClosed.delete(name);
+      await this.storage.delete(name);
+    }
+    const left = this.storedNames().filter(name => !names.includes(name));
+    await this.memory.update(this.memoryKey, left.length > 0 ? left : undefined);
+  }
+
+  private storedNames(): readonly string[] {
+    return this.memory.get<readonly string[]>(this.memoryKey) ?? [];
+  }
+}
+
+/** Returns the name under which a secret is stored. The order of endpoints does not matter, and neither do duplicates. */
+function secretName({ id, endpoints, ssh, kubectl, username, tls }: SecretOwner, kind: Kind): string {
+  // Behind a different host or context, the same endpoint is a different cluster.
+  const way = ssh ?? (kubectl && [kubectl.context, kubectl.namespace, kubectl.selector]);
+  const files =
+    kind === 'credentials'
+      ? [tls?.source, tls?.caFile, tls?.certificateFile, tls?.keyFile, kubectl?.passwordFrom]
+      : kind === 'passphrase'
+        ? [tls?.keyFile ?? '']
+        : [];
+  const owner = [id, [...new Set(endpoints)].sort(), username ?? '', ...(way ? [way] : []), ...files];
+  return `etcdscope.${kind} ${JSON.stringify(owner)}`;
+}

@@ -1,0 +1,282 @@
+import type { Source } from '../../../capabilities/source';
+import type { Disposable } from '../../../core/base/disposable';
+import { EtcdscopeError, hasCode, isEtcdscopeError, isOutage } from '../../../core/base/errors';
+import { throwIfAborted } from '../../../core/base/limiter';
+import type { HistoryMark } from '../../../core/etcd';
+import type { ClusterCondition } from '../../../core/health';
+import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
+import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
+import type { OpenConnection, OpenedConnection } from '../../../sources/openedConnection';
+import type { Connection, ConnectionIntent, ConnectionState, ConnectOptions } from './connection';
+
+/**
+ * Minimum time in milliseconds between two replacements of a cluster. If they are more frequent, the endpoints belong
+ * to different clusters, and reconnecting would never end.
+ */
+const minReplacementInterval = 5000;
+
+/** Receives the events of a session. */
+export interface SessionListener {
+  didChangeState(session: ConnectionSession): void;
+  didChangeCondition(session: ConnectionSession): void;
+  didChangeSource(): void;
+  /** The cluster was restored from a backup or replaced by a different one. */
+  didReplaceCluster(error: EtcdscopeError): void;
+}
+
+interface Attempt {
+  readonly controller: AbortController;
+  readonly result: Promise<Source>;
+  mayAsk: boolean;
+}
+
+/** A configured connection and its state. It has at most one attempt to connect and one open source at a time. */
+export class ConnectionSession implements Connection, Disposable {
+  private currentState: ConnectionState = { kind: 'disconnected' };
+  private attempt: Attempt | undefined;
+  private opened: OpenedConnection | undefined;
+  private history: HistoryMark | undefined;
+  /** A watch and an open document still interpret keys while the cluster is connected again. */
+  private readonly clusterPrefixes = new Set<string>();
+  private replacedAt = Number.NEGATIVE_INFINITY;
+  private currentCondition: ClusterCondition | undefined;
+  browsedRevision: bigint | undefined;
+  generation: number | undefined;
+  replacement: EtcdscopeError | undefined;
+
+  constructor(
+    private currentConfiguration: ConnectionConfiguration,
+    private readonly open: OpenConnection,
+    private readonly listener: SessionListener,
+    private currentIntent?: ConnectionIntent,
+  ) {}
+
+  get configuration(): ConnectionConfiguration {
+    return this.currentConfiguration;
+  }
+
+  get state(): ConnectionState {
+    return this.currentState;
+  }
+
+  get source(): Source | undefined {
+    return this.opened && this.sourceOf(this.opened);
+  }
+
+  get etcdPrefixes(): EtcdPrefixes {
+    return this.opened?.source.etcdPrefixes ?? (this.clusterPrefixes.size > 0 ? this.clusterPrefixes : undefined);
+  }
+
+  get condition(): ClusterCondition | undefined {
+    return this.currentCondition;
+  }
+
+  get intent(): ConnectionIntent | undefined {
+    return this.currentIntent;
+  }
+
+  /** True if it is connected or connecting. */
+  get isWanted(): boolean {
+    return this.currentState.kind === 'connected' || this.currentState.kind === 'connecting';
+  }
+
+  /** Applies changes that matter only to the next attempt, such as a new name. An open source is not affected. */
+  setConfiguration(configuration: ConnectionConfiguration): void {
+    this.currentConfiguration = configuration;
+  }
+
+  /**
+   * Returns the open source, and joins an attempt that is in progress.
+   * Throws the error that prevented the connection, or `cancelled` if it was disconnected in the meantime.
+   */
+  connect({ mayAsk }: ConnectOptions = { mayAsk: true }): Promise<Source> {
+    if (this.opened) {
+      return Promise.resolve(this.sourceOf(this.opened));
+    }
+    this.attempt ??= this.begin();
+    this.attempt.mayAsk ||= mayAsk;
+    this.setState({ kind: 'connecting' });
+    return this.attempt.result;
+  }
+
+  /**
+   * Updates the condition of a connected cluster, and reconnects after an outage. The state changes only if that
+   * attempt succeeds. Never rejects.
+   * @returns true if there is nothing to retry.
+   */
+  async check(signal: AbortSignal): Promise<boolean> {
+    const { currentState: state, opened } = this;
+    try {
+      if (state.kind === 'failed' && isOutage(state.error)) {
+        await this.connectAutomatically(signal);
+      } else if (opened?.findCondition) {
+        const condition = await opened.findCondition(signal);
+        if (this.opened === opened && !signal.aborted) {
+          this.setCondition(condition);
+        }
+        return condition.outage === undefined;
+      }
+      return true;
+    } catch (error) {
+      return !isOutage(error);
+    }
+  }
+
+  /** Closes the open source and cancels an attempt in progress. Does not change anything in the cluster. */
+  disconnect(): void {
+    this.attempt?.controller.abort();
+    this.attempt = undefined;
+    this.browsedRevision = undefined;
+    const opened = this.opened;
+    this.opened = undefined;
+    this.history = opened?.source.store?.history.known ?? this.history;
+    this.setState({ kind: 'disconnected' });
+    opened?.close();
+  }
+
+  dispose(): void {
+    this.disconnect();
+  }
+
+  /** The name of a connection, and other settings, can change while it stays open. */
+  private sourceOf({ source }: OpenedConnection): Source {
+    return { ...source, configuration: this.currentConfiguration, generation: this.generation };
+  }
+
+  private begin(): Attempt {
+    const controller = new AbortController();
+    return { controller, result: this.run(controller.signal), mayAsk: false };
+  }
+
+  /** Connects without changing the state before it succeeds, unless the user joins the attempt. */
+  private async connectAutomatically(signal: AbortSignal): Promise<void> {
+    const attempt = this.attempt ?? this.begin();
+    this.attempt = attempt;
+    const end = () => {
+      if (this.attempt === attempt && this.currentState.kind !== 'connecting') {
+        this.attempt = undefined;
+        attempt.controller.abort();
+      }
+    };
+    signal.addEventListener('abort', end, { once: true });
+    try {
+      await attempt.result;
+    } finally {
+      signal.removeEventListener('abort', end);
+    }
+  }
+
+  private async run(signal: AbortSignal): Promise<Source> {
+    try {
+      const opened = await this.openAnyHistory(signal);
+      this.opened = opened;
+      opened.source.store?.history.onDidEnd(error => this.connectAnew(opened, error));
+      this.attempt = undefined;
+      this.setState({ kind: 'connected' });
+      return this.sourceOf(opened);
+    } catch (error) {
+      // A disconnect has already set the state, and a newer attempt may be in progress.
+      throwIfAborted(signal);
+      this.attempt = undefined;
+      const failure = withConnection(error, this.currentConfiguration.id);
+      this.setState(hasCode(failure, 'cancelled') ? { kind: 'disconnected' } : { kind: 'failed', error: failure });
+      throw failure;
+    }
+  }
+
+  private async openAnyHistory(signal: AbortSignal): Promise<OpenedConnection> {
+    try {
+      return await this.openUnlessAborted(signal);
+    } catch (error) {
+      if (this.history === undefined || !hasCode(error, 'cluster.replaced')) {
+        throw error;
+      }
+      this.beginGeneration(error);
+      return this.openUnlessAborted(signal);
+    }
+  }
+
+  /** Reconnects after the cluster was replaced. Everything that was read is outdated, so all readers need a new source. */
+  private connectAnew(outdated: OpenedConnection, error: EtcdscopeError): void {
+    if (this.opened !== outdated) {
+      return;
+    }
+    const isFirst = performance.now() - this.replacedAt > minReplacementInterval;
+    this.opened = undefined;
+    this.browsedRevision = undefined;
+    this.beginGeneration(error);
+    if (isFirst) {
+      // Unlike a disconnect by the user, this fires no event, so that expanded tree items stay expanded.
+      this.currentState = { kind: 'disconnected' };
+      this.connect({ mayAsk: false }).catch(() => undefined);
+    } else {
+      this.setState({ kind: 'failed', error: withConnection(error, this.currentConfiguration.id) });
+    }
+    outdated.close();
+  }
+
+  private beginGeneration(error: EtcdscopeError): void {
+    this.history = undefined;
+    this.replacedAt = performance.now();
+    this.generation = (this.generation ?? 0) + 1;
+    this.replacement = error;
+    this.listener.didReplaceCluster(withConnection(error, this.currentConfiguration.id));
+  }
+
+  /** Stops waiting when the attempt is aborted. If it succeeds later, closes the source immediately. */
+  private openUnlessAborted(signal: AbortSignal): Promise<OpenedConnection> {
+    return new Promise((resolve, reject) => {
+      signal.addEventListener('abort', () => reject(new EtcdscopeError('cancelled')), { once: true });
+      this.open(this.currentConfiguration, {
+        signal,
+        changed: () => this.listener.didChangeSource(),
+        mayAsk: () => this.attempt?.mayAsk === true,
+        history: this.history,
+        etcdPrefixes: this.clusterPrefixes,
+      }).then(opened => {
+        if (signal.aborted) {
+          opened.close();
+        } else {
+          resolve(opened);
+        }
+      }, reject);
+    });
+  }
+
+  private setState(state: ConnectionState): void {
+    if (!isSameState(state, this.currentState)) {
+      this.currentState = state;
+      this.currentCondition = undefined;
+      this.currentIntent = state.kind === 'disconnected' ? 'closed' : 'open';
+      this.listener.didChangeState(this);
+    }
+  }
+
+  private setCondition(condition: ClusterCondition): void {
+    const { id } = this.currentConfiguration;
+    const outage = condition.outage && withConnection(condition.outage, id);
+    const alarm = condition.alarm && withConnection(condition.alarm, id);
+    const isChanged =
+      outage?.message !== this.currentCondition?.outage?.message ||
+      alarm?.message !== this.currentCondition?.alarm?.message ||
+      condition.unreachable.join() !== (this.currentCondition?.unreachable ?? []).join();
+    this.currentCondition = { ...condition, ...(outage && { outage }), ...(alarm && { alarm }) };
+    if (isChanged) {
+      this.listener.didChangeCondition(this);
+    }
+  }
+}
+
+/** Returns true if the new state does not have to be reported. The message of an error contains its code and its facts. */
+function isSameState(state: ConnectionState, current: ConnectionState): boolean {
+  return state.kind === 'failed' && current.kind === 'failed'
+    ? state.error.message === current.error.message
+    : state.kind === current.kind;
+}
+
+/** Adds the connection to the facts of an error, so that its message can name the cluster. */
+export function withConnection(error: unknown, connectionId: string): EtcdscopeError {
+  return isEtcdscopeError(error)
+    ? new EtcdscopeError(error.code, { connectionId, ...error.facts }, { cause: error.cause })
+    : new EtcdscopeError('call.failed', { connectionId }, { cause: error });
+}

@@ -1,0 +1,105 @@
+import * as vscode from 'vscode';
+import { type Disposable, DisposableStore } from '../../../core/base/disposable';
+import { Emitter } from '../../../core/base/emitter';
+import { EtcdscopeError } from '../../../core/base/errors';
+import { isRecord } from '../../../core/base/isRecord';
+import { settings } from '../../../manifest/ids';
+import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
+import { makeConnectionId, type ParsedConnections, parseConnections } from '../../../sources/settings/parseConnections';
+
+/** The fields of a connection that can be changed. Fields that are present but undefined are removed. */
+export type ConnectionPatch = {
+  readonly [field in keyof Omit<ConnectionConfiguration, 'id'>]?: ConnectionConfiguration[field] | undefined;
+};
+
+/**
+ * Reads and writes the setting `etcdscope.connections`. It belongs to the user: every change keeps the other entries
+ * and all unrelated fields, whatever their content, and a setting that is not a list is never overwritten.
+ */
+export class ConnectionSettings implements Disposable {
+  private readonly disposables = new DisposableStore();
+  private readonly changes = this.disposables.add(new Emitter<ParsedConnections>());
+  readonly onDidChange = this.changes.event;
+
+  constructor() {
+    this.disposables.add(
+      vscode.workspace.onDidChangeConfiguration(event => {
+        if (event.affectsConfiguration(`${settings.section}.${settings.connections}`)) {
+          this.changes.fire(this.read());
+        }
+      }),
+    );
+  }
+
+  read(): ParsedConnections {
+    return parseConnections(this.setting());
+  }
+
+  /** Adds an entry at the end and returns its id. */
+  async add(fields: Omit<ConnectionConfiguration, 'id'>): Promise<string> {
+    const id = this.newId(fields.name);
+    await this.write([...this.entries(), { id, ...fields }]);
+    return id;
+  }
+
+  /** Returns the id that {@link add} gives a connection of this name. */
+  newId(name: string): string {
+    const { positions } = this.read();
+    const taken = new Set([...positions.keys(), ...this.entries().map(writtenId)]);
+    return makeConnectionId(name, candidate => taken.has(candidate));
+  }
+
+  /** Changes the fields of the patch. Also writes the id into the setting, because it must stay the same if the name changes. */
+  async update(id: string, patch: ConnectionPatch): Promise<void> {
+    const position = this.position(id);
+    await this.write(
+      this.entries().map((entry, index) => {
+        const changed = { id, ...(index === position && isRecord(entry) ? entry : {}), ...patch };
+        return index === position
+          ? Object.fromEntries(Object.entries(changed).filter(([, value]) => value !== undefined))
+          : entry;
+      }),
+    );
+  }
+
+  async remove(id: string): Promise<void> {
+    const position = this.position(id);
+    await this.write(this.entries().filter((_, index) => index !== position));
+  }
+
+  dispose(): void {
+    this.disposables.dispose();
+  }
+
+  private setting(): unknown {
+    return vscode.workspace.getConfiguration(settings.section).get<unknown>(settings.connections);
+  }
+
+  private entries(): readonly unknown[] {
+    const setting = this.setting() ?? [];
+    if (!Array.isArray(setting)) {
+      throw new EtcdscopeError('configuration.invalid', { reason: 'notAList' });
+    }
+    return setting;
+  }
+
+  private position(id: string): number {
+    const position = this.read().positions.get(id);
+    if (position === undefined) {
+      throw new EtcdscopeError('configuration.invalid', { reason: 'unknownConnection', connectionId: id });
+    }
+    return position;
+  }
+
+  /** Writes the setting and reports the change, because VS Code's own event may fire after this function has returned. */
+  private async write(entries: readonly unknown[]): Promise<void> {
+    await vscode.workspace
+      .getConfiguration(settings.section)
+      .update(settings.connections, entries, vscode.ConfigurationTarget.Global);
+    this.changes.fire(parseConnections(entries));
+  }
+}
+
+function writtenId(entry: unknown): unknown {
+  return isRecord(entry) ? entry.id : undefined;
+}

@@ -1,0 +1,124 @@
+import { hostname } from 'node:os';
+import * as vscode from 'vscode';
+import { type Disposable, DisposableStore } from '../../../core/base/disposable';
+import { loadEtcd } from '../../../core/lazy';
+import { contextKeys } from '../../../manifest/ids';
+import { isCluster } from '../../../report/connectionConfiguration';
+import type { OpenConnection } from '../../../sources/openedConnection';
+import type { ParsedConnections } from '../../../sources/settings/parseConnections';
+import { setContext, showError } from '../commandRegistry';
+import type { Log } from '../log';
+import { callTimeoutSeconds } from '../settings';
+import type { ConfigurationProblemNotice } from './configurationProblemNotice';
+import type { Connections } from './connection';
+import { storedIntents, storeIntents } from './connectionIntents';
+import { ConnectionManager } from './connectionManager';
+import { ConnectionSecrets } from './connectionSecrets';
+import { ConnectionSettings } from './connectionSettings';
+import { OpenSnapshots } from './snapshot/snapshotList';
+
+/** The connections of the window, and what is required to change their configuration. */
+export interface ConnectionServices extends Disposable {
+  readonly connections: Connections;
+  readonly connectionSettings: ConnectionSettings;
+  readonly connectionSecrets: ConnectionSecrets;
+  readonly openSnapshots: OpenSnapshots;
+  /** Opens the source that a configuration describes, whether the configuration is saved or not. */
+  readonly openConnection: OpenConnection;
+}
+
+/** The storages of VS Code that outlive a window. */
+export type ConnectionStorages = Pick<
+  vscode.ExtensionContext,
+  'secrets' | 'globalState' | 'workspaceState' | 'globalStorageUri'
+>;
+
+/** Creates the connections from VS Code's settings and storages, and updates their context keys. */
+export function createConnections(log: Log, context: ConnectionStorages): ConnectionServices {
+  const disposables = new DisposableStore();
+  const connectionSettings = disposables.add(new ConnectionSettings());
+  const machine = `${vscode.env.remoteName ?? 'local'} ${hostname()}`;
+  const connectionSecrets = new ConnectionSecrets(context.secrets, context.globalState, machine);
+  const openSnapshots = disposables.add(new OpenSnapshots(context.workspaceState));
+  const openConnection = opening(log, connectionSecrets, context);
+  const { workspaceState } = context;
+  const connections = disposables.add(
+    new ConnectionManager(openConnection, log, storedIntents(workspaceState), async (...args) =>
+      (await import('./firstChange')).allowFirstChange(connectionSettings, ...args),
+    ),
+  );
+  disposables.add(
+    connections.onDidChangeState(() => {
+      storeIntents(workspaceState, connections.all).then(undefined, error => log.error('Storing connections', error));
+    }),
+  );
+  disposables.add(connections.onDidReplaceCluster(error => showError({ connections }, error)));
+  let notice: Promise<ConfigurationProblemNotice> | undefined;
+  const follow = (parsed: ParsedConnections) => {
+    const isFree = ({ id }: { readonly id: string }) => !parsed.positions.has(id);
+    connections.setConfigurations([...parsed.connections, ...openSnapshots.configurations.filter(isFree)]);
+    if (parsed.problems.length > 0) {
+      notice ??= import('./configurationProblemNotice').then(part => new part.ConfigurationProblemNotice());
+    }
+    void notice?.then(shown => shown.update(parsed));
+  };
+  disposables.add(connections.onDidChangeList(() => setContexts(connections)));
+  disposables.add(connectionSettings.onDidChange(follow));
+  disposables.add(openSnapshots.onDidChange(() => follow(connectionSettings.read())));
+  const atStart = connectionSettings.read();
+  follow(atStart);
+  // A mistake in the settings must not delete the passwords of connections that are ignored because of it.
+  if (!atStart.problems.some(({ isIgnored }) => isIgnored)) {
+    connectionSecrets.removeUnused(atStart.connections).catch(error => log.error('Removing unused secrets', error));
+  }
+  setContexts(connections);
+  return {
+    connections,
+    connectionSettings,
+    connectionSecrets,
+    openSnapshots,
+    openConnection,
+    dispose: () => disposables.dispose(),
+  };
+}
+
+/** Sets the context keys that `when` clauses in package.json use. */
+function setContexts({ all }: Connections): void {
+  void setContext(contextKeys.noConnections, all.length === 0);
+  void setContext(contextKeys.noSnapshots, all.every(isCluster));
+  void setContext(
+    contextKeys.isBrowsingRevision,
+    all.some(({ browsedRevision }) => browsedRevision !== undefined),
+  );
+}
+
+/** Returns a function that opens connections. It loads the required modules on first use. */
+function opening(
+  log: Log,
+  secrets: ConnectionSecrets,
+  { globalStorageUri, globalState }: ConnectionStorages,
+): OpenConnection {
+  return async (configuration, options) => {
+    if (configuration.file) {
+      const { openFileConnection } = await import('./snapshot/openFileConnection');
+      const unpackingDirectory = vscode.Uri.joinPath(globalStorageUri, 'unpacked').fsPath;
+      return openFileConnection(configuration, configuration.file, { ...options, unpackingDirectory, log });
+    }
+    const { createOpenConnection } = await import('../../../sources/openConnection');
+    const { askSecret, confirmUnencrypted, offerToStore } = await import('./secretPrompts');
+    const { openEtcd } = await loadEtcd();
+    const store: ConnectionSecrets['store'] = (owner, kind, secret) =>
+      secrets.store(owner, kind, secret).catch(error => log.error(`Storing the ${kind} of ${owner.id}`, error));
+    const open = createOpenConnection({
+      openEtcd,
+      secrets,
+      askSecret,
+      maySendPassword: (checked, mayAsk) => confirmUnencrypted(secrets, store, checked, mayAsk),
+      onSecretProved: (proved, kind, secret) => void offerToStore(secrets, store, proved, kind, secret),
+      callTimeoutSeconds,
+      remoteTools: async remote => (await import('./remotePrompts')).remoteTools(remote, log, secrets, store),
+    });
+    const { keepClock } = await import('./savedClock');
+    return keepClock(globalState, configuration.id, await open(configuration, options));
+  };
+}

@@ -1,0 +1,47 @@
+/** A new connection to the etcd of Kubernetes changes nothing until the user has allowed it once. */
+import * as l10n from '@vscode/l10n';
+import { storesKubernetes } from '../../../capabilities/knownRegistries';
+import { EtcdscopeError } from '../../../core/base/errors';
+import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
+import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
+import { quotedText } from '../../../report/messageText';
+import { showWarningMessage } from '../dialogs/dialogs';
+import type { ConnectionSettings } from './connectionSettings';
+
+/** The open questions by connection, so that Save All asks once. */
+const questions = new Map<string, Promise<void>>();
+
+/**
+ * Asks whether to allow changes, and saves the answer in the settings. A keyspace without Kubernetes gets no question.
+ * @throws EtcdscopeError `store.readOnly` or `cancelled`, unless changes are allowed.
+ */
+export function allowFirstChange(
+  settings: ConnectionSettings,
+  configuration: ConnectionConfiguration,
+  reader: KeyspaceReader,
+): Promise<void> {
+  const { id } = configuration;
+  const question = questions.get(id) ?? ask(settings, configuration, reader).finally(() => questions.delete(id));
+  questions.set(id, question);
+  return question;
+}
+
+async function ask(settings: ConnectionSettings, { id, name }: ConnectionConfiguration, reader: KeyspaceReader) {
+  // A cluster that cannot be read, for example without a quorum, is assumed to be that of Kubernetes.
+  if (!(await storesKubernetes(reader).catch(() => true))) {
+    return;
+  }
+  const [allow, keep] = [l10n.t('Allow Changes'), l10n.t('Keep Read-only')];
+  const detail = l10n.t(
+    'A change in the etcd of Kubernetes bypasses the API server: its permissions, its validation and its audit log. You can change your answer in Edit Connection.',
+  );
+  const question = l10n.t('Allow changes on {0}?', quotedText(name));
+  const answer = await showWarningMessage(question, { modal: true, detail }, allow, keep);
+  if (answer === undefined) {
+    throw new EtcdscopeError('cancelled', {});
+  }
+  await settings.update(id, { askBeforeFirstChange: undefined, ...(answer === keep && { readOnly: true }) });
+  if (answer === keep) {
+    throw new EtcdscopeError('store.readOnly', { connectionId: id });
+  }
+}

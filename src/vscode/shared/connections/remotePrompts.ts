@@ -1,0 +1,93 @@
+/** The questions of connections that use ssh, kubectl or talosctl. */
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
+import { shortened } from '../../../report/messageText';
+import type { SshQuestion } from '../../../sources/tunnels/askpass';
+import { copyCommand } from '../../../sources/tunnels/nodeFinder';
+import type { RemoteTools } from '../../../sources/tunnels/openRemote';
+import type { ProgramTools } from '../../../sources/tunnels/programs';
+import { confirmDanger } from '../dialogs/confirmation';
+import { showInformationMessage } from '../dialogs/dialogs';
+import type { Log } from '../log';
+import type { ConnectionSecrets } from './connectionSecrets';
+import { askHidden } from './secretPrompts';
+
+/** The answers to questions of ssh. They stay in memory until the window closes. */
+const answers = new Map<string, string>();
+const maxQuestionLines = 10;
+
+export function programTools(log: Log): ProgramTools {
+  return { asking: { ask: askForSsh, answers }, log: line => log.info(line) };
+}
+
+export function remoteTools(
+  configuration: ConnectionConfiguration,
+  log: Log,
+  secrets: Pick<ConnectionSecrets, 'get'>,
+  store: ConnectionSecrets['store'],
+): RemoteTools {
+  return {
+    ...programTools(log),
+    keeper: {
+      stored: async () => JSON.parse((await secrets.get(configuration, 'credentials')) ?? 'null') ?? undefined,
+      store: credentials => store(configuration, 'credentials', JSON.stringify(credentials)),
+      mayRead: isRenewal => confirmReading(configuration, isRenewal),
+      askForCopies: () => askForCopies(configuration),
+    },
+  };
+}
+
+async function askForSsh({ host, kind, text }: SshQuestion, signal: AbortSignal): Promise<string | undefined> {
+  const lines = text.trim().split(/\r?\n/, maxQuestionLines).map(shortened);
+  if (kind === 'secret') {
+    return askHidden({ title: l10n.t('ssh {0}', host), prompt: lines.join(' ') }, signal);
+  }
+  if (kind === 'notice') {
+    return showInformationMessage(l10n.t('ssh {0}: {1}', host, lines.join(' ')));
+  }
+  const isConfirmed = await confirmDanger({
+    message: l10n.t('Continue connecting to {0}?', host),
+    detail: lines.join('\n'),
+    confirmLabel: l10n.t('Continue'),
+  });
+  return isConfirmed ? 'yes' : undefined;
+}
+
+function filesOf({ tls }: ConnectionConfiguration): readonly string[] {
+  return tls?.source ? [tls.caFile, tls.certificateFile, tls.keyFile].filter(file => file !== undefined) : [];
+}
+
+function confirmReading(configuration: ConnectionConfiguration, isRenewal: boolean): Promise<boolean> {
+  const { name, ssh = '', kubectl, tls } = configuration;
+  const message =
+    tls?.source === 'talosctl'
+      ? l10n.t("Read the admin certificate of '{0}' and its private key with talosctl?", name)
+      : kubectl
+        ? l10n.t("Read the credentials of '{0}' from Secrets in {1}?", name, shortened(kubectl.namespace))
+        : l10n.t("Read the certificates and the private key of '{0}' on {1}?", name, shortened(ssh));
+  const detail = [
+    isRenewal && l10n.t('The saved credentials no longer work. They may have been renewed.'),
+    [...filesOf(configuration), kubectl?.passwordFrom ?? ''].map(shortened).join('\n').trim(),
+    tls?.source === 'ssh' && l10n.t('Files that you cannot read are read with sudo.'),
+    l10n.t('They are saved in the secret storage of VS Code, never as files, until you remove the connection.'),
+  ];
+  return confirmDanger({ message, detail: detail.filter(Boolean).join('\n\n'), confirmLabel: l10n.t('Read and Save') });
+}
+
+async function askForCopies(configuration: ConnectionConfiguration): Promise<boolean> {
+  const command = copyCommand(filesOf(configuration));
+  const [copy, again] = [l10n.t('Copy Command'), l10n.t('Read Again')];
+  for (;;) {
+    const answer = await showInformationMessage(
+      l10n.t('Only root can read the certificates on {0}, and sudo requires a password.', configuration.ssh ?? ''),
+      { modal: true, detail: l10n.t('Run this command there. It copies the files for you:\n\n{0}', command) },
+      copy,
+      again,
+    );
+    if (answer !== copy) {
+      return answer === again;
+    }
+    await vscode.env.clipboard.writeText(command);
+  }
+}

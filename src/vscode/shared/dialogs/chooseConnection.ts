@@ -1,0 +1,125 @@
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import { EtcdscopeError } from '../../../core/base/errors';
+import { commands } from '../../../manifest/commands';
+import { isFile, placeOf } from '../../../report/connectionConfiguration';
+import { shortened } from '../../../report/messageText';
+import type { Connection, Connections } from '../connections/connection';
+import { selectedTarget } from '../targets/commandTarget';
+import { isConnectionTarget } from '../targets/keyTarget';
+import { connectionOfActiveTab } from '../panels/openTabs';
+import type { Services } from '../services';
+import { showInformationMessage, showQuickPick } from './dialogs';
+
+type Remedies = readonly (readonly [label: string, command: string])[];
+
+export interface ConnectionQuestion {
+  readonly title: string;
+  /** Returns true for connections that the command supports; all of them by default. */
+  readonly applies?: (connection: Connection) => boolean;
+  /** The message to show if there is no such connection. */
+  readonly none?: string;
+  /** The buttons of that message, as label and command. By default, the ways to a first connection. */
+  readonly remedies?: Remedies;
+}
+
+/**
+ * Returns the connection for a command: that of the tree item it was called on, that of the active tab, the selected one,
+ * or the one that the user picks. The last two are only closed connections if none is open. Returns undefined if the user closes the list.
+ *
+ * @throws EtcdscopeError `configuration.invalid` if the tree item's connection was removed.
+ */
+export async function chooseConnection(
+  services: Pick<Services, 'connections' | 'selection'>,
+  target: unknown,
+  question: ConnectionQuestion,
+): Promise<Connection | undefined> {
+  const { connections } = services;
+  const { applies = () => true } = question;
+  const isConnected = (each: Connection) => applies(each) && each.state.kind === 'connected';
+  const isOffered = connections.all.some(isConnected) ? isConnected : applies;
+  const selectedId = selectedTarget(services)?.connectionId;
+  const selected = selectedId === undefined ? undefined : connections.find(selectedId);
+  return (
+    connectionOfRow(connections, target) ??
+    connections.all.find(each => each.configuration.id === connectionOfActiveTab() && applies(each)) ??
+    (selected && isOffered(selected) ? selected : pickConnection(connections, { ...question, applies: isOffered }))
+  );
+}
+
+/**
+ * Returns the connection of the tree item that a command was called on; undefined if there is none.
+ * @throws EtcdscopeError `configuration.invalid` if that connection was removed.
+ */
+export function connectionOfRow(connections: Pick<Connections, 'find'>, target: unknown): Connection | undefined {
+  if (!isConnectionTarget(target)) {
+    return undefined;
+  }
+  const { connectionId } = target;
+  const connection = connections.find(connectionId);
+  if (connection === undefined) {
+    throw new EtcdscopeError('configuration.invalid', { reason: 'unknownConnection', connectionId });
+  }
+  return connection;
+}
+
+/**
+ * Returns the only connection that applies, or the one that the user picks. If there is none, shows a message and
+ * returns undefined. Also returns undefined if the user closes the list.
+ */
+export async function pickConnection(
+  connections: Pick<Connections, 'all'>,
+  { title, applies = () => true, none, remedies }: ConnectionQuestion,
+): Promise<Connection | undefined> {
+  const candidates = connections.all.filter(applies);
+  if (candidates.length === 0) {
+    void sayNone(
+      none ?? l10n.t('There is no connection to a cluster. Add one first.'),
+      remedies ?? (connections.all.some(each => !isFile(each)) ? [] : firstSteps()),
+    );
+  }
+  if (candidates.length <= 1) {
+    return candidates[0];
+  }
+  const items = candidates.map(connection => ({
+    label: shortened(connection.configuration.name),
+    description: placeOf(connection.configuration),
+    connection,
+  }));
+  const placeHolder = candidates.every(isFile) ? l10n.t('Choose a snapshot') : l10n.t('Choose a connection');
+  return (await showQuickPick(items, { title, placeHolder, matchOnDescription: true }))?.connection;
+}
+
+function firstSteps(): Remedies {
+  return [
+    [l10n.t('Add Connection…'), commands.addConnection],
+    [l10n.t('Explore a Sample Cluster'), commands.openSample],
+  ];
+}
+
+async function sayNone(none: string, remedies: Remedies): Promise<void> {
+  const chosen = await showInformationMessage(none, ...remedies.map(([label]) => label));
+  const [, command] = remedies.find(([label]) => label === chosen) ?? [];
+  if (command) {
+    await vscode.commands.executeCommand(command);
+  }
+}
+
+/**
+ * Asks the user to pick a connection that allows writes.
+ * @param except A connection that is not offered.
+ */
+export function pickWritableConnection(
+  connections: Pick<Connections, 'all'>,
+  title: string,
+  except?: Connection,
+): Promise<Connection | undefined> {
+  return pickConnection(connections, {
+    title,
+    applies: ({ configuration, source }) =>
+      configuration.readOnly !== true &&
+      configuration.id !== except?.configuration.id &&
+      (!source || source.store?.isReadOnly === false),
+    none: l10n.t('There is no connection that allows writes.'),
+  });
+}

@@ -1,0 +1,84 @@
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import { bytesFromText } from '../../../core/base/bytes';
+import { replacePrivateFile } from '../../../core/base/partialFiles';
+import { shortened } from '../../../report/messageText';
+import { notWrittenSentence } from '../../../report/notWrittenSentence';
+import { showInformationMessage } from './dialogs';
+
+export interface SaveQuestion {
+  readonly title: string;
+  /** The suggested name without the extension. Characters that are not suitable for a file name are replaced. */
+  readonly name: string;
+  readonly ending: string;
+  /** The name of the file format. */
+  readonly format: string;
+  /** Further file formats to choose from, and their file extensions. */
+  readonly otherFormats?: Readonly<Record<string, string[]>>;
+  readonly saveLabel?: string;
+  /** The suggested folder. Defaults to that of the workspace, if there is one. */
+  readonly folder?: vscode.Uri;
+}
+
+/** Asks for a file. Returns undefined if the user closes the dialog. */
+export function askForFile({
+  title,
+  name,
+  ending,
+  format,
+  otherFormats,
+  saveLabel,
+  folder = vscode.workspace.workspaceFolders?.[0]?.uri,
+}: SaveQuestion): Thenable<vscode.Uri | undefined> {
+  const fileName = `${name.replaceAll(/[^\w.-]+/g, '-').slice(0, 80)}.${ending}`;
+  return vscode.window.showSaveDialog({
+    title,
+    filters: { [format]: [ending], ...otherFormats },
+    ...(folder && { defaultUri: vscode.Uri.joinPath(folder, fileName) }),
+    ...(saveLabel !== undefined && { saveLabel }),
+  });
+}
+
+/**
+ * Writes a file that the user has chosen. Only its owner can read it, because everything from a cluster can be confidential. A file that is
+ * not on this machine gets the permissions that its file system gives.
+ * @throws FileSystemError with a sentence for the user.
+ */
+export async function writeChosenFile(uri: vscode.Uri, bytes: Uint8Array): Promise<void> {
+  if (uri.scheme !== 'file') {
+    await vscode.workspace.fs.writeFile(uri, bytes);
+    return;
+  }
+  try {
+    await replacePrivateFile(uri.fsPath, bytes);
+  } catch (error) {
+    throw new vscode.FileSystemError(notWrittenSentence(uri.fsPath, error));
+  }
+}
+
+/**
+ * Asks for a file, writes a text to it and opens it: HTML in the browser, if the user wants that. Returns false if the user closes the
+ * dialog.
+ *
+ * @param makeText called after the user has chosen the file. Nothing is written if it throws.
+ */
+export async function saveText(question: SaveQuestion, makeText: () => string | Promise<string>): Promise<boolean> {
+  const uri = await askForFile(question);
+  if (!uri) {
+    return false;
+  }
+  await writeChosenFile(uri, bytesFromText(await makeText()));
+  if (question.ending === 'html') {
+    void offerBrowser(uri);
+  } else {
+    await vscode.window.showTextDocument(uri, { preview: true });
+  }
+  return true;
+}
+
+async function offerBrowser(uri: vscode.Uri): Promise<void> {
+  const open = l10n.t('Open in Browser');
+  if ((await showInformationMessage(l10n.t('Saved {0}.', shortened(uri.fsPath)), open)) === open) {
+    await vscode.env.openExternal(uri);
+  }
+}

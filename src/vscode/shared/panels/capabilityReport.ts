@@ -1,0 +1,81 @@
+import * as l10n from '@vscode/l10n';
+import { decrypting } from '../../../capabilities/encryption/atRest/decrypting';
+import type { Capability } from '../../../capabilities/capability';
+import type { KeptSubject } from '../../../capabilities/health/overview/savedResults';
+import type { Source } from '../../../capabilities/source';
+import { currentStore } from '../../../capabilities/source';
+import { isCluster } from '../../../report/connectionConfiguration';
+import { shownSource } from '../connections/connectedSource';
+import type { Connection } from '../connections/connection';
+import { keptOf } from '../connections/keyCacheOf';
+import { chooseConnection } from '../dialogs/chooseConnection';
+import { withCancellableProgress } from '../dialogs/progress';
+import type { Services } from '../services';
+import type { ReportKind } from './reportTabs';
+
+/** What a tab needs besides its capability. */
+interface CapabilityTab<T> extends Pick<ReportKind<T>, 'icon' | 'tabTitle' | 'act'> {
+  /** Asks for the input, and runs the capability, usually with {@link runWithProgress}. Returns undefined if the user closes a question. */
+  readonly inspect: (source: Source) => Promise<T | undefined>;
+  /** The title of the dialog that exports the report, and the end of the file's name. */
+  readonly exported?: { readonly title: string; readonly suffix: string };
+  /** The name under which the Overview saves and shows the last verdict. */
+  readonly keptAs?: KeptSubject;
+}
+
+/** Returns the tab of a capability, for `registerReport`: it chooses a connection, shows the report, runs it again and exports it. */
+export function capabilityReport<T>(
+  services: Services,
+  capability: Capability<'keyspace' | 'cluster', unknown, T>,
+  { inspect, exported, keptAs, ...tab }: CapabilityTab<T>,
+): ReportKind<T> {
+  const { title, needs, formats } = capability;
+  const clusters = { applies: isCluster, none: l10n.t('There is no connection to a cluster. Add one first.') };
+  return {
+    ...tab,
+    title,
+    view: ({ content, takenAt }) => ({ ...capability.report(content), takenAt }),
+    exported: { title: l10n.t('Export the Report'), suffix: 'report', formats, ...exported },
+    run: async target => {
+      const connection = await chooseConnection(services, target, {
+        title,
+        ...(needs === 'cluster' && clusters),
+      });
+      const content = connection && (await inspect(await inspectedKeyspace(services, connection)));
+      if (!connection || content === undefined) {
+        return undefined;
+      }
+      const { configuration, browsedRevision } = connection;
+      if (keptAs && browsedRevision === undefined) {
+        (await services.clusterStatus()).keep(configuration, keptAs, capability.report(content).verdict);
+      }
+      return { configuration, content };
+    },
+  };
+}
+
+/** Returns the source that the tree shows, with what earlier inspections have read. Connects if necessary, and throws the errors of connecting. */
+export async function inspectedKeyspace(
+  services: Pick<Services, 'connections'>,
+  { configuration }: Connection,
+): Promise<Source> {
+  const source = await shownSource(services.connections, configuration.id);
+  // kine gets no cache: it cannot omit unchanged keys, and a connection does not notice when its database is restored.
+  return currentStore(source)?.isKine === false ? { ...source, kept: keptOf(source.reader) } : source;
+}
+
+/** Runs a capability with progress and a button that cancels it. Values are decrypted as the connection permits. */
+export async function runWithProgress<Input, Result>(
+  services: Services,
+  capability: Capability<'keyspace', Input, Result>,
+  source: Source,
+  { input, title }: { readonly input: Input; readonly title: string },
+): Promise<Result> {
+  return withCancellableProgress(title, undefined, (report, signal) =>
+    capability.run(source, input, {
+      signal,
+      progress: share => report({ share }),
+      decrypt: decrypting(services, source.configuration.id, signal),
+    }),
+  );
+}

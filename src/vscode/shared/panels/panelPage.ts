@@ -1,0 +1,46 @@
+import { serializeStartData, startDataId } from '../../../protocol/contract';
+
+export interface PanelPage {
+  /** URLs as the panel sees them. */
+  readonly script: string;
+  readonly style: string;
+  /** The source from which the panel may load files. */
+  readonly source: string;
+  /** New for each page and unpredictable: the policy allows only the script that has this nonce. */
+  readonly nonce: string;
+  /** BCP 47 tag, which determines how a screen reader pronounces the page. */
+  readonly language: string;
+  readonly title: string;
+  readonly startData: unknown;
+}
+
+/** Allows only the script with the nonce, and styles and fonts from the panel's own folder. */
+function contentPolicy({ nonce, source }: Pick<PanelPage, 'nonce' | 'source'>): string {
+  const rules = ["default-src 'none'", `script-src 'nonce-${nonce}'`, `style-src ${source}`, `font-src ${source}`];
+  return `${rules.join('; ')};`;
+}
+
+/** Returns the page of a panel. It contains only its start data, which its script turns into elements. */
+export function panelPage(page: PanelPage): string {
+  return `<!DOCTYPE html>
+<html lang="${escaped(page.language)}">
+<head>
+<meta charset="utf-8">
+<meta http-equiv="Content-Security-Policy" content="${escaped(contentPolicy(page))}">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<link rel="stylesheet" href="${escaped(page.style)}">
+<title>${escaped(page.title)}</title>
+</head>
+<body>
+<main id="root"></main>
+<script type="application/json" id="${startDataId}">${serializeStartData(page.startData)}</script>
+<script nonce="${escaped(page.nonce)}" src="${escaped(page.script)}"></script>
+</body>
+</html>
+`;
+}
+
+/** Escapes text for an attribute or for the content of an element. */
+function escaped(text: string): string {
+  return text.replaceAll('&', '&amp;').replaceAll('"', '&quot;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
+}

@@ -1,0 +1,81 @@
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import { type Disposable, DisposableStore } from '../../../core/base/disposable';
+import { isRecord } from '../../../core/base/isRecord';
+import type { CommandName } from '../../../manifest/commands';
+import { panels } from '../../../manifest/ids';
+import { shortened } from '../../../report/messageText';
+import { registerCommands } from '../commandRegistry';
+import { showInformationMessage } from '../dialogs/dialogs';
+import type { Services } from '../services';
+import type { PanelName } from './pageList';
+import type { ReportKind } from './reportTabs';
+
+/** The object that manages the tabs of one kind. */
+interface TabOwner extends Disposable {
+  /**
+   * Takes over a tab that VS Code reopens after a reload, when it is first shown. If this returns false, the tab closes.
+   * @param kept The state that the panel has saved. It is not validated.
+   */
+  restore(tab: vscode.WebviewPanel, kept: unknown): boolean | Promise<boolean>;
+}
+
+/** Loads the owner of each page, by the name of the page. */
+const owners = new Map<unknown, () => Promise<TabOwner>>();
+
+/** Registers a command that shows its result in a tab. The code loads on first use. */
+export function registerReport<T>(
+  services: Services,
+  command: CommandName,
+  name: PanelName,
+  loadKind: () => Promise<ReportKind<T>>,
+): Disposable {
+  const create = async () => {
+    const [{ ReportTabs }, kind] = await Promise.all([import('./reportTabs'), loadKind()]);
+    return new ReportTabs(services, name, kind);
+  };
+  return registerTabs(services, name, create, {
+    [command]: (tabs: Awaited<ReturnType<typeof create>>, target: unknown) => tabs.run(target),
+  });
+}
+
+/** Registers tabs of one kind, and their commands. Their owner is created when the first of them is needed, or by `load`. */
+export function registerTabs<Owner extends TabOwner>(
+  services: Services,
+  name: PanelName,
+  create: () => Promise<Owner>,
+  handlers: { readonly [Name in CommandName]?: (owner: Owner, ...args: readonly unknown[]) => unknown },
+): Disposable & { load(): Promise<Owner> } {
+  const disposables = new DisposableStore();
+  let owner: Promise<Owner> | undefined;
+  const load = () => {
+    owner ??= create().then(created => disposables.add(created));
+    return owner;
+  };
+  const names = Object.keys(handlers) as CommandName[];
+  disposables.add(
+    registerCommands(services, names, async (command, ...args) => handlers[command]?.(await load(), ...args)),
+  );
+  owners.set(name, load);
+  return { load, dispose: () => disposables.dispose() };
+}
+
+/** Restores the tabs of an earlier window, each with the page that it showed last. */
+export function restoreTabs({ log }: Pick<Services, 'log'>): Disposable {
+  const restore = async (tab: vscode.WebviewPanel, state: unknown) =>
+    isRecord(state) && (await owners.get(state.page)?.())?.restore(tab, state.kept);
+  const deserializeWebviewPanel = async (tab: vscode.WebviewPanel, state: unknown) => {
+    if (!(await restore(tab, state).catch(error => log.error('Restoring a tab', error)))) {
+      const title = shortened(tab.title);
+      tab.dispose();
+      void showInformationMessage(
+        l10n.t("'{0}' could not be restored and was closed. Its connection may have been removed.", title),
+      );
+    }
+  };
+  return vscode.Disposable.from(
+    ...Object.values(panels).map(type =>
+      vscode.window.registerWebviewPanelSerializer(type, { deserializeWebviewPanel }),
+    ),
+  );
+}

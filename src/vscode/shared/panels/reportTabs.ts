@@ -1,0 +1,388 @@
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import type { DataFormat } from '../../../capabilities/capability';
+import { type Disposable, DisposableStore } from '../../../core/base/disposable';
+import { Emitter } from '../../../core/base/emitter';
+import { hasCode } from '../../../core/base/errors';
+import { count, optional, record, text } from '../../../core/base/shape';
+import type { StartData } from '../../../protocol/contract';
+import { report } from '../../../protocol/report';
+import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
+import { errorSentence } from '../../../report/errors/errorSentences';
+import { shortened } from '../../../report/messageText';
+import { textLanguage } from '../../../report/numberText';
+import { againAction, exportAction, pageOfAction } from '../../../report/reportActions';
+import type { ListPage, ListQuery, ReportArea, ReportView } from '../../../report/reportView';
+import { dateTimeText } from '../../../report/timeText';
+import { unconfirmed } from '../../../report/verdict';
+import { visible } from '../../../report/writers/markdownText';
+import { showError } from '../commandRegistry';
+import { saveResult } from '../dialogs/saveReport';
+import type { Services } from '../services';
+import type { PanelName } from './pageList';
+import { isPageName, pageList } from './pageList';
+import { Panel, type PanelOptions } from './panel';
+
+/** A report about a connection, in a tab. */
+export interface ReportTab<T> {
+  readonly connectionId: string;
+  readonly name: string;
+  /** In milliseconds since 1970. */
+  readonly takenAt: number;
+  readonly content: T;
+}
+
+/** What distinguishes one kind of report from the others. */
+export interface ReportKind<T> {
+  /** The title of the report, for a tab of an earlier window if there is no `restore`. */
+  readonly title?: string;
+  readonly tabTitle: (name: string) => string;
+  /** The name of one of VS Code's icons that scripts/build.mjs writes for tabs. */
+  readonly icon: string;
+  readonly view: (tab: ReportTab<T>) => ReportView;
+  /** Asks the questions of the command and runs it, also for {@link againAction}. Returns undefined if the user closes a question. */
+  readonly run?: (
+    target: unknown,
+  ) => Promise<{ readonly configuration: ConnectionConfiguration; readonly content: T } | undefined>;
+  /** For {@link exportAction}: the title of the dialog, the end of the file's name, and the formats besides HTML and Markdown. */
+  readonly exported?: {
+    readonly title: string;
+    readonly suffix: string;
+    readonly formats?: readonly DataFormat<T>[] | undefined;
+  };
+  /**
+   * Runs any other action that the report offers, except those of `pageAction`. `change` replaces what the tab shows; `row` is the
+   * id of a row of its list. In a page of the kind `overview`, the pages that it opens appear in the same tab.
+   */
+  readonly act?: (action: string, tab: ReportTab<T>, change: (content: T) => void, row: number | undefined) => unknown;
+  /** Returns rows of the report's list. */
+  readonly rows?: (query: ListQuery, content: T) => ListPage | undefined;
+  /** Returns the content after the user has selected periods of a timeline, by the indexes of the first and the last one. */
+  readonly select?: (selected: readonly [from: number, to: number], content: T) => T;
+  /** Returns what `restore` needs besides the connection. Never a value or a result. */
+  readonly keep?: (content: T) => object | undefined;
+  /** Returns the content for a tab of an earlier window, or false to close it. Without this, the tab offers to run the command again. */
+  readonly restore?: (connectionId: string, kept: unknown) => T | false;
+  /** Called whenever its page appears. */
+  readonly shown?: (connectionId: string) => void;
+  /** Called when a tab has closed. */
+  readonly closed?: (tab: ReportTab<T>) => void;
+  /** True if nothing in the report works once its connection is removed. */
+  readonly closesWithConnection?: boolean;
+}
+
+/** What a tab keeps for the next window. */
+const keptTab = record({ connectionId: text(500), name: optional(text(500)), takenAt: optional(count) });
+
+/** The maximum number of rows that one request returns. */
+const maxRows = 500;
+
+/** The content of a tab that VS Code has restored without what it showed. */
+const lost = Symbol();
+
+interface OpenTab<T> {
+  readonly panel: Panel<typeof report>;
+  tab: ReportTab<T | typeof lost>;
+  /** Why the result could not be replaced with a new one. */
+  failure?: string | undefined;
+  /** What the page shows. It is left alone if nothing has changed, so that selected text stays selected. */
+  shown?: { readonly view: ReportView; readonly json: string };
+}
+
+/** The reports of one kind, one page per connection. Which pages share a tab is in pageList.ts. */
+export class ReportTabs<T> implements Disposable {
+  private readonly disposables = new DisposableStore();
+  private readonly changes = this.disposables.add(new Emitter<ReadonlySet<string>>());
+  private readonly open = new Map<string, OpenTab<T>>();
+
+  /** Fires with the ids of the connections that have a tab, when a tab opens or closes. */
+  readonly onDidChangeTabs = this.changes.event;
+
+  constructor(
+    private readonly services: Services,
+    private readonly panel: PanelName,
+    private readonly kind: ReportKind<T>,
+  ) {
+    const { connections } = services;
+    if (kind.closesWithConnection) {
+      const closeRemoved = () => [...this.open.keys()].filter(id => !connections.find(id)).map(id => this.close(id));
+      this.disposables.add(connections.onDidChangeList(closeRemoved));
+    }
+  }
+
+  isOpen(connectionId: string): boolean {
+    return this.open.has(connectionId);
+  }
+
+  isVisible(connectionId: string): boolean {
+    return this.open.get(connectionId)?.panel.isVisible === true;
+  }
+
+  contentOf(connectionId: string): T | undefined {
+    const tab = this.open.get(connectionId)?.tab;
+    return tab && hasContent(tab) ? tab.content : undefined;
+  }
+
+  /** Brings the tab of a connection to the front. Returns false if it has none. */
+  reveal(connectionId: string): boolean {
+    this.open.get(connectionId)?.panel.reveal();
+    return this.isOpen(connectionId);
+  }
+
+  /** Runs the command, and shows its result. Returns what the tab shows; undefined if the user closes a question. */
+  async run(target: unknown): Promise<ReportView | undefined> {
+    const result = await this.kind.run?.(target);
+    return result && this.kind.view(this.show(result.configuration, result.content));
+  }
+
+  /**
+   * Shows a report in the tab of its connection.
+   * @param preserveFocus For a new tab that the user did not ask for.
+   */
+  show(
+    { id, name }: Pick<ConnectionConfiguration, 'id' | 'name'>,
+    content: T,
+    takenAt = Date.now(),
+    preserveFocus = false,
+  ): ReportTab<T> {
+    const tab = { connectionId: id, name, takenAt, content };
+    const entry = this.open.get(id);
+    if (entry) {
+      entry.tab = tab;
+      entry.failure = undefined;
+      this.update(id);
+      entry.panel.keep();
+      entry.panel.reveal();
+    } else {
+      this.add(tab, { preserveFocus });
+    }
+    return tab;
+  }
+
+  close(connectionId: string): void {
+    this.open.get(connectionId)?.panel.dispose();
+  }
+
+  /** Shows the view of a report again if it has changed. A hidden tab asks for it when it becomes visible. */
+  update(connectionId: string): void {
+    const entry = this.open.get(connectionId);
+    if (entry?.panel.hasPage) {
+      this.send(entry, entry.shown?.json);
+    }
+  }
+
+  /** Takes over a tab of an earlier window. Returns false if its connection no longer exists. */
+  restore(restoredTab: vscode.WebviewPanel, kept: unknown): boolean {
+    const connection = keptTab(kept) && this.services.connections.find(kept.connectionId);
+    if (!connection) {
+      return false;
+    }
+    const { connectionId, name = connection.configuration.name, takenAt = 0 } = kept;
+    if (this.open.has(connectionId)) {
+      restoredTab.dispose();
+      return true;
+    }
+    const content = this.kind.restore ? this.kind.restore(connectionId, kept) : lost;
+    if (content !== false) {
+      this.add({ connectionId, name, takenAt, content }, { restoredTab });
+    }
+    return content !== false;
+  }
+
+  dispose(): void {
+    this.disposables.dispose();
+  }
+
+  private add(
+    tab: OpenTab<T>['tab'],
+    opening: Pick<PanelOptions<typeof report>, 'restoredTab' | 'preserveFocus'>,
+  ): void {
+    const { connectionId, name } = tab;
+    const { kind, services } = this;
+    const panel = new Panel(services, {
+      name: this.panel,
+      connectionId,
+      page: 'report',
+      title: kind.tabTitle(shortened(name)),
+      icon: kind.icon,
+      contract: report,
+      startData: { language: textLanguage, translations: vscode.l10n.bundle } satisfies StartData,
+      kept: () => {
+        const { content, ...rest } = entry.tab;
+        return { ...(content !== lost && kind.keep?.(content)), ...rest };
+      },
+      ...opening,
+      handlers: {
+        requests: { rows: query => this.rows(query, entry) },
+        events: {
+          ready: () => {
+            this.send(entry);
+            kind.shown?.(connectionId);
+          },
+          copy: ({ text: copied }) => void vscode.env.clipboard.writeText(copied),
+          act: ({ id, row }) => void this.act(id, entry, row),
+          select: ({ from, to }) => {
+            if (kind.select && hasContent(entry.tab)) {
+              this.change(entry, { ...entry.tab, content: kind.select([from, to], entry.tab.content) });
+            }
+          },
+        },
+      },
+    });
+    const entry: OpenTab<T> = { panel, tab };
+    this.open.set(connectionId, entry);
+    this.disposables.add(panel);
+    panel.onDidDispose(() => {
+      this.open.delete(connectionId);
+      if (hasContent(entry.tab)) {
+        kind.closed?.(entry.tab);
+      }
+      this.changes.fire(new Set(this.open.keys()));
+      this.disposables.delete(panel);
+    });
+    this.changes.fire(new Set(this.open.keys()));
+  }
+
+  private change(entry: OpenTab<T>, tab: ReportTab<T>): void {
+    entry.tab = tab;
+    this.update(tab.connectionId);
+  }
+
+  /** @param known What the page already has. */
+  private send(entry: OpenTab<T>, known?: string): void {
+    const view = this.viewOf(entry);
+    const json = JSON.stringify(view);
+    if (json !== known) {
+      entry.shown = { view, json };
+      entry.panel.post('view', readable(json));
+    }
+  }
+
+  private viewOf({ tab, failure: reason }: OpenTab<T>): ReportView {
+    if (!hasContent(tab)) {
+      return lostView(this.kind.title ?? this.kind.tabTitle(tab.name), tab.name);
+    }
+    const view = this.kind.view(tab);
+    if (reason === undefined) {
+      return view;
+    }
+    const time = dateTimeText(tab.takenAt, textLanguage);
+    return {
+      ...view,
+      verdict: unconfirmed(view.verdict),
+      notice: [l10n.t('This result is from {time}. A new attempt failed: {reason}', { time, reason })],
+    };
+  }
+
+  private rows(query: ListQuery, { tab }: OpenTab<T>): ListPage {
+    const page = hasContent(tab) && this.kind.rows?.({ ...query, limit: Math.min(query.limit, maxRows) }, tab.content);
+    return page ? readable(JSON.stringify(page)) : { total: 0, rows: [] };
+  }
+
+  private async act(action: string, entry: OpenTab<T>, row: number | undefined): Promise<void> {
+    const { tab, shown, panel } = entry;
+    const { run, exported, act, view } = this.kind;
+    if (!shown || !offers(shown.view, action)) {
+      return;
+    }
+    try {
+      const page = pageOfAction(action);
+      if (page !== undefined) {
+        await panel.tab.open(page);
+      } else if (action === againAction && run) {
+        await this.repeat(entry);
+      } else if (action === exportAction && exported && hasContent(tab)) {
+        const question = { title: exported.title, name: `${tab.name}-${exported.suffix}` };
+        await saveResult(question, { report: () => forFile(view(tab)), formats: exported.formats }, tab.content);
+      } else if (hasContent(tab)) {
+        const work = () => act?.(action, tab, content => this.change(entry, { ...tab, content }), row);
+        const isOverview = isPageName(this.panel) && pageList[this.panel].kind === 'overview';
+        await (isOverview ? panel.tab.hosting(work) : work());
+      }
+    } catch (error) {
+      if (!hasCode(error, 'cancelled')) {
+        this.services.log.error(`${this.panel}: ${action}`, error);
+        await showError(this.services, error);
+      }
+    }
+  }
+
+  /** Runs the command again. If that fails, the tab must not look current. */
+  private async repeat(entry: OpenTab<T>): Promise<void> {
+    const { connectionId } = entry.tab;
+    try {
+      await this.run({ connectionId });
+    } catch (error) {
+      if (!hasCode(error, 'cancelled')) {
+        entry.failure = errorSentence(error, this.services.connections);
+        this.update(connectionId);
+      }
+      throw error;
+    }
+  }
+}
+
+function hasContent<T>(tab: ReportTab<T | typeof lost>): tab is ReportTab<T> {
+  return tab.content !== lost;
+}
+
+/** Omits the sections that consist of buttons. */
+function forFile(view: ReportView): ReportView {
+  return { ...view, sections: view.sections.filter(({ tiles, tasks }) => !tiles && !tasks) };
+}
+
+function lostView(title: string, name: string): ReportView {
+  return {
+    title,
+    facts: [name],
+    verdict: {
+      level: 'information',
+      sentence: l10n.t('The result was not kept when the window reloaded.'),
+      detail: l10n.t('Run it again to see it.'),
+    },
+    sections: [],
+    actions: [{ id: againAction, label: l10n.t('Run Again'), isPrimary: true }],
+  };
+}
+
+/** Returns true if the report has the action. A page is not trusted with any other. */
+function offers({ actions, finder, verdictActions = [], sections }: ReportView, id: string): boolean {
+  const offered = [
+    ...actions,
+    finder,
+    ...verdictActions,
+    ...sections.flatMap(({ findings = [], tiles = [], tasks = [], lines = [], table, list }) => [
+      ...tiles.flatMap(tile => tile.actions),
+      ...tasks,
+      ...lines.map(line => line.action),
+      ...findings.flatMap(({ action, nextAction }) => [action, nextAction]),
+      ...(table?.rowActions ?? []),
+      ...(list ? [{ id: list.openAction }, ...list.rowActions] : []),
+    ]),
+  ];
+  return (
+    offered.some(action => action?.id === id) || sections.some(({ treemap }) => treemap && hasAction(treemap.root, id))
+  );
+}
+
+function hasAction({ action, parts = [] }: ReportArea, id: string): boolean {
+  return action === id || parts.some(part => hasAction(part, id));
+}
+
+/** The maximum length of a text in characters. Longer than any sentence or command, but layout takes time for each. */
+const maxText = 4000;
+
+/** Parses JSON for a page, without invisible characters: a name from a cluster must not look like a different one. */
+function readable<T>(json: string): T {
+  return JSON.parse(json, (name, value: unknown) => {
+    if (typeof value !== 'string') {
+      return value;
+    }
+    if (name === 'code') {
+      return visible(shortened(value));
+    }
+    const text = value.length > maxText ? `${value.slice(0, maxText)}…` : value;
+    // Commands have several lines.
+    return text.split('\n').map(visible).join('\n');
+  }) as T;
+}

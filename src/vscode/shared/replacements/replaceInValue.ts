@@ -1,0 +1,207 @@
+/** The only place where a text is replaced in a value: turns the value into the text that its document shows, and back. */
+
+import { editModeOf, isKubernetesObject, type ObjectForm } from '../../../capabilities/values/documentFormat';
+import { encodeDocument, type ValueCodec } from '../../../capabilities/values/encodeDocument';
+import { bytesFromText, equalBytes, textFromBytes } from '../../../core/base/bytes';
+import { hasCode } from '../../../core/base/errors';
+import type { KeyValue } from '../../../core/base/keyValue';
+import { startsOfLines } from '../../../core/base/lines';
+import type { TextQuery } from '../../../core/inspection';
+import { isEncryptedAtRest } from '../../../core/kubernetes/atRest/atRestNames';
+import { isEditError } from '../../../core/kubernetes/encode/editError';
+import type { LayerKind } from '../../../core/kubernetes/layers/layer';
+import type { MessageTypeOf } from '../../../core/kubernetes/messages/messageType';
+import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
+import type { Replacement } from '../../../core/kubernetes/search/replaceText';
+import { isSecretObject } from '../../../core/kubernetes/secrets/secretContent';
+import { loadKubernetes, loadKubernetesThread } from '../../../core/lazy';
+import { loadRememberingCodec as loadCodec } from './rememberingCodec';
+
+const yamlForm: ObjectForm = { language: 'yaml', hideManagedFields: true };
+
+/** A text to replace. */
+export interface TextChange {
+  readonly query: TextQuery;
+  readonly replacement: string;
+}
+
+export interface ReplacedValue {
+  /** What the document of the value shows, without a byte order mark. */
+  readonly text: string;
+  /** In the order of the text. */
+  readonly replacements: readonly Replacement[];
+  /** The bytes to store. */
+  readonly value: Uint8Array;
+  /** True if the name or namespace of an object has the text, too. It is not replaced there, because the key contains it. */
+  readonly keepsName: boolean;
+}
+
+/**
+ * Why a text is not replaced in a value that has it. `refused`: the value would be invalid, or cannot be edited. `secret`: its text must not
+ * be shown. `skipped`: the search takes too long in it. `named`: the text is only in the name of the object. `notText`: the value is
+ * binary, or in a different encoding than UTF-8, so it is unknown if it has the text.
+ */
+export type KeptReason = 'refused' | 'secret' | 'skipped' | 'named' | 'notText';
+
+export interface ValueReplacer {
+  /**
+   * Replaces all texts in a value. Returns undefined if the value has none of them.
+   * @param isWanted Returns false for the places, counted from 0, that the user has left out.
+   */
+  replace(
+    keyValue: Pick<KeyValue, 'key' | 'value'>,
+    isWanted?: (place: number) => boolean,
+  ): Promise<ReplacedValue | KeptReason | undefined>;
+}
+
+/** @throws {EtcdscopeError} `search.badPattern` with the first value. */
+export async function valueReplacer(
+  connectionId: string,
+  changes: readonly TextChange[],
+  etcdPrefixes: EtcdPrefixes,
+  messageTypeOf?: MessageTypeOf,
+): Promise<ValueReplacer> {
+  const codec = await loadCodec();
+  const { containsSecretObject, isSecretByName } = await loadKubernetes();
+  const { copiedNames, renderInThread, replacementsInThread, textOfMessageInThread } = await loadKubernetesThread();
+  const matchesOf = (text: string, { query, replacement }: TextChange) =>
+    replacementsInThread(text, query, replacement);
+  return {
+    replace: async (keyValue, isWanted = () => true) => {
+      const { key, value } = keyValue;
+      if (isEncryptedAtRest(value)) {
+        return undefined;
+      }
+      const { content, layers } = codec.unpackValue(value);
+      const decoded = codec.decodeValue(key, content);
+      const mode = editModeOf(key, decoded, etcdPrefixes);
+      // Also finds the text in an object that cannot be edited, to report it.
+      const isObject = mode ? mode === 'object' : isKubernetesObject(decoded) && decoded.object !== undefined;
+      const messageType = messageTypeOf?.(key);
+      const message = messageType && (await textOfMessageInThread(value, messageType));
+      const form = message ? { ...yamlForm, messageType } : isObject ? yamlForm : undefined;
+      const shown = message?.text ?? (form ? await renderInThread(decoded, form.language, form) : decoded.text);
+      if (shown === undefined) {
+        return 'notText';
+      }
+      const text = shown.replace(/^\ufeff/, '');
+      const matches = joined(await Promise.all(changes.map(change => matchesOf(text, change))));
+      if (!matches || matches.length === 0) {
+        // The text of a message lacks the fields that its type does not have.
+        return !matches ? 'skipped' : message?.lostField === undefined ? undefined : 'notText';
+      }
+      if (
+        isSecretObject(decoded) ||
+        isSecretByName(key, etcdPrefixes) ||
+        containsSecretObject(message ? bytesFromText(text) : content)
+      ) {
+        return 'secret';
+      }
+      if (message ? message.lostField !== undefined || message.mayBePacked : !mode) {
+        return 'refused';
+      }
+      // The object keeps its name, and so must the copy that `kubectl apply` compares it with. Everything else changes in both.
+      const copied = form ? copiedNames(text, decoded.object) : [];
+      const found = matches.filter(each => !copied.some(({ start, end }) => each.start < end && each.end > start));
+      const encode = (replacements: readonly Replacement[]) =>
+        encodeReplaced(
+          { connectionId, keyValue, content, layers, text, replacements, ...(form && { form }) },
+          codec,
+          etcdPrefixes,
+        );
+      const all = await encode(found);
+      const replacements = found.filter(each => !all.names.includes(each));
+      const wanted = replacements.filter((_, place) => isWanted(place));
+      if (wanted.length === 0) {
+        return replacements.length === 0 ? 'named' : undefined;
+      }
+      const encoded = wanted.length === found.length ? all.value : (await encode(wanted)).value;
+      if (!encoded) {
+        return 'refused';
+      }
+      const keepsName = replacements.length < matches.length;
+      return equalBytes(encoded, value) ? undefined : { text, replacements: wanted, value: encoded, keepsName };
+    },
+  };
+}
+
+/** Returns all places in the order of the text. Of those that overlap, the first one counts. Undefined if a search took too long. */
+function joined(matches: readonly (readonly Replacement[] | undefined)[]): readonly Replacement[] | undefined {
+  if (matches.includes(undefined)) {
+    return undefined;
+  }
+  if (matches.length === 1) {
+    return matches[0];
+  }
+  let end = 0;
+  return matches
+    .flatMap(each => each ?? [])
+    .sort((a, b) => a.start - b.start)
+    .filter(match => {
+      const isFree = match.start >= end;
+      end = isFree ? match.end : end;
+      return isFree;
+    });
+}
+
+interface PlannedText {
+  readonly connectionId: string;
+  readonly keyValue: Pick<KeyValue, 'key' | 'value'>;
+  /** The value without {@link layers}, see `unpackValue`. */
+  readonly content: Uint8Array;
+  readonly layers: readonly LayerKind[];
+  readonly text: string;
+  /** Absent if the content itself is text. */
+  readonly form?: ObjectForm;
+  readonly replacements: readonly Replacement[];
+}
+
+/** Returns the bytes to store; none if they would be invalid, and then the replacements that change the name or namespace of the object. */
+async function encodeReplaced(
+  planned: PlannedText,
+  codec: ValueCodec,
+  etcdPrefixes: EtcdPrefixes,
+): Promise<{ readonly value?: Uint8Array; readonly names: readonly Replacement[] }> {
+  const { connectionId, keyValue, layers, form } = planned;
+  const { key, value } = keyValue;
+  const { text, places } = replaceAll(planned);
+  const hasMark = !form && textFromBytes(planned.content.subarray(0, 3)) === '\ufeff';
+  const content = bytesFromText(hasMark ? `\ufeff${text}` : text);
+  try {
+    const document = {
+      ...{ target: { connectionId, key }, content, ...(form && { form }) },
+      ...(layers.length > 0 && { layers }),
+    };
+    return { value: await encodeDocument(document, value, codec, etcdPrefixes), names: [] };
+  } catch (error) {
+    if (!hasCode(error, 'edit.invalid')) {
+      throw error;
+    }
+    const lines = startsOfLines(text);
+    const offsetOf = (line: number, column: number) => (lines[line - 1] ?? 0) + column - 1;
+    const problems = (isEditError(error) ? error.problems : [])
+      .filter(({ code }) => code === 'nameMismatch' || code === 'namespaceMismatch')
+      .map(each => ({ start: offsetOf(each.line, each.column), end: offsetOf(each.endLine, each.endColumn) }));
+    const isName = (place: { readonly start: number; readonly end: number }) =>
+      problems.some(({ start, end }) => place.start <= end && place.end >= start);
+    return { names: places.filter(isName).map(({ each }) => each) };
+  }
+}
+
+/** Returns the text with all replacements, and where they are in it. */
+export function replaceAll({ text, replacements }: Pick<ReplacedValue, 'text' | 'replacements'>) {
+  const parts: string[] = [];
+  let [end, length] = [0, 0];
+  const add = (part: string) => {
+    parts.push(part);
+    length += part.length;
+  };
+  const places = replacements.map(each => {
+    add(text.slice(end, each.start));
+    const start = length;
+    add(each.text);
+    end = each.end;
+    return { each, start, end: length };
+  });
+  return { text: parts.join('') + text.slice(end), places };
+}

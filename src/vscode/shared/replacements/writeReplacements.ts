@@ -1,0 +1,106 @@
+import * as l10n from '@vscode/l10n';
+import type { RunContext } from '../../../capabilities/capability';
+import { type ChangeOutcome, type ClusterChange, type Lines, questionOf } from '../../../capabilities/clusterChange';
+import { type ChangedCluster, undoLine, withReason } from '../../../capabilities/keys/changedCluster';
+import { bypassLine, connectionLine } from '../../../capabilities/keys/changeLines';
+import { groupSentences, type OutcomeGroup } from '../../../capabilities/keys/outcomeSentences';
+import { maxUndoBytes, rangeAround } from '../../../capabilities/keys/undoableWrite';
+import { prefixRange } from '../../../core/base/keyValue';
+import type { AppliedChange, Rewrite, RewriteReport, RewriteRequest } from '../../../core/writes';
+import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
+import { loadChanges } from '../../../core/lazy';
+import { keysText, numberText } from '../../../report/numberText';
+import { keptSentences } from './skippedSentences';
+
+export interface ConfirmedReplacements extends RewriteRequest {
+  /** The size of all values before and after, in bytes. */
+  readonly bytes: number;
+}
+
+/** Returns true if the former values are kept in memory. Otherwise, Undo reads them from history. */
+function keepsValues({ keys, count, bytes }: ConfirmedReplacements): boolean {
+  return count === keys.length && bytes <= maxUndoBytes;
+}
+
+/**
+ * Returns the change that writes the new values of keys that the user has reviewed.
+ * @param reader returns the reader of the keys that the user can read.
+ */
+export function replacementChange(
+  cluster: ChangedCluster,
+  request: ConfirmedReplacements,
+  {
+    rewrite,
+    reader,
+    notes,
+  }: { readonly rewrite: Rewrite; readonly reader: () => Promise<KeyspaceReader>; readonly notes: Lines },
+): ClusterChange {
+  const { keys, prefix, count } = request;
+  const { configuration } = cluster;
+  const bypass = bypassLine(keys, cluster.etcdPrefixes);
+  const task = l10n.t('Replacing in values');
+  const question = questionOf(configuration, {
+    question: l10n.t('Replace in {0}?', keysText(count)),
+    confirmLabel: l10n.t('Replace'),
+    lines: [
+      connectionLine(configuration),
+      bypass,
+      ...notes,
+      undoLine(cluster, keepsValues(request) ? 'memory' : 'history', bypass !== undefined),
+    ],
+    extent: { existingKeys: count },
+  });
+  const apply = async ({ signal, progress }: RunContext): Promise<ChangeOutcome> => {
+    const sides = { store: await cluster.currentStore(), reader: await reader() };
+    const { journaled, rewriteValues } = await loadChanges();
+    const report = await journaled(sides.store, { connectionId: configuration.id, task, keys, count }, () =>
+      rewriteValues(sides, request, rewrite, {
+        signal,
+        keepsValues: keepsValues(request),
+        onProgress: changed => progress?.(Math.min(1, changed / count)),
+      }),
+    );
+    const { changed, unknown, applied, revisions, reason } = report;
+    const skipped = report.left.find(({ why }) => why === 'skipped');
+    const sentences = [
+      ...groupSentences(
+        outcomesOf(report, count),
+        count,
+        l10n.t('Replaced in {0} of {1}.', numberText(changed), keysText(count)),
+      ),
+      ...(skipped ? keptSentences(new Map([['skipped', { count: skipped.count, first: [skipped.first] }]])) : []),
+    ];
+    const range = prefix ? prefixRange(prefix) : rangeAround(keys);
+    const written = keepsValues(request) ? { applied } : { rewrite: { request, report } };
+    return {
+      level: changed === count ? 'good' : 'warning',
+      sentence: withReason(cluster, sentences, reason),
+      logLine: `Replaced in ${changed} of ${count} values on ${configuration.id}`,
+      changed: [range],
+      // Undo finds out whether the unknown ones were written.
+      undo: changed + unknown.length > 0 ? { range, revision: [...revisions].at(-1) ?? 0n, ...written } : undefined,
+    };
+  };
+  return { ...question, task, apply };
+}
+
+/** Keys that are missing at the end were deleted by other clients, or no longer have the text. */
+function outcomesOf(
+  { changed, left, outcome }: RewriteReport,
+  count: number,
+): ReadonlyMap<AppliedChange['outcome'], OutcomeGroup> {
+  const groups = new Map<AppliedChange['outcome'], OutcomeGroup>();
+  if (changed > 0) {
+    groups.set('done', { count: changed });
+  }
+  for (const { why, ...group } of left) {
+    if (why === 'leaseGone' || why === 'tooLarge' || why === 'unknown') {
+      groups.set(why, group);
+    }
+  }
+  const skipped = left.find(({ why }) => why === 'skipped')?.count ?? 0;
+  const others = [...groups.values()].reduce((sum, group) => sum + group.count, skipped);
+  const conflict = left.find(({ why }) => why === 'changed');
+  const conflicts = outcome === 'done' ? Math.max(0, count - others) : (conflict?.count ?? 0);
+  return conflicts > 0 ? groups.set('conflict', { ...conflict, count: conflicts }) : groups;
+}

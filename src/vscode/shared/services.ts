@@ -1,0 +1,41 @@
+import type { AtRestValues } from '../../capabilities/encryption/atRest/atRestValues';
+import type { PlaintextSecrets } from './atRest/plaintextSecrets';
+import type { ClusterStatus } from './connections/clusterStatus';
+import type { Connections } from './connections/connection';
+import type { IncidentJournal } from './incidentJournal';
+import type { HeldValues } from './values/heldValues';
+import type { KeyChanges } from './writes/keyChanges';
+import type { ConnectionTarget } from './targets/keyTarget';
+import type { RecentWrites } from './writes/recentWrites';
+import type { Log } from './log';
+
+/** The services that every feature receives. `activate` creates them once, in order, without a framework. */
+export interface Services {
+  readonly extensionUri: import('vscode').Uri;
+  readonly log: Log;
+  readonly connections: Connections;
+  /** What checks have found out about the clusters, with its status bar entry. Loaded with the first result. */
+  readonly clusterStatus: () => Promise<ClusterStatus>;
+  /** The incident timelines. Loaded right after activation, because it observes the connections. */
+  readonly incidents: () => Promise<IncidentJournal>;
+  readonly keyChanges: KeyChanges;
+  readonly atRest: AtRestValues;
+  readonly plaintextSecrets: PlaintextSecrets;
+  readonly heldValues: HeldValues;
+  /** Loaded with the first write. */
+  readonly recentWrites: () => Promise<RecentWrites>;
+  /**
+   * The texts with which documents for keys that do not exist yet open, by URI. Nothing is written before the first save, which
+   * requires that the key still does not exist.
+   */
+  readonly pendingKeys: Map<string, string>;
+  readonly selection: Selection;
+}
+
+/** The selection in the etcd view, for commands from the Command Palette. The view sets it. */
+export interface Selection {
+  /** Returns the selected rows; none while the view is hidden. */
+  targets: () => readonly ConnectionTarget[];
+  /** Selects the row that has the focus, unless it is one of several selected ones, and returns what is selected then. */
+  focused?: () => Promise<readonly ConnectionTarget[]>;
+}

@@ -1,0 +1,20 @@
+import { isRecord } from '../../../core/base/isRecord';
+import type { PrefixMapping } from '../../../core/keyspace/compare/prefixMapping';
+import type { KeysRow } from './selectedRows';
+
+/** Keys to copy, and where to: the argument of **Copy to Connection…** for callers that know both. */
+export interface CopyTarget {
+  /** Keys and directories of one connection. */
+  readonly rows: readonly KeysRow[];
+  /** The revision at which they are read; absent for the keys that the tree shows. */
+  readonly revision?: bigint;
+  /** The connection to write to. */
+  readonly to: string;
+  readonly mapping: PrefixMapping;
+  /** What the user must know before. */
+  readonly notes?: readonly string[];
+}
+
+export function isCopyTarget(value: unknown): value is CopyTarget {
+  return isRecord(value) && Array.isArray(value.rows) && typeof value.to === 'string' && isRecord(value.mapping);
+}

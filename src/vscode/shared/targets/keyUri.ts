@@ -1,0 +1,102 @@
+import * as vscode from 'vscode';
+import type { Disposable } from '../../../core/base/disposable';
+import { EtcdscopeError } from '../../../core/base/errors';
+import { keyFromPath, maxDocumentKey, pathFromKey, prefixFromFolder } from '../../../core/keyspace/keyPath';
+import type { ShownEntry } from '../../../core/kubernetes/dataEntries';
+import { keyScheme } from '../../../manifest/ids';
+import type { KeyTarget, PrefixTarget } from './keyTarget';
+
+/** Formats that show a value in addition to the document that can be edited. */
+export const documentFormats = ['yaml', 'json', 'hex', 'structure'] as const;
+export type DocumentFormat = (typeof documentFormats)[number];
+
+export interface DocumentOptions {
+  /** The revision at which to show the key; absent for the current one. */
+  readonly revision?: bigint | undefined;
+  /** Absent for the default format of the value, the only one that can be edited. */
+  readonly format?: DocumentFormat | undefined;
+  /** Present for the document of one entry of a Secret or a ConfigMap. */
+  readonly entry?: ShownEntry | undefined;
+}
+
+/** Maximum length in characters. A byte has at most three in a path; the rest is for markers of empty segments. */
+const maxPath = 4 * maxDocumentKey;
+
+/** The document of a key. */
+export interface DocumentTarget extends KeyTarget, DocumentOptions {}
+
+/**
+ * Returns the URI of a key's document. Each key has one document that can be edited: the authority is the connection's
+ * id, and the path is the key's canonical path (core/keyspace/keyPath.ts). A query makes the document read-only:
+ * `revision=N` for the key at a revision, `format=F` for a different format of its value, in this order. Instead of a format,
+ * `text=NAME` and `bytes=NAME` are for one entry of a Secret or a ConfigMap, which can be edited.
+ * @throws EtcdscopeError `key.tooLong` for a key of more than {@link maxDocumentKey} bytes.
+ */
+export function uriFromKey({ connectionId, key }: KeyTarget, options: DocumentOptions = {}): vscode.Uri {
+  if (key.length > maxDocumentKey) {
+    throw new EtcdscopeError('key.tooLong', { bytes: key.length, maxBytes: maxDocumentKey });
+  }
+  return vscode.Uri.from({
+    scheme: keyScheme,
+    authority: connectionId,
+    path: pathFromKey(key),
+    query: queryFromOptions(options),
+  });
+}
+
+/**
+ * Returns the target of a URI.
+ * @throws EtcdscopeError `key.invalid` for any URI that {@link uriFromKey} does not return.
+ */
+export function targetFromUri(uri: vscode.Uri): DocumentTarget {
+  const { scheme, authority: connectionId, path, query, fragment } = uri;
+  const options = optionsFromQuery(query);
+  if (
+    scheme !== keyScheme ||
+    connectionId === '' ||
+    fragment !== '' ||
+    queryFromOptions(options) !== query ||
+    path.length > maxPath
+  ) {
+    throw new EtcdscopeError('key.invalid', { path });
+  }
+  return { connectionId, key: keyFromPath(path), ...options };
+}
+
+/** Returns the directory that a folder in the Explorer shows; undefined for any other URI. */
+export function directoryFromUri({ scheme, authority: connectionId, path }: vscode.Uri): PrefixTarget | undefined {
+  const prefix = scheme === keyScheme ? prefixFromFolder(path) : undefined;
+  return prefix && { connectionId, prefix };
+}
+
+function queryFromOptions({ revision, format, entry }: DocumentOptions): string {
+  const parameters = [
+    ...(revision === undefined ? [] : [`revision=${revision}`]),
+    ...(format === undefined ? [] : [`format=${format}`]),
+    ...(entry && !format ? [`${entry.isBinary ? 'bytes' : 'text'}=${entry.name}`] : []),
+  ];
+  return parameters.join('&');
+}
+
+/** Reads the options in a query. The query is valid only if the same query can be created from them. */
+function optionsFromQuery(query: string): DocumentOptions {
+  const [, revision] = /^revision=([1-9]\d{0,18})(?:&|$)/.exec(query) ?? [];
+  const format = documentFormats.find(name => query.endsWith(`format=${name}`));
+  const [, form, name] = /(text|bytes)=([\w.-]{1,253})$/.exec(query) ?? [];
+  return {
+    ...(name && { entry: { name, isBinary: form === 'bytes' } }),
+    ...(revision !== undefined && { revision: BigInt(revision) }),
+    ...(format !== undefined && { format }),
+  };
+}
+
+/** Scheme of the empty documents that a diff shows for the side on which a key does not exist. */
+const missingScheme = 'etcd-missing';
+
+export function registerMissingDocuments(): Disposable {
+  return vscode.workspace.registerTextDocumentContentProvider(missingScheme, { provideTextDocumentContent: () => '' });
+}
+
+export function missingUri({ connectionId, key }: KeyTarget): vscode.Uri {
+  return vscode.Uri.from({ scheme: missingScheme, authority: connectionId, path: pathFromKey(key) });
+}

@@ -1,0 +1,22 @@
+import * as l10n from '@vscode/l10n';
+import type { ChangedCluster } from '../../../capabilities/keys/changedCluster';
+import { type ChangedCopies, keyMove, type MoveOutcome } from '../../../capabilities/keys/keyMoves';
+import type { MoveRequest } from '../../../core/writes';
+import { withCancellableProgress } from '../dialogs/progress';
+import type { Services } from '../services';
+import { changeCluster } from './clusterChanges';
+
+/** Plans a move or a copy of keys, then confirms and applies it. */
+export async function askToMove(
+  services: Services,
+  cluster: ChangedCluster,
+  request: MoveRequest,
+  { skipsDialog, changed }: { readonly skipsDialog: boolean; readonly changed?: ChangedCopies | undefined },
+): Promise<MoveOutcome | undefined> {
+  const change = await withCancellableProgress(
+    l10n.t('Looking for names that are taken'),
+    undefined,
+    (_report, signal) => keyMove(cluster, request, { changed, signal }),
+  );
+  return changeCluster(services, cluster, change, { skipsDialog });
+}

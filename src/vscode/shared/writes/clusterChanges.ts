@@ -1,0 +1,197 @@
+/**
+ * Every change of keys in VS Code goes through this file, which asks, shows progress, logs, updates the tree, reports the outcome and
+ * offers Undo.
+ */
+
+import * as l10n from '@vscode/l10n';
+import type { RunContext } from '../../../capabilities/capability';
+import type { ChangeOutcome, ChangeQuestion, ClusterChange } from '../../../capabilities/clusterChange';
+import type { ChangedCluster } from '../../../capabilities/keys/changedCluster';
+import { EtcdscopeError, isOutage } from '../../../core/base/errors';
+import type { KeyRange } from '../../../core/base/keyValue';
+import { showError } from '../commandRegistry';
+import { connectedCluster, liveStore } from '../connections/connectedSource';
+import type { Connections } from '../connections/connection';
+import { requireWritable, writerOf } from '../connections/writePermissions';
+import { confirmByTyping } from '../dialogs/confirmation';
+import { showInformationMessage, showWarningMessage } from '../dialogs/dialogs';
+import { withCancellableProgress } from '../dialogs/progress';
+import type { Services } from '../services';
+import type { RecentWrite } from './recentWrites';
+
+/**
+ * Returns the cluster of a connection, after checking that its user may write the keys. Call it before the first question.
+ * @throws EtcdscopeError as `writerOf` does.
+ */
+export async function clusterToChange(
+  { atRest, connections }: Services,
+  connectionId: string,
+  ranges: readonly KeyRange[] = [],
+  extent: 'all' | 'any' = 'all',
+): Promise<ChangedCluster> {
+  await writerOf(connections, connectionId, ranges, extent);
+  const source = await connectedCluster(connections, connectionId);
+  const currentStore = async () => {
+    // Connecting again reveals whether the cluster was replaced.
+    const current = await liveStore(connections, connectionId);
+    requireGeneration(connections, connectionId, source.generation);
+    return current;
+  };
+  return { ...source, atRest, connections, isFollowed: true, currentStore };
+}
+
+/**
+ * Checks that a connection still has the same cluster.
+ * @throws EtcdscopeError `cluster.replaced` if it has met a restored or a different cluster since this generation.
+ */
+export function requireGeneration(
+  connections: Connections,
+  connectionId: string,
+  generation: number | undefined,
+): void {
+  if (connections.find(connectionId)?.generation !== generation) {
+    throw new EtcdscopeError('cluster.replaced', { connectionId });
+  }
+}
+
+export interface AskOptions {
+  /** Skips the confirmation dialog. What must be typed is still asked for. */
+  readonly skipsDialog?: boolean;
+  /** The first lines of the dialog. */
+  readonly intro?: readonly string[];
+  /** Shows all changes in an editor. Returns the text of a notification that repeats the question, because a dialog would cover the editor. */
+  readonly preview?: () => Promise<string>;
+}
+
+/** Asks a question, and for the text that must be typed. Returns the change or the alternative that the user has confirmed. */
+export async function confirmed<Question extends ChangeQuestion & { readonly alternatives?: readonly Question[] }>(
+  change: Question,
+  { skipsDialog = false, intro = [], preview }: AskOptions = {},
+): Promise<Question | undefined> {
+  const choices = [...(change.alternatives ?? []), change];
+  const labels = choices.map(({ confirmLabel }) => confirmLabel);
+  const lines = change.consequences.flatMap(({ title, items = [] }, index) => [
+    ...(index > 0 ? [`${title}:`] : []),
+    ...items.map(item => item.map(part => (typeof part === 'string' ? part : Object.values(part))).join('')),
+  ]);
+  const show = l10n.t('Show Changes');
+  const options = { modal: true, detail: [...intro, ...lines].join('\n') };
+  let answer = skipsDialog
+    ? change.confirmLabel
+    : await showWarningMessage(change.question, options, ...labels, ...(preview ? [show] : []));
+  if (preview && answer === show) {
+    answer = await showInformationMessage(await preview(), ...labels);
+  }
+  const chosen = choices.find(({ confirmLabel }) => confirmLabel === answer);
+  const { question: title = '', mustType: expected, typingPrompt: prompt = '' } = chosen ?? {};
+  return expected === undefined || (await confirmByTyping({ title, prompt, expected })) ? chosen : undefined;
+}
+
+export interface ChangeOptions extends AskOptions {
+  /** The argument of a command that deletes keys, see `KeyChange`. */
+  readonly calledOn?: unknown;
+  /** Runs after the write, before it is reported. */
+  readonly afterWrite?: () => Promise<void>;
+}
+
+/** An outcome, with its entry in the list for Undo. */
+export type Reported<Outcome> = Outcome & { readonly write: RecentWrite | undefined };
+
+/**
+ * Asks, carries out a change, and says what was done, with a button that undoes it. Returns undefined if there is nothing to do, or if the user
+ * declines.
+ * @throws EtcdscopeError `auth.permissionDenied` before the question, and whatever `apply` throws.
+ */
+export async function changeCluster<Outcome extends ChangeOutcome>(
+  services: Services,
+  cluster: ChangedCluster,
+  change: ClusterChange<Outcome>,
+  options: ChangeOptions = {},
+): Promise<Reported<Outcome> | undefined> {
+  if (!change.apply) {
+    void showInformationMessage(change.question);
+    return undefined;
+  }
+  await requireWritable(services.connections, cluster.configuration.id, change.keys ?? []);
+  const { apply, task } = (await confirmed(change, options)) ?? {};
+  if (!apply) {
+    return undefined;
+  }
+  const outcome = await withTask(task, apply);
+  if (outcome.changedQuestion) {
+    return changeCluster(services, cluster, outcome.changedQuestion as ClusterChange<Outcome>, options);
+  }
+  return { ...outcome, write: await report(services, cluster, { task, outcome }, options) };
+}
+
+function withTask<Outcome>(
+  task: string | undefined,
+  apply: (context: RunContext) => Promise<Outcome>,
+): Promise<Outcome> {
+  return task === undefined
+    ? apply({})
+    : withCancellableProgress(task, undefined, (show, signal) => apply({ signal, progress: share => show({ share }) }));
+}
+
+interface Applied {
+  readonly task: string | undefined;
+  readonly outcome: ChangeOutcome;
+}
+
+async function report(
+  services: Services,
+  cluster: ChangedCluster,
+  applied: Applied,
+  { calledOn, afterWrite }: ChangeOptions = {},
+): Promise<RecentWrite | undefined> {
+  const { level, sentence, note, logLine, changed = [], undo, resume } = applied.outcome;
+  const { id: connectionId } = cluster.configuration;
+  if (logLine) {
+    services.log.info(logLine);
+  }
+  void services.incidents().then(journal => journal.did(connectionId, sentence));
+  for (const range of changed) {
+    services.keyChanges.fire({ connectionId, ...range, ...(level === 'good' && { calledOn }) });
+  }
+  await afterWrite?.();
+  const recentWrites = await services.recentWrites();
+  const write = undo && { connectionId, generation: cluster.generation, sentence, ...undo };
+  if (resume) {
+    offerRest(services, cluster, applied, write).catch(error => showError(services, error));
+  } else if (write && level !== 'bad') {
+    void recentWrites.announce(write, note);
+  } else {
+    if (write) {
+      recentWrites.add(write);
+    }
+    void (level === 'bad' ? showWarningMessage : showInformationMessage)([sentence, note].filter(Boolean).join(' '));
+  }
+  return write;
+}
+
+/** Reports what was done before the cluster stopped answering, with a button that continues. The command does not wait for the answer. */
+async function offerRest(
+  services: Services,
+  cluster: ChangedCluster,
+  { task, outcome: { sentence, resume } }: Applied,
+  write: RecentWrite | undefined,
+): Promise<void> {
+  const retry = l10n.t('Retry');
+  const recentWrites = await services.recentWrites();
+  const ask = () => (write ? recentWrites.announce(write, undefined, retry) : showInformationMessage(sentence, retry));
+  // `take` fails if the user has undone the write, in which case nothing is left to continue.
+  while (resume && (await ask()) === retry && (!write || recentWrites.take(write))) {
+    try {
+      await report(services, cluster, { task, outcome: await withTask(task, resume) });
+      return;
+    } catch (error) {
+      // The retry has written nothing, so the earlier write is offered for Undo again.
+      if (!isOutage(error)) {
+        if (write) {
+          recentWrites.add(write);
+        }
+        throw error;
+      }
+    }
+  }
+}

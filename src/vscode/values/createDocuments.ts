@@ -1,0 +1,155 @@
+import * as vscode from 'vscode';
+import type { ObjectForm } from '../../capabilities/values/documentFormat';
+import { type Disposable, DisposableStore } from '../../core/base/disposable';
+import type { KeyValue } from '../../core/base/keyValue';
+import type { DocumentOptions } from '../shared/targets/keyUri';
+import { keyScheme, settings } from '../../manifest/ids';
+import type { Blame } from './blame/createBlame';
+import type { DocumentServices } from './documentServices';
+import { DocumentStates } from './documentStates';
+import { assistEditing } from './editing/assistEditing';
+import { KeyFileSystem } from './fileSystem/keyFileSystem';
+import { PairedReads } from './fileSystem/pairedReads';
+import { explainChat } from './marks/chatNotice';
+import { keepDocumentContexts } from './marks/documentContexts';
+import { followKeys } from './marks/documentFollower';
+import { showLenses } from './marks/documentLenses';
+import { nameClusterOfTabs, showDocumentStatus } from './marks/documentStatus';
+import { followMessageTypes } from './marks/followMessageTypes';
+import { showLeaseStatus } from './marks/leaseStatus';
+import { markProtection } from './marks/protectionMarks';
+import { OnceNotice } from './onceNotice';
+import { followDocuments, onDidCloseEditors, openDocuments, trackDocumentStates } from './openDocuments';
+import { setDocumentLanguages } from './opening/documentLanguage';
+import { loadDocument, renderKey } from './opening/loadDocument';
+import { ObjectForms } from './opening/objectForms';
+import { connectOpenedFolder } from './opening/openedFolder';
+import { EditProblems } from './problems/editProblems';
+import { checkEdits, showStoredProblems } from './problems/showProblems';
+import { type EditingParts, explainBackups } from './saving/backupNotice';
+import { completeNewObjects } from './saving/completeNewObjects';
+import type { DocumentSaver } from './saving/documentSaver';
+import { EditPermissions } from './saving/editPermissions';
+import { explainMissingPermission } from './saving/missingPermission';
+
+/** The file system for keys, and everything that its open documents require. */
+export interface Documents extends Disposable {
+  readonly fileSystem: KeyFileSystem;
+  readonly forms: ObjectForms;
+  readonly editing: EditingParts;
+  readonly blame: () => Promise<Blame>;
+}
+
+/** @param changes Notifies VS Code of changed files. */
+export function createDocuments(
+  services: DocumentServices,
+  changes: { fireChanges(changes: vscode.FileChangeEvent[]): void },
+): Documents {
+  const { atRest, connections, heldValues, log, memory, pendingKeys } = services;
+  const disposables = new DisposableStore();
+  const bases = disposables.add(new DocumentStates());
+  const problems = disposables.add(new EditProblems());
+  const permissions = disposables.add(new EditPermissions(connections));
+  const notice = new OnceNotice(memory, 'knowsBackups');
+  const forms = new ObjectForms();
+  const reads = disposables.add(
+    new PairedReads(uri =>
+      loadDocument(vscode.Uri.parse(uri, true), { connections, atRest, heldValues, pendingKeys, forms }),
+    ),
+  );
+  let saver: Promise<DocumentSaver> | undefined;
+  const loadSaver = () => {
+    saver ??= import('./saving/createSaver').then(({ createSaver }) => createSaver(services, memory));
+    return saver;
+  };
+  const render = (connectionId: string, keyValue: KeyValue, form: ObjectForm, options?: DocumentOptions) =>
+    renderKey(connectionId, keyValue, form, services, options);
+  const fileSystem = disposables.add(
+    new KeyFileSystem(services, {
+      bases,
+      changes,
+      connecting: connectOpenedFolder(services).catch(error => log.error('Connecting a folder', error)),
+      forms,
+      permissions,
+      problems,
+      reads,
+      loadSaver,
+      render,
+    }),
+  );
+
+  disposables.add(trackDocumentStates(bases));
+  disposables.add(
+    onDidCloseEditors(uri => {
+      pendingKeys.delete(uri.toString());
+      forms.forget(uri);
+      permissions.forget(uri);
+    }),
+  );
+  disposables.add(completeNewObjects(connections, bases, forms));
+  disposables.add(followKeys(services, fileSystem, bases));
+  disposables.add(followSettings(fileSystem));
+  disposables.add(followMessageTypes(connections, fileSystem));
+  disposables.add(
+    atRest.onDidChange(connectionId =>
+      fileSystem.fireChanges(
+        openDocuments()
+          .filter(({ uri }) => uri.authority === connectionId)
+          .map(({ uri }) => ({ type: vscode.FileChangeType.Changed, uri })),
+      ),
+    ),
+  );
+  disposables.add(setDocumentLanguages(bases, error => log.error('Setting the language of a document', error)));
+  disposables.add(showDocumentStatus(services, bases));
+  disposables.add(showLeaseStatus(services, bases));
+  disposables.add(nameClusterOfTabs(connections));
+  disposables.add(keepDocumentContexts(bases, permissions));
+  disposables.add(showLenses(connections, bases));
+  disposables.add(explainMissingPermission(connections, bases));
+  disposables.add(markProtection(bases, permissions));
+  disposables.add(explainBackups(notice));
+  disposables.add(
+    explainChat(new OnceNotice(memory, 'knowsChat'), error => log.error('Turning off the context of the chat', error)),
+  );
+  disposables.add(showStoredProblems(bases, error => log.error('Comparing an object with its key', error)));
+  disposables.add(assistEditing(services, bases));
+  disposables.add(checkEdits({ atRest, connections, log, bases, problems }));
+  disposables.add(
+    vscode.languages.registerDocumentSymbolProvider(
+      // VS Code has its own outline for JSON.
+      ['yaml', 'etcd-secret-yaml', 'etcd-secret-json'].map(language => ({ scheme: keyScheme, language })),
+      {
+        provideDocumentSymbols: async document =>
+          (await import('./opening/documentLanguage')).documentSymbols(document),
+      },
+    ),
+  );
+  disposables.add(
+    vscode.languages.registerHoverProvider(
+      { scheme: keyScheme },
+      {
+        provideHover: async (document, position) =>
+          (await import('./marks/certificateHover')).certificateHover(document, position),
+      },
+    ),
+  );
+  let loadedBlame: Promise<Blame> | undefined;
+  const blame = () => {
+    loadedBlame ??= import('./blame/createBlame').then(part => disposables.add(part.createBlame(services, bases)));
+    return loadedBlame;
+  };
+  // After the first text is there, so that opening it takes no longer.
+  disposables.add(followDocuments(bases, () => void blame().catch(error => log.error('Loading blame', error))));
+  const editing = { bases, fileSystem, notice, entryNotice: new OnceNotice(memory, 'knowsEntries'), permissions };
+  return { fileSystem, forms, editing, blame, dispose: () => disposables.dispose() };
+}
+
+/** Reloads documents without unsaved changes when a setting that affects their text changes. */
+function followSettings(fileSystem: KeyFileSystem): Disposable {
+  const names = [settings.kubernetesLanguage, settings.kubernetesHideManagedFields, settings.protobufTypes];
+  return vscode.workspace.onDidChangeConfiguration(change => {
+    if (names.some(name => change.affectsConfiguration(`${settings.section}.${name}`))) {
+      fileSystem.fireChanges(openDocuments().map(({ uri }) => ({ type: vscode.FileChangeType.Changed, uri })));
+    }
+  });
+}

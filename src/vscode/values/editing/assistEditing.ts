@@ -1,0 +1,50 @@
+import * as vscode from 'vscode';
+import { isObjectKey } from '../../../capabilities/values/documentFormat';
+import type { Disposable } from '../../../core/base/disposable';
+import { etcdPrefixesOf } from '../../shared/connections/connection';
+import type { Services } from '../../shared/services';
+import { keyScheme, kubernetesSource } from '../../../manifest/ids';
+import type { DocumentStates } from '../documentStates';
+import { findTarget } from '../fileSystem/fileOfKey';
+import type { ObjectDocument } from './fieldProviders';
+
+/** Registers completion, hovers and quick fixes for the documents of objects. Their code loads on first use. */
+export function assistEditing(services: Services, bases: DocumentStates): Disposable {
+  const objectOf = (document: vscode.TextDocument): ObjectDocument | undefined => {
+    const target = findTarget(document.uri);
+    const { kind, keyValue, language } = bases.shownBy(document.uri.toString())?.facts ?? {};
+    const isObject =
+      kind !== undefined ||
+      (target && !keyValue && isObjectKey(target.key, etcdPrefixesOf(services.connections, document.uri.authority)));
+    return target && !target.entry && isObject && (language === 'yaml' || language === 'json')
+      ? { services, document, target }
+      : undefined;
+  };
+  const load = () => import('./fieldProviders');
+  const selector = { scheme: keyScheme };
+  return vscode.Disposable.from(
+    vscode.languages.registerCompletionItemProvider(selector, {
+      provideCompletionItems: async (document, position) => {
+        const shown = objectOf(document);
+        return shown && (await load()).provideCompletion(shown, position);
+      },
+    }),
+    vscode.languages.registerHoverProvider(selector, {
+      provideHover: async (document, position) => {
+        const shown = objectOf(document);
+        return shown && (await load()).provideFieldHover(shown, position);
+      },
+    }),
+    vscode.languages.registerCodeActionsProvider(
+      selector,
+      {
+        provideCodeActions: async (document, _range, { diagnostics }) => {
+          const own = diagnostics.filter(({ source }) => source === keyScheme || source === kubernetesSource);
+          const shown = own.length > 0 ? objectOf(document) : undefined;
+          return shown && (await load()).provideQuickFixes(shown, own);
+        },
+      },
+      { providedCodeActionKinds: [vscode.CodeActionKind.QuickFix] },
+    ),
+  );
+}

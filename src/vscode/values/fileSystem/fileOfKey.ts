@@ -1,0 +1,91 @@
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import { equalBytes } from '../../../core/base/bytes';
+import { hasCode } from '../../../core/base/errors';
+import { type DocumentTarget, targetFromUri } from '../../shared/targets/keyUri';
+import { numberText } from '../../../report/numberText';
+import type { DocumentStates } from '../documentStates';
+import { findOpenDocument, hasEditor } from '../openDocuments';
+import type { LoadedDocument } from '../opening/loadedDocument';
+import { type Edition, isSameState, modificationTime } from '../saving/edition';
+
+/**
+ * Returns the key that a URI refers to; undefined for a path that is not a key, such as a folder, and for the empty key, which
+ * etcd does not allow.
+ */
+export function findTarget(uri: vscode.Uri): DocumentTarget | undefined {
+  try {
+    const target = targetFromUri(uri);
+    return target.key.length === 0 ? undefined : target;
+  } catch (error) {
+    if (hasCode(error, 'key.invalid')) {
+      return undefined;
+    }
+    throw error;
+  }
+}
+
+/** Returns true for the document of a key or of one of its entries, false for earlier revisions and other formats. */
+export function isCurrentDocument(uri: vscode.Uri): boolean {
+  const { revision, format } = findTarget(uri) ?? {};
+  return revision === undefined && format === undefined;
+}
+
+/**
+ * Returns the key of a URI that can be written to.
+ * @throws vscode.FileSystemError for a URI with a revision or a format, which is read-only.
+ */
+export function presentTarget(uri: vscode.Uri, { mayBeEntry = false } = {}): DocumentTarget {
+  const target = findTarget(uri);
+  if (!target) {
+    throw vscode.FileSystemError.FileNotFound(uri);
+  }
+  if (target.revision !== undefined) {
+    throw vscode.FileSystemError.NoPermissions(
+      l10n.t('This is the key at revision {0}. Earlier revisions cannot be changed.', numberText(target.revision)),
+    );
+  }
+  if (target.format !== undefined) {
+    throw vscode.FileSystemError.NoPermissions(
+      l10n.t('This is a read-only view of the key. Open the key itself to change it.'),
+    );
+  }
+  if (target.entry && !mayBeEntry) {
+    throw vscode.FileSystemError.NoPermissions(l10n.t('This is one entry of a key. Open the key itself to change it.'));
+  }
+  return target;
+}
+
+export function statOf(edition: Edition | undefined): vscode.FileStat {
+  return {
+    type: vscode.FileType.File,
+    ctime: Number(edition?.facts?.keyValue?.createRevision ?? 0n),
+    mtime: edition ? modificationTime(edition) : 0,
+    size: edition?.size ?? 0,
+  };
+}
+
+/**
+ * Returns what a file contains for everything except an editor: the text of a document if it represents the value, otherwise the
+ * stored value. A hex dump only describes a value, so a copy of it on a disk would be useless.
+ */
+export function fileContentOf({ keyValue, plaintext, rendered }: LoadedDocument): Uint8Array {
+  const isText = !keyValue || rendered.form !== undefined || equalBytes(rendered.content, plaintext ?? keyValue.value);
+  return isText ? rendered.content : keyValue.value;
+}
+
+/** Returns true if a copy of the file contains every stored byte. The text of an object omits some fields, and its encryption. */
+export function isCopiedWhole(document: LoadedDocument): boolean {
+  return document.keyValue === undefined || equalBytes(fileContentOf(document), document.keyValue.value);
+}
+
+/**
+ * Returns true if an editor is waiting for this text. VS Code does not report who reads a file, but it shows the tab before it
+ * reads, and an editor that has the latest text does not read it again.
+ */
+export function isReadByEditor(uri: vscode.Uri, edition: Edition, bases: DocumentStates): boolean {
+  const id = uri.toString();
+  const base = bases.baseOf(id);
+  const isShown = findOpenDocument(id) !== undefined && base !== undefined && isSameState(base, edition);
+  return hasEditor(id) && !(isShown && base.digest === edition.digest);
+}

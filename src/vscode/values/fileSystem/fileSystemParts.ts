@@ -1,0 +1,30 @@
+import * as vscode from 'vscode';
+import type { ObjectForm } from '../../../capabilities/values/documentFormat';
+import type { KeyValue } from '../../../core/base/keyValue';
+import type { DocumentOptions } from '../../shared/targets/keyUri';
+import type { DocumentStates } from '../documentStates';
+import type { LoadedDocument } from '../opening/loadedDocument';
+import type { ObjectForms } from '../opening/objectForms';
+import type { EditProblems } from '../problems/editProblems';
+import type { DocumentSaver } from '../saving/documentSaver';
+import type { EditPermissions } from '../saving/editPermissions';
+import type { PairedReads } from './pairedReads';
+
+export interface KeyFileSystemParts {
+  readonly bases: DocumentStates;
+  /** Notifies VS Code of changed files. */
+  readonly changes: { fireChanges(changes: vscode.FileChangeEvent[]): void };
+  /** Resolves when the cluster of a folder that the user has just opened is connected, or cannot be. */
+  readonly connecting: Promise<void>;
+  readonly permissions: EditPermissions;
+  readonly reads: PairedReads<LoadedDocument | undefined>;
+  readonly problems: EditProblems;
+  loadSaver(): Promise<DocumentSaver>;
+  readonly forms: ObjectForms;
+  render(
+    connectionId: string,
+    keyValue: KeyValue,
+    form: ObjectForm,
+    options?: DocumentOptions,
+  ): Promise<LoadedDocument>;
+}

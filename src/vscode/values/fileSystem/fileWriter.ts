@@ -1,0 +1,240 @@
+import * as l10n from '@vscode/l10n';
+import type { FileStat } from 'vscode';
+import * as vscode from 'vscode';
+import { singleWrite } from '../../../capabilities/keys/undoableWrite';
+import { RecentMap } from '../../../core/base/collections';
+import { type Disposable, DisposableStore } from '../../../core/base/disposable';
+import { hasCode } from '../../../core/base/errors';
+import { keyText } from '../../../core/keyspace/keyText';
+import { isEditError } from '../../../core/kubernetes/encode/editError';
+import type { DocumentTarget } from '../../shared/targets/keyUri';
+import type { Services } from '../../shared/services';
+import { binaryLanguage } from '../../../manifest/ids';
+import { quoted } from '../../../report/keyInput';
+import type { TextOrigin } from '../documentStates';
+import { findOpenDocument, openDocuments } from '../openDocuments';
+import { AutomaticSaves } from '../saving/automaticSaves';
+import type { SaveRequest, SaveResult } from '../saving/documentSaver';
+import { digestOfContent, digestOfText, editionOf } from '../saving/edition';
+import { presentTarget, statOf } from './fileOfKey';
+import type { KeyFileSystemParts } from './fileSystemParts';
+
+/** Maximum number of connections that a single save uses. The cluster can be replaced while the user is being asked. */
+const maxSaveAttempts = 3;
+
+interface SavedText {
+  readonly result: SaveResult;
+  readonly content: Uint8Array;
+  readonly generation: number | undefined;
+  readonly isFromDocument: boolean;
+}
+
+export interface WriteOptions {
+  readonly create: boolean;
+  readonly overwrite: boolean;
+}
+
+/** Writes files: the text of open documents, and files that other extensions write. */
+export class FileWriter implements Disposable {
+  private readonly disposables = new DisposableStore();
+  private readonly automaticSaves = this.disposables.add(new AutomaticSaves());
+  private readonly statsAfterSave = new StatsAfterSave();
+  /** Documents being saved that show a different text than their key has. */
+  private readonly readAfterSave = new Set<string>();
+
+  constructor(
+    private readonly services: Services,
+    private readonly parts: KeyFileSystemParts,
+    fireChanges: (changes: readonly vscode.FileChangeEvent[]) => void,
+  ) {
+    // VS Code does not reload a document before its save is complete.
+    this.disposables.add(
+      vscode.workspace.onDidSaveTextDocument(({ uri }) => {
+        if (this.readAfterSave.delete(uri.toString())) {
+          fireChanges([{ type: vscode.FileChangeType.Changed, uri }]);
+        }
+      }),
+    );
+  }
+
+  dispose(): void {
+    this.disposables.dispose();
+  }
+
+  /** Returns the stat that VS Code must associate with its own text, see {@link StatsAfterSave}. */
+  takeStatAfterSave(uri: vscode.Uri): vscode.FileStat | undefined {
+    return this.statsAfterSave.take(uri.toString());
+  }
+
+  /** @throws vscode.FileSystemError, and whatever {@link DocumentSaver.save} throws. */
+  async write(uri: vscode.Uri, content: Uint8Array, { create, overwrite }: WriteOptions): Promise<void> {
+    const id = uri.toString();
+    this.readAfterSave.delete(id);
+    const { entry, ...target } = presentTarget(uri, { mayBeEntry: true });
+    if (this.isDescription(uri, content)) {
+      throw vscode.FileSystemError.NoPermissions(
+        l10n.t('Nothing was written: this text describes a binary value and is not the value itself.'),
+      );
+    }
+    // Must run before the first `await`: after that, the document can have been reloaded and show a different text.
+    const origin = this.originOf(id, content);
+    const document = findOpenDocument(id);
+    if (origin && document) {
+      this.automaticSaves.refuse(document);
+    }
+    const request = { target, content, entry, origin, mayCreate: create, mayReplace: overwrite || !create };
+    const { result, generation } = await this.save(request).catch(async error => {
+      if (origin && isEditError(error)) {
+        const { editDiagnostics } = await import('../problems/editCheck');
+        this.parts.problems.show(uri, editDiagnostics(error.problems));
+      }
+      if (origin && hasCode(error, 'cancelled')) {
+        throw vscode.FileSystemError.Unavailable(
+          l10n.t('You canceled the save. Nothing was written; your text is still in the editor.'),
+        );
+      }
+      throw create && !overwrite && hasCode(error, 'key.conflict') ? vscode.FileSystemError.FileExists(uri) : error;
+    });
+    await this.afterSave(
+      uri,
+      { ...target, entry },
+      { result, content, generation, isFromDocument: origin !== undefined },
+    );
+  }
+
+  /**
+   * Saves through the current connection. If the cluster was replaced, tries again through the new connection, where the saver
+   * asks before it overwrites anything. This applies only to the text of a document: other writes do not ask the user, so they
+   * fail.
+   */
+  private async save(request: SaveRequest): Promise<Pick<SavedText, 'result' | 'generation'>> {
+    const { connections } = this.services;
+    const { connectionId } = request.target;
+    const saver = await this.parts.loadSaver();
+    for (let attempt = 1; ; attempt++) {
+      const writer = await connections.writer(connectionId);
+      const reader = await connections.reader(connectionId);
+      // If the cluster is replaced after this point, the writer fails.
+      const generation = connections.find(connectionId)?.generation;
+      try {
+        return { result: await saver.save({ ...request, generation }, reader, writer), generation };
+      } catch (error) {
+        if (!hasCode(error, 'cluster.replaced') || !request.origin || attempt === maxSaveAttempts) {
+          throw error;
+        }
+      }
+    }
+  }
+
+  /** Returns true for the text of an open hex dump, which Save As would write to a different key. */
+  private isDescription(uri: vscode.Uri, content: Uint8Array): boolean {
+    const { bases } = this.parts;
+    const dumps = openDocuments().filter(
+      document =>
+        document.uri.toString() !== uri.toString() &&
+        bases.shownBy(document.uri.toString())?.facts?.language === binaryLanguage,
+    );
+    const digest = dumps.length > 0 && digestOfContent(content);
+    return dumps.some(dump => digestOfText(dump.getText()) === digest);
+  }
+
+  /**
+   * Returns the origin of a text from an editor; undefined for any other content. Other extensions write files without an editor,
+   * and VS Code does not report the caller.
+   */
+  private originOf(id: string, content: Uint8Array): TextOrigin | undefined {
+    const { bases } = this.parts;
+    const document = findOpenDocument(id);
+    const digest = digestOfContent(content);
+    const isShown = document !== undefined && (document.isDirty || digestOfText(document.getText()) === digest);
+    return isShown ? { ...bases.takeOrigin(id), isEdited: document.isDirty } : bases.takeOvertaken(id, digest);
+  }
+
+  private async afterSave(
+    uri: vscode.Uri,
+    target: DocumentTarget,
+    { result, content, generation, isFromDocument }: SavedText,
+  ): Promise<void> {
+    const id = uri.toString();
+    const { bases, forms, problems, reads } = this.parts;
+    reads.forget(id);
+    this.services.pendingKeys.delete(id);
+    problems.clear(uri);
+    if (result.kind === 'outdated') {
+      // VS Code associates the next stat with its own text. If that stat were the newer one, it would not load the newer text.
+      this.statsAfterSave.put(id, statOf(bases.baseOf(id)));
+      this.readAfterSave.add(id);
+      return;
+    }
+    const document = await this.parts.render(target.connectionId, result.keyValue, forms.formOf(uri), target);
+    const { rendered } = document;
+    // Comments, quotes and the order of fields are not part of an object. Bytes that the user wrote as hexadecimal can be text.
+    const isOtherwise = digestOfContent(rendered.content) !== digestOfContent(content);
+    if (isFromDocument) {
+      // The editor keeps the text that it wrote, even if the value is rendered differently from now on.
+      const written = rendered.form || isOtherwise ? content : rendered.content;
+      const { form } = rendered;
+      const shown = form && isOtherwise ? { ...rendered, form: { ...form, isTyped: true } } : rendered;
+      const edition = {
+        ...editionOf({ ...document, rendered: shown, generation }),
+        size: written.length,
+        digest: digestOfContent(written),
+      };
+      bases.wasSaved(id, edition);
+      if (rendered.protection) {
+        // The save may have encrypted a new or plaintext value. Keep it editable, because the user is editing it.
+        this.parts.permissions.allow(uri);
+      }
+      this.statsAfterSave.put(id, statOf(edition));
+    }
+    if (result.kind === 'written') {
+      const { modRevision, value } = result.keyValue;
+      this.services.log.info(
+        `Wrote ${keyText(target.key)} on ${target.connectionId}: ${value.length} bytes, revision ${modRevision}`,
+      );
+      this.services.keyChanges.fire({ connectionId: target.connectionId, key: target.key });
+      const write = {
+        connectionId: target.connectionId,
+        generation,
+        sentence: l10n.t('Saved {0}.', quoted(target.key)),
+        ...singleWrite(target.key, { before: result.before, value, revision: modRevision }),
+      };
+      (await this.services.recentWrites()).add(write);
+      if (isFromDocument) {
+        void this.services.incidents().then(journal => journal.did(target.connectionId, write.sentence));
+      }
+      if (isFromDocument && result.before) {
+        const { explainUnfinishedDeletion } = await import('../saving/unfinishedDeletion');
+        // The save is complete before the user answers.
+        void explainUnfinishedDeletion(this.services, { before: result.before, saved: result.keyValue, write });
+      }
+    }
+    if (isFromDocument && isOtherwise) {
+      this.readAfterSave.add(id);
+    }
+  }
+}
+
+/** Milliseconds within which VS Code requests the stat of a file that it has just written. */
+const timeToAsk = 5000;
+
+/** Maximum number of stats. There are never more pending at the same time. */
+const maxStats = 100;
+
+/**
+ * After a save, VS Code requests a stat and associates it with its own text. If that stat already described a newer value from a
+ * different client, VS Code would never load that value. So the first stat after a save describes what was saved.
+ */
+class StatsAfterSave {
+  private readonly stats = new RecentMap<string, { readonly stat: FileStat; readonly until: number }>(maxStats);
+
+  put(uri: string, stat: FileStat): void {
+    this.stats.set(uri, { stat, until: Date.now() + timeToAsk });
+  }
+
+  take(uri: string): FileStat | undefined {
+    const found = this.stats.get(uri);
+    this.stats.delete(uri);
+    return found && found.until > Date.now() ? found.stat : undefined;
+  }
+}

@@ -1,0 +1,270 @@
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import { errorAbout } from '../../../capabilities/keys/errorAbout';
+import { RecentMap } from '../../../core/base/collections';
+import type { Disposable } from '../../../core/base/disposable';
+import { hasCode, isOutage } from '../../../core/base/errors';
+import { isEditError } from '../../../core/kubernetes/encode/editError';
+import type { Services } from '../../shared/services';
+import { findOpenDocument, isOpenAsNotebook } from '../openDocuments';
+import { digestOfText, editionOf } from '../saving/edition';
+import { fileContentOf, findTarget, isCopiedWhole, isReadByEditor, statOf } from './fileOfKey';
+import { copyFile, createFolder, deleteFile, renameFile, restoreFile } from './fileOperations';
+import { fileReader, requireConsent } from './fileReader';
+import { explainUnreadable } from './fileSystemError';
+import type { KeyFileSystemParts } from './fileSystemParts';
+import { FileWriter, type WriteOptions } from './fileWriter';
+import { isDirectory, readDirectory } from './keyDirectory';
+import type { LoadedFileSystem } from './lazyFileSystem';
+import { CopiedFiles, DeletedFiles, EmptyFolders } from './rememberedFiles';
+import { UnreadFolders } from './unreadFolders';
+
+/** Maximum number of files to remember that could not be read. */
+const maxUnavailable = 100;
+
+/**
+ * Provides every key as a file with the scheme `etcd:`. Modification times are derived from `mod_revision`, never from a clock,
+ * so that VS Code detects newer content exactly. DocumentStates and DocumentSaver handle the conflicts that VS Code cannot
+ * detect.
+ */
+export class KeyFileSystem implements LoadedFileSystem, Disposable {
+  private readonly writer: FileWriter;
+  private readonly emptyFolders = new EmptyFolders();
+  private readonly deletedFiles = new DeletedFiles();
+  private readonly copiedFiles = new CopiedFiles();
+  private readonly unreadFolders: UnreadFolders;
+  private readonly unavailable = new RecentMap<string, true>(maxUnavailable);
+
+  constructor(
+    private readonly services: Services,
+    private readonly parts: KeyFileSystemParts,
+  ) {
+    this.writer = new FileWriter(services, parts, changes => this.fireChanges(changes));
+    this.unreadFolders = new UnreadFolders(services.connections, folder => {
+      this.showFolder(folder).catch(error => services.log.error(folder.path, error));
+    });
+  }
+
+  dispose(): void {
+    this.writer.dispose();
+    this.unreadFolders.dispose();
+    this.deletedFiles.dispose();
+    this.copiedFiles.dispose();
+  }
+
+  /** Returns true once for a file that could not be read because its cluster was not available. */
+  takeUnavailable(uri: vscode.Uri): boolean {
+    return this.unavailable.delete(uri.toString());
+  }
+
+  /** Notifies VS Code of changes, so that it reloads documents without unsaved changes. */
+  fireChanges(changes: readonly vscode.FileChangeEvent[]): void {
+    for (const { uri } of changes) {
+      this.parts.reads.forget(uri.toString());
+    }
+    if (changes.length > 0) {
+      this.parts.changes.fireChanges([...changes]);
+    }
+  }
+
+  stat(uri: vscode.Uri): Promise<vscode.FileStat> {
+    return this.answerAboutFolder(uri, async () => {
+      const stat = this.writer.takeStatAfterSave(uri) ?? (await this.statOfKey(uri).catch(ignoreRefusal));
+      if (stat) {
+        return stat;
+      }
+      const isFolder = await isDirectory(() => fileReader(this.services.connections, uri), uri.path);
+      if (!isFolder && !this.emptyFolders.has(uri)) {
+        throw vscode.FileSystemError.FileNotFound(uri);
+      }
+      return { type: vscode.FileType.Directory, ctime: 0, mtime: 0, size: 0 };
+    });
+  }
+
+  readFile(uri: vscode.Uri): Promise<Uint8Array> {
+    const read = async () => {
+      const id = uri.toString();
+      if (isOpenAsNotebook(id)) {
+        // The settings of a workspace can choose this editor for any key. It runs the scripts in a value at once.
+        throw vscode.FileSystemError.NoPermissions(
+          l10n.t(
+            'Keys do not open as notebooks, because these can run scripts. Close this tab, and open the key with the text editor.',
+          ),
+        );
+      }
+      const document = findTarget(uri) && (await this.parts.reads.forContent(id));
+      if (!document) {
+        throw vscode.FileSystemError.FileNotFound(uri);
+      }
+      const { bases } = this.parts;
+      const edition = editionOf(document);
+      this.deletedFiles.wasRead(uri);
+      bases.wasRead(id, edition);
+      const isByEditor = isReadByEditor(uri, edition, bases);
+      this.copiedFiles.wasRead(uri, edition, isByEditor);
+      if (uri.query === '' && !isByEditor) {
+        return fileContentOf(document);
+      }
+      const open = findOpenDocument(id);
+      if (open && !open.isDirty) {
+        // If the text is unchanged, the editor does not change either, and VS Code fires no event.
+        bases.documentIsClean(id, digestOfText(open.getText()));
+      }
+      return document.rendered.content;
+    };
+    return this.answer(uri, read, (failure, error) => {
+      if (isOutage(error)) {
+        this.unavailable.set(uri.toString(), true);
+      }
+      void explainUnreadable(this.services.connections, uri, failure);
+    });
+  }
+
+  writeFile(uri: vscode.Uri, content: Uint8Array, options: WriteOptions): Promise<void> {
+    return this.answer(uri, async () => {
+      const deleted = this.parts.bases.isBeingSaved(uri.toString()) ? undefined : this.deletedFiles.find(uri, content);
+      if (deleted) {
+        await restoreFile(this.services, deleted, uri);
+        this.parts.reads.forget(uri.toString());
+      } else {
+        await this.writer.write(uri, content, options);
+      }
+      this.deletedFiles.forget(uri);
+      this.emptyFolders.didWrite(uri);
+    });
+  }
+
+  delete(uri: vscode.Uri): Promise<void> {
+    return this.answer(uri, async () => {
+      await this.deleteKey(uri).catch(error => {
+        const hasNoKeys = error instanceof vscode.FileSystemError && error.code === 'FileNotFound';
+        if (!hasNoKeys || !this.emptyFolders.has(uri)) {
+          throw error;
+        }
+      });
+      this.emptyFolders.delete(uri);
+      this.parts.reads.forget(uri.toString());
+    });
+  }
+
+  readDirectory(uri: vscode.Uri): Promise<[string, vscode.FileType][]> {
+    return this.answerAboutFolder(uri, async () => {
+      const entries = await readDirectory(await fileReader(this.services.connections, uri), uri.path);
+      if (!entries) {
+        throw vscode.FileSystemError.FileNotFound(uri);
+      }
+      const types = new Map(this.emptyFolders.namesIn(uri).map(name => [name, vscode.FileType.Directory]));
+      for (const { name, isFile } of entries) {
+        types.set(name, isFile ? vscode.FileType.File : vscode.FileType.Directory);
+      }
+      return [...types];
+    });
+  }
+
+  copy(from: vscode.Uri, to: vscode.Uri, options: { readonly overwrite: boolean }): Promise<void> {
+    return this.answer(to, async () => {
+      requireConsent(this.services.connections, from);
+      await copyFile(this.services, await this.parts.loadSaver(), { from, to, ...options });
+      this.parts.reads.forget(to.toString());
+    });
+  }
+
+  rename(from: vscode.Uri, to: vscode.Uri): Promise<void> {
+    return this.answer(to, async () => {
+      requireConsent(this.services.connections, from);
+      await renameFile(this.services, from, to);
+    });
+  }
+
+  createDirectory(uri: vscode.Uri): Promise<void> {
+    return this.answer(uri, () => createFolder(this.services, this.emptyFolders, uri));
+  }
+
+  private async deleteKey(uri: vscode.Uri): Promise<void> {
+    const { bases, forms, render } = this.parts;
+    const { generation } = this.services.connections.find(uri.authority) ?? {};
+    const deleted = await deleteFile(this.services, uri, {
+      isRequested: this.deletedFiles.isRequested(uri),
+      copied: this.copiedFiles.find(uri),
+      isCopiedWhole: async keyValue => isCopiedWhole(await render(uri.authority, keyValue, forms.formOf(uri))),
+    });
+    this.deletedFiles.add(uri, deleted, generation, bases.digestsOf(uri.toString()));
+  }
+
+  private async statOfKey(uri: vscode.Uri): Promise<vscode.FileStat | undefined> {
+    const id = uri.toString();
+    const { bases, reads } = this.parts;
+    if (bases.takeStatOfSave(id)) {
+      return statOf(bases.baseOf(id));
+    }
+    const document = findTarget(uri) && (await reads.forStat(id));
+    return (
+      document && {
+        ...statOf(editionOf(document)),
+        ...(!this.parts.permissions.isWritable(uri, document.rendered) && {
+          permissions: vscode.FilePermission.Readonly,
+        }),
+      }
+    );
+  }
+
+  /** Reports one of the files in a folder as new, so that VS Code reads the whole folder again. */
+  private async showFolder(folder: vscode.Uri): Promise<void> {
+    const [entry] = (await readDirectory(await fileReader(this.services.connections, folder), folder.path)) ?? [];
+    if (entry) {
+      this.fireChanges([{ type: vscode.FileChangeType.Created, uri: vscode.Uri.joinPath(folder, entry.name) }]);
+    }
+  }
+
+  /** As {@link answer}, for both calls with which the Explorer opens a folder. */
+  private async answerAboutFolder<T>(uri: vscode.Uri, task: () => Promise<T>): Promise<T> {
+    await this.parts.connecting;
+    try {
+      return await this.answer(uri, task);
+    } catch (error) {
+      const isUnavailable = error instanceof vscode.FileSystemError && error.code === 'Unavailable';
+      if (isUnavailable && vscode.workspace.getWorkspaceFolder(uri)) {
+        this.unreadFolders.add(uri);
+      }
+      throw error;
+    }
+  }
+
+  /** @param didFail Receives the error for VS Code and the original one. Not called if the user cancelled. */
+  private async answer<T>(
+    uri: vscode.Uri,
+    task: () => Promise<T>,
+    didFail?: (failure: vscode.FileSystemError, error: unknown) => void,
+  ): Promise<T> {
+    requireConsent(this.services.connections, uri);
+    try {
+      return await task();
+    } catch (error) {
+      if (!(error instanceof vscode.FileSystemError) && !hasCode(error, 'cancelled', 'key.conflict', 'edit.invalid')) {
+        this.services.log.error(uri.path, error);
+      }
+      if (hasCode(error, 'auth.permissionDenied') && error.facts.access === 'write') {
+        const writable = this.services.connections.find(uri.authority)?.source?.writable;
+        await writable?.readAgain().catch(() => undefined);
+      }
+      const target = findTarget(uri);
+      const { fileSystemError } = await import('./fileSystemError');
+      const isComplete = !target || isEditError(error);
+      const failure = fileSystemError(isComplete ? error : errorAbout(error, target), uri, this.services.connections);
+      if (!hasCode(error, 'cancelled')) {
+        didFail?.(failure, error);
+      }
+      throw failure;
+    }
+  }
+}
+
+/**
+ * Ignores a missing permission. A user can have permissions for the keys in a folder, but not for the key with the name of the
+ * folder.
+ */
+function ignoreRefusal(error: unknown): undefined {
+  if (!hasCode(error, 'auth.permissionDenied')) {
+    throw error;
+  }
+}

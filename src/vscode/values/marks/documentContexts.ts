@@ -1,0 +1,45 @@
+import * as vscode from 'vscode';
+import { hasEncodedData } from '../../../capabilities/values/documentFormat';
+import { type Disposable, DisposableStore } from '../../../core/base/disposable';
+import { setContext } from '../../shared/commandRegistry';
+import type { ContextKey } from '../../../manifest/ids';
+import { contextKeys } from '../../../manifest/ids';
+import type { DocumentStates } from '../documentStates';
+import { openDocuments } from '../openDocuments';
+import type { DocumentFacts } from '../opening/loadedDocument';
+import type { EditPermissions } from '../saving/editPermissions';
+
+/** A context key, and the condition for the documents that it lists. */
+type Group = readonly [key: ContextKey, belongs: (facts: DocumentFacts, uri: vscode.Uri) => boolean];
+
+/**
+ * Lists the open documents that each command applies to, so that the title of an editor offers the commands for its own document
+ * and not those for the active one.
+ */
+export function keepDocumentContexts(bases: DocumentStates, permissions: EditPermissions): Disposable {
+  const groups: readonly Group[] = [
+    [contextKeys.documentsHidingFields, ({ managedFields }) => managedFields === 'hidden'],
+    [contextKeys.documentsShowingFields, ({ managedFields }) => managedFields === 'shown'],
+    [
+      contextKeys.secretDocuments,
+      (facts, { query }) => hasEncodedData(facts) && facts.keyValue !== undefined && query === '',
+    ],
+    [contextKeys.decryptedDocuments, (facts, uri) => permissions.needsPermission(uri, facts)],
+  ];
+  const disposables = new DisposableStore();
+  const update = () => {
+    for (const [key, belongs] of groups) {
+      const documents = openDocuments().filter(({ uri }) => {
+        const facts = bases.shownBy(uri.toString())?.facts;
+        return facts !== undefined && belongs(facts, uri);
+      });
+      const uris = documents.map(({ uri }) => uri.toString());
+      void setContext(key, uris);
+    }
+  };
+  disposables.add(bases.onDidChange(update));
+  disposables.add(permissions.onDidChange(update));
+  disposables.add(vscode.workspace.onDidOpenTextDocument(update));
+  disposables.add(vscode.workspace.onDidCloseTextDocument(update));
+  return disposables;
+}

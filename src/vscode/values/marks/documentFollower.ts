@@ -1,0 +1,163 @@
+import * as vscode from 'vscode';
+import { type Disposable, DisposableStore } from '../../../core/base/disposable';
+import type { KeyValue } from '../../../core/base/keyValue';
+import { isInRange } from '../../../core/keyspace/partition';
+import { readKey } from '../../../core/keyspace/readKey';
+import type { Connection } from '../../shared/connections/connection';
+import { targetFromUri, uriFromKey } from '../../shared/targets/keyUri';
+import type { Services } from '../../shared/services';
+import { keyScheme } from '../../../manifest/ids';
+import type { DocumentStates, KeyNews } from '../documentStates';
+import type { KeyFileSystem } from '../fileSystem/keyFileSystem';
+import { findOpenDocument, isKeyDocument, openDocuments } from '../openDocuments';
+import { isLeaseGone } from '../saving/askToReplace';
+import type { Edition } from '../saving/edition';
+import { watchVisibleKeys } from './visibleKeys';
+
+/** Updates open documents after writes from this window and, while the documents are visible, after writes from other clients. */
+export function followKeys(services: Services, fileSystem: KeyFileSystem, bases: DocumentStates): Disposable {
+  const disposables = new DisposableStore();
+  const { connections, heldValues, keyChanges, log } = services;
+  const generations = new Map<string, number | undefined>();
+  const checkDocuments = (
+    isMeant: (uri: vscode.Uri) => boolean,
+    afterDeletion?: (uri: vscode.Uri) => Promise<void>,
+  ) => {
+    for (const { uri } of openDocuments()) {
+      if (targetFromUri(uri).revision === undefined && isMeant(uri)) {
+        checkDocument(uri, afterDeletion).catch(error => log.error(uri.path, error));
+      }
+    }
+  };
+  const checkDocument = async (uri: vscode.Uri, afterDeletion: ((uri: vscode.Uri) => Promise<void>) | undefined) => {
+    const { connectionId, key } = targetFromUri(uri);
+    const current = await readKey(await connections.reader(connectionId), key, { keysOnly: true });
+    const connection = connections.find(connectionId);
+    const earlierNews = bases.newsOf(uri.toString());
+    const news = await newsOf(bases.baseOf(uri.toString()), current, connection);
+    bases.setNews(uri.toString(), news);
+    fileSystem.fireChanges(changesOf(uri, current, news, earlierNews));
+    if (!current) {
+      await afterDeletion?.(uri);
+    }
+  };
+  disposables.add(
+    keyChanges.event(({ connectionId, isByOtherClient, ...range }) =>
+      checkDocuments(
+        uri => uri.authority === connectionId && isInRange(targetFromUri(uri).key, range),
+        isByOtherClient ? undefined : closeEditors,
+      ),
+    ),
+  );
+  disposables.add(
+    connections.onDidChangeState(({ configuration: { id }, state, generation }) => {
+      if (state.kind !== 'connected') {
+        return;
+      }
+      checkDocuments(uri => uri.authority === id);
+      // Folders of the workspace could not be read before the cluster was connected.
+      const folders = (vscode.workspace.workspaceFolders ?? []).filter(
+        ({ uri }) => uri.scheme === keyScheme && uri.authority === id,
+      );
+      fileSystem.fireChanges(folders.map(({ uri }) => ({ type: vscode.FileChangeType.Changed, uri })));
+      if (generations.get(id) !== generation) {
+        generations.set(id, generation);
+        heldValues.forget(id);
+        const ofRevisions = openDocuments().filter(
+          ({ uri }) => uri.authority === id && targetFromUri(uri).revision !== undefined,
+        );
+        fileSystem.fireChanges(ofRevisions.map(({ uri }) => ({ type: vscode.FileChangeType.Changed, uri })));
+      }
+    }),
+  );
+  const reopen = (connection: Connection) => reopenUnavailable(fileSystem, connection);
+  disposables.add(connections.onDidChangeState(reopen));
+  disposables.add(connections.onDidChangeCondition(reopen));
+  disposables.add(
+    watchVisibleKeys(services, target => {
+      const id = uriFromKey(target).toString();
+      checkDocuments(uri => uri.with({ query: '' }).toString() === id);
+    }),
+  );
+  disposables.add(
+    vscode.workspace.onDidChangeTextDocument(({ document }) => {
+      // VS Code does not reload a document with unsaved changes, nor one whose changes are undone.
+      if (isKeyDocument(document) && !document.isDirty && bases.newsOf(document.uri.toString())?.kind === 'changed') {
+        fileSystem.fireChanges([{ type: vscode.FileChangeType.Changed, uri: document.uri }]);
+      }
+    }),
+  );
+  // If a connection becomes read-only, its documents do as well, but only when VS Code requests their stats.
+  disposables.add(
+    connections.onDidChangeList(() =>
+      fileSystem.fireChanges(
+        openDocuments()
+          .filter(({ uri }) => connections.find(uri.authority)?.state.kind === 'connected')
+          .map(({ uri }) => ({ type: vscode.FileChangeType.Changed, uri })),
+      ),
+    ),
+  );
+  return disposables;
+}
+
+/** Opens the visible tabs again that show an error because the cluster was not available. VS Code itself retries only hidden tabs. */
+function reopenUnavailable(fileSystem: KeyFileSystem, { configuration: { id }, state, condition }: Connection): void {
+  if (state.kind !== 'connected' || condition?.outage) {
+    return;
+  }
+  for (const { activeTab, viewColumn } of vscode.window.tabGroups.all) {
+    const uri = activeTab?.input instanceof vscode.TabInputText ? activeTab.input.uri : undefined;
+    if (uri?.authority === id && fileSystem.takeUnavailable(uri) && !findOpenDocument(uri.toString())) {
+      const options = { viewColumn, preserveFocus: true, preview: activeTab?.isPreview === true };
+      void vscode.commands.executeCommand('vscode.open', uri, options);
+    }
+  }
+}
+
+async function newsOf(
+  base: Edition | undefined,
+  current: KeyValue | undefined,
+  connection: Connection | undefined,
+): Promise<KeyNews | undefined> {
+  const isRestored = base !== undefined && base.generation !== connection?.generation;
+  if (current) {
+    // The document already shows this revision, for example because it was saved there.
+    const isKnown = current.modRevision === base?.revision && !isRestored;
+    return isKnown ? undefined : { kind: 'changed', revision: current.modRevision, isRestored };
+  }
+  const before = base?.facts?.keyValue;
+  if (!before) {
+    return undefined;
+  }
+  const isExpired = !isRestored && (await isLeaseGone(connection, before.lease));
+  return { kind: isExpired ? 'expired' : 'deleted' };
+}
+
+/** Returns the events for VS Code, which marks a document as deleted, or removes the mark, only after the matching event. */
+function changesOf(
+  uri: vscode.Uri,
+  current: KeyValue | undefined,
+  news: KeyNews | undefined,
+  earlierNews: KeyNews | undefined,
+): readonly vscode.FileChangeEvent[] {
+  if (!current) {
+    return [{ type: vscode.FileChangeType.Deleted, uri }];
+  }
+  const wasDeleted = earlierNews?.kind === 'deleted' || earlierNews?.kind === 'expired';
+  const isCreated = wasDeleted || (news && current.version === 1n);
+  return [
+    ...(isCreated ? [{ type: vscode.FileChangeType.Created, uri }] : []),
+    ...(news ? [{ type: vscode.FileChangeType.Changed, uri }] : []),
+  ];
+}
+
+/** Closes the editors of a key that this window deleted, as VS Code does for files. Editors with unsaved changes stay open. */
+async function closeEditors(uri: vscode.Uri): Promise<void> {
+  const tabs = vscode.window.tabGroups.all.flatMap(group => group.tabs);
+  const closing = tabs.filter(
+    ({ input, isDirty }) => !isDirty && input instanceof vscode.TabInputText && input.uri.toString() === uri.toString(),
+  );
+  if (closing.length > 0) {
+    await vscode.window.tabGroups.close(closing, true);
+  }
+}

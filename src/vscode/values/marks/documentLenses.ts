@@ -1,0 +1,144 @@
+/** Code lenses of documents: what happened to the key or the cluster, and a command that shows the data of a Secret. */
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import { hasEncodedData } from '../../../capabilities/values/documentFormat';
+import { type Disposable, DisposableStore } from '../../../core/base/disposable';
+import { type EtcdscopeError, isOutage } from '../../../core/base/errors';
+import { hasEntries } from '../../../core/kubernetes/dataEntries';
+import type { Connection, Connections } from '../../shared/connections/connection';
+import { FollowedConnections } from '../../shared/connections/followedConnections';
+import { targetFromUri } from '../../shared/targets/keyUri';
+import { commands } from '../../../manifest/commands';
+import { keyScheme } from '../../../manifest/ids';
+import { numberText } from '../../../report/numberText';
+import type { DocumentStates, KeyNews } from '../documentStates';
+import { urisOf } from '../openDocuments';
+
+/** VS Code's own command for a file with unsaved changes. It compares them with the current content of the file. */
+const compareWithSaved = 'workbench.files.action.compareWithSaved';
+
+const firstLine = new vscode.Range(0, 0, 0, 0);
+
+/** Returns the news that the document does not show itself. Without unsaved changes, a newer value replaces the text. */
+export function unshownNews(bases: DocumentStates, { uri, isDirty }: vscode.TextDocument): KeyNews | undefined {
+  const news = bases.newsOf(uri.toString());
+  return news?.kind === 'changed' && !isDirty ? undefined : news;
+}
+
+/**
+ * Returns why the keys of a connection can currently be neither read nor written. Undefined for a cluster that is available or
+ * was disconnected.
+ */
+export function outageOf(connection: Connection | undefined): EtcdscopeError | undefined {
+  const { condition, state } = connection ?? {};
+  return condition?.outage ?? (state?.kind === 'failed' && isOutage(state.error) ? state.error : undefined);
+}
+
+export function showLenses(connections: Connections, bases: DocumentStates): Disposable {
+  const disposables = new DisposableStore();
+  const changes = disposables.add(new vscode.EventEmitter<void>());
+  const changed = () => changes.fire();
+  disposables.add(followVisibleDocuments(connections));
+  disposables.add(connections.onDidChangeCondition(changed));
+  disposables.add(connections.onDidChangeState(changed));
+  disposables.add(bases.onDidChange(changed));
+  disposables.add(
+    vscode.languages.registerCodeLensProvider(
+      { scheme: keyScheme },
+      {
+        onDidChangeCodeLenses: changes.event,
+        provideCodeLenses: document => {
+          const news = unshownNews(bases, document);
+          const outage = outageOf(connections.find(document.uri.authority));
+          return [
+            ...(news ? [new vscode.CodeLens(firstLine, commandForNews(document.uri, news))] : []),
+            ...(outage ? [new vscode.CodeLens(firstLine, commandForOutage(document.uri.authority, outage))] : []),
+            ...lensesOfData(bases, document),
+          ];
+        },
+      },
+    ),
+  );
+  return disposables;
+}
+
+/**
+ * Updates the condition of all clusters whose keys are visible, so that users notice an outage before they edit. Includes tabs
+ * that show an error instead of a key.
+ */
+function followVisibleDocuments(connections: Connections): Disposable {
+  const disposables = new DisposableStore();
+  const followed = disposables.add(new FollowedConnections(connections));
+  const follow = () => {
+    const uris = vscode.window.tabGroups.all.flatMap(({ activeTab }) => (activeTab ? urisOf(activeTab) : []));
+    followed.set(new Set(uris.filter(({ scheme }) => scheme === keyScheme).map(({ authority }) => authority)));
+  };
+  disposables.add(vscode.window.tabGroups.onDidChangeTabs(follow));
+  disposables.add(vscode.window.tabGroups.onDidChangeTabGroups(follow));
+  follow();
+  return disposables;
+}
+
+function commandForNews(uri: vscode.Uri, news: KeyNews): vscode.Command {
+  if (news.kind === 'changed') {
+    const revision = numberText(news.revision);
+    return {
+      title: news.isRestored
+        ? l10n.t('$(warning)\u00a0Cluster restored or replaced · Compare')
+        : l10n.t('$(warning)\u00a0Changed by another client · Compare'),
+      tooltip: news.isRestored
+        ? l10n.t(
+            'The cluster was restored from a backup or replaced, and the key is at revision {0} now. Click to compare your text with the current value.',
+            revision,
+          )
+        : l10n.t(
+            'Another client changed the key at revision {0}. Click to compare your text with the current value.',
+            revision,
+          ),
+      command: compareWithSaved,
+      arguments: [uri],
+    };
+  }
+  const { connectionId, key } = targetFromUri(uri);
+  return {
+    title:
+      news.kind === 'expired'
+        ? l10n.t('$(warning)\u00a0Deleted with its lease · Show History')
+        : l10n.t('$(warning)\u00a0Deleted · Show History'),
+    tooltip:
+      news.kind === 'expired'
+        ? l10n.t('The key no longer exists: its lease expired or was revoked')
+        : l10n.t('The key no longer exists'),
+    command: commands.showHistory,
+    arguments: [{ connectionId, key }],
+  };
+}
+
+function commandForOutage(connectionId: string, { code }: EtcdscopeError): vscode.Command {
+  return {
+    title:
+      code === 'cluster.noLeader'
+        ? l10n.t('$(error)\u00a0Quorum lost, value may be outdated · Show Members')
+        : l10n.t('$(error)\u00a0Cluster not reachable · Show Members'),
+    tooltip: l10n.t('Changes cannot be saved. They stay in the editor: save them when the cluster is available again.'),
+    command: commands.showDashboard,
+    arguments: [{ connectionId }],
+  };
+}
+
+/** Returns the code lenses above the data of a Secret or a ConfigMap, which show it decoded and open one entry. */
+function lensesOfData(bases: DocumentStates, document: vscode.TextDocument): readonly vscode.CodeLens[] {
+  const { uri } = document;
+  const facts = bases.shownBy(uri.toString())?.facts;
+  const isItself = facts?.keyValue !== undefined && hasEntries(facts) && uri.query === '';
+  const data = isItself ? /^(?: {2,4}"(?:data|binaryData)"|data|binaryData):/m.exec(document.getText()) : null;
+  if (!facts || !data) {
+    return [];
+  }
+  const { range } = document.lineAt(document.positionAt(data.index));
+  const lens = (title: string, command: string) => new vscode.CodeLens(range, { title, command, arguments: [uri] });
+  return [
+    ...(hasEncodedData(facts) ? [lens(l10n.t('Show Decoded Data'), commands.showDecodedData)] : []),
+    ...(facts.form ? [lens(l10n.t('Edit Entry…'), commands.editEntry)] : []),
+  ];
+}

@@ -1,0 +1,41 @@
+import * as vscode from 'vscode';
+import { type Disposable, DisposableStore } from '../../../core/base/disposable';
+import type { Connections } from '../../shared/connections/connection';
+import { etcdPrefixesOf } from '../../shared/connections/connection';
+import { entryOfKey, messageTypeEntries } from '../../shared/values/messageTypes';
+import { watchFile } from '../../shared/watchFile';
+import { settings } from '../../../manifest/ids';
+import { findTarget } from '../fileSystem/fileOfKey';
+import type { KeyFileSystem } from '../fileSystem/keyFileSystem';
+import { openDocuments } from '../openDocuments';
+
+/** Reloads the documents of protobuf messages when the file of their type changes. Its imports are not watched. */
+export function followMessageTypes(
+  connections: Connections,
+  fileSystem: Pick<KeyFileSystem, 'fireChanges'>,
+): Disposable {
+  const reload = (file: string) =>
+    fileSystem.fireChanges(
+      openDocuments().flatMap(({ uri }) => {
+        const target = findTarget(uri);
+        return target && entryOfKey(target.key, etcdPrefixesOf(connections, target.connectionId))?.file === file
+          ? [{ type: vscode.FileChangeType.Changed, uri }]
+          : [];
+      }),
+    );
+  const watchAll = () => {
+    const all = new DisposableStore();
+    for (const file of new Set(messageTypeEntries().map(entry => entry.file))) {
+      all.add(watchFile(file, () => reload(file)));
+    }
+    return all;
+  };
+  let watchers = watchAll();
+  const listener = vscode.workspace.onDidChangeConfiguration(change => {
+    if (change.affectsConfiguration(`${settings.section}.${settings.protobufTypes}`)) {
+      watchers.dispose();
+      watchers = watchAll();
+    }
+  });
+  return vscode.Disposable.from(listener, { dispose: () => watchers.dispose() });
+}

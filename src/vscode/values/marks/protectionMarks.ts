@@ -1,0 +1,164 @@
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import type { Protection } from '../../../capabilities/encryption/atRest/atRestValues';
+import { type Disposable, DisposableStore } from '../../../core/base/disposable';
+import { hasCode } from '../../../core/base/errors';
+import { StatusBarEntry } from '../../shared/dialogs/dialogs';
+import { withoutIcons } from '../../shared/dialogs/inertText';
+import { targetFromUri } from '../../shared/targets/keyUri';
+import { commands } from '../../../manifest/commands';
+import { keyScheme } from '../../../manifest/ids';
+import { nameText, shortened } from '../../../report/messageText';
+import type { DocumentStates } from '../documentStates';
+import { isKeyDocument } from '../openDocuments';
+import type { EditPermissions } from '../saving/editPermissions';
+
+/** To the left of the item of documentStatus.ts, which is at 101. */
+const priority = 102;
+
+/**
+ * Marks documents whose values are encrypted at rest. A code lens and a status bar item show which key decrypted the value, or
+ * offer what is required to decrypt it.
+ */
+export function markProtection(bases: DocumentStates, permissions: EditPermissions): Disposable {
+  const disposables = new DisposableStore();
+  const changes = disposables.add(new vscode.EventEmitter<void>());
+  const factsOf = (uri: vscode.Uri) => bases.shownBy(uri.toString())?.facts;
+  const protectionOf = (uri: vscode.Uri) => factsOf(uri)?.protection;
+  disposables.add(bases.onDidChange(() => changes.fire()));
+  disposables.add(permissions.onDidChange(() => changes.fire()));
+  disposables.add(
+    vscode.languages.registerCodeLensProvider(
+      { scheme: keyScheme },
+      {
+        onDidChangeCodeLenses: changes.event,
+        provideCodeLenses: ({ uri }) => {
+          const facts = factsOf(uri);
+          return facts?.protection ? lensesOf(uri, facts.protection, permissions.needsPermission(uri, facts)) : [];
+        },
+      },
+    ),
+  );
+
+  const name = l10n.t('etcd Value Encrypted at Rest');
+  const item = disposables.add(
+    new StatusBarEntry('etcdscope.protection', name, vscode.StatusBarAlignment.Right, priority),
+  );
+  const update = () => {
+    const document = vscode.window.activeTextEditor?.document;
+    const protection = document && isKeyDocument(document) ? protectionOf(document.uri) : undefined;
+    if (!document || !protection) {
+      item.hide();
+      return;
+    }
+    item.show({
+      icon: protection.kind === 'opened' ? 'unlock' : 'lock',
+      text: statusText(protection),
+      tooltip: tooltipOf(protection),
+      command: showRawBytes(document.uri),
+    });
+  };
+  disposables.add(vscode.window.onDidChangeActiveTextEditor(update));
+  disposables.add(bases.onDidChange(update));
+  update();
+  return disposables;
+}
+
+function statusText(protection: Protection): string {
+  return protection.kind === 'opened'
+    ? l10n.t('Decrypted: {0}', nameText(protection.keyName))
+    : l10n.t('Encrypted: {0}', nameText(protection.keyName));
+}
+
+function tooltipOf(protection: Protection): string {
+  const names = namesOf(protection);
+  if (protection.kind === 'locked') {
+    return [l10n.t('Encrypted at rest by {0}, not decrypted', names), l10n.t('Click to show the raw bytes')].join('\n');
+  }
+  return [
+    l10n.t('Encrypted at rest by {0}, decrypted on this machine', names),
+    ...(protection.isAuthenticated ? [] : [l10n.t('AES-CBC does not detect modified values')]),
+    ...(protection.isStale
+      ? [
+          protection.writesPlain
+            ? l10n.t('The API server now stores this resource as plaintext')
+            : l10n.t('The API server now encrypts with a different key'),
+        ]
+      : []),
+    savingText(protection),
+    l10n.t('Click to show the raw bytes'),
+  ].join('\n');
+}
+
+function savingText({ canSeal, writesPlain }: Protection & { readonly kind: 'opened' }): string {
+  if (!canSeal) {
+    return l10n.t('Cannot be saved: it is unknown how the API server encrypts it');
+  }
+  return writesPlain
+    ? l10n.t('When you save, you are asked whether to keep the value encrypted')
+    : l10n.t('When you save, the value is encrypted with the first provider and key of the EncryptionConfiguration');
+}
+
+function lensesOf(uri: vscode.Uri, protection: Protection, needsPermission: boolean): vscode.CodeLens[] {
+  const { connectionId } = targetFromUri(uri);
+  const range = new vscode.Range(0, 0, 0, 0);
+  const lens = (command: vscode.Command) => new vscode.CodeLens(range, command);
+  const bytes = showRawBytes(uri);
+  if (protection.kind === 'opened') {
+    const name = withoutIcons(nameText(protection.keyName));
+    const title = protection.isStale
+      ? protection.writesPlain
+        ? l10n.t('$(unlock)\u00a0Decrypted · {0} · new writes are plaintext', name)
+        : l10n.t('$(unlock)\u00a0Decrypted · {0} · old key', name)
+      : l10n.t('$(unlock)\u00a0Decrypted · {0}', name);
+    const edit = {
+      title: l10n.t('$(edit)\u00a0Edit Decrypted Value…'),
+      command: commands.editDecryptedValue,
+      arguments: [uri],
+    };
+    return [lens({ ...bytes, title, tooltip: tooltipOf(protection) }), ...(needsPermission ? [lens(edit)] : [])];
+  }
+  const { error, provider, version, keyName } = protection;
+  const needsPlugin = provider === 'kms' && version === 'v2';
+  const needsFile = error === undefined || !hasCode(error, ...ofPlugins);
+  return [
+    ...(needsFile
+      ? [
+          lens({
+            title: l10n.t('$(key)\u00a0Choose EncryptionConfiguration…'),
+            command: commands.setEncryptionConfiguration,
+            arguments: [{ connectionId }],
+          }),
+        ]
+      : []),
+    ...(needsPlugin
+      ? [
+          lens({
+            title: l10n.t("$(plug)\u00a0Set KMS Plugin '{0}'…", withoutIcons(shortened(keyName))),
+            command: commands.setKmsPlugin,
+            arguments: [{ connectionId, plugin: keyName }],
+          }),
+        ]
+      : []),
+    lens(bytes),
+  ];
+}
+
+/** Errors that are caused by a plugin, and not by the EncryptionConfiguration file. */
+const ofPlugins = ['encryption.kmsRequired', 'encryption.kmsFailed'] as const;
+
+function showRawBytes(uri: vscode.Uri): vscode.Command {
+  const { connectionId, key } = targetFromUri(uri);
+  return {
+    title: l10n.t('Show Raw Bytes at Rest'),
+    command: commands.showRawBytes,
+    arguments: [{ connectionId, key }],
+  };
+}
+
+function namesOf({ provider, version, keyName }: Protection): string {
+  const names = { provider, version, key: shortened(keyName) };
+  return provider === 'kms'
+    ? l10n.t("the plugin '{key}' (kms {version})", names)
+    : l10n.t("the key '{key}' ({provider} {version})", names);
+}

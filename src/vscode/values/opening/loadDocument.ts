@@ -1,0 +1,176 @@
+import * as l10n from '@vscode/l10n';
+import type * as vscode from 'vscode';
+import type { AtRestValues } from '../../../capabilities/encryption/atRest/atRestValues';
+import { isObjectKey, type ObjectForm } from '../../../capabilities/values/documentFormat';
+import { bytesFromText, emptyBytes } from '../../../core/base/bytes';
+import { hasCode } from '../../../core/base/errors';
+import type { KeyValue } from '../../../core/base/keyValue';
+import { readKey } from '../../../core/keyspace/readKey';
+import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
+import { describeRegistryKey } from '../../../core/kubernetes/registryPath';
+import { loadKubernetes, loadKubernetesThread } from '../../../core/lazy';
+import type { Connections } from '../../shared/connections/connection';
+import { etcdPrefixesOf } from '../../shared/connections/connection';
+import { readWritePermissions } from '../../shared/connections/writePermissions';
+import { type DocumentOptions, targetFromUri } from '../../shared/targets/keyUri';
+import type { Services } from '../../shared/services';
+import { loadMessageType } from '../../shared/values/messageTypes';
+import { shortened } from '../../../report/messageText';
+import { fileReader } from '../fileSystem/fileReader';
+import { findOpenDocument, hasEditor } from '../openDocuments';
+import type { LoadedDocument, RenderedValue } from './loadedDocument';
+import type { ObjectForms } from './objectForms';
+import { renderMessage } from './renderMessage';
+
+/**
+ * Renders the value of a key as a document, in its default form or in the format that its URI specifies. An encrypted value is
+ * decrypted if possible.
+ */
+export async function renderKey(
+  connectionId: string,
+  keyValue: KeyValue,
+  form: ObjectForm,
+  { connections, atRest }: Pick<DocumentSources, 'connections' | 'atRest'>,
+  { format, entry }: DocumentOptions = {},
+): Promise<LoadedDocument> {
+  const { key, value } = keyValue;
+  const etcdPrefixes = etcdPrefixesOf(connections, connectionId);
+  const { plaintext, protection } = await atRest.open({ connectionId, key }, value);
+  const [
+    { decodeValue, renderYaml, renderHex, textOfBytes },
+    { decodeContentInThread, renderInThread, textOfMessageInThread },
+  ] = await Promise.all([loadKubernetes(), loadKubernetesThread()]);
+  const tools = { renderYaml, renderHex, textOfBytes, renderInThread };
+  const decoded =
+    form.isStored || entry || format === 'hex'
+      ? decodeValue(key, plaintext)
+      : await decodeContentInThread(key, plaintext, etcdPrefixes);
+  const locked = protection?.kind === 'locked' ? await whyLocked(protection.error, connections) : undefined;
+  const { renderValue, withoutManyBrackets } = await import('./renderDocument');
+  const render = async () => {
+    if (entry) {
+      const { renderDataEntry } = await import('./renderDataEntry');
+      return renderDataEntry(key, decoded, entry, { decodeValue, textOfBytes }, etcdPrefixes);
+    }
+    if (format !== undefined) {
+      const { renderAs } = await import('./renderAs');
+      return renderAs(decoded, format, form, tools);
+    }
+    const isChosen = form.isStored || form.notation || form.encoding;
+    const type = isChosen || locked ? undefined : await loadMessageType(key, etcdPrefixes);
+    const message = type && (await textOfMessageInThread(plaintext, type));
+    if (message) {
+      const layers = message.mayBePacked ? undefined : decoded.layers;
+      // What the type lacks would be invisible otherwise.
+      const stored =
+        message.lostField && !message.mayBePacked && decoded.structure
+          ? `\n${await renderInThread(decoded, 'yaml')}`
+          : '';
+      return {
+        ...renderMessage({ ...message, text: message.text + stored }, type, form),
+        ...(layers && { layers }),
+      };
+    }
+    const otherType = type && l10n.t('It cannot be read as {0}, the type of its prefix.', shortened(type.name));
+    return renderValue(key, decoded, form, tools, etcdPrefixes, locked ?? otherType);
+  };
+  const rendered = await withoutManyBrackets(await render(), decoded, tools);
+  const isEditable = rendered.isEditable && (protection?.kind !== 'opened' || protection.canSeal);
+  return { keyValue, plaintext, rendered: { ...rendered, isEditable, ...(protection && { protection }) } };
+}
+
+/** Returns why a value is not decrypted, in a sentence that does not repeat the name of its document. */
+async function whyLocked(error: unknown, connections: Connections): Promise<string> {
+  if (error === undefined) {
+    return l10n.t('To decrypt it, set the EncryptionConfiguration of the API server for this connection.');
+  }
+  const { errorSentence } = await import('../../../report/errors/errorSentences');
+  return errorSentence(error, connections);
+}
+
+export interface DocumentSources {
+  readonly connections: Connections;
+  readonly atRest: AtRestValues;
+  readonly heldValues: Services['heldValues'];
+  readonly pendingKeys: Services['pendingKeys'];
+  readonly forms: ObjectForms;
+}
+
+/** Reads the document of a URI, and connects first if necessary. Undefined for a key that neither exists nor is being created. */
+export async function loadDocument(uri: vscode.Uri, sources: DocumentSources): Promise<LoadedDocument | undefined> {
+  const { connections, heldValues, pendingKeys, forms } = sources;
+  const { connectionId, key, revision, format, entry } = targetFromUri(uri);
+  const held = revision === undefined ? undefined : heldValues.find({ connectionId, key }, revision);
+  const reader = held ? undefined : await fileReader(connections, uri);
+  // Before the key is read: if the cluster is replaced in the meantime, the reader fails.
+  const generation = connections.find(connectionId)?.generation;
+  const keyValue = reader
+    ? await readKey(reader, key, { revision }).catch(error => readWithoutQuorum(uri, connections, error))
+    : held;
+  if (revision === undefined && format === undefined) {
+    await readWritePermissions(connections.find(connectionId));
+  }
+  if (keyValue) {
+    return { ...(await renderKey(connectionId, keyValue, forms.formOf(uri), sources, { format, entry })), generation };
+  }
+  const text = pendingKeys.get(uri.toString());
+  return text === undefined
+    ? undefined
+    : {
+        generation,
+        rendered: await newDocument(key, text, forms.formOf(uri), etcdPrefixesOf(connections, connectionId)),
+      };
+}
+
+/**
+ * Returns the value that a single member has, for an editor that would otherwise show nothing. While the quorum is lost, a code
+ * lens reports that the value may be outdated, see documentLenses.ts.
+ * @throws `error` if the read did not fail for lack of a quorum, or if it is for anything else than a new editor: an open document
+ * may show a newer value, and a copy would not show that it is outdated.
+ */
+async function readWithoutQuorum(uri: vscode.Uri, connections: Connections, error: unknown): Promise<KeyValue> {
+  const { connectionId, key, revision } = targetFromUri(uri);
+  const id = uri.toString();
+  const store = connections.find(connectionId)?.source?.store;
+  const isForNewEditor = revision === undefined && hasEditor(id) && !findOpenDocument(id);
+  const found =
+    store && isForNewEditor && hasCode(error, 'cluster.noLeader')
+      ? await store.getWithoutQuorum(key).catch(() => undefined)
+      : undefined;
+  if (!found) {
+    throw error;
+  }
+  // The code lens must be there when the document is.
+  await connections.check(connectionId);
+  return found;
+}
+
+/**
+ * Returns the document of a new key. At a key where an API server would store an object, the user is about to write one. A Secret is marked
+ * as such from the beginning, so that no other extension suggests or collects what the user types.
+ */
+async function newDocument(
+  key: Uint8Array,
+  text: string,
+  form: ObjectForm,
+  etcdPrefixes: EtcdPrefixes,
+): Promise<RenderedValue> {
+  const { language } = form;
+  const type = await loadMessageType(key, etcdPrefixes);
+  if (type) {
+    // A message with required fields cannot be empty.
+    const empty = await (await loadKubernetesThread()).textOfMessageInThread(emptyBytes, type);
+    return renderMessage(empty ?? { text: '\n' }, type, form);
+  }
+  return {
+    content: bytesFromText(text),
+    isEditable: true,
+    format: 'text',
+    ...(isObjectKey(key, etcdPrefixes) && { language }),
+    ...(describeRegistryKey(key, etcdPrefixes)?.what === 'secret' && {
+      apiVersion: 'v1',
+      kind: 'Secret',
+      isSecret: true,
+    }),
+  };
+}

@@ -1,0 +1,78 @@
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import type { ObjectForm } from '../../../capabilities/values/documentFormat';
+import { RecentMap } from '../../../core/base/collections';
+import { EtcdscopeError } from '../../../core/base/errors';
+import { showInformationMessage } from '../../shared/dialogs/dialogs';
+import { objectSettings } from '../../shared/values/objectSettings';
+import { keyScheme } from '../../../manifest/ids';
+import { findOpenDocument, openDocuments } from '../openDocuments';
+
+/** Maximum number of documents, which are all open. One that is evicted uses the settings again. */
+const maxDocuments = 200;
+
+export type ChosenForm = Partial<Omit<ObjectForm, 'language'>>;
+
+/**
+ * Determines in which form documents show values: that of the settings, unless the user chose to show or hide the managedFields
+ * of a document, or to edit its bytes. This choice belongs to the window and not to the URI, so that a key has a single document
+ * that can be edited. The form is kept with the text (Edition), and a save uses it.
+ */
+export class ObjectForms {
+  /** By the URI of the key's own document. */
+  private readonly chosen = new RecentMap<string, ChosenForm>(maxDocuments);
+
+  formOf(uri: vscode.Uri): ObjectForm {
+    const usual = objectSettings();
+    const { hideManagedFields = usual.hideManagedFields, ...chosen } = this.chosen.get(idOf(uri)) ?? {};
+    return { language: usual.language, hideManagedFields, ...chosen };
+  }
+
+  choose(uri: vscode.Uri, form: ChosenForm): void {
+    this.chosen.set(idOf(uri), form);
+  }
+
+  forget(uri: vscode.Uri): void {
+    this.chosen.delete(idOf(uri));
+  }
+}
+
+/** Returns the same ID for earlier revisions and other formats of a key, because they are compared with its document. */
+function idOf(uri: vscode.Uri): string {
+  return uri.with({ query: '' }).toString();
+}
+
+/** Shows or hides the managedFields in a document, which is that of an editor's title or the active one. */
+export function toggleManagedFields(
+  forms: ObjectForms,
+  fileSystem: FileChanges,
+  { hide, uri = vscode.window.activeTextEditor?.document.uri }: { readonly hide: boolean; readonly uri?: unknown },
+): void {
+  if (!(uri instanceof vscode.Uri) || uri.scheme !== keyScheme) {
+    throw new EtcdscopeError('key.invalid');
+  }
+  chooseForm(forms, fileSystem, uri, { hideManagedFields: hide });
+}
+
+/**
+ * Shows a document in another form. Returns false for a document with unsaved changes, which remains the same, because it would have to
+ * be reloaded.
+ */
+export function chooseForm(forms: ObjectForms, fileSystem: FileChanges, uri: vscode.Uri, form: ChosenForm): boolean {
+  if (findOpenDocument(uri.with({ query: '' }).toString())?.isDirty) {
+    void showInformationMessage(l10n.t('Save or revert your changes first: the document must be read again.'));
+    return false;
+  }
+  forms.choose(uri, form);
+  fileSystem.fireChanges(
+    openDocuments()
+      .filter(document => document.uri.with({ query: '' }).toString() === uri.with({ query: '' }).toString())
+      .map(document => ({ type: vscode.FileChangeType.Changed, uri: document.uri })),
+  );
+  return true;
+}
+
+/** What makes VS Code read documents again. */
+export interface FileChanges {
+  fireChanges(changes: readonly vscode.FileChangeEvent[]): void;
+}

@@ -1,0 +1,42 @@
+import { EtcdscopeError } from '../../../core/base/errors';
+import type { KeyValue } from '../../../core/base/keyValue';
+import { readKey } from '../../../core/keyspace/readKey';
+import type { DecodedValue } from '../../../core/kubernetes';
+import { loadKubernetesThread } from '../../../core/lazy';
+import { etcdPrefixesOf } from '../../shared/connections/connection';
+import type { KeyTarget } from '../../shared/targets/keyTarget';
+import type { Services } from '../../shared/services';
+
+export interface DecodedKey {
+  readonly keyValue: KeyValue;
+  /** Decrypted, if possible. */
+  readonly plaintext: Uint8Array;
+  /** The content of the value, see `decodeContentInThread`. */
+  readonly decoded: DecodedValue;
+}
+
+/**
+ * Reads a key and decodes its value, after decrypting it if possible.
+ * @throws EtcdscopeError `key.notFound`, or whatever the reader throws.
+ */
+export async function readDecoded(
+  { atRest, connections, heldValues }: Pick<Services, 'atRest' | 'connections' | 'heldValues'>,
+  target: KeyTarget,
+): Promise<DecodedKey> {
+  const { connectionId, key, revision } = target;
+  const held = revision === undefined ? undefined : heldValues.find(target, revision);
+  const keyValue = held ?? (await readKey(await connections.reader(connectionId), key, { revision }));
+  if (!keyValue) {
+    throw new EtcdscopeError('key.notFound');
+  }
+  const { plaintext } = await atRest.open(target, keyValue.value);
+  return {
+    keyValue,
+    plaintext,
+    decoded: await (await loadKubernetesThread()).decodeContentInThread(
+      key,
+      plaintext,
+      etcdPrefixesOf(connections, connectionId),
+    ),
+  };
+}

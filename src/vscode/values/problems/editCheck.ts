@@ -1,0 +1,206 @@
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import type { AtRestValues } from '../../../capabilities/encryption/atRest/atRestValues';
+import { brokenSentence } from '../../../capabilities/values/brokenSentence';
+import { isObjectKey } from '../../../capabilities/values/documentFormat';
+import { editProblemSentence } from '../../../capabilities/values/editProblemSentence';
+import { encodeDocument, loadCodec } from '../../../capabilities/values/encodeDocument';
+import { reviewWrite } from '../../../capabilities/values/reviewWrite';
+import { bytesFromText } from '../../../core/base/bytes';
+import { RecentMap } from '../../../core/base/collections';
+import { type Disposable, DisposableStore } from '../../../core/base/disposable';
+import { type ErrorFacts, hasCode } from '../../../core/base/errors';
+import { readKey } from '../../../core/keyspace/readKey';
+import type { EditProblem } from '../../../core/kubernetes';
+import { isEditError } from '../../../core/kubernetes/encode/editError';
+import type { Connections } from '../../shared/connections/connection';
+import { etcdPrefixesOf } from '../../shared/connections/connection';
+import { readerIfAvailable } from '../../shared/connections/readerIfAvailable';
+import type { Log } from '../../shared/log';
+import { toEncoding } from '../../shared/values/textEncoding';
+import { keyScheme } from '../../../manifest/ids';
+import type { DocumentStates } from '../documentStates';
+import { findTarget } from '../fileSystem/fileOfKey';
+import type { EditProblems } from './editProblems';
+import { remarkDiagnostics } from './remarkDiagnostics';
+
+/** What a text is compared with. */
+interface StoredValue {
+  /** Decrypted; undefined for a key that does not exist. */
+  readonly value: Uint8Array | undefined;
+  /** True if a different client wrote the value since the text was rendered. */
+  readonly isConflict: boolean;
+}
+
+/** Milliseconds without typing before a text is checked. */
+const typingPause = 200;
+/** Maximum number of characters, about 15,000 lines. A check occupies the thread that a save requires; larger texts are checked on save. */
+const maxChecked = 512 * 1024;
+/** Maximum number of documents with unsaved changes whose stored values are kept for checks. */
+const maxKept = 10;
+
+export interface EditCheckParts {
+  readonly atRest: AtRestValues;
+  readonly connections: Connections;
+  readonly log: Log;
+  readonly bases: DocumentStates;
+  readonly problems: EditProblems;
+}
+
+/**
+ * Encodes the text of an object as a save would while the user is typing, and discards the result, so that errors are visible
+ * before the user saves, and what an API server would refuse.
+ * The stored value is read once per base, and only if the cluster is already connected.
+ */
+export class EditCheck implements Disposable {
+  private readonly disposables = new DisposableStore();
+  private readonly timers = new Map<string, NodeJS.Timeout>();
+  private readonly running = new Set<string>();
+  /** The stored values by URI, each for the revision of its base. */
+  private readonly stored = new RecentMap<string, StoredValue & { readonly revision: bigint }>(maxKept);
+
+  constructor(private readonly parts: EditCheckParts) {
+    this.disposables.add(vscode.workspace.onDidCloseTextDocument(({ uri }) => this.forget(uri.toString())));
+  }
+
+  dispose(): void {
+    this.disposables.dispose();
+    for (const id of [...this.timers.keys()]) {
+      this.forget(id);
+    }
+  }
+
+  /** Schedules a check after a document changed, or cancels it if the document has no unsaved changes. */
+  look(document: vscode.TextDocument): void {
+    const id = document.uri.toString();
+    clearTimeout(this.timers.get(id));
+    this.timers.delete(id);
+    if (!document.isDirty) {
+      this.forget(id);
+      return;
+    }
+    const timer = setTimeout(() => {
+      this.timers.delete(id);
+      this.check(document).catch(error => this.parts.log.error('Checking an edited object', error));
+    }, typingPause);
+    this.timers.set(id, timer);
+  }
+
+  private forget(id: string): void {
+    clearTimeout(this.timers.get(id));
+    this.timers.delete(id);
+    this.stored.delete(id);
+  }
+
+  private async check(document: vscode.TextDocument): Promise<void> {
+    const { atRest, bases, connections, problems } = this.parts;
+    const { uri, version } = document;
+    const id = uri.toString();
+    const target = findTarget(uri);
+    const base = bases.baseOf(id);
+    const etcdPrefixes = etcdPrefixesOf(connections, uri.authority);
+    const isObject =
+      (base?.facts?.form ?? target?.entry) !== undefined ||
+      (base?.revision === 0n && target && isObjectKey(target.key, etcdPrefixes));
+    const text = document.getText();
+    if (!target || !base || !isObject || text.length > maxChecked || this.running.has(id)) {
+      return;
+    }
+    this.running.add(id);
+    try {
+      const stored = await this.storedValue(id, target.connectionId, target.key, base.revision);
+      const codec = { ...(await loadCodec()), toEncoding };
+      const isCurrent = () => document.version === version && document.isDirty && !document.isClosed;
+      if (stored && isCurrent()) {
+        const { isConflict } = stored;
+        const { form, layers } = base.facts ?? {};
+        const edited = {
+          target,
+          content: bytesFromText(text),
+          entry: target.entry,
+          form,
+          layers,
+          isFromEditor: true,
+          isConflict,
+        };
+        const review = async (value: Uint8Array) => {
+          const source = { atRest, reader: readerIfAvailable(connections.find(target.connectionId)) };
+          const remarks = isCurrent()
+            ? (await reviewWrite(source, target, { edited: value, stored: stored.value }, etcdPrefixes)).remarks
+            : [];
+          return remarkDiagnostics(remarks, target.entry ? undefined : text);
+        };
+        const found = await encodeDocument(edited, stored.value, codec, etcdPrefixes).then(review, problemsOf);
+        if (isCurrent()) {
+          problems.show(uri, found);
+        }
+      }
+    } finally {
+      this.running.delete(id);
+      if (document.version !== version && document.isDirty) {
+        this.look(document);
+      }
+    }
+  }
+
+  /** Returns undefined if there is no connection. */
+  private async storedValue(
+    id: string,
+    connectionId: string,
+    key: Uint8Array,
+    revision: bigint,
+  ): Promise<StoredValue | undefined> {
+    const kept = this.stored.get(id);
+    if (kept?.revision === revision) {
+      return kept;
+    }
+    const reader = this.parts.connections.find(connectionId)?.source?.wholeReader;
+    if (!reader) {
+      return undefined;
+    }
+    const current = revision === 0n ? undefined : await readKey(reader, key);
+    const opened = current && (await this.parts.atRest.open({ connectionId, key }, current.value));
+    const found = { revision, value: opened?.plaintext, isConflict: (current?.modRevision ?? 0n) !== revision };
+    this.stored.set(id, found);
+    return found;
+  }
+}
+
+/** Returns why a text cannot be encoded. */
+function problemsOf(error: unknown): readonly vscode.Diagnostic[] {
+  if (isEditError(error)) {
+    return editDiagnostics(error.problems);
+  }
+  if (!hasCode(error, 'edit.invalid', 'key.notFound')) {
+    throw error;
+  }
+  return error.facts.line === undefined ? [] : [entryDiagnostic(error.facts)];
+}
+
+/** Returns the problem of an entry that is no longer in its format. */
+function entryDiagnostic(facts: ErrorFacts): vscode.Diagnostic {
+  const start = new vscode.Position(Number(facts.line) - 1, Number(facts.column) - 1);
+  const sentence = facts.reason === 'badJson' ? l10n.t('This is not valid JSON.') : brokenSentence(facts);
+  const diagnostic = new vscode.Diagnostic(new vscode.Range(start, start.translate(0, 1)), sentence);
+  diagnostic.code = String(facts.reason);
+  diagnostic.source = keyScheme;
+  return diagnostic;
+}
+
+/**
+ * Returns the diagnostics for a text that cannot be stored. A parser can report the same problem twice, so duplicates are
+ * removed.
+ */
+export function editDiagnostics(problems: readonly EditProblem[]): readonly vscode.Diagnostic[] {
+  const places = problems.map(({ code, line, column }) => `${code} ${line}:${column}`);
+  return problems.filter((_, index) => places.indexOf(places[index] ?? '') === index).map(diagnosticOf);
+}
+
+function diagnosticOf(problem: EditProblem): vscode.Diagnostic {
+  const { code, line, column, endLine, endColumn } = problem;
+  const range = new vscode.Range(line - 1, column - 1, endLine - 1, endColumn - 1);
+  const diagnostic = new vscode.Diagnostic(range, editProblemSentence(problem));
+  diagnostic.code = code;
+  diagnostic.source = keyScheme;
+  return diagnostic;
+}

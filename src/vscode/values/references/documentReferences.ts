@@ -1,0 +1,81 @@
+import type * as vscode from 'vscode';
+import { hasCode } from '../../../core/base/errors';
+import type { FieldPlace, LocatedReferences, Reference } from '../../../core/kubernetes/references';
+import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
+import { loadKubernetesThread } from '../../../core/lazy';
+import { etcdPrefixesOf } from '../../shared/connections/connection';
+import { type DocumentTarget, targetFromUri } from '../../shared/targets/keyUri';
+import type { Services } from '../../shared/services';
+
+/** The references at a position in a document. */
+export interface PointedReferences {
+  readonly target: DocumentTarget;
+  readonly place: FieldPlace;
+  /** Contains at least one reference. */
+  readonly references: readonly Reference[];
+}
+
+interface ParsedDocument {
+  readonly version: number;
+  readonly located: Promise<LocatedReferences | undefined>;
+}
+
+/** Returns true for languages that can contain references. Other documents show bytes or plain text, and are not parsed. */
+const isReadable = (languageId: string) => /yaml|json|compose|workflow/.test(languageId);
+
+/** Loads the YAML parser, which the documents of other values than objects do not require. */
+const loadReferences = () => import('../../../core/kubernetes/references');
+
+/** The latest parsed version of each document, kept for as long as VS Code keeps the document. */
+const parsed = new WeakMap<vscode.TextDocument, ParsedDocument>();
+
+/** Returns the references at a position, as far as the text can be parsed; undefined if there are none. */
+export async function referencesAtPosition(
+  { connections }: Pick<Services, 'connections'>,
+  document: vscode.TextDocument,
+  position: vscode.Position,
+): Promise<PointedReferences | undefined> {
+  const target = targetOf(document.uri);
+  if (!target || target.entry || !isReadable(document.languageId)) {
+    return undefined;
+  }
+  const offset = document.offsetAt(position);
+  const [located, { placeAt, referencesAt }] = await Promise.all([
+    parse(document, target, etcdPrefixesOf(connections, target.connectionId)),
+    loadReferences(),
+  ]);
+  const place = located && placeAt(located, offset);
+  const meant = place ? referencesAt(located.references, place) : [];
+  return place && meant.length > 0 ? { target, place, references: meant } : undefined;
+}
+
+/** Parses each version only once, because every mouse movement requests the references again. */
+export function parse(
+  document: vscode.TextDocument,
+  { key }: DocumentTarget,
+  etcdPrefixes: EtcdPrefixes,
+): Promise<LocatedReferences | undefined> {
+  const { version } = document;
+  const known = parsed.get(document);
+  if (known?.version === version) {
+    return known.located;
+  }
+  const text = document.getText();
+  const located = Promise.all([loadReferences(), loadKubernetesThread()]).then(([{ maxLocated }, thread]) =>
+    text.length > maxLocated ? undefined : thread.findReferencesInThread(text, key, etcdPrefixes),
+  );
+  parsed.set(document, { version, located });
+  return located;
+}
+
+/** Returns undefined for a URI that is not valid. */
+export function targetOf(uri: vscode.Uri): DocumentTarget | undefined {
+  try {
+    return targetFromUri(uri);
+  } catch (error) {
+    if (hasCode(error, 'key.invalid')) {
+      return undefined;
+    }
+    throw error;
+  }
+}

@@ -1,0 +1,63 @@
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import { isPartlyReadable } from '../../../capabilities/sourceGaps';
+import { yieldIfDue } from '../../../core/base/yieldIfDue';
+import type { ObjectUser } from '../../../core/inspection';
+import { ObjectText } from '../../../core/kubernetes/editing/objectText';
+import { loadInspection, loadKubernetes, loadKubernetesThread } from '../../../core/lazy';
+import { withCancellableProgress } from '../../shared/dialogs/progress';
+import type { KeyTarget } from '../../shared/targets/keyTarget';
+import { uriFromKey } from '../../shared/targets/keyUri';
+import type { Services } from '../../shared/services';
+import { objectSettings } from '../../shared/values/objectSettings';
+import { quoted } from '../../../report/keyInput';
+import { usersText } from './usersText';
+
+export interface FoundUsers {
+  readonly text: string;
+  readonly revision: bigint;
+  readonly locations: vscode.Location[];
+}
+
+/** Maximum number of calls of KMS plugins. With KMS v1, each value takes one. */
+const maxPluginCalls = 200;
+/** Maximum number of places in one object. */
+const maxPlaces = 20;
+
+/** Reads all objects of a cluster, with progress, and returns the fields that refer to one. */
+export async function findUsers(services: Services, target: KeyTarget, signal?: AbortSignal): Promise<FoundUsers> {
+  const { connectionId, revision } = target;
+  const [reader, { objectUsers }] = await Promise.all([services.connections.reader(connectionId), loadInspection()]);
+  const budget = { pluginCalls: maxPluginCalls };
+  const title = l10n.t('Searching for references to {0}', quoted(target.key));
+  const found = await withCancellableProgress(title, signal, (report, signal) =>
+    objectUsers(reader, target.key, {
+      revision,
+      signal,
+      onProgress: share => report({ share }),
+      open: async (key, value) => {
+        const { plaintext, protection } = await services.atRest.open({ connectionId, key }, value, { signal, budget });
+        return protection?.kind === 'locked' ? undefined : plaintext;
+      },
+    }),
+  );
+  const locations: vscode.Location[] = [];
+  for (const user of found.users) {
+    await yieldIfDue();
+    locations.push(...(await locationsIn(user, target)));
+  }
+  const isPartial = reader.isIncomplete === true || isPartlyReadable(services.connections.find(connectionId)?.source);
+  return { text: usersText(found, isPartial), revision: found.revision, locations };
+}
+
+/** Finds the fields in the text in which the object opens. */
+async function locationsIn({ key, value, paths }: ObjectUser, { connectionId, revision }: KeyTarget) {
+  const [{ decodeValue }, { renderInThread }] = await Promise.all([loadKubernetes(), loadKubernetesThread()]);
+  const { language, hideManagedFields } = objectSettings();
+  const text = new ObjectText(await renderInThread(decodeValue(key, value), language, { hideManagedFields }));
+  const uri = uriFromKey({ connectionId, key }, { revision });
+  return paths.slice(0, maxPlaces).map(path => {
+    const { line, start, end } = text.placeOf(path);
+    return new vscode.Location(uri, new vscode.Range(line, start, line, end));
+  });
+}

@@ -1,0 +1,155 @@
+/**
+ * Provides "Go to Definition" and hovers for fields. Neither connects, because moving the mouse must not cause network
+ * connections.
+ */
+import * as vscode from 'vscode';
+import { openDetails } from '../../../capabilities/keys/objectDetails';
+import { hasCode } from '../../../core/base/errors';
+import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
+import { readKey } from '../../../core/keyspace/readKey';
+import { loadKubernetes } from '../../../core/lazy';
+import { signalOf } from '../../shared/dialogs/progress';
+import { uriFromKey } from '../../shared/targets/keyUri';
+import type { Services } from '../../shared/services';
+import { errorSummary } from '../../../report/errors/errorSentences';
+import { type PointedReferences, referencesAtPosition } from './documentReferences';
+import { type FoundReference, type LookUpOptions, lookUpReferences } from './lookUpReferences';
+import { type ReferenceState, referenceHover } from './referenceHover';
+
+/** Maximum number of references per hover whose objects are read. For further ones, the hover only shows if they exist. */
+const maxRead = 3;
+
+/** Returns links to the documents of the keys that exist. */
+export async function provideDefinition(
+  services: Services,
+  document: vscode.TextDocument,
+  position: vscode.Position,
+  token: vscode.CancellationToken,
+): Promise<vscode.LocationLink[] | undefined> {
+  const pointed = await referencesAtPosition(services, document, position);
+  const reader = pointed && connectedReader(services, pointed);
+  if (!pointed || !reader) {
+    return undefined;
+  }
+  const { connectionId, revision } = pointed.target;
+  const originSelectionRange = rangeOf(document, pointed);
+  const found = await lookingUp(services, token, signal =>
+    lookUpReferences(reader, pointed.references, { revision, signal }),
+  );
+  return found.kind === 'answer'
+    ? found.answer.flatMap(({ key }) =>
+        key === undefined
+          ? []
+          : {
+              originSelectionRange,
+              targetUri: uriFromKey({ connectionId, key }, { ...(revision !== undefined && { revision }) }),
+              targetRange: new vscode.Range(0, 0, 0, 0),
+            },
+      )
+    : undefined;
+}
+
+/** Returns a hover with the keys that a field refers to, whether they exist, and details from the metadata of their objects. */
+export async function provideHover(
+  services: Services,
+  document: vscode.TextDocument,
+  position: vscode.Position,
+  token: vscode.CancellationToken,
+): Promise<vscode.Hover | undefined> {
+  const pointed = await referencesAtPosition(services, document, position);
+  if (!pointed) {
+    return undefined;
+  }
+  const states = await statesOf(services, pointed, token);
+  const shown = states.filter(({ reference, state }) => state.kind === 'exists' || !reference.isGuess);
+  if (token.isCancellationRequested || shown.length === 0) {
+    return undefined;
+  }
+  return new vscode.Hover(referenceHover(shown, Date.now()), rangeOf(document, pointed));
+}
+
+async function statesOf(
+  services: Services,
+  pointed: PointedReferences,
+  token: vscode.CancellationToken,
+): Promise<readonly ReferenceState[]> {
+  const { references, target } = pointed;
+  const reader = connectedReader(services, pointed);
+  if (!reader) {
+    return references.map(reference => ({ reference, state: { kind: 'notConnected' } }));
+  }
+  const result = await lookingUp(services, token, async signal => {
+    const options = { revision: target.revision, signal };
+    const found = await lookUpReferences(reader, references, options);
+    return describeAll(services, target.connectionId, reader, found, options);
+  });
+  switch (result.kind) {
+    case 'answer':
+      return result.answer;
+    case 'failure':
+      return references.map(reference => ({ reference, state: { kind: 'unknown', summary: result.summary } }));
+    default:
+      return [];
+  }
+}
+
+function describeAll(
+  { atRest }: Services,
+  connectionId: string,
+  reader: KeyspaceReader,
+  found: readonly FoundReference[],
+  options: LookUpOptions,
+): Promise<readonly ReferenceState[]> {
+  const read = found.filter(({ key }) => key).slice(0, maxRead);
+  return Promise.all(
+    found.map(async (item): Promise<ReferenceState> => {
+      const { reference, key } = item;
+      if (!key) {
+        return { reference, state: { kind: 'missing', revision: options.revision } };
+      }
+      const keyValue = read.includes(item) ? await readKey(reader, key, options) : undefined;
+      const details =
+        keyValue &&
+        (await openDetails(
+          { connectionId, key },
+          keyValue.value,
+          { atRest, tools: await loadKubernetes() },
+          reader.etcdPrefixes,
+          options,
+        ));
+      return { reference, state: { kind: 'exists', key, ...(details && { details }) } };
+    }),
+  );
+}
+
+type Result<T> =
+  | { readonly kind: 'answer'; readonly answer: T }
+  | { readonly kind: 'failure'; readonly summary: string }
+  | { readonly kind: 'cancelled' };
+
+/**
+ * Runs a task until the token cancels it. Errors are logged and not thrown, because the user did not start the task explicitly.
+ */
+async function lookingUp<T>(
+  { log }: Services,
+  token: vscode.CancellationToken,
+  task: (signal: AbortSignal) => Promise<T>,
+): Promise<Result<T>> {
+  try {
+    return { kind: 'answer', answer: await task(signalOf(token)) };
+  } catch (error) {
+    if (hasCode(error, 'cancelled')) {
+      return { kind: 'cancelled' };
+    }
+    log.error('Looking up a reference', error);
+    return { kind: 'failure', summary: errorSummary(error) };
+  }
+}
+
+function connectedReader({ connections }: Services, { target }: PointedReferences): KeyspaceReader | undefined {
+  return connections.find(target.connectionId)?.source?.wholeReader;
+}
+
+function rangeOf(document: vscode.TextDocument, { place }: PointedReferences): vscode.Range {
+  return new vscode.Range(document.positionAt(place.start), document.positionAt(place.end));
+}

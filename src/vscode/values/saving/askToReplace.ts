@@ -1,0 +1,171 @@
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import { keyText } from '../../../core/keyspace/keyText';
+import type { Connection, Connections } from '../../shared/connections/connection';
+import { showWarningMessage } from '../../shared/dialogs/dialogs';
+import { uriFromKey } from '../../shared/targets/keyUri';
+import { firstNames } from '../../../report/firstTexts';
+import { shortened } from '../../../report/messageText';
+import { numberText } from '../../../report/numberText';
+import { findOpenDocument } from '../openDocuments';
+import type { AskToReplace, SaveConflict } from './documentSaver';
+import { connectionLineOf } from './saveLines';
+
+/**
+ * Creates the question that a save asks if the key is not in the state that the text is based on. Only "Apply My Changes",
+ * "Overwrite" and "Create Again" write. Every other answer makes the save fail, so that the document keeps its unsaved changes
+ * until the user decides.
+ */
+export function createAskToReplace(
+  connections: Pick<Connections, 'find'>,
+  onFailed: (error: unknown) => void,
+): AskToReplace {
+  return async conflict => {
+    const { target, current } = conflict;
+    const connection = connections.find(target.connectionId);
+    const detail = connectionLineOf(connections, target.connectionId);
+    if (current === undefined) {
+      const create = l10n.t('Create Again');
+      const message = [sentenceOfMissing(conflict), await sentenceOfLease(conflict, connection)].join(' ').trim();
+      return (await ask(message, detail, create)) === create ? 'overwrite' : undefined;
+    }
+    const apply = l10n.t('Apply My Changes');
+    const compare = l10n.t('Compare');
+    const overwrite = l10n.t('Overwrite');
+    const reload = l10n.t('Reload');
+    const choices = [...(conflict.merged?.value ? [apply] : []), compare, overwrite, reload];
+    const details = [detail, ...changesOf(conflict)].join('\n');
+    switch (await ask(sentenceOfChanged(conflict, current.modRevision), details, ...choices)) {
+      case apply:
+        return 'merge';
+      case overwrite:
+        return 'overwrite';
+      case compare:
+        // VS Code reports every failed save. This waits for the report, to hide it from the diff.
+        setImmediate(() => compareTexts(conflict).catch(onFailed));
+        return undefined;
+      case reload:
+        // VS Code reloads the document only after the save has failed.
+        setImmediate(() => reloadDocument(conflict).catch(onFailed));
+        return undefined;
+      default:
+        return undefined;
+    }
+  };
+}
+
+async function ask(message: string, detail: string, ...choices: readonly string[]): Promise<string | undefined> {
+  return showWarningMessage(message, { modal: true, detail }, ...choices);
+}
+
+function sentenceOfMissing({ target, expectedRevision, isClusterReplaced }: SaveConflict): string {
+  const key = shortened(keyText(target.key));
+  if (isClusterReplaced) {
+    return l10n.t(
+      "The cluster was restored from a backup or replaced since you opened '{0}', and the key no longer exists. Nothing was written.",
+      key,
+    );
+  }
+  return expectedRevision === undefined
+    ? l10n.t("'{0}' does not exist. Nothing was written.", key)
+    : l10n.t("'{0}' was deleted since you opened it. Nothing was written.", key);
+}
+
+/** Mentions the lease of a deleted key, because a lock that is created again without its lease is never released. */
+async function sentenceOfLease(
+  { lease, isClusterReplaced }: SaveConflict,
+  connection: Connection | undefined,
+): Promise<string> {
+  if (lease === 0n) {
+    return '';
+  }
+  return !isClusterReplaced && (await isLeaseGone(connection, lease))
+    ? l10n.t('It had a lease, which has expired. The new key will have none.')
+    : l10n.t('It had a lease. The new key will have none.');
+}
+
+function sentenceOfChanged(
+  { target, expectedRevision, isClusterReplaced }: SaveConflict,
+  currentRevision: bigint,
+): string {
+  const key = shortened(keyText(target.key));
+  const current = numberText(currentRevision);
+  if (isClusterReplaced) {
+    return l10n.t(
+      "The cluster was restored from a backup or replaced since you opened '{0}', which is at revision {1} now. Nothing was written.",
+      key,
+      current,
+    );
+  }
+  switch (expectedRevision) {
+    case undefined:
+      return l10n.t(
+        "'{0}' is at revision {1}, and it is unknown which revision your text is based on. Nothing was written.",
+        key,
+        current,
+      );
+    case 0n:
+      return l10n.t("Another client created '{0}' at revision {1} in the meantime. Nothing was written.", key, current);
+    default:
+      return l10n.t(
+        "Another client changed '{0}' at revision {1} since you opened it at revision {2}. Nothing was written.",
+        key,
+        current,
+        numberText(expectedRevision),
+      );
+  }
+}
+
+/** Returns what each side changed, and what the user loses with each answer. */
+function changesOf({ entry, merged, isClusterReplaced }: SaveConflict): readonly string[] {
+  const both = merged?.conflicts ?? [];
+  const ofValue = isClusterReplaced
+    ? l10n.t('Overwrite replaces the current value. Reload discards your changes.')
+    : l10n.t("Overwrite discards the other client's changes. Reload discards yours.");
+  return [
+    ...(merged
+      ? [
+          l10n.t('You changed: {0}', namesOf(merged.mine)),
+          l10n.t('The other client changed: {0}', namesOf(merged.theirs)),
+        ]
+      : []),
+    ...(both.length > 0
+      ? [l10n.t('Your changes cannot be applied automatically, because both changed: {0}', namesOf(both))]
+      : []),
+    entry ? l10n.t("Overwrite replaces only the entry '{0}'. Reload discards your changes.", entry.name) : ofValue,
+  ];
+}
+
+/** Maximum number of fields to name in the dialog. */
+const maxNamed = 5;
+
+function namesOf(fields: readonly string[]): string {
+  return firstNames(fields, maxNamed, shortened) || l10n.t('no field');
+}
+
+async function compareTexts({ target, entry, current, readAt }: SaveConflict): Promise<void> {
+  const title = l10n.t(
+    '{0}: revision {1} ↔ your text',
+    shortened(keyText(target.key)),
+    numberText(current?.modRevision ?? readAt),
+  );
+  // Read at the store's revision, because the revision of the key itself may have been compacted.
+  const theirs = uriFromKey(target, { revision: readAt, entry });
+  await vscode.commands.executeCommand('vscode.diff', theirs, uriFromKey(target, { entry }), title);
+  await vscode.commands.executeCommand('notifications.hideToasts');
+}
+
+async function reloadDocument({ target, entry }: SaveConflict): Promise<void> {
+  const document = findOpenDocument(uriFromKey(target, { entry }).toString());
+  if (document) {
+    await vscode.window.showTextDocument(document);
+    await vscode.commands.executeCommand('workbench.action.files.revert');
+  }
+}
+
+/** Returns true if a key's lease expired or was revoked; false if it exists, if there is none or if that is unknown. */
+export async function isLeaseGone(connection: Connection | undefined, lease: bigint): Promise<boolean> {
+  const store = connection?.source?.store;
+  // The user may not have the permission to list leases.
+  return lease !== 0n && store !== undefined && (await store.leases.read(lease).catch(() => true)) === undefined;
+}

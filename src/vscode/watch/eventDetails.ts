@@ -1,0 +1,76 @@
+import * as l10n from '@vscode/l10n';
+import { leaseText } from '../../core/base/keyValue';
+import { keyText } from '../../core/keyspace/keyText';
+import type { DescribedChange, FieldChange } from '../../core/kubernetes/diff';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
+import type { DetailsView, FieldView } from '../../protocol/watch';
+import { changeWords, placeText, unreadText, writerFacts } from '../../report/changeWords';
+import { textLanguage } from '../../report/numberText';
+import { quantityText } from '../../report/quantityText';
+import { describeOpened, originOf, withBefore } from './describeEntry';
+import type { RowTools } from './entryRows';
+import type { EventEntry } from './listEntry';
+
+/** The maximum number of fields that the details list. */
+const maxFields = 100;
+/** The maximum number of bytes of the key that the details show. */
+const maxKeyBytes = 1000;
+const maxValueLength = 200;
+
+/** Returns all details of one event, with its values decrypted if the connection has the keys. */
+export async function eventDetails(
+  bare: EventEntry,
+  isPinned: boolean,
+  tools: RowTools,
+  etcdPrefixes: EtcdPrefixes,
+): Promise<DetailsView> {
+  const whole = await withBefore(bare, tools);
+  const entry = whole ?? bare;
+  const described = await describeOpened(entry, tools, maxFields, etcdPrefixes);
+  const { change } = described ?? {};
+  const fields = change?.what === 'fields' ? change.fields : [];
+  return {
+    key: keyText(entry.key.subarray(0, maxKeyBytes)),
+    facts: [...factsOf(entry), ...writerFacts(originOf(entry, described, tools))],
+    summary: fields.length > 0 ? '' : whole ? summaryOf(described) : unreadText(),
+    fields: fields.map(field => fieldView(field)),
+    omitted: change?.what === 'fields' ? change.omitted : 0,
+    isPinned,
+    canCompare: true,
+  };
+}
+
+function fieldView(field: FieldChange): FieldView {
+  const { what, before, after } = field;
+  return {
+    path: placeText(field).slice(0, 500),
+    what,
+    ...(before !== undefined && { before: short(before) }),
+    ...(after !== undefined && { after: short(after) }),
+  };
+}
+
+function summaryOf(described: DescribedChange | undefined): string {
+  return described ? changeWords(described) : l10n.t('the values are no longer known');
+}
+
+function factsOf(entry: EventEntry): DetailsView['facts'] {
+  const { modRevision, createRevision, version, lease, change, size, before } = entry;
+  const bytes = (size: number) => quantityText(size, 'bytes', textLanguage);
+  return [
+    { name: l10n.t('revision'), value: modRevision.toLocaleString(textLanguage) },
+    ...(change === 'deleted'
+      ? []
+      : [
+          { name: l10n.t('created at'), value: createRevision.toLocaleString(textLanguage) },
+          ...(version === 0n ? [] : [{ name: l10n.t('version'), value: version.toLocaleString(textLanguage) }]),
+          { name: l10n.t('value'), value: before ? `${bytes(before.length)} → ${bytes(size)}` : bytes(size) },
+        ]),
+    ...(change === 'deleted' && before ? [{ name: l10n.t('value'), value: bytes(before.length) }] : []),
+    ...(lease === 0n ? [] : [{ name: l10n.t('lease'), value: leaseText(lease) }]),
+  ];
+}
+
+function short(text: string): string {
+  return text.length > maxValueLength ? `${text.slice(0, maxValueLength)}…` : text;
+}

@@ -1,0 +1,99 @@
+import { textFromBytes } from '../../core/base/bytes';
+import { keyText } from '../../core/keyspace/keyText';
+import type { DescribedChange, WriteOrigin } from '../../core/kubernetes/diff';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
+import { changeWords } from '../../report/changeWords';
+import { describeOpened, originOf, withBefore } from './describeEntry';
+import type { RowTools } from './entryRows';
+import { type EventEntry, nameOfKey } from './listEntry';
+
+/** The maximum number of fields that a line names. */
+const maxFields = 20;
+/**
+ * The maximum number of events whose previous values are read at the same time. Beyond the round-trip time to the cluster, a
+ * higher number has no benefit.
+ */
+const maxReads = 64;
+/** The maximum number of calls of KMS plugins for one export. */
+const maxPluginCalls = 256;
+
+/**
+ * Returns events as JSON lines, one object each. Keys that are not valid text are also included in base64. Changes are described as in the
+ * watch: with short values, but not those of Secrets, of encrypted objects and of names that say that they are secret.
+ */
+export async function* exportLines(
+  entries: Iterable<EventEntry>,
+  tools: RowTools,
+  etcdPrefixes: EtcdPrefixes,
+): AsyncIterableIterator<string> {
+  const budget = { pluginCalls: maxPluginCalls };
+  for await (const entry of completed(entries, tools)) {
+    const described = await describeOpened(entry, tools, maxFields, etcdPrefixes, { budget });
+    yield `${JSON.stringify(exported(entry, described, tools, etcdPrefixes))}\n`;
+  }
+}
+
+/** Returns the events with their previous values. After the first one that cannot be read, no further ones are read. */
+async function* completed(entries: Iterable<EventEntry>, tools: RowTools): AsyncIterableIterator<EventEntry> {
+  let { valueBefore } = tools;
+  for (const part of inParts(entries)) {
+    const whole = await Promise.all(part.map(entry => withBefore(entry, { valueBefore })));
+    if (whole.includes(undefined)) {
+      valueBefore = undefined;
+    }
+    yield* part.map((entry, index) => whole[index] ?? entry);
+  }
+}
+
+function* inParts(entries: Iterable<EventEntry>): IterableIterator<readonly EventEntry[]> {
+  let part: EventEntry[] = [];
+  for (const entry of entries) {
+    part.push(entry);
+    if (part.length === maxReads) {
+      yield part;
+      part = [];
+    }
+  }
+  yield part;
+}
+
+function exported(
+  entry: EventEntry,
+  described: DescribedChange | undefined,
+  tools: RowTools,
+  etcdPrefixes: EtcdPrefixes,
+): Readonly<Record<string, unknown>> {
+  const { key, time, change, modRevision, createRevision, version, lease, size, isEarlier } = entry;
+  const { resource, namespace } = nameOfKey(key, etcdPrefixes);
+  const text = textFromBytes(key);
+  return {
+    // The time of events from before the watch is unknown.
+    ...(!isEarlier && { received: new Date(time).toISOString() }),
+    // As a string, because numbers in JSON are only exact up to 2^53.
+    revision: String(modRevision),
+    change,
+    key: text ?? keyText(key),
+    ...(text === undefined && { keyBase64: Buffer.from(key).toString('base64') }),
+    ...(resource !== '' && { resource }),
+    ...(namespace !== '' && { namespace }),
+    ...(described?.kind !== undefined && { kind: described.kind }),
+    ...(change !== 'deleted' && { createRevision: String(createRevision), version: String(version), size }),
+    ...(lease !== 0n && { lease: lease.toString(16) }),
+    ...exportedOrigin(originOf(entry, described, tools)),
+    ...(described && { changed: changeWords(described) }),
+  };
+}
+
+/** Returns the writer of a change. `lastManager` did not necessarily make the change. */
+function exportedOrigin(origin: WriteOrigin | undefined): Readonly<Record<string, unknown>> {
+  switch (origin?.kind) {
+    case 'thisWindow':
+      return { writtenBy: 'etcdscope' };
+    case 'writer':
+      return { manager: origin.manager.name };
+    case 'lastManager':
+      return { lastManager: origin.manager.name, ...(origin.field !== undefined && { lastManagerOf: origin.field }) };
+    default:
+      return {};
+  }
+}

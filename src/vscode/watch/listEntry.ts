@@ -1,0 +1,170 @@
+import { bytesFromText } from '../../core/base/bytes';
+import type { WatchEvent } from '../../core/etcd';
+import { keyText } from '../../core/keyspace/keyText';
+import { isLeaseRenewal } from '../../core/kubernetes/diff/leaseRenewal';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
+import { describeRegistryKey } from '../../core/kubernetes/registryPath';
+import type { ChangeKind } from '../../protocol/watch';
+
+/** The name of a key in the list. */
+export interface EventName {
+  /** The resource of a Kubernetes key; otherwise empty. */
+  readonly resource: string;
+  readonly namespace: string;
+  /** The object's name, or the key. */
+  readonly name: string;
+}
+
+/** An event in the memory of a watch. */
+export interface EventEntry {
+  readonly kind: 'event';
+  /** A consecutive number within one watch. */
+  readonly id: number;
+  /** Milliseconds since 1970. */
+  readonly time: number;
+  readonly change: ChangeKind;
+  readonly key: Uint8Array;
+  readonly modRevision: bigint;
+  readonly createRevision: bigint;
+  readonly version: bigint;
+  /** 0n if there is none. */
+  readonly lease: bigint;
+  /** The lease that the key had before; 0n if there was none, or if the event came without its previous state. */
+  readonly leaseBefore: bigint;
+  /** The size of the value in bytes. */
+  readonly size: number;
+  /** True if the event happened before the watch began. */
+  readonly isEarlier: boolean;
+  /** True if a Lease of Kubernetes was extended, which happens all the time and changes nothing else. */
+  readonly isRenewal: boolean;
+  /** The values before and after the write. Undefined if there is none, or if it was removed to save memory. */
+  before: Uint8Array | undefined;
+  after: Uint8Array | undefined;
+  hasDroppedValues: boolean;
+}
+
+/** A mark between events. */
+export interface MarkEntry {
+  readonly kind: 'mark';
+  readonly id: number;
+  readonly time: number;
+  readonly mark: Mark;
+}
+
+export type Mark =
+  | { readonly what: 'began'; readonly revision: bigint; readonly endpoint: string }
+  /** The events up to the revision were shown by an earlier window, which kept none of them. */
+  | { readonly what: 'reloaded'; readonly revision: bigint }
+  | { readonly what: 'reconnected'; readonly milliseconds: number; readonly endpoint: string }
+  /** These revisions were compacted before they could be read, so their events are unknown. */
+  | { readonly what: 'gap'; readonly from: bigint; readonly to: bigint }
+  /** The cluster was restored from a backup or replaced by a different one. Its revisions start over, with a gap before them. */
+  | { readonly what: 'replaced' }
+  | { readonly what: 'ended' };
+
+/** Returns true if the events after the mark do not continue those before it. */
+export function isBreak({ what }: Mark): boolean {
+  return what === 'gap' || what === 'replaced';
+}
+
+export type ListEntry = EventEntry | MarkEntry;
+
+export interface Arrival {
+  readonly id: number;
+  readonly time: number;
+  readonly isEarlier: boolean;
+}
+
+/** The resources of Kubernetes that consist of leases: those of nodes and controllers, and those of API servers. */
+const leases: readonly string[] = ['leases', 'masterleases'];
+
+function isRenewal({ type, key, value, previous }: WatchEvent, etcdPrefixes: EtcdPrefixes): boolean {
+  return (
+    type === 'put' &&
+    previous !== undefined &&
+    value !== undefined &&
+    leases.includes(nameOfKey(key, etcdPrefixes).resource) &&
+    isLeaseRenewal(previous.value, value)
+  );
+}
+
+export function entryOfEvent(
+  event: WatchEvent,
+  { id, time, isEarlier }: Arrival,
+  etcdPrefixes: EtcdPrefixes,
+): EventEntry {
+  const { type, key, value, modRevision, createRevision, version, lease, previous } = event;
+  return {
+    kind: 'event',
+    id,
+    time,
+    isEarlier,
+    isRenewal: isRenewal(event, etcdPrefixes),
+    // etcd counts the writes of a key from 1. The count starts over if a key is deleted and created again.
+    change: type === 'delete' ? 'deleted' : version === 1n ? 'created' : 'updated',
+    key,
+    modRevision,
+    createRevision,
+    version,
+    lease: lease ?? 0n,
+    leaseBefore: previous?.lease ?? 0n,
+    size: value?.length ?? 0,
+    before: previous?.value,
+    after: value,
+    hasDroppedValues: false,
+  };
+}
+
+/** The maximum length of a name in characters. A key can be larger than a megabyte. */
+const maxNameLength = 250;
+const names = new WeakMap<Uint8Array, EventName>();
+
+/** Returns the name of a key in the list. It is determined on first use, and then cached. */
+export function nameOfKey(key: Uint8Array, etcdPrefixes: EtcdPrefixes): EventName {
+  let name = names.get(key);
+  if (name === undefined) {
+    const described = describeRegistryKey(key, etcdPrefixes);
+    name =
+      described?.name === undefined
+        ? { resource: '', namespace: '', name: readable(key) }
+        : {
+            resource: readable(bytesFromText(described.resource)),
+            namespace: readable(bytesFromText(described.namespace ?? '')),
+            name: readable(bytesFromText(described.name)),
+          };
+    names.set(key, name);
+  }
+  return name;
+}
+
+/**
+ * Returns text in the notation of keys, so that no character can hide or reorder the text beside it. Long text is shortened in
+ * the middle.
+ */
+export function readable(bytes: Uint8Array): string {
+  const text = keyText(bytes.subarray(0, maxNameLength));
+  if (bytes.length <= maxNameLength && text.length <= maxNameLength) {
+    return text;
+  }
+  const half = maxNameLength / 2;
+  let end = Math.max(0, bytes.length - half);
+  // Not inside a UTF-8 character, whose continuation bytes all begin with the bits 10.
+  while (((bytes[end] ?? 0) & 0xc0) === 0x80 && end > bytes.length - half - 4) {
+    end--;
+  }
+  return `${text.slice(0, half)}…${keyText(bytes.subarray(end)).slice(-half)}`;
+}
+
+/**
+ * Returns true for an event that is about the lease of a key: it has a new one, or it may have expired. Not for objects of Kubernetes, which
+ * gives each of its Events a lease.
+ */
+export function isAboutLease(
+  { change, key, lease, leaseBefore, isEarlier }: EventEntry,
+  etcdPrefixes: EtcdPrefixes,
+): boolean {
+  const isNew = change !== 'deleted' && lease !== leaseBefore;
+  // Long after a deletion, its lease has expired in any case.
+  const canBeExpired = change === 'deleted' && leaseBefore !== 0n && !isEarlier;
+  return (isNew || canBeExpired) && nameOfKey(key, etcdPrefixes).resource === '';
+}

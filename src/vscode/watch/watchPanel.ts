@@ -1,0 +1,375 @@
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import { timeOfRevision } from '../../capabilities/history/revisionTimes';
+import { type Disposable, DisposableStore } from '../../core/base/disposable';
+import { EtcdscopeError, hasCode } from '../../core/base/errors';
+import { loadKubernetes } from '../../core/lazy';
+import { showError } from '../shared/commandRegistry';
+import type { Connection } from '../shared/connections/connection';
+import { etcdPrefixesOf } from '../shared/connections/connection';
+import { resumeConnection } from '../shared/connections/resumeConnection';
+import type { KeyTarget } from '../shared/targets/keyTarget';
+import { Panel } from '../shared/panels/panel';
+import type { Services } from '../shared/services';
+import { watchEvents } from '../shared/settings';
+import { loadDescribeChange } from '../shared/values/messageTypes';
+import { commands } from '../../manifest/commands';
+import { maxRows, type WatchStart as StartData, watch } from '../../protocol/watch';
+import { textLanguage } from '../../report/numberText';
+import { actOnKey, type EventAction } from './actOnKey';
+import { Batcher } from './batcher';
+import { EarlierTimes } from './earlierTimes';
+import { noFilter } from './entryRing';
+import { EntryRows, type RowTools } from './entryRows';
+import { eventDetails } from './eventDetails';
+import { exportLines } from './exportEvents';
+import { keptWatch } from './savedWatch';
+import { LeaseWords } from './leaseWords';
+import type { EventEntry } from './listEntry';
+import { readBefore } from './readBefore';
+import { saveEvents } from './saveEvents';
+import { WatchModel } from './watchModel';
+import { type RunState, WatchRun, type WatchStart } from './watchRun';
+import { isWithinLeases, prefixTargetOf, rangeOfScope, scopeName, scopeText, type WatchScope } from './watchScope';
+import { watchView } from './watchView';
+
+/** The pace of batches of rows: about one per frame, fewer for a slower page. */
+const pace = { interval: 20, most: 2, patience: 1000 };
+/** Milliseconds between updates of the figures. */
+const figuresInterval = 1000;
+/** The maximum size of the values that one watch stores for comparisons, in bytes. */
+const maxValueBytes = 64 * 1024 * 1024;
+
+/** The part of the list that is visible on the page. */
+interface Viewport {
+  readonly from: number;
+  readonly limit: number;
+  readonly isFollowing: boolean;
+}
+
+/** One watch in an editor tab. It stores the events, and sends those on screen to the page while the tab is visible. */
+export class WatchPanel implements Disposable {
+  private readonly disposables = new DisposableStore();
+  private readonly model: WatchModel;
+  private readonly run: WatchRun;
+  private readonly panel: Panel<typeof watch>;
+  private readonly batches = this.disposables.add(new Batcher(() => this.showRows(), pace));
+  private ticks: NodeJS.Timeout | undefined;
+  private tools: RowTools | undefined;
+  private entryRows: EntryRows | undefined;
+  private viewport: Viewport = { from: 0, limit: 0, isFollowing: true };
+  private shownKind: RunState['kind'] = 'starting';
+  private shownView = '';
+  /** False until the user asks a restored watch to continue. */
+  private mayConnect: boolean;
+
+  readonly onDidDispose: (listener: () => void) => Disposable;
+
+  constructor(
+    private readonly services: Services,
+    private readonly scope: WatchScope,
+    /** Distinguishes this watch from others of this window. */
+    number: number,
+    restoredTab?: vscode.WebviewPanel,
+  ) {
+    this.mayConnect = restoredTab === undefined;
+    // Whoever watches leases wants to see their renewals.
+    const filter = { ...noFilter, hasRenewals: isWithinLeases(scope) };
+    this.model = new WatchModel(
+      { entries: watchEvents(), bytes: maxValueBytes },
+      etcdPrefixesOf(services.connections, scope.connectionId),
+      filter,
+    );
+    this.run = this.disposables.add(
+      new WatchRun({ range: rangeOfScope(scope), model: this.model, open: () => this.open(), clock: Date.now }),
+    );
+    this.panel = this.disposables.add(
+      new Panel(services, {
+        name: 'watch',
+        connectionId: scope.connectionId,
+        title: l10n.t('Watch: {0}', scopeName(scope) || this.connectionName),
+        icon: 'eye',
+        contract: watch,
+        startData: {
+          language: textLanguage,
+          translations: vscode.l10n.bundle,
+          watch: number,
+        } satisfies StartData,
+        kept: () => keptWatch(scope, this.run.next),
+        restoredTab,
+        handlers: {
+          requests: {
+            details: ({ id }) => this.details(id),
+          },
+          events: {
+            ready: () => this.begin(),
+            viewport: viewport => {
+              this.viewport = { ...viewport, limit: Math.min(viewport.limit, maxRows) };
+              this.askForRows();
+            },
+            taken: () => this.batches.taken(),
+            filter: filter => this.change(() => this.model.setFilter(filter)),
+            pause: () => this.change(() => this.model.pause()),
+            resume: () => this.change(() => this.model.resume()),
+            clear: () => this.change(() => this.model.clear()),
+            putKey: () => void vscode.commands.executeCommand(commands.newKey, prefixTargetOf(scope)),
+            exportEvents: () => this.attempt('Exporting events', this.export()),
+            continue: () => {
+              this.mayConnect = true;
+              void this.run.continue();
+            },
+            key: ({ id, action }) => this.act(id, action),
+          },
+        },
+      }),
+    );
+    this.onDidDispose = this.panel.onDidDispose;
+    this.panel.onDidDispose(() => this.dispose());
+    this.disposables.add(this.panel.onDidChangeVisibility(isVisible => isVisible || this.rest()));
+    this.disposables.add(this.run.onDidChange(() => this.follow()));
+    this.disposables.add(services.connections.onDidChangeState(connection => this.resume(connection)));
+  }
+
+  /** Runs the watch until the tab is closed. Never throws. */
+  async start(start: WatchStart): Promise<void> {
+    if (start.from === 'last') {
+      this.model.addMark({ what: 'reloaded', revision: start.revision }, Date.now());
+    }
+    // Not after the tools have loaded: if the window reloads before, its tab must already know the start.
+    const end = this.run.start(start);
+    await this.loadTools();
+    await end;
+  }
+
+  private async loadTools(): Promise<void> {
+    const [{ describeDecryptedChange }, describeChange] = await Promise.all([
+      loadKubernetes(),
+      loadDescribeChange(this.model.etcdPrefixes),
+    ]);
+    if (this.disposables.isDisposed) {
+      return;
+    }
+    const { atRest } = this.services;
+    const { connectionId } = this.scope;
+    const leases = new LeaseWords(() => this.connectedStore());
+    const generation = () => this.services.connections.find(connectionId)?.generation;
+    const firstGeneration = generation();
+    // A restored cluster uses the same revisions for other writes.
+    const timeOf = async (revision: bigint) =>
+      generation() === firstGeneration ? timeOfRevision(this.connectedStore(), revision) : undefined;
+    this.tools = {
+      describeChange,
+      describeDecryptedChange,
+      valueBefore: entry => this.valueBefore(entry),
+      isOwnWrite: revision =>
+        this.services.connections.find(connectionId)?.source?.store?.hasWritten(revision) === true,
+      openValue: (key, value, options) => atRest.open({ connectionId, key }, value, options),
+      leaseWords: entry => leases.wordsOf(entry),
+      earlierTimes: new EarlierTimes(timeOf, () => this.askForRows()),
+      clock: () => performance.now(),
+    };
+    const rows = new EntryRows(
+      this.tools,
+      this.model.etcdPrefixes,
+      () => this.askForRows(),
+      error => this.services.log.error('Describing events', error),
+    );
+    this.entryRows = rows;
+    this.disposables.add(
+      atRest.onDidChange(id => {
+        if (id === connectionId) {
+          rows.forget();
+          this.askForRows();
+        }
+      }),
+    );
+    this.disposables.add(
+      this.services.keyChanges.event(change => {
+        // The event of a write can arrive before the response to it.
+        if (change.connectionId === connectionId && !change.isByOtherClient) {
+          rows.forget();
+          this.askForRows();
+        }
+      }),
+    );
+    this.askForRows();
+  }
+
+  dispose(): void {
+    this.rest();
+    this.disposables.dispose();
+  }
+
+  private get connectionName(): string {
+    const { connectionId } = this.scope;
+    return this.services.connections.find(connectionId)?.configuration.name ?? connectionId;
+  }
+
+  private async open() {
+    const { connections } = this.services;
+    const { connectionId } = this.scope;
+    await (this.mayConnect ? connections.connect(connectionId) : resumeConnection(connections, connectionId));
+    return this.connectedStore();
+  }
+
+  /**
+   * Continues the watch when its connection is open again, and a restored one once the user has connected, for example with a
+   * password.
+   */
+  private resume({ configuration, state }: Connection): void {
+    if (configuration.id !== this.scope.connectionId || state.kind !== 'connected') {
+      return;
+    }
+    const { state: run } = this.run;
+    const isWaiting = !this.mayConnect && run.kind === 'ended' && run.compactRevision === undefined;
+    void (isWaiting ? this.run.continue() : this.run.resume());
+  }
+
+  private connectedStore() {
+    const { connectionId } = this.scope;
+    const store = this.services.connections.find(connectionId)?.source?.store;
+    if (!store) {
+      throw new EtcdscopeError('connection.closed', { connectionId });
+    }
+    return store;
+  }
+
+  /** Adds the previous value if it is known. */
+  private whole(entry: EventEntry): EventEntry {
+    return { ...entry, before: this.model.valueBefore(entry) };
+  }
+
+  private async valueBefore(entry: EventEntry): Promise<Uint8Array | undefined> {
+    return this.model.valueBefore(entry) ?? readBefore(this.connectedStore(), entry);
+  }
+
+  /** Sends the complete state to a new page. */
+  private begin(): void {
+    this.rest();
+    this.showView();
+    this.showFigures();
+    this.ticks = setInterval(() => {
+      this.showFigures();
+      this.showView({ isNeeded: false });
+      this.panel.keep();
+    }, figuresInterval);
+  }
+
+  /** Stops all updates of a hidden page. Events are still stored. */
+  private rest(): void {
+    clearInterval(this.ticks);
+    this.ticks = undefined;
+    this.batches.cancel();
+  }
+
+  private follow(): void {
+    const { state } = this.run;
+    const isOther = state.kind !== this.shownKind;
+    this.shownKind = state.kind;
+    if (isOther && state.kind === 'ended' && state.error !== undefined) {
+      this.services.log.error(`Watching on ${this.scope.connectionId}`, state.error);
+    }
+    if (isOther && state.kind === 'live') {
+      this.entryRows?.forget();
+    }
+    if (this.ticks !== undefined) {
+      this.batches.ask();
+      if (isOther) {
+        this.showView();
+      }
+    }
+  }
+
+  private change(change: () => void): void {
+    change();
+    this.showView();
+    this.askForRows();
+    this.showFigures();
+  }
+
+  /** Sends the rows on screen. Returns false if there is no page. */
+  private showRows(): boolean {
+    const { model, viewport } = this;
+    if (this.ticks === undefined || !this.entryRows) {
+      return false;
+    }
+    const { first, end, generation } = model;
+    const from = viewport.isFollowing
+      ? Math.max(first, end - viewport.limit)
+      : Math.max(first, Math.min(viewport.from, end));
+    const { rows, isComplete } = this.entryRows.rows(model.rows(from, from + viewport.limit));
+    this.panel.post('rows', { generation, first, end, from, rows });
+    if (!isComplete) {
+      this.batches.ask();
+    }
+    return true;
+  }
+
+  private askForRows(): void {
+    if (this.ticks !== undefined) {
+      this.batches.ask();
+    }
+  }
+
+  private showFigures(): void {
+    this.panel.post('figures', this.model.figures(Date.now()));
+  }
+
+  /** Sends the view. With `isNeeded: false`, only if it has changed. */
+  private showView({ isNeeded = true } = {}): void {
+    const { model, run, scope, services } = this;
+    const view = watchView({ model, state: run.state, scope, services, rows: this.entryRows });
+    const text = JSON.stringify(view);
+    if (isNeeded || text !== this.shownView) {
+      this.shownView = text;
+      this.panel.post('view', view);
+    }
+  }
+
+  private async details(id: number) {
+    const entry = this.model.find(id);
+    return entry?.kind === 'event' && this.tools
+      ? {
+          details: await eventDetails(entry, this.model.isPinned(entry.key), this.tools, this.model.etcdPrefixes),
+        }
+      : {};
+  }
+
+  private async export(): Promise<void> {
+    if (this.tools) {
+      // A copy, because new events can arrive while these are written.
+      const events = [...this.model.events()];
+      const lines = exportLines(events, this.tools, this.model.etcdPrefixes);
+      await saveEvents({ lines, count: events.length, name: scopeText(this.scope) });
+    }
+  }
+
+  /** Shows an error if the work fails. For work that no request of the page waits for. */
+  private attempt(what: string, work: Promise<unknown>): void {
+    work.catch((error: unknown) => {
+      if (hasCode(error, 'cancelled')) {
+        return;
+      }
+      this.services.log.error(what, error);
+      void showError(this.services, error);
+    });
+  }
+
+  /** Runs an action for the key of an event or a pin, if it still exists. */
+  act(id: number, action: EventAction): void {
+    const key = this.model.keyOf(id);
+    const entry = this.model.find(id);
+    if (key === undefined) {
+      return;
+    }
+    if (action === 'pin' || action === 'unpin' || action === 'togglePin') {
+      const isToPin = action === 'togglePin' ? !this.model.isPinned(key) : action === 'pin';
+      this.change(() => (isToPin ? this.model.pin(key) : this.model.unpin(key)));
+      return;
+    }
+    const target: KeyTarget = { connectionId: this.scope.connectionId, key };
+    const work = actOnKey(this.services, target, entry?.kind === 'event' ? this.whole(entry) : undefined, action);
+    // VS Code does not always return the focus to a webview after a dialog.
+    this.attempt(action, action === 'delete' ? work.then(() => this.panel.reveal()) : work);
+  }
+}

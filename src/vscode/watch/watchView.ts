@@ -1,0 +1,49 @@
+import * as l10n from '@vscode/l10n';
+import { errorAbout } from '../../capabilities/keys/errorAbout';
+import { isReadOnly } from '../shared/connections/connection';
+import { isKeyTarget } from '../shared/targets/keyTarget';
+import type { Services } from '../shared/services';
+import type { PinView, WatchView } from '../../protocol/watch';
+import { errorSentence, errorSummary } from '../../report/errors/errorSentences';
+import { shortened } from '../../report/messageText';
+import type { EntryRows } from './entryRows';
+import { readable } from './listEntry';
+import { stateView } from './stateView';
+import type { Pin, WatchModel } from './watchModel';
+import type { RunState } from './watchRun';
+import { scopeText, type WatchScope } from './watchScope';
+
+export interface ViewParts {
+  readonly model: WatchModel;
+  readonly state: RunState;
+  readonly scope: WatchScope;
+  readonly services: Services;
+  /** Undefined until the code that describes changes is loaded. */
+  readonly rows: EntryRows | undefined;
+}
+
+/** Returns everything that the page shows except the list and the figures. */
+export function watchView({ model, state, scope, services, rows }: ViewParts): WatchView {
+  const { connections } = services;
+  const configuration = connections.find(scope.connectionId)?.configuration;
+  return {
+    name: shortened(configuration?.name ?? scope.connectionId),
+    scope: !isKeyTarget(scope) && scope.prefix.length === 0 ? l10n.t('All keys') : scopeText(scope),
+    state: stateView(state, {
+      now: Date.now(),
+      sentence: error => errorSentence(errorAbout(error, scope), connections),
+      summary: errorSummary,
+    }),
+    filter: model.filter,
+    isPaused: model.isPaused,
+    isWritable: configuration !== undefined && !isReadOnly(connections.find(scope.connectionId)),
+    resources: model.resources,
+    namespaces: model.namespaces,
+    pins: model.pins.map(pin => pinView(pin, rows)),
+  };
+}
+
+function pinView({ id, key, count, latest }: Pin, rows: EntryRows | undefined): PinView {
+  const [row] = latest && rows ? rows.rows([latest]).rows : [];
+  return { id, key: readable(key), count, ...(row && { latest: row }) };
+}
