@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { decodeValue } from '../../../src/core/kubernetes';
 import { type AnyObject, type RecordedWrite, recordedWrites } from '../../support/recordedIncidents';
-import { guardedPut, LogWriter, message } from '../../unit/snapshot/logWriter';
+import { guardedPut, LogWriter, message } from '../../unit/core/snapshot/logWriter';
 
 const rounds = 3;
 const nodes = 1000;

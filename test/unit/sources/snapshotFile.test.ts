@@ -4,9 +4,9 @@ import { hasCode } from '../../../src/core/base/errors';
 import { openSnapshot } from '../../../src/core/snapshot';
 import { findCorruption } from '../../../src/sources/files/snapshotFile';
 import { seededRandom } from '../../support/seededRandom';
-import { claimPages, writeDatabase } from '../snapshot/databaseWriter';
-import { etcdContent, randomHistory } from '../snapshot/storedHistory';
-import { TemporaryFiles } from '../snapshot/temporaryFiles';
+import { claimPages, writeDatabase } from '../core/snapshot/databaseWriter';
+import { etcdContent, randomHistory } from '../core/snapshot/storedHistory';
+import { TemporaryFiles } from '../core/snapshot/temporaryFiles';
 
 const keys = Array.from({ length: 50 }, (_, index) => `/app/${index}`);
 const database = Buffer.from(

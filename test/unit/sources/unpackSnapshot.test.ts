@@ -7,7 +7,7 @@ import { deflateSync, gzipSync } from 'node:zlib';
 import { hasCode, isEtcdscopeError } from '../../../src/core/base/errors';
 import { readFormat } from '../../../src/core/snapshot/archive/unpacking';
 import { type UnpackingSizes, unpackSnapshot } from '../../../src/sources/files/unpackSnapshot';
-import { claimPages, writeDatabase } from '../snapshot/databaseWriter';
+import { claimPages, writeDatabase } from '../core/snapshot/databaseWriter';
 
 /** Several chunks long, and followed by a digest as the server sends it. */
 const database = writeDatabase(new Map([['key', new Map([['a', randomBytes(1024 * 1024)]])]]));

@@ -77,7 +77,7 @@ export interface Unchecked {
   readonly reason: UncheckedReason;
 }
 
-/** The result of a validation. An object without refusals can still be invalid: docs/editing.md lists the rules that are never checked. */
+/** The result of a validation. An object without refusals can still be invalid: docs/values.md lists the rules that are never checked. */
 export interface Validation {
   readonly refusals: readonly Refusal[];
   readonly unchecked: readonly Unchecked[];

@@ -1,0 +1,63 @@
+import assert from 'node:assert/strict';
+import { exec } from 'node:child_process';
+import { promisify } from 'node:util';
+import * as vscode from 'vscode';
+import { bytesFromText } from '../../../src/core/base/bytes';
+import { commands } from '../../../src/manifest/commands';
+import { settings } from '../../../src/manifest/ids';
+import { acceptUntilEnd } from '../connections/quickInput';
+import { closeEditors, startTestCluster, type TestCluster } from '../testCluster';
+
+describe('agents and the command line', function () {
+  this.timeout(60_000);
+  let cluster: TestCluster;
+  const { showInformationMessage, showQuickPick } = vscode.window;
+  const allow = (value: object | undefined) =>
+    vscode.workspace
+      .getConfiguration(settings.section)
+      .update(settings.agentConnections, value, vscode.ConfigurationTarget.Global);
+
+  async function invoke(name: string, input: object): Promise<string> {
+    const { content } = await vscode.lm.invokeTool(name, { input, toolInvocationToken: undefined });
+    return content.map(part => (part as vscode.LanguageModelTextPart).value).join('');
+  }
+
+  before(async () => {
+    cluster = await startTestCluster();
+    await cluster.put('/app/config', '{"port":8080,"password":"correct-horse"}');
+    Object.assign(vscode.window, {
+      showInformationMessage: async () => undefined,
+      showQuickPick: async (items: readonly vscode.QuickPickItem[]) => items[0],
+    });
+  });
+  after(async () => {
+    Object.assign(vscode.window, { showInformationMessage, showQuickPick });
+    await allow(undefined);
+    await closeEditors();
+    await cluster?.stop();
+  });
+
+  it('gives the agents of VS Code a value without its secret, until the connection is excluded', async () => {
+    const input = { connection: 'writable', what: 'get', key: '/app/config' };
+    assert.match(await invoke('etcd_connections', {}), /^writable\tcluster/m);
+    assert.match(await invoke('etcd_read', input), /password: \(hidden \w{12}\)\n +port: 8080/);
+    await allow({ writable: false });
+    assert.match(await invoke('etcd_read', input), /^There is no such connection/);
+    await allow(undefined);
+  });
+
+  it('copies a command that runs as it is @packaged', async () => {
+    await cluster.put("/it's $HOME", 'a b');
+    const target = { connectionId: 'writable', key: bytesFromText("/it's $HOME") };
+    await acceptUntilEnd(vscode.commands.executeCommand(commands.copyAsOwnCommand, target));
+    const { stdout } = await promisify(exec)(await vscode.env.clipboard.readText());
+    assert.equal(stdout, 'a b\n');
+  });
+
+  it('prepares the entry of the MCP server as a document that the user saves', async () => {
+    await vscode.commands.executeCommand(commands.addToAgents);
+    const document = vscode.window.activeTextEditor?.document ?? assert.fail('No document is open.');
+    const { command, args } = JSON.parse(document.getText()).mcpServers.etcdscope;
+    assert.deepEqual([command, args[1], document.isDirty], ['node', 'mcp', true]);
+  });
+});

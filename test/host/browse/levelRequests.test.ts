@@ -1,0 +1,46 @@
+import { setImmediate } from 'node:timers/promises';
+import * as vscode from 'vscode';
+import { LevelRequests } from '../../../src/vscode/browse/levelRequests';
+import { setContext } from '../../../src/vscode/shared/commandRegistry';
+import { contextKeys, views } from '../../../src/manifest/ids';
+import { assertIncludes, eventually } from '../../support/eventually';
+
+describe('the requests of a tree for its levels', () => {
+  after(() => setContext(contextKeys.hasReplacements, false));
+
+  it('fill an expanded directory if its parent is refreshed just when its rows are sent', async () => {
+    const { Collapsed, Expanded } = vscode.TreeItemCollapsibleState;
+    const changes = new vscode.EventEmitter<string | undefined>();
+    const requests = new LevelRequests<string>(row => changes.fire(row));
+    const asked: (string | undefined)[] = [];
+    const rowsOf = async (parent?: string) => {
+      asked.push(parent);
+      if (parent === 'connection' && asked.filter(each => each === parent).length === 1) {
+        void setImmediate().then(() => changes.fire(parent));
+      }
+      return parent === undefined ? ['connection'] : parent === 'connection' ? ['directory'] : [];
+    };
+    const view = vscode.window.createTreeView<string>(views.replacements, {
+      treeDataProvider: {
+        onDidChangeTreeData: changes.event,
+        getParent: () => undefined,
+        getChildren: parent => requests.rows(parent, rowsOf(parent)),
+        getTreeItem: id =>
+          requests.item(id, () => ({ id, label: id, collapsibleState: id === 'connection' ? Collapsed : Expanded })),
+      },
+    });
+    try {
+      await setContext(contextKeys.hasReplacements, true);
+      await vscode.commands.executeCommand(`${views.replacements}.focus`);
+      await eventually('the row to be selected', async () => {
+        // This fails until the view shows the row.
+        await view.reveal('connection').then(undefined, () => undefined);
+        return view.selection.length > 0;
+      });
+      await view.reveal('connection', { expand: true });
+      await eventually('the request for the directory', () => assertIncludes(asked, 'directory'));
+    } finally {
+      view.dispose();
+    }
+  });
+});

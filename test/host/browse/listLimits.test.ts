@@ -1,0 +1,48 @@
+import assert from 'node:assert/strict';
+import * as vscode from 'vscode';
+import { bytesFromText } from '../../../src/core/base/bytes';
+import { applyChanges } from '../../../src/core/writes';
+import { commands } from '../../../src/manifest/commands';
+import { views } from '../../../src/manifest/ids';
+import { eventually } from '../../support/eventually';
+import { quickPickOf } from '../connections/quickInput';
+import { searchValues } from '../search/replaceInValues';
+import { waitForViewText } from '../shownParts';
+import { answering, startTestCluster, type TestCluster } from '../testCluster';
+
+describe('more keys than a list shows', function () {
+  this.timeout(120_000);
+  const target = { connectionId: 'writable', prefix: bytesFromText('/sessions/') };
+  let cluster: TestCluster;
+
+  before(async () => {
+    cluster = await startTestCluster();
+    const changes = Array.from({ length: 50_001 }, (_, index) => ({
+      key: bytesFromText(`/sessions/${index}`),
+      value: bytesFromText('active'),
+      lease: 0n,
+    }));
+    await applyChanges(cluster.store, { changes, unchanged: 0, isUnordered: true });
+  });
+  after(() => cluster?.stop());
+
+  it('are searched with an example that is not from Kubernetes, and counted as "at least"', async function () {
+    const pick = await quickPickOf(this, commands.searchValues, target, true);
+    await eventually('the number of keys', () => assert.match(pick.title ?? '', /50,001 keys/));
+    assert.match(pick.placeholder ?? '', /rollout > 50/);
+    pick.hide();
+    await searchValues(target, 'active');
+    await waitForViewText(views.search, /At least 5,000 keys\./);
+  });
+
+  it('are listed as deleted up to a limit, which is named as the reason', async function () {
+    await cluster.store.deletePrefix(target.prefix);
+    await vscode.commands.executeCommand(commands.showDeletedKeys, { connectionId: 'writable' });
+    await waitForViewText(views.differences, /Only the last 50,000 deleted keys are listed\./);
+    const { dialogs } = await answering(this, [undefined], async () =>
+      vscode.commands.executeCommand(commands.restoreKeys),
+    );
+    assert.match(dialogs[0]?.detail ?? '', /and 49,990 more/);
+    assert.equal(dialogs[0]?.choices[0], 'Restore 50,000 Keys');
+  });
+});

@@ -1,0 +1,93 @@
+import assert from 'node:assert/strict';
+import { access, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import * as vscode from 'vscode';
+import { bytesFromText } from '../../../src/core/base/bytes';
+import { commands } from '../../../src/manifest/commands';
+import { notWrittenSentence } from '../../../src/report/notWrittenSentence';
+import { eventually } from '../../support/eventually';
+import { startTestCluster, type TestCluster } from '../testCluster';
+
+describe('exporting keys to a file', function () {
+  this.timeout(60_000);
+  let cluster: TestCluster;
+  let folder: string;
+  const { showErrorMessage, showInformationMessage, showQuickPick, showSaveDialog } = vscode.window;
+
+  before(async () => {
+    cluster = await startTestCluster();
+    folder = await mkdtemp(join(tmpdir(), 'etcdscope-export-'));
+    await cluster.put('/kept/a', 'value');
+    await cluster.put(bytesFromText('/kept/b\0c'), 'value');
+  });
+  after(async () => {
+    Object.assign(vscode.window, { showErrorMessage, showInformationMessage, showQuickPick, showSaveDialog });
+    await cluster?.stop();
+    await rm(folder, { recursive: true, force: true });
+  });
+
+  /** Exports the directory `/kept/`, or what is selected, and returns the first message. */
+  const exportTo = (path: string, format: string, fromPalette = false) =>
+    new Promise<string>((resolve, reject) => {
+      const show = async (message: string) => resolve(message);
+      Object.assign(vscode.window, {
+        showErrorMessage: show,
+        showInformationMessage: show,
+        showQuickPick: async (items: readonly vscode.QuickPickItem[]) => items.find(({ label }) => label === format),
+        showSaveDialog: async () => vscode.Uri.file(path),
+      });
+      const row = { connectionId: 'writable', prefix: bytesFromText('/kept/') };
+      const passed = fromPalette ? [] : [row, [row]];
+      vscode.commands.executeCommand(commands.exportKeys, ...passed).then(undefined, reject);
+    });
+
+  it('says which keys a script does not write', async () => {
+    const file = join(folder, 'keys.sh');
+    assert.equal(
+      await exportTo(file, 'Script'),
+      'Exported 1 key. Not exported, because no shell can pass their zero bytes: 1 key.',
+    );
+    assert.equal((await readFile(file, 'utf8')).match(/etcdctl put/g)?.length, 1);
+  });
+
+  it('exports the selected rows if it is called from the Command Palette', async () => {
+    for (const name of ['/kept/a', '/more/a', '/other/a']) {
+      await cluster.put(name, 'value');
+    }
+    await vscode.commands.executeCommand(commands.refreshAll);
+    await vscode.commands.executeCommand(commands.revealInTree, {
+      connectionId: 'writable',
+      prefix: bytesFromText('/more/'),
+    });
+    const exported = async (file: string) => {
+      await exportTo(join(folder, file), 'JSON Lines', true);
+      const lines = (await readFile(join(folder, file), 'utf8')).trim().split('\n');
+      return lines.map(line => JSON.parse(line).key);
+    };
+    assert.deepEqual(await exported('one.jsonl'), ['/more/a']);
+    await vscode.commands.executeCommand('list.collapse');
+    await vscode.commands.executeCommand('list.expandSelectionDown');
+    // VS Code reports a selection some time after the command that changed it.
+    await eventually('both rows to be selected', async () => {
+      await vscode.commands.executeCommand(commands.copyKey);
+      return (await vscode.env.clipboard.readText()) === '/more/\n/other/';
+    });
+    assert.deepEqual(await exported('two.jsonl'), ['/more/a', '/other/a']);
+  });
+
+  it('says why nothing was written', async () => {
+    const file = join(folder, 'file');
+    await writeFile(file, '');
+    assert.match(await exportTo(folder, 'Folder'), /already exists\. Choose a different name\.$/);
+    for (const format of ['Folder', 'YAML']) {
+      assert.match(await exportTo(join(file, 'keys'), format), /cannot be written \(ENOTDIR\)\.$/);
+    }
+    await access(file);
+    // The user that runs the tests can be root, who can write everywhere.
+    assert.equal(
+      notWrittenSentence('/etc/keys', Object.assign(new Error(), { code: 'EACCES' })),
+      'The current user has no permission to write /etc/keys. Choose a different folder.',
+    );
+  });
+});

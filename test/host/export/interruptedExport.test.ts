@@ -1,0 +1,46 @@
+import assert from 'node:assert/strict';
+import { mkdtemp, readdir, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import * as vscode from 'vscode';
+import { removeLeftFiles } from '../../../src/core/base/partialFiles';
+import { cleanUp } from '../../../src/vscode/shared/earlierWindows';
+import { Log } from '../../../src/vscode/shared/log';
+import { startWork } from '../../support/startWork';
+import { startTestCluster, type TestCluster } from '../testCluster';
+
+describe('an export that was interrupted with its window', function () {
+  this.timeout(60_000);
+  let cluster: TestCluster;
+  let folder: string;
+  before(async () => {
+    cluster = await startTestCluster();
+    folder = await mkdtemp(join(tmpdir(), 'etcdscope-interrupted-'));
+  });
+  after(async () => {
+    await cluster?.stop();
+    await rm(folder, { recursive: true, force: true });
+  });
+
+  it('is reported once by a later window, with the name of its file', async () => {
+    const file = join(folder, 'keys.jsonl');
+    const { kill } = await startWork('file', { endpoint: cluster.etcd.endpoints[0] ?? '', path: file });
+    await kill();
+    const { showWarningMessage } = vscode.window;
+    const message = new Promise<string>(resolve =>
+      Object.assign(vscode.window, { showWarningMessage: async (text: string) => resolve(text) }),
+    );
+
+    try {
+      await cleanUp(new Log(), folder, folder);
+      assert.equal(
+        await message,
+        `Writing '${file}' was interrupted when its window ended. Nothing was saved: any file with this name is an older one.`,
+      );
+      assert.deepEqual(await readdir(folder), []);
+      assert.deepEqual(await removeLeftFiles(), [], 'the next window has nothing to report');
+    } finally {
+      Object.assign(vscode.window, { showWarningMessage });
+    }
+  });
+});

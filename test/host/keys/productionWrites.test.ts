@@ -1,0 +1,136 @@
+import assert from 'node:assert/strict';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import * as vscode from 'vscode';
+import { bytesFromText } from '../../../src/core/base/bytes';
+import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
+import { commands } from '../../../src/manifest/commands';
+import { type RunningEtcd, startEtcd } from '../../support/etcd';
+import { skip } from '../../support/skip';
+import { replaceFound, searchValues } from '../search/replaceInValues';
+import { closeEditors, startTestCluster, type TestCluster, uriOf } from '../testCluster';
+import { setConnections, untilConnected } from '../testConnections';
+
+/** How a person comes to the last question of a command. All other questions are answered with yes. */
+interface Write {
+  readonly run: () => Thenable<unknown>;
+  /** What is chosen in the lists, in their order. */
+  readonly choices?: readonly RegExp[];
+  /** What is typed into the first input box that is not the confirmation. */
+  readonly text?: string;
+  readonly file?: string;
+}
+
+describe('a production connection', function () {
+  this.timeout(120_000);
+  let cluster: TestCluster;
+  let otherEtcd: RunningEtcd;
+  let other: EtcdStore;
+  let folder: string;
+  const { showInformationMessage, showInputBox, showOpenDialog, showQuickPick, showWarningMessage } = vscode.window;
+  const original = { showInformationMessage, showInputBox, showOpenDialog, showQuickPick, showWarningMessage };
+
+  const production = { connectionId: 'production' };
+  const key = (name: string) => ({ ...production, key: bytesFromText(name) });
+  const call = (command: string, ...rest: readonly unknown[]) => vscode.commands.executeCommand(command, ...rest);
+  const uri = (name: string) => uriOf(name, 'production');
+
+  /** Returns what had to be typed, as the input boxes show it. With `accepts`, it is typed. */
+  async function typedIn({ run, choices = [], text, file }: Write, accepts = false): Promise<readonly string[]> {
+    const typed: string[] = [];
+    const rest = [...choices];
+    Object.assign(vscode.window, {
+      showWarningMessage: async (_message: string, _options: vscode.MessageOptions, first?: string) => first,
+      showInformationMessage: async () => undefined,
+      showInputBox: async ({ placeHolder }: vscode.InputBoxOptions) => {
+        if (placeHolder === undefined) {
+          return text;
+        }
+        typed.push(placeHolder);
+        return accepts ? placeHolder : undefined;
+      },
+      showQuickPick: async (items: readonly vscode.QuickPickItem[]) => {
+        const label = rest.shift();
+        return items.find(item => label?.test(item.label));
+      },
+      showOpenDialog: async () => (file === undefined ? undefined : [vscode.Uri.file(join(folder, file))]),
+    });
+    try {
+      // The Explorer reports what the user declined as an error.
+      await Promise.resolve(run()).catch(() => undefined);
+    } finally {
+      Object.assign(vscode.window, original);
+    }
+    return typed;
+  }
+
+  before(async function () {
+    if (process.env.ETCDSCOPE_HOST_EXTENSION === 'packaged') {
+      skip(this, 'dialogs can only be answered for an extension under development');
+    }
+    folder = await mkdtemp(join(tmpdir(), 'etcdscope-production-'));
+    await writeFile(join(folder, 'value'), 'new');
+    await writeFile(join(folder, 'keys.jsonl'), '{"key":"/a/1","value":"new"}');
+    cluster = await startTestCluster();
+    otherEtcd = await startEtcd();
+    other = await openEtcd({ endpoints: otherEtcd.endpoints });
+    await setConnections([
+      { id: 'production', name: 'Production', endpoints: cluster.etcd.endpoints, production: true },
+      { id: 'other', name: 'Other', endpoints: otherEtcd.endpoints },
+    ]);
+    await untilConnected('production');
+    await untilConnected('other');
+    await cluster.put('/a/1', 'old');
+    await cluster.put('/a/2', 'old');
+    await other.put(bytesFromText('/a/1'), bytesFromText('new'));
+    const lease = await cluster.store.leases.grant(3600);
+    await cluster.store.put(bytesFromText(`/lock/${lease.toString(16)}`), bytesFromText(''), { lease });
+  });
+  after(async () => {
+    other?.close();
+    await cluster?.stop();
+    await otherEtcd?.stop();
+    await (folder && rm(folder, { recursive: true, force: true }));
+  });
+  afterEach(closeEditors);
+
+  const writes: Readonly<Record<string, Write>> = {
+    'Delete Key': { run: () => call(commands.deleteKey, key('/a/1')) },
+    'Delete Keys': { run: () => call(commands.deleteKeys, key('/a/1'), [key('/a/1'), key('/a/2')]) },
+    'Delete Prefix': { run: () => call(commands.deletePrefix, { ...production, prefix: bytesFromText('/a/') }) },
+    Rename: { run: () => call(commands.renameKey, key('/a/1')), text: '/b' },
+    Duplicate: { run: () => call(commands.duplicateKey, key('/a/1')), text: '/b' },
+    'Load Value from File': { run: () => call(commands.loadValue, key('/a/1')), file: 'value' },
+    'Import Keys': { run: () => call(commands.importKeys, production), file: 'keys.jsonl' },
+    'Copy to Connection': {
+      run: () => call(commands.copyToConnection, { connectionId: 'other', key: bytesFromText('/a/1') }),
+      choices: [/^Production/],
+      text: '/a/1',
+    },
+    'Replace in Values': { run: () => searchValues(production, 'old').then(replaceFound), text: 'new' },
+    'Set Time to Live': { run: () => call(commands.setTimeToLive, key('/a/1')), text: '2h' },
+    'Revoke a lease': { run: () => call(commands.showLeases, production), choices: [/^\/lock/, /^Revoke/] },
+    'Release a lock': { run: () => call(commands.showLocks, production), choices: [/^\/lock/, /^Release/] },
+    Compact: { run: () => call(commands.compact, production), choices: [/^No History/] },
+    Defragment: { run: () => call(commands.defragment, production), choices: [/./] },
+    "Delete in VS Code's Explorer": { run: () => vscode.workspace.fs.delete(uri('/a/1')) },
+    "Rename in VS Code's Explorer": { run: () => vscode.workspace.fs.rename(uri('/a/1'), uri('/b')) },
+    "Copy in VS Code's Explorer": { run: () => vscode.workspace.fs.copy(uri('/a/1'), uri('/b')) },
+  };
+  for (const [title, write] of Object.entries(writes)) {
+    it(`is changed by ${title} only after its name or the prefix is typed`, async () => {
+      const { revision } = await cluster.store.range({ key: bytesFromText('/a/1') });
+      const typed = await typedIn(write);
+      assert.deepEqual(typed, [title === 'Delete Prefix' ? '/a/' : 'Production']);
+      assert.equal((await cluster.store.range({ key: bytesFromText('/a/1') })).revision, revision);
+    });
+  }
+
+  it('is changed by Undo only after its name is typed', async () => {
+    await typedIn(writes['Import Keys'] as Write, true);
+    const { revision } = await cluster.store.range({ key: bytesFromText('/a/1') });
+    assert.deepEqual(await typedIn({ run: () => call(commands.undoLastChange) }), ['Production']);
+    assert.equal((await cluster.store.range({ key: bytesFromText('/a/1') })).revision, revision);
+  });
+});

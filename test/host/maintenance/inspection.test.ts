@@ -1,0 +1,58 @@
+import assert from 'node:assert/strict';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import * as vscode from 'vscode';
+import { commands } from '../../../src/manifest/commands';
+import { extensionId } from '../../../src/manifest/ids';
+import type { ReportView } from '../../../src/report/reportView';
+import { startDemoEtcd } from '../../support/demo/demoEtcd';
+import type { RunningEtcd } from '../../support/etcd';
+import { acceptUntilEnd } from '../connections/quickInput';
+import { closeEditors } from '../testCluster';
+import { setConnections, untilConnected } from '../testConnections';
+
+const connectionId = 'inspected';
+
+describe('inspecting a keyspace', function () {
+  this.timeout(60_000);
+  let directory: string;
+  let etcd: RunningEtcd;
+
+  before(async function () {
+    this.timeout(120_000);
+    directory = await mkdtemp(join(tmpdir(), 'etcdscope-inspection-'));
+    etcd = await startDemoEtcd(directory);
+    await vscode.extensions.getExtension(extensionId)?.activate();
+    await setConnections([{ id: connectionId, name: 'inspected', endpoints: etcd.endpoints }]);
+    await untilConnected(connectionId);
+  });
+  after(async () => {
+    await closeEditors();
+    await setConnections(undefined);
+    await etcd?.stop();
+    await rm(directory, { recursive: true, force: true });
+  });
+
+  it('shows what takes the space, and what has grown since @packaged', async () => {
+    const analyze = () => vscode.commands.executeCommand<ReportView>(commands.analyzeSpace, { connectionId });
+    const first = await analyze();
+    assert.match(first.verdict.detail, /^\/registry\/configmaps\/data-platform\/big-500k takes \d+% of/);
+    assert.match(first.verdict.sentence, /^[\d.]+ MiB of 2 GiB: nothing to do$/);
+    const titles = ({ sections }: ReportView) => sections.map(({ title }) => title);
+    assert.ok(!titles(first).includes('What Has Changed'));
+    assert.ok(titles(await analyze()).includes('What Has Changed'));
+  });
+
+  it('checks the upgrade to the release after that of the nodes', async () => {
+    let view: ReportView | undefined;
+    const check = vscode.commands
+      .executeCommand<ReportView>(commands.checkKubernetesUpgrade, { connectionId })
+      .then(result => {
+        view = result;
+      });
+    await acceptUntilEnd(check);
+    assert.equal(view?.title, 'Kubernetes Upgrade to 1.37');
+    assert.equal(view?.verdict.level, 'bad');
+  });
+});

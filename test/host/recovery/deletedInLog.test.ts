@@ -1,0 +1,126 @@
+import assert from 'node:assert/strict';
+import { cp, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import * as vscode from 'vscode';
+import { bytesFromText, emptyBytes } from '../../../src/core/base/bytes';
+import { snapshotEntry } from '../../../src/vscode/backups/snapshotEntry';
+import { commands } from '../../../src/manifest/commands';
+import type { ReportView } from '../../../src/report/reportView';
+import { LogWriter, message, put } from '../../unit/core/snapshot/logWriter';
+import {
+  answering,
+  closeEditors,
+  openEditor,
+  startTestCluster,
+  type TestCluster,
+  uriOf,
+  valueText,
+} from '../testCluster';
+
+describe('the write-ahead log of a member', function () {
+  this.timeout(60_000);
+  let cluster: TestCluster;
+  let folder: string;
+  const { showQuickPick } = vscode.window;
+  const connectionId = () => snapshotEntry(folder, []).id;
+
+  before(async () => {
+    cluster = await startTestCluster();
+    for (const name of ['a', 'b', 'c']) {
+      await cluster.put(`/lost/${name}`, `value of ${name}`);
+    }
+    await cluster.store.deletePrefix(bytesFromText('/lost/'));
+    const { revision } = await cluster.put('/lost/c', 'another');
+    await cluster.etcd.etcdctl(['compact', String(revision)]);
+    folder = await mkdtemp(join(tmpdir(), 'etcdscope-log-host-'));
+    // While the server writes to it.
+    await cp(cluster.etcd.members[0]?.dataDirectory ?? '', folder, { recursive: true });
+    Object.assign(vscode.window, {
+      showQuickPick: async (items: readonly vscode.QuickPickItem[]) => items.find(({ label }) => label === 'Writable'),
+    });
+    assert.equal(await vscode.commands.executeCommand(commands.openSnapshot, vscode.Uri.file(folder)), true);
+  });
+  after(async () => {
+    Object.assign(vscode.window, { showQuickPick });
+    await closeEditors();
+    await vscode.commands.executeCommand(commands.clearComparison);
+    await vscode.commands.executeCommand(commands.closeSnapshot, { connectionId: connectionId() });
+    await cluster?.stop();
+    await rm(folder, { recursive: true, force: true });
+  });
+
+  it('says when something was deleted that is still missing @packaged', async () => {
+    const target = { connectionId: connectionId() };
+    const view = await vscode.commands.executeCommand<ReportView>(commands.showTimeline, target);
+    assert.deepEqual(view.sections[1]?.table?.rows, [[[{ code: '/lost/' }], [''], ['2']]]);
+    assert.ok(view.actions.some(({ label }) => label === 'Show Deleted Keys (2)'));
+  });
+
+  it('shows former values in documents that cannot be written', async () => {
+    const uri = uriOf('/lost/a', connectionId()).with({ query: 'revision=2' });
+    const document = await openEditor(uri);
+    assert.equal(document.getText(), 'value of a');
+    await assert.rejects(async () => vscode.workspace.fs.writeFile(uri, bytesFromText('x')));
+  });
+
+  it('restores deleted keys to the cluster, and no others', async function () {
+    const target = { connectionId: connectionId(), prefix: emptyBytes };
+    await vscode.commands.executeCommand(commands.showDeletedKeys, target);
+    const { dialogs } = await answering(this, ['Restore 2 Keys'], async () =>
+      vscode.commands.executeCommand(commands.restoreKeys),
+    );
+    assert.match(dialogs[0]?.detail ?? '', /'\/lost\/a'\n'\/lost\/b'$/);
+    const values = await Promise.all(['a', 'b', 'c'].map(name => cluster.get(`/lost/${name}`)));
+    assert.deepEqual(values.map(valueText), ['value of a', 'value of b', 'another']);
+  });
+
+  it('also has what was deleted after it was copied, and says that it may be outdated', async function () {
+    await cluster.put('/lost/c', 'later');
+    const { revision } = await cluster.store.delete(bytesFromText('/lost/c'));
+    const { showInputBox } = vscode.window;
+    Object.assign(vscode.window, { showInputBox: async () => '/lost/' });
+    try {
+      const find = () => vscode.commands.executeCommand<ReportView>(commands.recoverDeletedKeys);
+      const levels = async () => (await find()).sections[0]?.findings?.map(({ level }) => level);
+      assert.deepEqual(await levels(), ['good', 'warning']);
+      await cluster.etcd.etcdctl(['compact', String(revision)]);
+      assert.deepEqual(await levels(), ['information', 'warning']);
+    } finally {
+      Object.assign(vscode.window, { showInputBox });
+    }
+    await vscode.commands.executeCommand(commands.showDeletedKeys, {
+      connectionId: connectionId(),
+      prefix: emptyBytes,
+    });
+    const { dialogs } = await answering(this, ['Restore 1 Key'], async () =>
+      vscode.commands.executeCommand(commands.restoreKeys),
+    );
+    assert.match(dialogs[0]?.detail ?? '', /Deleted after the end of the log, so that later changes are lost: 1 key/);
+    assert.equal(valueText(await cluster.get('/lost/c')), 'another');
+  });
+
+  it('says what is uncertain in a log without its beginning, whose last write may not have been committed', async () => {
+    const directory = await mkdtemp(join(tmpdir(), 'etcdscope-log-end-'));
+    const deletion = (key: string) => message({ 1: 9, 5: message({ 1: bytesFromText(key) }) });
+    const writer = new LogWriter().entry(50, message({ 1: 9, 4: put('/app/a', '1') }));
+    await mkdir(join(directory, 'wal'));
+    await writeFile(
+      join(directory, 'wal', `${'0'.repeat(16)}-${'0'.repeat(16)}.wal`),
+      writer.commit(50).entry(51, deletion('/app/a')).finish(),
+    );
+    const target = { connectionId: snapshotEntry(directory, []).id };
+    try {
+      assert.equal(await vscode.commands.executeCommand(commands.openSnapshot, vscode.Uri.file(directory)), true);
+      const view = await vscode.commands.executeCommand<ReportView>(commands.showTimeline, target);
+      const notice = String(view.notice);
+      assert.match(notice, /^The last write in this log is not shown, .* committed: the deletion of '\/app\/a'\./);
+      assert.equal(view.verdict.sentence, 'The last deletion in the log may not have been committed');
+      assert.match(notice, /All revisions are estimates/);
+      assert.match(view.facts.at(-1) ?? '', /^revisions ≈ \d+ to ≈ \d+$/);
+    } finally {
+      await vscode.commands.executeCommand(commands.closeSnapshot, target);
+      await rm(directory, { recursive: true, force: true });
+    }
+  });
+});

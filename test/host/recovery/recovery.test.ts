@@ -1,0 +1,270 @@
+import assert from 'node:assert/strict';
+import { access, mkdtemp, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { delimiter, join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import * as vscode from 'vscode';
+import { bytesFromText } from '../../../src/core/base/bytes';
+import { openEtcd } from '../../../src/core/etcd';
+import { snapshotEntry } from '../../../src/vscode/backups/snapshotEntry';
+import { commands } from '../../../src/manifest/commands';
+import type { ReportView } from '../../../src/report/reportView';
+import { temporaryParent } from '../../../src/sources/files/temporaryFolder';
+import { eventually } from '../../support/eventually';
+import { repositoryRoot } from '../../support/repositoryRoot';
+import { answering, closeEditors, startTestCluster, type TestCluster, valueText } from '../testCluster';
+
+const bytes = bytesFromText;
+const packed = join(repositoryRoot, 'test/fixtures/kubernetes-a/snapshot.db.gz');
+
+describe('bringing back what was deleted', function () {
+  this.timeout(60_000);
+  let cluster: TestCluster;
+  let directory: string;
+  let connectionId: string;
+
+  before(async () => {
+    cluster = await startTestCluster();
+    directory = await mkdtemp(join(tmpdir(), 'etcdscope-recovery-host-'));
+    const path = join(directory, 'kubernetes.db');
+    await writeFile(path, gunzipSync(await readFile(packed)));
+    connectionId = snapshotEntry(path, []).id;
+    assert.equal(await vscode.commands.executeCommand(commands.openSnapshot, vscode.Uri.file(path)), true);
+  });
+  after(async () => {
+    await vscode.commands.executeCommand(commands.clearComparison);
+    await vscode.commands.executeCommand(commands.closeSnapshot, { connectionId });
+    await cluster?.stop();
+    await rm(directory, { recursive: true, force: true });
+  });
+  afterEach(closeEditors);
+
+  /** Exports a target, or the listed differences, to a file, and returns its text. */
+  const exported = async (context: Mocha.Context, answer?: string, target?: object) => {
+    const file = join(directory, `${answer}.yaml`);
+    const command = target ? commands.exportManifests : commands.exportDifferenceManifests;
+    const { showSaveDialog } = vscode.window;
+    Object.assign(vscode.window, { showSaveDialog: async () => vscode.Uri.file(file) });
+    try {
+      await answering(context, answer ? [answer] : [], async () => vscode.commands.executeCommand(command, target));
+    } finally {
+      Object.assign(vscode.window, { showSaveDialog });
+    }
+    assert.equal((await stat(file)).mode & 0o777, 0o600);
+    return readFile(file, 'utf8');
+  };
+
+  it('exports a namespace with everything in it, for its owner only', async function () {
+    const target = { connectionId, key: bytes('/registry/namespaces/shop') };
+    const text = await exported(this, 'Include Secrets', target);
+    assert.match(text, /^# \d+ objects from kubernetes\.db/);
+    const kinds = [...text.matchAll(/^kind: (\w+)$/gm)].map(([, kind]) => kind);
+    assert.equal(kinds[0], 'Namespace');
+    assert.ok(kinds.indexOf('Secret') < kinds.indexOf('Deployment'));
+    assert.deepEqual(
+      [...text.matchAll(/^ {2}namespace: (.+)$/gm)].filter(([, name]) => name !== 'shop'),
+      [],
+    );
+    const without = await exported(this, 'Leave Out Secrets', target);
+    assert.doesNotMatch(without, /^kind: Secret$/m);
+    assert.match(without, /^# Not included: Secrets \(\d+\)\.$/m);
+  });
+
+  it('restores deleted keys with the leases that still exist, and none whose lease is gone', async function () {
+    const { store } = cluster;
+    const [lasting, revoked] = [await store.leases.grant(3600), await store.leases.grant(3600)];
+    await store.put(bytes('/gone/a'), bytes('1'));
+    await store.put(bytes('/gone/address'), bytes('2'), { lease: revoked });
+    await store.put(bytes('/gone/session'), bytes('3'), { lease: lasting });
+    await store.deletePrefix(bytes('/gone/'));
+    await store.leases.revoke(revoked);
+    const target = { connectionId: 'writable', prefix: bytes('/gone/') };
+    await vscode.commands.executeCommand(commands.showDeletedKeys, target);
+    const { dialogs } = await answering(this, ['Restore 2 Keys'], async () =>
+      vscode.commands.executeCommand(commands.restoreKeys),
+    );
+    const detail = dialogs[0]?.detail ?? '';
+    assert.match(detail, /^Created again with their leases, and DELETED when these expire: 1 key\.$/m);
+    assert.match(detail, /^Not restored, because they had a lease [^\n]*: 1 key\.$/m);
+    const { keyValues } = await store.range({ key: bytes('/gone/'), rangeEnd: bytes('/gone0') });
+    assert.deepEqual(
+      keyValues.map(({ value, lease }) => [Buffer.from(value).toString(), lease]),
+      [
+        ['1', 0n],
+        ['3', lasting],
+      ],
+    );
+    const { revision } = await store.delete(bytes('/gone/session'));
+    const before = { connectionId: 'writable', key: bytes('/gone/session'), revision: revision - 1n };
+    const one = await answering(this, ['Restore Key'], async () =>
+      vscode.commands.executeCommand(commands.restoreRevision, before),
+    );
+    assert.match(one.dialogs[0]?.detail ?? '', /^The key keeps its lease and is deleted when it expires\.$/m);
+    assert.equal((await store.get(bytes('/gone/session')))?.lease, lasting);
+    await store.leases.revoke(lasting);
+  });
+
+  it('restores no lease of a snapshot that is not known to be from the same cluster', async function () {
+    const { store, etcd } = cluster;
+    const lease = await store.leases.grant(3600);
+    await store.put(bytes('/foreign/session'), bytes('1'), { lease });
+    const path = join(directory, 'foreign.db');
+    await etcd.etcdctl(['snapshot', 'save', path]);
+    await store.delete(bytes('/foreign/session'));
+    const { id } = snapshotEntry(path, []);
+    assert.equal(await vscode.commands.executeCommand(commands.openSnapshot, vscode.Uri.file(path)), true);
+    const { showQuickPick, showInformationMessage } = vscode.window;
+    const said: string[] = [];
+    Object.assign(vscode.window, {
+      showQuickPick: async (items: readonly vscode.QuickPickItem[]) => items.find(({ label }) => label === 'Writable'),
+      showInformationMessage: async (message: string) => void said.push(message),
+    });
+    try {
+      await answering(this, [], async () =>
+        vscode.commands.executeCommand(commands.restoreFrom, { connectionId: id, prefix: bytes('/foreign/') }),
+      );
+    } finally {
+      Object.assign(vscode.window, { showQuickPick, showInformationMessage });
+      await vscode.commands.executeCommand(commands.closeSnapshot, { connectionId: id });
+    }
+    assert.match(said.join(), /nothing to restore\. Not restored, because they had a lease/);
+    assert.equal(await store.get(bytes('/foreign/session')), undefined);
+    await store.leases.revoke(lease);
+  });
+
+  it('restores what it can after a compaction, and names the rest', async function () {
+    const { store, etcd } = cluster;
+    await store.put(bytes('/late/a'), bytes('1'));
+    await store.put(bytes('/late/b'), bytes('2'));
+    const { revision } = await store.delete(bytes('/late/a'));
+    await store.delete(bytes('/late/b'));
+    await vscode.commands.executeCommand(commands.showDeletedKeys, {
+      connectionId: 'writable',
+      prefix: bytes('/late/'),
+    });
+    await etcd.etcdctl(['compact', String(revision)]);
+    const { showInformationMessage } = vscode.window;
+    const said: string[] = [];
+    Object.assign(vscode.window, { showInformationMessage: async (message: string) => void said.push(message) });
+    try {
+      await answering(this, ['Restore 2 Keys'], async () => vscode.commands.executeCommand(commands.restoreKeys));
+    } finally {
+      Object.assign(vscode.window, { showInformationMessage });
+    }
+    assert.match(said.join(), /Restored 1 of 2 keys\. Not restored, because .* no longer available: '\/late\/a'\./);
+    assert.equal(valueText(await store.get(bytes('/late/b'))), '2');
+  });
+
+  it('writes volume claims no later than the StatefulSet, which would create new ones', async function () {
+    const { store } = cluster;
+    const names = ['statefulsets/a/db', 'persistentvolumeclaims/a/data-db-0'];
+    for (const name of names) {
+      await store.put(bytes(`/registry/${name}`), bytes('{}'));
+    }
+    await store.deletePrefix(bytes('/registry/'));
+    const target = { connectionId: 'writable', prefix: bytes('/registry/') };
+    await vscode.commands.executeCommand(commands.showDeletedKeys, target);
+    await answering(this, ['Restore 2 Keys'], async () => vscode.commands.executeCommand(commands.restoreKeys));
+    const [workload = 0n, claim = 0n] = await Promise.all(
+      names.map(async name => (await store.get(bytes(`/registry/${name}`)))?.modRevision),
+    );
+    assert.ok(claim > 0n && claim <= workload);
+    await store.deletePrefix(bytes('/registry/'));
+  });
+
+  it('restores everything in a namespace with its key', async function () {
+    const { store, etcd } = cluster;
+    const [namespace, inside] = ['/registry/namespaces/whole', '/registry/configmaps/whole/a'].map(bytes);
+    assert.ok(namespace && inside);
+    await store.put(inside, bytes('{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"a"}}'));
+    const { revision } = await store.put(namespace, bytes('{"apiVersion":"v1","kind":"Namespace","metadata":{}}'));
+    await store.deletePrefix(bytes('/registry/'));
+    const target = { connectionId: 'writable', prefix: bytes('/registry/') };
+    await vscode.commands.executeCommand(commands.showDeletedKeys, target);
+    const difference = { kind: 'deleted', key: namespace, leftRevision: revision, rightRevision: revision + 1n };
+    const node = { kind: 'difference', connectionId: 'writable', key: namespace, name: 'whole', difference };
+    await answering(this, ['Restore 2 Keys'], async () => vscode.commands.executeCommand(commands.restoreKey, node));
+    assert.ok(await store.get(inside));
+    const { revision: end } = await store.deletePrefix(bytes('/registry/'));
+    // Other tests count what was deleted.
+    await etcd.etcdctl(['compact', String(end)]);
+  });
+
+  it('restores an object as it was before anybody asked for its deletion', async function () {
+    const { store } = cluster;
+    const key = bytes('/registry/namespaces/gone');
+    const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'gone' } };
+    const terminating = {
+      ...namespace,
+      metadata: { ...namespace.metadata, deletionTimestamp: '2026-01-01T00:00:00Z' },
+    };
+    for (const state of [namespace, terminating, { ...terminating, spec: {} }]) {
+      await store.put(key, bytes(JSON.stringify(state)));
+    }
+    await store.delete(key);
+    const target = { connectionId: 'writable', prefix: bytes('/registry/namespaces/') };
+    await vscode.commands.executeCommand(commands.showDeletedKeys, target);
+    assert.match(await exported(this), /\n---\napiVersion: v1\nkind: Namespace\nmetadata:\n {2}name: gone\n$/);
+    await answering(this, ['Restore 1 Key'], async () => vscode.commands.executeCommand(commands.restoreKeys));
+    assert.equal(valueText(await store.get(key)), JSON.stringify(namespace));
+    await store.delete(key);
+  });
+
+  it('finds deleted keys in a backup from before the cluster was set up anew, and shows the doubt', async () => {
+    const { store } = cluster;
+    const key = bytes('/registry/namespaces/kube-system');
+    const metadata = { name: 'kube-system', uid: 'new' };
+    await store.put(key, bytes(JSON.stringify({ apiVersion: 'v1', kind: 'Namespace', metadata })));
+    const { showInputBox } = vscode.window;
+    Object.assign(vscode.window, { showInputBox: async () => '/registry/configmaps/' });
+    try {
+      const target = { connectionId: 'writable' };
+      const view = await vscode.commands.executeCommand<ReportView>(commands.recoverDeletedKeys, target);
+      assert.match(view.verdict.sentence, /^'kubernetes\.db' has \d+ keys that this cluster does not have$/);
+      assert.match(view.verdict.detail, /before this cluster was set up anew, or it is from a different cluster/);
+      const found = view.sections[0]?.findings?.map(({ level, action }) => [level, action?.label]);
+      // The count includes four keys that only the history of the snapshot has, which a comparison would not list.
+      assert.deepEqual(found?.[1], ['warning', 'Show Deleted Keys']);
+    } finally {
+      Object.assign(vscode.window, { showInputBox });
+      await store.delete(key);
+    }
+  });
+
+  it('starts a member with the data of a snapshot, and deletes them with its terminal', async function () {
+    const { etcd, etcdutl = '' } = cluster.etcd.binaries;
+    const programs = await mkdtemp(join(directory, 'programs-'));
+    await symlink(etcd, join(programs, 'etcd'));
+    await symlink(etcdutl, join(programs, 'etcdutl'));
+    const path = process.env.PATH;
+    const { showInformationMessage } = vscode.window;
+    let said = '';
+    Object.assign(vscode.window, {
+      showInformationMessage: async (message: string) => {
+        said = message;
+      },
+    });
+    const parent = await temporaryParent();
+    const folders = () => readdir(parent);
+    const before = await folders();
+    process.env.PATH = `${programs}${delimiter}${path}`;
+    try {
+      await answering(this, ['Start Member'], async () =>
+        vscode.commands.executeCommand(commands.startLocalMember, { connectionId }),
+      );
+      const [url = ''] = /http:\/\/127\.0\.0\.1:\d+/.exec(said) ?? [];
+      const store = await openEtcd({ endpoints: [url] });
+      await eventually('the local member to answer', async () =>
+        assert.notEqual(await store.get(bytes('/registry/namespaces/shop')).catch(() => undefined), undefined),
+      );
+      store.close();
+      const [folder = ''] = (await folders()).filter(name => !before.includes(name));
+      await access(join(parent, folder, 'data', 'member'));
+      vscode.window.terminals.find(({ name }) => name.includes('kubernetes.db'))?.dispose();
+      await eventually('its folder to be removed', async () => !(await folders()).includes(folder));
+    } finally {
+      process.env.PATH = path;
+      Object.assign(vscode.window, { showInformationMessage });
+    }
+  });
+});

@@ -1,0 +1,152 @@
+import assert from 'node:assert/strict';
+import * as vscode from 'vscode';
+import { writtenText } from '../../../src/capabilities/recovery/restore/keysRestoration';
+import { bytesFromText } from '../../../src/core/base/bytes';
+import { Emitter } from '../../../src/core/base/emitter';
+import { applyChanges, planChanges } from '../../../src/core/writes';
+import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
+import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
+import { followRestoration } from '../../../src/vscode/recovery/restore/restoreCheck';
+import type { Connection } from '../../../src/vscode/shared/connections/connection';
+import type { RecentWrite } from '../../../src/vscode/shared/writes/recentWrites';
+import type { Services } from '../../../src/vscode/shared/services';
+import { type RunningEtcd, startEtcd } from '../../support/etcd';
+import { eventually } from '../../support/eventually';
+import { closeEditors } from '../testCluster';
+import { servicesOver } from '../testServices';
+
+const bytes = bytesFromText;
+const configuration = { id: 'shop', name: 'Shop', endpoints: [] };
+const log = { info: () => undefined, error: () => undefined, show: () => undefined } as unknown as Services['log'];
+const names = ['/registry/configmaps/shop/a', '/registry/configmaps/shop/b', '/registry/configmaps/shop/c'];
+const hour = 3_600_000;
+
+describe('what happens to restored keys afterwards', function () {
+  this.timeout(60_000);
+  let etcd: RunningEtcd;
+  let store: EtcdStore;
+  /** Deletes what Kubernetes would delete. */
+  let controller: EtcdStore;
+  let messages: string[];
+  let answer: string | undefined;
+  const { showInformationMessage, showWarningMessage } = vscode.window;
+
+  beforeEach(async () => {
+    etcd = await startEtcd();
+    store = await openEtcd({ endpoints: etcd.endpoints });
+    controller = await openEtcd({ endpoints: etcd.endpoints });
+    messages = [];
+    answer = undefined;
+    const show =
+      (kind: string) =>
+      async (message: string, ...buttons: readonly string[]) => {
+        messages.push(`${kind}: ${message}`);
+        const chosen = buttons.find(button => button === answer);
+        answer = undefined;
+        return chosen;
+      };
+    Object.assign(vscode.window, { showInformationMessage: show('info'), showWarningMessage: show('warning') });
+  });
+  afterEach(async () => {
+    Object.assign(vscode.window, { showInformationMessage, showWarningMessage });
+    await closeEditors();
+    store?.close();
+    controller?.close();
+    await etcd?.stop();
+  });
+
+  /** Writes keys as a restoration does. */
+  async function restore(keys = names): Promise<RecentWrite> {
+    const desired = keys.map(key => ({ key: bytes(key), value: bytes('{"kind":"ConfigMap","metadata":{}}') }));
+    const { changes } = await applyChanges(store, await planChanges(store, desired));
+    const revision = changes[0]?.revision ?? 0n;
+    return {
+      connectionId: 'shop',
+      generation: undefined,
+      sentence: await writtenText(changes, keys.length, registryPrefixes),
+      range: { key: bytes('/') },
+      revision,
+      applied: changes,
+    };
+  }
+
+  /** Repeats an event until it has ended the checks: they do not say when they begin to listen. */
+  async function ends(following: Promise<void>, fire: () => void): Promise<void> {
+    const firing = setInterval(fire, 20);
+    await following.finally(() => clearInterval(firing));
+  }
+
+  it('is reported once if all are still there', async () => {
+    const write = await restore();
+    assert.equal(write.sentence, 'Wrote 3 of 3 keys. Checking for a minute whether Kubernetes keeps them.');
+    await followRestoration(servicesOver(store, log, configuration), write, { delays: [0, 0] });
+    assert.deepEqual(messages, ['info: All 3 restored keys are still there after 0 seconds.']);
+  });
+
+  it('is reported at once if some were deleted, with a list of all', async () => {
+    const write = await restore();
+    await controller.delete(bytes(names[1] as string));
+    answer = 'Show Keys';
+    // The last check is in an hour. Closing the window ends it.
+    const closing = new AbortController();
+    const options = { delays: [0, hour], signal: closing.signal };
+    const following = followRestoration(servicesOver(store, log, configuration), write, options);
+    await eventually('the list of changes', () =>
+      assert.equal(vscode.window.activeTextEditor?.document.uri.scheme, 'etcd-changes'),
+    );
+    closing.abort();
+    await following;
+    assert.equal(messages.length, 1);
+    assert.match(
+      messages[0] ?? '',
+      /^warning: Deleted again: 1 of 3 restored keys, '\/registry\/configmaps\/shop\/b'\./,
+    );
+    const text = vscode.window.activeTextEditor?.document.getText() ?? '';
+    assert.match(text, /\nDeleted again: 1 key\. .*\n\/registry\/configmaps\/shop\/b\n\nStill there: 2 keys\.\n/);
+  });
+
+  it('is not repeated if nothing else was deleted', async () => {
+    const write = await restore();
+    await controller.delete(bytes(names[1] as string));
+    await followRestoration(servicesOver(store, log, configuration), write, { delays: [0, 0, 0] });
+    assert.equal(messages.length, 1);
+  });
+
+  it('does not matter for keys that no API server reads', async () => {
+    const write = await restore(['/app/setting']);
+    assert.equal(write.sentence, 'Restored 1 of 1 key.');
+    await followRestoration(servicesOver(store, log, configuration), write, { delays: [0] });
+    assert.deepEqual(messages, []);
+  });
+
+  it('does not matter after Undo, or in a closed connection', async () => {
+    const services = servicesOver(store, log, configuration);
+    const states = new Emitter<Connection>();
+    let intent: Connection['intent'] = 'open';
+    const connection = () => ({ ...(services.connections.all[0] as Connection), intent });
+    const connections = { ...services.connections, find: connection, onDidChangeState: states.event };
+    const write = await restore();
+    const recentWrites = await services.recentWrites();
+    recentWrites.add(write);
+    const options = { delays: [hour] };
+    const undone = followRestoration({ ...services, connections }, write, options);
+    const other = await restore(['/registry/configmaps/shop/other']);
+    const closed = followRestoration({ ...services, connections }, other, options);
+    recentWrites.take(write);
+    await ends(undone, () => services.keyChanges.fire({ connectionId: 'shop', ...write.range }));
+    intent = 'closed';
+    await ends(closed, () => states.fire(connection()));
+    assert.deepEqual(messages, []);
+  });
+
+  it('is unknown if the cluster cannot be reached, and can be checked again', async () => {
+    const write = await restore();
+    await etcd.stop();
+    answer = 'Check Again';
+    await followRestoration(servicesOver(store, log, configuration), write, { delays: [0] });
+    await eventually('two messages', () => assert.equal(messages.length, 2));
+    for (const message of messages) {
+      assert.match(message, /^warning: It is unknown whether Kubernetes has kept 3 keys\. /);
+    }
+  });
+});

@@ -1,0 +1,140 @@
+import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
+import * as vscode from 'vscode';
+import { bytesFromText } from '../../../src/core/base/bytes';
+import { commands } from '../../../src/manifest/commands';
+import { eventually } from '../../support/eventually';
+import { putTogether } from '../../support/putTogether';
+import { quickPickOf } from '../connections/quickInput';
+import { closeEditors, startTestCluster, type TestCluster, uriOf } from '../testCluster';
+
+describe('the keys that a search has kept', function () {
+  this.timeout(90_000);
+  let cluster: TestCluster;
+
+  before(async () => {
+    cluster = await startTestCluster();
+  });
+  after(() => cluster?.stop());
+
+  const labelsOf = (pick: vscode.QuickPick<vscode.QuickPickItem>) => pick.items.map(({ label }) => label);
+
+  it('are listed by Search Keys… while the cluster does not answer, with their age, and then the current ones', async function () {
+    const target = { connectionId: 'writable', query: 'apple' };
+    await cluster.put('/fruit/apple-1', '');
+    const first = await quickPickOf(this, commands.searchKeys, target);
+    await eventually('the first search to end', () => !first.busy);
+    assert.deepEqual(labelsOf(first), ['/fruit/apple-1']);
+    first.hide();
+
+    await cluster.put('/fruit/apple-2', '');
+    // A shorter age is not shown.
+    await sleep(2100);
+    const [member] = cluster.etcd.members;
+    member?.pause();
+    let second: vscode.QuickPick<vscode.QuickPickItem>;
+    try {
+      second = await quickPickOf(this, commands.searchKeys, target);
+      await eventually('the age in the title', () => assert.match(second.title ?? '', / · as read \d+ seconds ago$/));
+      assert.deepEqual([labelsOf(second), second.busy], [['/fruit/apple-1'], true]);
+    } finally {
+      member?.resume();
+    }
+    await eventually('the second search to end', () => !second.busy);
+    assert.deepEqual(labelsOf(second), ['/fruit/apple-1', '/fruit/apple-2']);
+    assert.doesNotMatch(second.title ?? '', /ago/);
+    second.hide();
+  });
+
+  it('stay listed after the cluster has failed to answer, which the title says, until it answers again', async function () {
+    const [member] = cluster.etcd.members;
+    await cluster.put('/fruit/apple-3', '');
+    member?.pause();
+    let search: vscode.QuickPick<vscode.QuickPickItem>;
+    try {
+      search = await quickPickOf(this, commands.searchKeys, { connectionId: 'writable', query: 'apple' });
+      await eventually('the outage in the title', () => assert.match(search.title ?? '', / ago · no answer in time$/));
+      const { title } = search;
+      // The age keeps counting.
+      await eventually('a new title', () => assert.notEqual(search.title, title));
+      assert.deepEqual(labelsOf(search), ['/fruit/apple-1', '/fruit/apple-2', 'no answer in time']);
+    } finally {
+      member?.resume();
+    }
+    await eventually('the current rows', () => {
+      assert.doesNotMatch(search.title ?? '', /ago|answer/);
+      assert.equal(labelsOf(search).at(-1), '/fruit/apple-3');
+    });
+    search.hide();
+  });
+
+  it('are not opened by an Enter that follows a different text at once, whose only match opens instead', async function () {
+    const search = await quickPickOf(this, commands.searchKeys, { connectionId: 'writable', query: 'apple-1' });
+    await eventually('the match', () => {
+      assert.equal(search.busy, false);
+      assert.equal(search.activeItems.length, 1);
+    });
+    search.value = 'apple-2';
+    // VS Code sends the text to the window from a timer.
+    await sleep(1);
+    await vscode.commands.executeCommand('workbench.action.acceptSelectedQuickOpenItem');
+    await eventually('an editor', () => assert.notEqual(vscode.window.activeTextEditor, undefined));
+    assert.equal(vscode.window.activeTextEditor?.document.uri.toString(), uriOf('/fruit/apple-2').toString());
+    await closeEditors();
+  });
+
+  it('can be gone when they are opened, which offers their history', async () => {
+    const { showInformationMessage } = vscode.window;
+    try {
+      const shown = await new Promise(resolve => {
+        Object.assign(vscode.window, { showInformationMessage: async (...args: unknown[]) => resolve(args) });
+        void vscode.commands.executeCommand(commands.openKey, {
+          connectionId: 'writable',
+          key: bytesFromText('/gone'),
+        });
+      });
+      assert.deepEqual(shown, ["'/gone' does not exist", 'Show History']);
+    } finally {
+      Object.assign(vscode.window, { showInformationMessage });
+      await closeEditors();
+    }
+  });
+
+  it('complete a key in Go to Key… while the cluster does not answer, with their age', async function () {
+    const [endpoint = ''] = cluster.etcd.endpoints;
+    // Fewer keys are counted as fast by etcd.
+    for (let from = 0; from < 52_000; from += 125) {
+      const keys = Array.from({ length: 125 }, (_, index) => `/many/${from < 1000 ? 'a' : 'b'}/${from + index}`);
+      await putTogether(
+        endpoint,
+        keys.map(key => ({ key, value: bytesFromText('1') })),
+      );
+    }
+    const search = await quickPickOf(this, commands.searchKeys, { connectionId: 'writable', query: 'pear' });
+    await eventually('the search to end', () => !search.busy);
+    search.hide();
+
+    await cluster.put('/many/c/1', '');
+    await sleep(2100);
+    const [member] = cluster.etcd.members;
+    member?.pause();
+    let pick: vscode.QuickPick<vscode.QuickPickItem>;
+    const rows = () => pick.items.slice(1).map(({ label, description }) => `${label} ${description}`);
+    try {
+      pick = await quickPickOf(
+        this,
+        commands.goToKey,
+        { connectionId: 'writable', prefix: bytesFromText('/many/') },
+        true,
+      );
+      await eventually('the age in the title', () => assert.match(pick.title ?? '', / · as read \d+ seconds ago$/));
+      assert.deepEqual([rows(), pick.busy], [['a/ 1,000 keys', 'b/ 51,000 keys'], true]);
+    } finally {
+      member?.resume();
+    }
+    await eventually('the list to be complete', () => !pick.busy);
+    assert.deepEqual(rows(), ['a/ 1,000 keys', 'b/ 51,000 keys', 'c/ 1 key']);
+    assert.doesNotMatch(pick.title ?? '', /ago/);
+    pick.hide();
+  });
+});

@@ -1,0 +1,29 @@
+import assert from 'node:assert/strict';
+import { mkdtemp, readFile, rm, stat } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import * as vscode from 'vscode';
+import { commands } from '../../../src/manifest/commands';
+
+/**
+ * Exports the last health report of a connection, and returns the content of the file. Dialogs can only be answered for an
+ * extension under development.
+ */
+export async function exportedReport(connectionId: string, format: 'Markdown' | 'JSON'): Promise<string> {
+  const directory = await mkdtemp(join(tmpdir(), 'etcdscope-health-'));
+  const file = join(directory, 'report');
+  const { showQuickPick, showSaveDialog } = vscode.window;
+  Object.assign(vscode.window, {
+    showSaveDialog: async () => vscode.Uri.file(file),
+    showQuickPick: async (items: readonly vscode.QuickPickItem[]) => items.find(({ label }) => label === format),
+  });
+  try {
+    await vscode.commands.executeCommand(commands.exportHealthReport, { connectionId });
+    assert.equal((await stat(file)).mode & 0o777, 0o600, 'only its owner can read it');
+    return await readFile(file, 'utf8');
+  } finally {
+    Object.assign(vscode.window, { showQuickPick, showSaveDialog });
+    await vscode.commands.executeCommand('workbench.action.closeActiveEditor');
+    await rm(directory, { recursive: true, force: true });
+  }
+}

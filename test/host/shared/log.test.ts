@@ -1,0 +1,55 @@
+import assert from 'node:assert/strict';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import * as vscode from 'vscode';
+import { commands } from '../../../src/manifest/commands';
+import { eventually } from '../../support/eventually';
+import { startTestCluster, type TestCluster } from '../testCluster';
+
+/** The text of the log. VS Code has it as a document while it is visible. */
+const logText = () =>
+  vscode.workspace.textDocuments
+    .filter(({ uri }) => uri.scheme === 'output' && uri.path.includes('etcdscope'))
+    .map(document => document.getText())
+    .join('\n');
+
+describe('the log', function () {
+  this.timeout(60_000);
+  let cluster: TestCluster;
+  let folder: string;
+
+  before(async () => {
+    cluster = await startTestCluster();
+    folder = await mkdtemp(join(tmpdir(), 'etcdscope-log-host-'));
+  });
+  after(async () => {
+    await cluster?.stop();
+    await rm(folder, { recursive: true, force: true });
+  });
+
+  it('does not contain what is in a file that was chosen by mistake', async () => {
+    const file = join(folder, 'password.json');
+    await writeFile(file, 'hunter2');
+    const messages: string[] = [];
+    let log = '';
+    const { showOpenDialog, showErrorMessage } = vscode.window;
+    Object.assign(vscode.window, {
+      showOpenDialog: async () => [vscode.Uri.file(file)],
+      showErrorMessage: async (message: string) => void messages.push(message),
+    });
+    try {
+      await vscode.commands.executeCommand(commands.importKeys, { connectionId: 'writable' });
+      await vscode.commands.executeCommand(commands.showLog);
+      await eventually('the error in a message and in the log', () => {
+        log = logText();
+        return messages.length > 0 && log.includes('file.notAnExport');
+      });
+    } finally {
+      Object.assign(vscode.window, { showOpenDialog, showErrorMessage });
+      await vscode.commands.executeCommand('workbench.action.closePanel');
+    }
+    assert.match(log, /file\.notAnExport \(line=1\), caused by SyntaxError/);
+    assert.doesNotMatch(log + messages.join('\n'), /hunter2/);
+  });
+});

@@ -1,0 +1,78 @@
+import assert from 'node:assert/strict';
+import { bytesFromText } from '../../../src/core/base/bytes';
+import { type Memory, SaveWarning } from '../../../src/vscode/values/saving/saveWarning';
+import { eventually } from '../../support/eventually';
+import {
+  answering,
+  closeEditors,
+  openEditor,
+  startTestCluster,
+  type TestCluster,
+  type as typeText,
+  uriOf,
+  valueText,
+} from '../testCluster';
+
+const key = '/registry/lab.example.com/widgets/shop/first';
+
+describe('the warning before the first save on a connection', function () {
+  this.timeout(60_000);
+  let cluster: TestCluster;
+
+  before(async () => {
+    cluster = await startTestCluster();
+  });
+  after(() => cluster?.stop());
+  afterEach(closeEditors);
+
+  it('shows once for each connection, and nothing is written before', async function () {
+    const metadata = { name: 'first', namespace: 'shop' };
+    const widget = { kind: 'Widget', apiVersion: 'lab.example.com/v1', metadata, size: 4 };
+    await cluster.put(key, JSON.stringify(widget));
+    for (const connectionId of ['writable', 'production']) {
+      const document = await openEditor(uriOf(key, connectionId));
+      const setSize = async (size: number) => {
+        assert.match(document.getText(), /^size: \d+$/m);
+        await typeText(document, document.getText().replace(/^size: \d+$/m, `size: ${size}`));
+        await eventually('an unsaved change', () => document.isDirty);
+      };
+      const before = await cluster.get(key);
+      await setSize(5);
+      const refused = await answering(this, [undefined], async () => document.save());
+      assert.equal(refused.result, false);
+      assert.equal((await cluster.get(key))?.modRevision, before?.modRevision);
+      assert.match(refused.dialogs[0]?.detail ?? '', /Admission and validation are skipped/);
+      assert.match(refused.dialogs[0]?.detail ?? '', connectionId === 'production' ? /PRODUCTION/ : /Writable/);
+      assert.equal((await answering(this, ['Save'], async () => document.save())).result, true);
+      await setSize(6);
+      const again = await answering(this, [], async () => document.save());
+      assert.deepEqual([again.result, again.dialogs], [true, []]);
+      assert.match(valueText(await cluster.get(key)) ?? '', /"size":6/);
+      await closeEditors();
+    }
+  });
+
+  it('can be turned off permanently for one connection, where there is a memory', async function () {
+    const kept = new Map<string, unknown>();
+    const memory = {
+      get: (name: string) => kept.get(name),
+      update: async (name: string, value: unknown) => void kept.set(name, value),
+    } as Memory;
+    const target = (connectionId: string) => ({ connectionId, key: bytesFromText(key) });
+    const inFirstWindow = new SaveWarning({ find: () => undefined }, memory);
+    const never = "Save and Don't Ask Again for This Connection";
+    const { dialogs } = await answering(this, [never], () => inFirstWindow.ask(target('writable')));
+    assert.deepEqual(dialogs[0]?.choices, ['Save', never]);
+    assert.match(dialogs[0]?.detail ?? '', /^Key: '.*\/widgets\/shop\/first'$/m);
+    const inNextWindow = new SaveWarning({ find: () => undefined }, memory);
+    assert.equal(inNextWindow.isNeeded(target('writable')), false);
+    assert.equal(inNextWindow.isNeeded(target('production')), true);
+  });
+
+  it('shows once if several documents are saved at the same time', async function () {
+    const warning = new SaveWarning({ find: () => undefined }, undefined);
+    const ask = () => warning.ask({ connectionId: 'writable', key: bytesFromText(key) });
+    const { dialogs } = await answering(this, ['Save'], () => Promise.all([ask(), ask(), ask()]));
+    assert.equal(dialogs.length, 1);
+  });
+});

@@ -1,0 +1,171 @@
+import assert from 'node:assert/strict';
+import { cp, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
+import { prefixRange } from '../../../../src/core/base/keyValue';
+import { openWriteAheadLog } from '../../../../src/core/snapshot';
+import { startRestorableEtcd, withEtcd } from '../../../support/etcd';
+import { fillLogFile } from '../../../support/etcd/fillLogFile';
+import { RegistryRequests } from '../../../support/etcd/registryRequests';
+import { type SeededRandom, seededRandom } from '../../../support/seededRandom';
+import { compareWithTruth, RecordedEvents } from './recordedEvents';
+
+const everything = prefixRange(new Uint8Array(0));
+const pageSize = 4096;
+const tornFiles = 40;
+const unchanged = '/unchanged/';
+const unchangedKeys = 300;
+
+describe('a write-ahead log with a database that does not fit', function () {
+  this.timeout(180_000);
+  let folder: string;
+  beforeEach(async () => {
+    folder = await mkdtemp(join(tmpdir(), 'etcdscope-log-'));
+  });
+  afterEach(() => rm(folder, { recursive: true, force: true }));
+
+  it(`is right with each of ${tornFiles} databases that were copied while etcd was writing @slow`, () =>
+    withEtcd({}, async ({ etcd, open }) => {
+      const [endpoint = ''] = etcd.endpoints;
+      const member = join(etcd.members[0]?.dataDirectory ?? '', 'member');
+      const store = await open();
+      const events = new RecordedEvents(store);
+      for (let count = 0; count < unchangedKeys; count++) {
+        await store.put(bytesFromText(`${unchanged}${count}.`), Buffer.alloc(100, 'a value '));
+      }
+      const requests = new RegistryRequests(seededRandom(5));
+      const send = (count: number) => sendAll(requests, endpoint, count);
+      await send(500);
+      await fillLogFile(endpoint);
+      await send(3000);
+      await requests.compact(endpoint);
+      const copies: Buffer[] = [];
+      for (let count = 0; count < 10; count++) {
+        copies.push(await readFile(join(member, 'snap/db')));
+        await send(60);
+        if (count % 3 === 0) {
+          await requests.compact(endpoint);
+        }
+      }
+      const expected = await events.finish();
+      const snapshot = join(folder, 'snapshot');
+      await etcd.etcdctl(['snapshot', 'save', snapshot]);
+      await cp(member, folder, { recursive: true });
+      await deleteFirstFile(join(folder, 'wal'));
+      // Events expire in the meantime.
+      const keys = keysAfter(expected).filter(key => !key.startsWith('/registry/events/'));
+      const random = seededRandom(11);
+      let found = 0;
+      for (let count = 0; count < tornFiles; count++) {
+        await writeFile(join(folder, 'snap/db'), torn(copies, random));
+        const log = await openWriteAheadLog(folder);
+        const { certain, wrong } = await compareWithTruth(log, expected);
+        assert.deepEqual(wrong, []);
+        assert.ok(certain > 1000, `${certain} certain`);
+        const { keyValues } = await log.range({ ...everything, keysOnly: true });
+        const here = new Set(keyValues.map(({ key }) => textFromBytes(key)));
+        const { corruptedDatabases, foreignDatabases } = log.report.problems;
+        const isReported = corruptedDatabases + foreignDatabases > 0;
+        assert.ok(isReported || keys.every(key => here.has(key)), 'keys are missing');
+        found += isReported ? 1 : 0;
+        await log.close();
+      }
+      assert.ok(found > 0 && found < tornFiles, `${found} reported`);
+      // The log has no trace of the unchanged keys, but also a database that lacks a page has the others.
+      await writeFile(join(folder, 'snap/db'), withoutPagesOf(`${unchanged}150.`, await readFile(snapshot)));
+      const log = await openWriteAheadLog(folder);
+      const { count } = await log.range({ ...prefixRange(bytesFromText(unchanged)), countOnly: true });
+      assert.ok(count > unchangedKeys / 2 && count < unchangedKeys, `${count} keys`);
+      assert.deepEqual([log.isIncomplete, log.report.problems.corruptedDatabases], [true, 1]);
+      await log.close();
+    }));
+
+  it('does not use a backup from before the cluster was restored, although all IDs are the same @slow', async () => {
+    const etcd = await startRestorableEtcd();
+    try {
+      const [endpoint = ''] = etcd.endpoints;
+      const empty = await etcd.backUp();
+      const requests = new RegistryRequests(seededRandom(1));
+      await sendAll(requests, endpoint, 300);
+      // The ends of both histories are equal.
+      const writeSame = () =>
+        etcd.asColleague(async store => {
+          for (let count = 0; count < 100; count++) {
+            await store.put(bytesFromText(unchanged), bytesFromText('same'));
+          }
+        });
+      await writeSame();
+      const earlier = await etcd.backUp();
+      await etcd.restore(empty);
+      await sendAll(new RegistryRequests(seededRandom(2)), endpoint, 300);
+      await writeSame();
+      const later = await etcd.backUp();
+      await sendAll(new RegistryRequests(seededRandom(3)), endpoint, 300);
+      await cp(join(etcd.dataDirectory, 'member/wal'), join(folder, 'wal'), { recursive: true });
+      for (const [database, foreignDatabases] of [
+        [earlier, 1],
+        [later, 0],
+      ] as const) {
+        const log = await openWriteAheadLog(folder, { databases: [database] });
+        assert.deepEqual(log.report.problems.foreignDatabases, foreignDatabases);
+        await log.close();
+      }
+    } finally {
+      await etcd.stop();
+    }
+  });
+});
+
+async function sendAll(requests: RegistryRequests, endpoint: string, count: number): Promise<void> {
+  for (let sent = 0; sent < count; sent++) {
+    await requests.send(endpoint);
+  }
+}
+
+/** Returns a file whose later parts were read later. */
+function torn(copies: readonly Buffer[], random: SeededRandom): Buffer {
+  const [first = Buffer.alloc(0)] = copies;
+  const places = Array.from({ length: 1 + random.below(5) }, () => random.below(first.length / pageSize) * pageSize);
+  const parts: Buffer[] = [];
+  let copy = random.below(copies.length - 1);
+  let start = 0;
+  for (const end of places.sort((a, b) => a - b)) {
+    parts.push((copies[copy] as Buffer).subarray(start, end));
+    start = end;
+    copy = Math.min(copies.length - 1, copy + 1 + random.below(3));
+  }
+  return Buffer.concat([...parts, (copies[copy] as Buffer).subarray(start)]);
+}
+
+/** Returns a database in which all pages with a text are empty. */
+function withoutPagesOf(text: string, database: Buffer): Buffer {
+  for (let at = database.indexOf(text); at >= 0; at = database.indexOf(text, at)) {
+    const page = at - (at % pageSize);
+    database.fill(0, page, page + pageSize);
+  }
+  return database;
+}
+
+/** Also cuts off the zeros that etcd allocates in advance, so that the others can be read often. */
+async function deleteFirstFile(wal: string): Promise<void> {
+  const [first = '', ...others] = (await readdir(wal)).filter(name => name.endsWith('.wal')).sort();
+  await rm(join(wal, first));
+  for (const name of others) {
+    const bytes = await readFile(join(wal, name));
+    await writeFile(join(wal, name), bytes.subarray(0, bytes.findLastIndex(byte => byte !== 0) + 64));
+  }
+}
+
+/** Returns the keys that exist after some events. */
+function keysAfter(lines: readonly string[]): readonly string[] {
+  const keys = new Set<string>();
+  for (const [, type, key = ''] of lines.map(line => line.split(' '))) {
+    if (type === 'put') {
+      keys.add(key);
+    } else {
+      keys.delete(key);
+    }
+  }
+  return [...keys];
+}

@@ -1,0 +1,151 @@
+import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
+import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { createRequire } from 'node:module';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import type { Capability } from '../../../src/capabilities/capability';
+import { neededSource } from '../../../src/capabilities/capability';
+import type { Source } from '../../../src/capabilities/source';
+import { bytesFromText } from '../../../src/core/base/bytes';
+import { hasCode } from '../../../src/core/base/errors';
+import { saveSnapshot } from '../../../src/core/operations';
+import { sourceKind } from '../../../src/report/connectionConfiguration';
+import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
+import { openClusterSource } from '../../../src/sources/openCluster';
+import { openFileSource } from '../../../src/sources/openFileSource';
+import { startEtcd } from '../../support/etcd';
+import { repositoryRoot } from '../../support/repositoryRoot';
+
+// The bundle, which has nothing but Node's own modules outside.
+const { capabilities, capabilityNames } = createRequire(__filename)(
+  join(repositoryRoot, 'dist/capabilities.cjs'),
+) as typeof import('../../../src/capabilities');
+
+const password = 'correct-horse';
+const objects = {
+  '/registry/namespaces/shop': { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop' } },
+  '/registry/secrets/shop/db': {
+    apiVersion: 'v1',
+    kind: 'Secret',
+    metadata: { name: 'db', namespace: 'shop' },
+    stringData: { password },
+  },
+  '/registry/configmaps/gone/orphan': {
+    apiVersion: 'v1',
+    kind: 'ConfigMap',
+    metadata: { name: 'orphan', namespace: 'gone' },
+  },
+  '/registry/cronjobs/shop/old': {
+    apiVersion: 'batch/v1beta1',
+    kind: 'CronJob',
+    metadata: { name: 'old', namespace: 'shop' },
+  },
+};
+
+const savedFile = join(tmpdir(), `etcdscope-capabilities-${randomUUID()}.db`);
+
+/** The input of each capability, and what its report says about these objects. */
+const cases: Readonly<Record<string, readonly [input: object, expected: RegExp]>> = {
+  health: [{ thresholds: { walFsync: { warning: 20 } } }, /Single member: if it fails/],
+  'access show': [{ key: '/a' }, /Authentication is disabled/],
+  space: [{}, /registry\/secrets\/shop\/db/],
+  leftovers: [{}, /configmaps\/gone\/orphan/],
+  'upgrade-check kubernetes': [{ release: '1.37' }, /batch\/v1beta1/],
+  'upgrade-check etcd': [{ release: '3.6' }, /etcd Upgrade to 3\.6/],
+  audit: [{ policy: { secrets: ['aescbc'] } }, /Not encrypted/],
+  'snapshot status': [{}, /digest/i],
+  members: [{}, /Single member: if it fails[\s\S]+\| Leader \|/],
+  load: [{ seconds: 1 }, /sends the most to clients[\s\S]+Find the Client/],
+  'snapshot save': [{ file: savedFile }, /4 keys at revision 5[\s\S]+Plaintext: 1 Secret/],
+  'snapshot restore-plan': [{ system: 'kubeadm' }, /etcdutl snapshot restore/],
+  'snapshot schedule': [{ system: 'kubernetes' }, /kind: CronJob/],
+  get: [{ key: '/registry/namespaces/shop' }, /kind: Namespace/],
+  list: [{ prefix: '/registry/' }, /4 keys with the prefix[\s\S]+\/registry\/secrets\//],
+  search: [{ text: 'horse', in: 'values' }, /Found 1 key[\s\S]+secrets\/shop\/db/],
+  history: [{ key: '/registry/secrets/shop/db' }, /1 revision of[\s\S]+new Secret/],
+  blame: [{ key: '/registry/secrets/shop/db' }, /stringData\.password` \| \(hidden\) \|/],
+  deleted: [{}, /Deleted since revision \d: 0 keys/],
+  changes: [{ since: '2' }, /Secret shop\/db was created[\s\S]+1 ConfigMap created/],
+  wal: [{}, /No keys are missing/],
+  diff: [{ since: '2' }, /3 created, 0 changed, 0 deleted/],
+  watch: [{ since: '1', seconds: 1 }, /Writes received in 1 s/],
+  export: [{}, /4 keys to export/],
+  manifests: [{ namespace: 'shop' }, /Objects to export: 3, Secrets among them: 1/],
+};
+
+describe('the capabilities, without VS Code @anyEtcd', () => {
+  const sources: Record<string, Source> = {};
+  const undo: (() => unknown)[] = [];
+
+  before(async () => {
+    const folder = await mkdtemp(join(tmpdir(), 'etcdscope-capabilities-'));
+    undo.push(() => rm(folder, { recursive: true }));
+    undo.push(() => rm(savedFile, { force: true }));
+    const etcd = await startEtcd();
+    undo.push(() => etcd.stop());
+    const configuration = { id: 'lab', name: 'lab', endpoints: etcd.endpoints };
+    const cluster = await openClusterSource(configuration);
+    const { store } = cluster;
+    undo.push(cluster.close);
+    for (const [key, object] of Object.entries(objects)) {
+      await store.put(bytesFromText(key), bytesFromText(JSON.stringify(object)));
+    }
+    const { path } = await saveSnapshot(store, join(folder, 'backup.db'));
+    const copy = join(folder, 'member');
+    await cp(join(etcd.members[0]?.dataDirectory ?? '', 'member'), copy, { recursive: true });
+    await writeFile(`${path}.gz`, gzipSync(await readFile(path)));
+    const options = { unpackingDirectory: folder };
+    const [snapshot, log] = [await openFileSource(`${path}.gz`, options), await openFileSource(copy, options)];
+    undo.push(() => Promise.all([snapshot.close(), log.close()]));
+    assert.deepEqual([cluster, snapshot, log].map(sourceKind), ['cluster', 'snapshot', 'log']);
+    for (const opened of [cluster, snapshot, log]) {
+      sources[sourceKind(opened)] = opened;
+    }
+  });
+  after(async () => {
+    for (const step of undo.reverse()) {
+      await step();
+    }
+  });
+
+  it('have a case each, unless they change the cluster', async () => {
+    for (const name of capabilityNames) {
+      assert.equal(name in cases, (await capabilities[name]()).effect !== 'changes', name);
+    }
+  });
+
+  const kindsOf = {
+    keyspace: ['cluster', 'snapshot', 'log'],
+    file: ['snapshot', 'log'],
+    cluster: ['cluster'],
+    snapshot: ['snapshot'],
+  };
+
+  for (const name of capabilityNames.filter(each => each in cases)) {
+    const [input, expected] = cases[name] ?? assert.fail(name);
+    const run = (capability: Capability, kind = '', signal?: AbortSignal) =>
+      capability.run(neededSource(capability.needs, sources[kind] ?? assert.fail(kind)), input, { signal });
+
+    it(`${name} reports on each kind of source that it takes, without the values of Secrets`, async () => {
+      const capability = await capabilities[name]();
+      assert.deepEqual([capability.input(input), capability.input('text')], [true, false]);
+      for (const kind of kindsOf[capability.needs]) {
+        const result = await run(capability, kind);
+        const report = markdownOfReport(capability.report(result));
+        assert.match(report.replaceAll('\\', ''), expected, kind);
+        for (const text of [report, ...(capability.formats ?? []).map(format => format.write(result))]) {
+          assert.ok(text.length > 0 && !text.includes(password));
+        }
+      }
+    });
+
+    it(`${name} can be canceled`, async () => {
+      const capability = await capabilities[name]();
+      await assert.rejects(run(capability, kindsOf[capability.needs][0], AbortSignal.abort()), error =>
+        hasCode(error, 'cancelled'),
+      );
+    });
+  }
+});

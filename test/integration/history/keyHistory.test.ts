@@ -1,0 +1,42 @@
+import assert from 'node:assert/strict';
+import { cp, mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { keyHistory } from '../../../src/capabilities/history/keyHistory';
+import { bytesFromText } from '../../../src/core/base/bytes';
+import { openWriteAheadLog } from '../../../src/core/snapshot';
+import { withEtcd } from '../../support/etcd';
+import { sourceOver } from '../../support/sources';
+
+const key = bytesFromText('/app/flag');
+const kubeSystem = bytesFromText('/registry/namespaces/kube-system');
+const namespace = (uid: string) =>
+  bytesFromText(JSON.stringify({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'kube-system', uid } }));
+
+describe('the history of a key in several sources @anyEtcd', function () {
+  this.timeout(60_000);
+
+  it('continues in the log of a member where the cluster was compacted, but not in that of a different cluster', () =>
+    withEtcd({}, async ({ etcd, open }) => {
+      const store = await open();
+      await store.put(kubeSystem, namespace('one'));
+      for (const value of ['1', '2', '3']) {
+        await store.put(key, bytesFromText(value));
+      }
+      await etcd.etcdctl(['compact', '5']);
+      const folder = await mkdtemp(join(tmpdir(), 'etcdscope-joined-'));
+      await cp(etcd.members[0]?.dataDirectory ?? '', folder, { recursive: true });
+      const log = await openWriteAheadLog(folder);
+      const named = (id: string) => ({ id, name: id, endpoints: [] });
+      const files = [sourceOver(log, named('log'))];
+      const sources = async () =>
+        (await keyHistory(sourceOver(store, named('cluster')), key, { files })).revisions.map(
+          ({ modRevision, connectionId }) => `${modRevision} ${connectionId}`,
+        );
+      assert.deepEqual(await sources(), ['3 log', '4 log', '5 cluster']);
+      await store.put(kubeSystem, namespace('two'));
+      assert.deepEqual(await sources(), ['5 cluster']);
+      await log.close();
+      await rm(folder, { recursive: true, force: true });
+    }));
+});

@@ -1,0 +1,38 @@
+import assert from 'node:assert/strict';
+import { storyCapability } from '../../../src/capabilities/history/whatChanged/whatChangedCapability';
+import { bytesFromText } from '../../../src/core/base/bytes';
+import { openEtcd } from '../../../src/core/etcd';
+import { textOfReport } from '../../../src/report/writers/reportText';
+import { type RunningEtcd, startEtcd } from '../../support/etcd';
+import { sourceOver } from '../../support/sources';
+
+describe('the story of a cluster @anyEtcd', () => {
+  let etcd: RunningEtcd;
+  before(async () => {
+    etcd = await startEtcd();
+  });
+  after(() => etcd?.stop());
+
+  it('has earlier values and leases, and says what it could not read', async () => {
+    const store = await openEtcd({ endpoints: etcd.endpoints });
+    try {
+      const source = sourceOver(store);
+      const storyOf = async (since: string) =>
+        textOfReport(storyCapability.report(await storyCapability.run(source, { since }, {})));
+      const [lease = ''] = /[0-9a-f]{16}/.exec(await etcd.etcdctl(['lease', 'grant', '600'])) ?? [];
+      await store.put(bytesFromText('/config/mode'), bytesFromText('slow'));
+      const { revision } = await store.put(bytesFromText('/services/a'), bytesFromText('up'), {
+        lease: BigInt(`0x${lease}`),
+      });
+      await etcd.etcdctl(['compact', String(revision)]);
+      await store.put(bytesFromText('/config/mode'), bytesFromText('fast'));
+      await etcd.etcdctl(['lease', 'revoke', lease]);
+      const story = await storyOf('1');
+      assert.match(story, /before revision 3 is compacted/);
+      assert.match(story, new RegExp(`/config/mode: slow → fast.+/services/a was deleted; its lease ${lease}`, 's'));
+      assert.match(await storyOf('3h'), /No revision is known for that time.+slow → fast/s);
+    } finally {
+      store.close();
+    }
+  });
+});

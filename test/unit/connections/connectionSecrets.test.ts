@@ -1,0 +1,71 @@
+import assert from 'node:assert/strict';
+import { ConnectionSecrets } from '../../../src/vscode/shared/connections/connectionSecrets';
+import { memoryStorage } from '../../support/memoryStorage';
+
+const one = 'http://10.0.0.1:2379';
+const two = 'http://10.0.0.2:2379';
+const owner = { id: 'cluster', endpoints: [one, two], username: 'root', tls: { keyFile: '/client.key' } };
+
+describe('the secrets of connections', () => {
+  it('belong to the id, the endpoints and the user', async () => {
+    const secrets = new ConnectionSecrets(memoryStorage(), memoryStorage(), 'here');
+    await secrets.store(owner, 'password', 'stored');
+    secrets.remember({ ...owner, id: 'other' }, 'password', 'remembered');
+    const passwordOf = (change: object) => secrets.get({ ...owner, ...change }, 'password');
+    assert.equal(await passwordOf({}), 'stored');
+    assert.equal(await passwordOf({ id: 'other' }), 'remembered');
+    assert.equal(await passwordOf({ endpoints: [two, one, two] }), 'stored', 'order and repetitions do not matter');
+    assert.equal(await passwordOf({ tls: undefined }), 'stored');
+
+    assert.equal(await passwordOf({ id: 'third' }), undefined);
+    assert.equal(await passwordOf({ username: 'admin' }), undefined);
+    assert.equal(await passwordOf({ endpoints: [one] }), undefined);
+    assert.equal(await passwordOf({ endpoints: [one, two, 'http://10.0.0.3:2379'] }), undefined);
+    assert.equal(await passwordOf({ id: 'other', endpoints: [one] }), undefined);
+  });
+
+  it('include the passphrase of one key file', async () => {
+    const secrets = new ConnectionSecrets(memoryStorage(), memoryStorage(), 'here');
+    await secrets.store(owner, 'passphrase', 'stored');
+    assert.equal(await secrets.get(owner, 'passphrase'), 'stored');
+    assert.equal(await secrets.get({ ...owner, tls: { keyFile: '/other.key' } }, 'passphrase'), undefined);
+    assert.equal(await secrets.get(owner, 'password'), undefined);
+  });
+
+  it('go with their connection', async () => {
+    const storage = memoryStorage();
+    const secrets = new ConnectionSecrets(storage, memoryStorage(), 'here');
+    await secrets.store(owner, 'password', 'stored');
+    await secrets.store(owner, 'passphrase', 'stored');
+    await secrets.remove(owner);
+    assert.deepEqual(storage.keys(), []);
+  });
+
+  it('are removed once no connection on the machine has their endpoints and user', async () => {
+    const storage = memoryStorage();
+    const memory = memoryStorage();
+    const secrets = new ConnectionSecrets(storage, memory, 'here');
+    const moved = { ...owner, endpoints: [one] };
+    const elsewhere = { ...owner, id: 'elsewhere' };
+    await secrets.store(owner, 'password', 'stored');
+    await secrets.store(moved, 'password', 'stored, too');
+    await new ConnectionSecrets(storage, memory, 'there').store(elsewhere, 'password', 'of another machine');
+
+    // The next window.
+    const later = new ConnectionSecrets(storage, memory, 'here');
+    await later.removeUnused([moved]);
+    assert.equal(await later.get(owner, 'password'), undefined);
+    assert.equal(await later.get(moved, 'password'), 'stored, too');
+    assert.equal(await later.get(elsewhere, 'password'), 'of another machine');
+    await later.removeUnused([]);
+    assert.equal(storage.keys().length, 1);
+  });
+
+  it('are never taken from what early builds stored under the id alone, and that is removed', async () => {
+    const storage = memoryStorage();
+    await storage.store('etcdscope.connection.cluster.password', 'for whom?');
+    const secrets = new ConnectionSecrets(storage, memoryStorage(), 'here');
+    assert.equal(await secrets.get(owner, 'password'), undefined);
+    assert.deepEqual(storage.keys(), []);
+  });
+});

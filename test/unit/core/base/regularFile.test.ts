@@ -1,0 +1,81 @@
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { homedir, tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { readConfiguration } from '../../../../src/capabilities/encryption/atRest/readConfiguration';
+import { hasCode } from '../../../../src/core/base/errors';
+import { fullPath, openRegularFile, readRegularFile, statRegularFile } from '../../../../src/core/base/regularFile';
+import { openSnapshot } from '../../../../src/core/snapshot';
+import { readFormat } from '../../../../src/core/snapshot/archive/unpacking';
+import { findConfigurations } from '../../../../src/vscode/shared/atRest/foundConfigurations';
+import { unpackSnapshot } from '../../../../src/sources/files/unpackSnapshot';
+import { readTlsFiles } from '../../../../src/sources/openConnection';
+import { skip } from '../../../support/skip';
+
+describe('regular files', () => {
+  let directory: string;
+  before(async () => {
+    directory = await mkdtemp(join(tmpdir(), 'etcdscope-files-'));
+  });
+  after(() => rm(directory, { recursive: true, force: true }));
+
+  const refusedFor = (reason: string, path: string) => (error: unknown) => {
+    assert.ok(hasCode(error, 'file.unreadable'), String(error));
+    assert.deepEqual(error.facts, { path, reason });
+    return true;
+  };
+
+  it('are read up to their limit', async () => {
+    const path = join(directory, 'ten');
+    await writeFile(path, '0123456789');
+    assert.equal((await readRegularFile(path, 10)).toString(), '0123456789');
+    await assert.rejects(readRegularFile(path, 9), refusedFor('tooLarge', path));
+    assert.equal((await statRegularFile(path)).size, 10);
+  });
+
+  it('are limited by what they hold, not by the size that the system reports', async function () {
+    const path = '/proc/self/environ';
+    if (process.platform !== 'linux') {
+      skip(this, 'only Linux has files without a size');
+    }
+    assert.equal((await statRegularFile(path)).size, 0);
+    assert.ok((await readRegularFile(path, 1024 * 1024)).length > 0);
+    await assert.rejects(readRegularFile(path, 1), refusedFor('tooLarge', path));
+  });
+
+  it('are found in the home directory', () => {
+    assert.equal(fullPath('~/x'), join(homedir(), 'x'));
+    assert.equal(fullPath('/~/x'), '/~/x');
+  });
+
+  it('are no directories, and no files that are missing', async () => {
+    const missing = join(directory, 'missing');
+    await assert.rejects(openRegularFile(directory), refusedFor('notAFile', directory));
+    await assert.rejects(openRegularFile(missing), refusedFor('ENOENT', missing));
+  });
+
+  it('are no named pipes, which would keep all file access of the process waiting', async function () {
+    if (process.platform === 'win32') {
+      skip(this, 'Windows has no pipes among its files');
+    }
+    const pipe = join(directory, 'pipe');
+    const manifest = join(directory, 'etc/kubernetes/manifests/kube-apiserver.yaml');
+    await mkdir(dirname(manifest), { recursive: true });
+    execFileSync('mkfifo', [pipe, manifest]);
+    // More than the process has threads for files, so that this test would never end if they waited.
+    const attempts = [
+      readRegularFile(pipe, 10),
+      readTlsFiles({ caFile: pipe, certificateFile: pipe, keyFile: pipe }),
+      readConfiguration(pipe),
+      openSnapshot(pipe),
+      unpackSnapshot(pipe, join(directory, 'unpacked')),
+    ];
+    for (const { status, reason } of (await Promise.allSettled(attempts)) as PromiseRejectedResult[]) {
+      assert.equal(status, 'rejected');
+      assert.equal(reason.facts.reason, 'notAFile', String(reason));
+    }
+    assert.deepEqual(await Promise.all([1, 2, 3, 4].map(() => readFormat(pipe))), [{}, {}, {}, {}]);
+    assert.deepEqual(await findConfigurations(directory), []);
+  });
+});

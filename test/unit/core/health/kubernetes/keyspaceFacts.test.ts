@@ -1,0 +1,26 @@
+import assert from 'node:assert/strict';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { sampleKeyspace } from '../../../../../src/core/health/kubernetes/keyspaceFacts';
+import { Deadline } from '../../../../../src/core/health/members/deadline';
+import { storedKeys } from '../../../../support/kubernetesA';
+import { MemoryReader } from '../../../../support/memoryReader';
+
+describe('the samples of a light health check', () => {
+  it('take few calls, and few of them wait for each other', async () => {
+    const reader = new MemoryReader();
+    reader.put(...storedKeys().map(({ key, value }) => [key, value] as const));
+    // All calls that are waiting get their answers together: that is one round.
+    let [rounds, round] = [0, undefined as Promise<void> | undefined];
+    reader.beforeCall = () => {
+      round ??= nextTurn().then(() => {
+        round = undefined;
+        rounds++;
+      });
+      return round;
+    };
+    const { kubernetes, valueSizes } = await sampleKeyspace(reader, new Deadline(3_600_000), undefined, 256 * 1024);
+    assert.equal(valueSizes.value?.count, 707);
+    assert.ok(kubernetes.value?.isComplete && kubernetes.value.resources.every(({ sampled }) => sampled > 0));
+    assert.ok(rounds <= 15 && reader.work.calls <= 65, `${reader.work.calls} calls in ${rounds} rounds`);
+  });
+});

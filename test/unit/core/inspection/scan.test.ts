@@ -1,0 +1,75 @@
+import assert from 'node:assert/strict';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { emptyBytes } from '../../../../src/core/base/bytes';
+import { hasCode } from '../../../../src/core/base/errors';
+import type { KeyValue } from '../../../../src/core/base/keyValue';
+import { storedVersions } from '../../../../src/core/inspection';
+import { keyText } from '../../../../src/core/keyspace/keyText';
+import { walkValues } from '../../../../src/core/keyspace/walkValues';
+import { openSnapshot, type SnapshotStore } from '../../../../src/core/snapshot';
+import { unpackDemoSnapshot } from '../../../support/demo/demoEtcd';
+
+describe('scanning a snapshot file', () => {
+  let directory: string;
+  let store: SnapshotStore;
+
+  before(async () => {
+    directory = await mkdtemp(join(tmpdir(), 'etcdscope-scan-'));
+    store = await openSnapshot(await unpackDemoSnapshot(join(directory, 'snapshot.db')));
+  });
+  after(async () => {
+    await store.close();
+    await rm(directory, { recursive: true, force: true });
+  });
+
+  const described = ({ key, value, ...numbers }: KeyValue) => [
+    keyText(key),
+    { ...numbers, value: Buffer.from(value).toString('base64') },
+  ];
+
+  it('gives each current key once, as reading in key order does', async () => {
+    const scanned: unknown[][] = [];
+    for await (const { keyValues } of store.scan()) {
+      scanned.push(...keyValues.map(described));
+    }
+    const walked: unknown[][] = [];
+    for await (const { keyValues } of walkValues(store, [emptyBytes])) {
+      walked.push(...keyValues.map(described));
+    }
+    assert.ok(scanned.length > 700);
+    assert.deepEqual(Object.fromEntries(scanned), Object.fromEntries(walked));
+    assert.equal(scanned.length, walked.length);
+  });
+
+  it('counts the same API versions as a source that has no scan', async () => {
+    const inOrder = { range: store.range.bind(store), ranges: store.ranges.bind(store) };
+    const [scanned, walked] = await Promise.all([
+      storedVersions(store, { release: '1.37' }),
+      storedVersions(inOrder, { release: '1.37' }),
+    ]);
+    const counts = ({ resources }: typeof scanned) =>
+      resources.map(({ resource, versions, unknown }) => [
+        resource,
+        versions.map(({ apiVersion, count }) => [apiVersion, count]),
+        unknown.count,
+      ]);
+    assert.deepEqual(counts(scanned), counts(walked));
+  });
+
+  it('says so when the file is closed in the middle', async () => {
+    const other = await openSnapshot(store.path);
+    const pages = other.scan()[Symbol.asyncIterator]();
+    await pages.next();
+    await other.close();
+    await assert.rejects(
+      async () => {
+        while (!(await pages.next()).done) {
+          // Pages that were read before may still come.
+        }
+      },
+      error => hasCode(error, 'snapshot.closed'),
+    );
+  });
+});

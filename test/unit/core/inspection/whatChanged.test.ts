@@ -1,0 +1,352 @@
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { type Story, storyView } from '../../../../src/capabilities/history/whatChanged/whatChangedView';
+import { type ChangeStory, differenceHistory, whatChanged } from '../../../../src/core/inspection';
+import { RevisionClock } from '../../../../src/core/keyspace/history/revisionClock';
+import { concealValue } from '../../../../src/core/kubernetes/secrets/concealValue';
+import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
+import { openSnapshot } from '../../../../src/core/snapshot';
+import { lineText } from '../../../../src/report/whatChangedTexts';
+import { jsonText } from '../../../../src/report/writers/dataFormats';
+import { type RecordedWrite, recordedWrites, WrittenHistory, withIncident } from '../../../support/recordedIncidents';
+
+const textsOf = ({ lines }: ChangeStory) => lines.map(lineText);
+const firstOf = (story: ChangeStory) => textsOf(story)[0] ?? '';
+
+describe('the story of a recorded incident', () => {
+  /** The first line, and that of the difference from the quiet cluster. */
+  const incidents = {
+    'bad-rollout': [
+      /^Deployment shop\/web: .*web:1\.8\.2 → \S+web:1\.9\.0-rc1 \(by argocd-controller\)\. Then: 2 Pods not ready \(ImagePullBackOff\)/,
+      /^Deployment shop\/web: .*\(last manager: argocd-controller\)\. Then: 2 Pods not ready/,
+    ],
+    'namespace-deleted': [
+      /^Namespace payments was deleted\. Then: 6 Secrets deleted/,
+      /^Namespace payments .*6 Secrets/,
+    ],
+    'hot-key': [
+      /^ConfigMap monitoring\/settings-2 is a hot key, with 7\d\d writes.*\(by quota-operator\)$/,
+      /settings-2: data/,
+    ],
+    'definition-removed': [
+      /routes\.gateway\.example\.com was deleted\. Then: 12 Routes deleted$/,
+      /Then: 12 Routes deleted$/,
+    ],
+    'node-lost': [
+      /^Node worker-3 stopped being ready, 8 seconds after .* Lease\. Then: .*5 Pods deleted/,
+      /^Node worker-3 .*5 Pods deleted/,
+    ],
+  } as const;
+
+  for (const [name, [first, ofDifference]] of Object.entries(incidents)) {
+    it(`names the cause of ${name} first, and nothing else after the quiet time`, () =>
+      withIncident(name, async log => {
+        assert.match(firstOf(await whatChanged(log)), first);
+        const story = await whatChanged(log, { since: 470n });
+        assert.match(firstOf(story), first);
+        assert.equal(story.lines.length, 1, textsOf(story).join('\n'));
+        assert.equal(story.writes, story.routine + (story.lines[0]?.writes ?? 0));
+        assert.match(firstOf(await whatChanged(differenceHistory(log, log), { since: 470n })), ofDifference);
+      }));
+  }
+
+  it('is the same from the database, and ends where it is asked to', () =>
+    withIncident('bad-rollout', async (log, folder) => {
+      const snapshot = await openSnapshot(join(folder, 'member/snap/db'));
+      const span = { since: 470n, until: 600n };
+      assert.equal(
+        jsonText(await whatChanged(snapshot, span).finally(() => snapshot.close())),
+        jsonText(await whatChanged(log, span)),
+      );
+      assert.deepEqual((await whatChanged(log, { ...span, until: 503n })).lines, []);
+    }));
+
+  it('keeps the lines that a filter matches, with a cause outside of it', () =>
+    withIncident('node-lost', async log => {
+      const count = async (filter: object) => (await whatChanged(log, { since: 470n, ...filter })).lines.length;
+      const filters = [
+        { namespace: 'shop' },
+        { namespace: 'default' },
+        { resource: 'pods' },
+        { resource: 'secrets' },
+        { writer: 'argocd' },
+      ];
+      assert.deepEqual(await Promise.all(filters.map(count)), [1, 0, 1, 0, 0]);
+    }));
+});
+
+describe('the story of an invented incident', () => {
+  let quiet: readonly RecordedWrite[];
+  let cluster: WrittenHistory;
+  const controller = 'kube-controller-manager';
+  const web = '/registry/deployments/shop/web';
+  const pods = () => cluster.keys('/registry/pods/shop/web-');
+  const first = (prefix: string) => cluster.keys(prefix)[0] ?? assert.fail(prefix);
+  const scale = (replicas: number, manager = 'kubectl') => {
+    cluster.edit(web, manager, ({ spec }) => Object.assign(spec, { replicas }));
+    cluster.edit(first('/registry/replicasets/shop/web-'), controller, ({ spec }) => Object.assign(spec, { replicas }));
+  };
+  const emptyEndpoints = () =>
+    cluster.edit(first('/registry/endpointslices/shop/web-'), controller, slice => delete slice.endpoints);
+  const event = (name: string, manager: string, fields: object) =>
+    cluster.create(`/registry/events/shop/${name}`, manager, { kind: 'Event', type: 'Warning', ...fields });
+  const story = async () => {
+    cluster.wait(30);
+    return textsOf(await whatChanged(cluster));
+  };
+
+  before(async () => {
+    quiet = (await recordedWrites('node-lost')).slice(0, 470);
+  });
+  beforeEach(() => {
+    cluster = new WrittenHistory(quiet);
+  });
+
+  const cases: Readonly<Record<string, readonly [happen: () => void, ...lines: RegExp[]]>> = {
+    'a scale to zero': [
+      () => {
+        scale(0);
+        pods().map(key => cluster.write(key));
+        emptyEndpoints();
+      },
+      /web: spec\.replicas 4 → 0 \(by kubectl\)\. Then: 1 EndpointSlice without a ready endpoint, 4 Pods deleted/,
+    ],
+    'a Pod that somebody deletes after a scale has ended': [
+      () => {
+        scale(3);
+        pods()
+          .slice(0, 2)
+          .map(key => cluster.write(key));
+      },
+      /replicas 4 → 3 .* 1 Pod deleted/,
+      /^Pod shop\/web-\S+ was deleted$/,
+    ],
+    'a changed selector': [
+      () => {
+        cluster.edit('/registry/services/specs/shop/web', 'kubectl-edit', ({ spec }) =>
+          Object.assign(spec, { selector: { app: 'wbe' } }),
+        );
+        emptyEndpoints();
+      },
+      /^Service shop\/web: spec\.selector\.app web → wbe .*Then: 1 EndpointSlice without/,
+    ],
+    'a changed ConfigMap, as a possible cause only': [
+      () => {
+        const [pod = ''] = pods();
+        const object = cluster.object(pod);
+        object.spec.volumes = [{ name: 'settings', configMap: { name: 'settings-1' } }];
+        cluster = new WrittenHistory([
+          ...quiet.filter(([key]) => key !== pod),
+          [pod, Buffer.from(JSON.stringify(object))],
+        ]);
+        cluster.edit('/registry/configmaps/shop/settings-1', 'helm', ({ data }) =>
+          Object.assign(data, { MODE: 'fast' }),
+        );
+        cluster.edit(pod, 'kubelet', () => undefined);
+        cluster.edit(pod, 'kubelet', ({ status }) =>
+          Object.assign(status, { conditions: [{ type: 'Ready', status: 'False' }] }),
+        );
+      },
+      /^ConfigMap shop\/settings-1: data\.MODE .*\(by helm\)\. Possibly related: 1 Pod not ready$/,
+    ],
+    'a Pod that fails after an unrelated change': [
+      () => {
+        cluster.edit('/registry/configmaps/shop/settings-5', 'helm', ({ data }) =>
+          Object.assign(data, { MODE: 'fast' }),
+        );
+        const status = {
+          conditions: [],
+          containerStatuses: [{ name: 'web', state: { waiting: { reason: 'CrashLoopBackOff' } } }],
+        };
+        cluster.edit(pods()[0] ?? '', 'kubelet', pod => Object.assign(pod.status, status));
+      },
+      /\(by helm\)$/,
+      /^Pod shop\/web-\S+ stopped being ready: CrashLoopBackOff$/,
+    ],
+    'a taint': [
+      () => {
+        const taints = [{ key: 'maintenance', effect: 'NoExecute' }];
+        cluster.edit('/registry/minions/worker-3', 'kubectl-taint', node => Object.assign(node, { spec: { taints } }));
+        cluster
+          .keys('/registry/pods/')
+          .map(key => cluster.object(key).spec.nodeName === 'worker-3' && cluster.write(key));
+      },
+      /^Node worker-3: spec\.taints.*maintenance.*\(by kubectl-taint\)\. Then: 5 Pods deleted$/,
+    ],
+    'a deleted binding': [
+      () => cluster.write('/registry/clusterrolebindings/cluster-admin'),
+      /^ClusterRoleBinding cluster-admin was deleted$/,
+    ],
+    'a quota that a warning names': [
+      () => {
+        cluster.create('/registry/resourcequotas/shop/small', 'kubectl-create', { kind: 'ResourceQuota', spec: {} });
+        scale(8, 'keda');
+        const involvedObject = {
+          kind: 'ReplicaSet',
+          namespace: 'shop',
+          name: first('/registry/replicasets/shop/web-').split('/')[4],
+        };
+        event('web.1', controller, {
+          reason: 'FailedCreate',
+          involvedObject,
+          message: 'exceeded quota: small, requested: pods=1',
+        });
+      },
+      /replicas 4 → 8 \(by keda\)\. Then: warnings \(FailedCreate\)/,
+      /^ResourceQuota shop\/small was created \(by kubectl-create\)\. Possibly related: warnings \(FailedCreate\)$/,
+    ],
+    'a flood of Events': [
+      () =>
+        Array.from({ length: 300 }, (_, index) => event(`web.${index}`, 'noisy-operator', { reason: 'SyncFailed' })),
+      /^A flood of 3\d\d Events, such as Event shop\/web\.\d+: SyncFailed \(by noisy-operator\)$/,
+    ],
+    'a change among more lines than are kept': [
+      () => {
+        cluster.write('/registry/secrets/shop/credentials-1');
+        Array.from({ length: 2500 }, (_, index) =>
+          cluster.create(`/registry/configmaps/a/${index}`, `tool-${index}`, { kind: 'ConfigMap' }),
+        );
+      },
+      /^Secret shop\/credentials-1 was deleted$/,
+    ],
+  };
+
+  for (const [name, [happen, ...expected]] of Object.entries(cases)) {
+    it(`begins with ${name}`, async () => {
+      happen();
+      const lines = await story();
+      for (const [index, pattern] of expected.entries()) {
+        assert.match(lines[index] ?? '', pattern, lines.join('\n'));
+      }
+    });
+  }
+
+  it('dates a write by a renewal only if another one follows, or else by the responses of the cluster', async () => {
+    cluster.write('/registry/secrets/shop/credentials-1');
+    const { until } = await whatChanged(cluster);
+    const line = async () =>
+      (await whatChanged(cluster)).lines.find(({ revision }) => revision === until) ?? assert.fail();
+    const { time, notBefore = 0, notAfter } = await line();
+    assert.deepEqual([time, notBefore > 0, notAfter], [undefined, true, undefined]);
+
+    let now = notBefore + 30 * 24 * 3600_000;
+    const clock = new RevisionClock({ now: () => now, uptime: () => now });
+    clock.saw(until - 1n, 0);
+    now += 5000;
+    clock.saw(until, 0);
+    Object.assign(cluster, { clock });
+    assert.equal((await line()).time, now - 5000);
+
+    Object.assign(cluster, { clock: undefined });
+    cluster.wait(2);
+    assert.equal((await line()).time, notBefore);
+  });
+
+  it('does not name the managers of a restored object', async () => {
+    const [key, other] = ['/registry/configmaps/shop/settings-1', '/registry/configmaps/shop/copy'];
+    const value = JSON.stringify(cluster.object(key));
+    const creationOf = async (id: string) =>
+      (await whatChanged(cluster, { limit: 200 })).lines
+        .filter(({ cause }) => cause.action === 'created' && Buffer.from(cause.key).toString() === id)
+        .filter(({ revision }) => revision > quiet.length + 1)
+        .map(({ cause, isTimeExact }) => [cause.writer, cause.lastManager, isTimeExact]);
+    cluster.wait(20);
+    cluster.write(key);
+    cluster.write(key, value);
+    assert.deepEqual(await creationOf(key), [[undefined, undefined, false]]);
+    cluster.wait(400);
+    cluster.write(other, value);
+    assert.deepEqual(await creationOf(other), [[undefined, undefined, false]]);
+  });
+
+  it('notices a Lease that is no longer renewed', async () => {
+    cluster.wait(30, '/registry/leases/kube-node-lease/worker-2');
+    assert.match(
+      firstOf(await whatChanged(cluster)),
+      /^Lease kube-node-lease\/worker-2 was not renewed for the last \d\d seconds/,
+    );
+  });
+
+  it('counts a habit, and does not hide a different change of the same object in it', async () => {
+    for (let round = 0; round < 8; round++) {
+      cluster.edit(web, 'keda', ({ spec }) => Object.assign(spec, { replicas: 5 + (round % 2) }));
+      cluster.wait(20);
+    }
+    cluster.edit(web, 'kubectl-set', ({ spec }) => Object.assign(spec.template.spec.containers[0], { image: 'web:2' }));
+    const lines = (await story()).filter(line => line.startsWith('Deployment shop/web'));
+    assert.match(lines.join('\n'), /^.*web:2 \(by kubectl-set\)\n.*was changed 8 times.*$/);
+  });
+
+  it('is not blind to an object with the label or the owner of a derived one', async () => {
+    const labels = { 'kube-aggregator.kubernetes.io/automanaged': 'true' };
+    const ownerReferences = [{ kind: 'Pod', name: 'web', controller: true }];
+    cluster.create('/registry/clusterrolebindings/one', 'a', { kind: 'ClusterRoleBinding', metadata: { labels } });
+    cluster.create('/registry/rolebindings/shop/two', 'b', { kind: 'RoleBinding', metadata: { ownerReferences } });
+    const claim = { kind: 'PersistentVolumeClaim', metadata: { ownerReferences } };
+    cluster.create('/registry/persistentvolumeclaims/shop/three', 'c', claim);
+    const text = (await story()).join('\n');
+    assert.deepEqual(
+      [' one ', 'shop/two', 'shop/three'].map(name => text.includes(name)),
+      [true, true, false],
+    );
+  });
+
+  it('shows no value of a Secret as if it were a taint', async () => {
+    const key = '/registry/secrets/shop/odd';
+    cluster.create(key, 'a', { kind: 'Secret', spec: {} });
+    cluster.create(key, 'a', { kind: 'Secret', spec: { taints: [{ key: 'hush', effect: 'x' }] } });
+    const text = (await story()).join('\n');
+    assert.match(text, /spec\.taints added/);
+    assert.doesNotMatch(text, /hush/);
+  });
+
+  it('says that there was only routine only if it has judged every write', async () => {
+    const empty = await whatChanged(new WrittenHistory());
+    const source = { name: 'prod', revision: 1n } as Story['source'];
+    const isQuiet = (facts: Partial<Story>) =>
+      /routine/.test(storyView({ ...empty, source, filters: [], isSinceUnknown: false, ...facts }).verdict.sentence);
+    const routineKinds = { ...empty.routineKinds, unread: 1 };
+    const doubts = [{ gap: 'limit' }, { isSinceUnknown: true }, { routineKinds }, { omittedLines: 1 }] as const;
+    assert.deepEqual([{}, ...doubts].map(isQuiet), [true, false, false, false, false]);
+  });
+
+  it('has no value of a Secret, before or after, and conceals more on request', async () => {
+    const key = '/registry/secrets/shop/credentials-0';
+    const [[name = '', old = ''] = []] = Object.entries<string>(cluster.object(key).data);
+    const fresh = Buffer.from('new-horse').toString('base64');
+    cluster.edit(key, 'vault', secret => {
+      secret.data[name] = fresh;
+      secret.metadata.annotations = { note: 'new-horse' };
+    });
+    cluster.edit('/registry/configmaps/shop/settings-1', 'helm', ({ data }) =>
+      Object.assign(data, { DB_PASS: 'staple' }),
+    );
+    const plain = jsonText(await whatChanged(cluster));
+    assert.ok(plain.includes(`data.${name}`) && plain.includes('staple'));
+    assert.deepEqual(
+      [old, Buffer.from(old, 'base64').toString(), fresh, 'new-horse'].filter(text => plain.includes(text)),
+      [],
+    );
+    const conceal = (each: Uint8Array, value: Uint8Array) =>
+      concealValue(each, value, registryPrefixes, { replacement: () => 'hidden' });
+    assert.doesNotMatch(jsonText(await whatChanged(cluster, { conceal })), /staple|new-horse/);
+  });
+});
+
+describe('the story of keys outside of Kubernetes', () => {
+  it('groups them by directory and by lease', async () => {
+    const history = new WrittenHistory();
+    const members = ['/services/a/1', '/locks/a'];
+    members.map(key => history.write(key, 'up', 0x2an));
+    const jobs = ['/jobs/1', '/jobs/2', '/jobs/3'];
+    [...jobs, '/config/mode', '/vault/password'].map(key => history.write(key, 'old'));
+    ['/config/mode', '/vault/password'].map(key => history.write(key, 'new'));
+    [...jobs, ...members].map(key => history.write(key));
+    assert.deepEqual(textsOf(await whatChanged(history, { limit: 4 })), [
+      '/jobs/1 was deleted. At the same time: 2 keys deleted',
+      '/vault/password was changed',
+      '/config/mode: old → new',
+      '/services/a/1 was deleted; its lease 000000000000002a may have expired or been revoked. At the same time: 1 key deleted',
+    ]);
+  });
+});

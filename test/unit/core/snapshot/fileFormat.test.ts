@@ -1,0 +1,56 @@
+import assert from 'node:assert/strict';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { EtcdscopeError } from '../../../../src/core/base/errors';
+import { openSnapshot } from '../../../../src/core/snapshot';
+import { formatOf } from '../../../../src/core/snapshot/archive/fileFormat';
+import { snapshotTexts } from '../../../../src/report/errors/texts/snapshotTexts';
+
+/** The beginning of a file, its format, and a part of what the user reads. */
+const files: readonly (readonly [string, string, RegExp])[] = [
+  ['SQLite format 3\0\x10\0\x02\x02', 'sqlite', /SQLite database.*k3s.*server\/token/],
+  ['\x28\xb5\x2f\xfd\x04', 'zstd', /Unpack it with zstd -d/],
+  ['\xfd7zXZ\0\0\x04', 'xz', /Unpack it with xz -d/],
+  ['BZh91AY&SY', 'bzip2', /Unpack it with bzip2 -d/],
+  ['age-encryption.org/v1\n-> X25519', 'encrypted', /is encrypted\. Decrypt it/],
+  ['<?xml version="1.0" encoding="UTF-8"?>\n<Error><Code>AccessDenied', 'webPage', /Download it again/],
+  ['apiVersion: v1\nkind: List', 'objects', /kubectl apply/],
+  ['\0'.repeat(600), 'zeros', /copy was interrupted/],
+];
+
+async function sentenceOf(path: string): Promise<string> {
+  const { code, facts } = await openSnapshot(path).then(
+    () => assert.fail('opened'),
+    (error: EtcdscopeError) => error,
+  );
+  assert.equal(code, 'snapshot.notDatabase');
+  const fact = (name: string) => (facts[name] === undefined ? undefined : String(facts[name]));
+  return snapshotTexts()[code].sentence({ cluster: '', key: '', fact });
+}
+
+describe('files that are no snapshot', () => {
+  it('are called by their name, with the next step', async () => {
+    const directory = await mkdtemp(join(tmpdir(), 'etcdscope-formats-'));
+    try {
+      for (const [start, format, sentence] of files) {
+        const bytes = Buffer.concat([Buffer.from(start, 'latin1'), Buffer.alloc(5000, format === 'zeros' ? 0 : 'x')]);
+        assert.equal(formatOf(bytes), format);
+        const path = join(directory, format);
+        await writeFile(path, bytes);
+        assert.match(await sentenceOf(path), sentence);
+      }
+    } finally {
+      await rm(directory, { recursive: true });
+    }
+  });
+
+  it('are never called broken only because nobody knows them', async () => {
+    const directory = await mkdtemp(join(tmpdir(), 'etcdscope-formats-'));
+    const path = join(directory, 'backup.enc');
+    await writeFile(path, Buffer.from('\x8c\x0d\x04 some cipher', 'latin1'));
+    const sentence = await sentenceOf(path);
+    await rm(directory, { recursive: true });
+    assert.match(sentence, /is not recognized.*If it is encrypted or packed/);
+  });
+});

@@ -1,0 +1,39 @@
+import assert from 'node:assert/strict';
+import { clusterView } from '../../../src/capabilities/health/members/dashboardView';
+import { KnownMembers } from '../../../src/vscode/health/dashboard/clusterMemory';
+import { healthFacts, takenAt, timeout } from '../../support/healthFacts';
+import { context } from './clusterFacts';
+
+describe('the dashboard of a cluster of which no member is reachable', () => {
+  const known = new KnownMembers();
+  known.learn(healthFacts(), 1);
+  const url = 'https://10.0.0.1:2379';
+  const down = healthFacts({
+    members: [],
+    memberList: { problem: timeout },
+    unmatchedEndpoints: [{ url, isConfigured: true, isAdvertised: false, answeredBy: { problem: timeout } }],
+  });
+  const viewAfter = (hours: number, generation: number) =>
+    clusterView(
+      down,
+      { leaderChanges: 0, intervalSeconds: 2, known: known.of(generation) },
+      { ...context, now: takenAt + hours * 60 * 60 * 1000 },
+    );
+
+  it('says when a member was last checked, with the date if that is long ago', () => {
+    const textAfter = (hours: number) => viewAfter(hours, 1).members[0]?.reachText ?? '';
+    assert.match(textAfter(1), /^Not reachable; last successful check at \d\d:\d\d:\d\d$/);
+    assert.match(textAfter(48), /^Not reachable; last successful check at .*2026/);
+  });
+
+  it('does not show the members from before a restore', () => {
+    assert.deepEqual(
+      viewAfter(1, 1).members.map(({ name }) => name),
+      ['member1', 'member2', 'member3'],
+    );
+    assert.deepEqual(
+      viewAfter(1, 2).members.map(({ id, name }) => [id, name]),
+      [['', '10.0.0.1:2379']],
+    );
+  });
+});

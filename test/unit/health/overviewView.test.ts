@@ -1,0 +1,120 @@
+import assert from 'node:assert/strict';
+import { allClustersText, standingOf } from '../../../src/capabilities/health/overview/clusterSummary';
+import { type KeptResult, resultsOf, withResult } from '../../../src/capabilities/health/overview/savedResults';
+import { taskSection } from '../../../src/capabilities/health/overview/overviewTasks';
+import { type ClusterKnowledge, overviewView } from '../../../src/capabilities/health/overview/overviewView';
+import { commandList } from '../../../src/manifest/commandList';
+import { knowledge } from '../../support/overviewKnowledge';
+import { sampleCheck, sampleMember, sampleResult } from './samples';
+
+const day = 86_400_000;
+const quorum = { voters: 3, learners: 0, quorum: 2, reachable: 3, notAsked: 0, tolerance: 1, isProven: true };
+const healthy = sampleResult([sampleCheck('quorum', 'ok')], { quorum });
+const { takenAt } = healthy.facts;
+const viewOf = (known: Partial<ClusterKnowledge>) => overviewView(knowledge({ health: healthy, ...known }));
+const tileOf = (title: string, known: Partial<ClusterKnowledge>) =>
+  viewOf(known).sections[0]?.tiles?.find(tile => tile.title === title);
+const result = (level: KeptResult['level'], days: number) => ({ level, sentence: 'Found.', at: takenAt - days * day });
+
+describe('the Overview', () => {
+  it('is green only for what was checked, and not long ago', () => {
+    const levels = [undefined, result('good', 1), result('good', 8), result('warning', 8)].map(
+      leftovers => tileOf('Leftovers', { kept: leftovers ? { leftovers } : {} })?.level,
+    );
+    assert.deepEqual(levels, ['unknown', 'good', 'information', 'warning']);
+    assert.equal(tileOf('Upgrades', { kept: { etcdUpgrade: result('good', 0) } })?.level, 'information');
+    assert.equal(tileOf('Members', {})?.level, 'good');
+    assert.equal(tileOf('Members', { now: takenAt + day })?.level, 'information');
+    assert.equal(tileOf('Members', { state: 'disconnected' })?.level, 'information');
+    assert.match(viewOf({}).verdict.detail, /^Not checked: Backup, Encryption, Upgrades, Leftovers/);
+    assert.equal(viewOf({}).verdict.level, 'good');
+    assert.equal(viewOf({ health: undefined, live: healthy.facts }).verdict.level, 'information');
+    const partial = { ...healthy, report: { ...healthy.report, notChecked: ['quotaUse'] as const } };
+    assert.equal(viewOf({ health: partial }).verdict.level, 'information');
+  });
+
+  it('has kept results before any answer, and figures without a verdict after the first ones', () => {
+    const before = { health: undefined, kept: { leftovers: result('good', 1) } };
+    assert.equal(tileOf('Leftovers', before)?.level, 'good');
+    const firstAnswers = { voters: 3, reachable: 3, size: 2048 };
+    const { verdict, sections } = viewOf({ ...before, firstAnswers });
+    assert.deepEqual(
+      sections[0]?.tiles?.slice(0, 2).map(({ level, figure }) => `${level} ${figure.replace(/\s/g, ' ')}`),
+      ['unknown 3 of 3 reachable', 'unknown 2 KiB'],
+    );
+    assert.equal(verdict.level, 'information');
+    assert.equal(tileOf('Members', { firstAnswers })?.level, 'good');
+  });
+
+  it('warns of a single member, as the page of the members does, unless the threshold allows it', () => {
+    const live = { ...healthy.facts, quorum: { ...quorum, voters: 1, quorum: 1, reachable: 1, tolerance: 0 } };
+    assert.equal(tileOf('Members', { live })?.level, 'warning');
+    assert.equal(tileOf('Members', { live, thresholds: { memberCount: { warning: 1 } } })?.level, 'good');
+  });
+
+  it('begins with a missing member, although plaintext Secrets are more severe, and names an old backup', () => {
+    const health = sampleResult([sampleCheck('secretsEncryption', 'critical')], { quorum });
+    const kept = { backup: result('good', 9) };
+    assert.match(viewOf({ health, kept }).verdict.sentence, /plaintext/);
+    const live = { ...health.facts, takenAt: takenAt + 1, quorum: { ...quorum, reachable: 2, tolerance: 0 } };
+    const { level, sentence, detail } = viewOf({ health, live, kept }).verdict;
+    assert.equal(level, 'warning');
+    assert.match(sentence, /^2 of 3 voting members reachable/);
+    assert.match(detail, /^Also: .*plaintext.* · The last backup .* is 9 days old$/);
+  });
+
+  it('offers to free space as soon as a member reports the alarm', () => {
+    const live = { ...healthy.facts, members: [sampleMember({ alarms: [{ memberId: 1n, type: 'NOSPACE' }] })] };
+    const { verdict, verdictActions } = viewOf({ live });
+    assert.deepEqual([verdict.level, verdictActions?.[0]?.label], ['bad', 'Free Space…']);
+  });
+
+  it('has no members and no backup for kine', () => {
+    const { sections, verdict } = viewOf({ state: 'kine', health: undefined });
+    assert.deepEqual(
+      sections[0]?.tiles?.map(({ title }) => title),
+      ['Space', 'Encryption', 'Upgrades', 'Leftovers'],
+    );
+    assert.match(verdict.detail, /is kine/);
+  });
+
+  it('keeps the last result of each check, until the endpoints change', () => {
+    const place = { id: 'a', endpoints: ['http://a:2379'] };
+    const first = withResult('of an earlier version', place, 'backup', result('good', 2));
+    const stored = withResult(
+      withResult(first, place, 'leftovers', result('bad', 1)),
+      place,
+      'backup',
+      result('warning', 0),
+    );
+    const { backup, leftovers } = resultsOf(JSON.parse(JSON.stringify(stored)), place);
+    assert.deepEqual([backup?.level, leftovers?.level], ['warning', 'bad']);
+    assert.deepEqual(resultsOf(stored, { id: 'a', endpoints: ['http://b:2379'] }), {});
+  });
+
+  it('offers only tasks that are commands', () => {
+    const tasks = (['etcd', 'kine', 'file'] as const).flatMap(subject => taskSection(subject).tasks ?? []);
+    assert.deepEqual(
+      tasks.filter(({ id }) => !(id in commandList)),
+      [],
+    );
+  });
+});
+
+describe('all clusters at a glance', () => {
+  it('name the one whose availability is worst, and only count those with other findings', () => {
+    const open = { isClosed: false, unreachable: [] };
+    const plaintext = { summary: '9 Secrets in plaintext', problems: ['…'], isOutage: false };
+    const clusters = [
+      { name: 'a', ...standingOf(open, [plaintext]) },
+      { name: 'b', ...standingOf({ ...open, unreachable: ['etcd-2'] }, [plaintext]) },
+      { name: 'c', ...standingOf({ ...open, outage: 'no quorum' }, []) },
+      { name: 'd', ...standingOf({ ...open, isClosed: true }, [{ ...plaintext, isOutage: true }]) },
+      { name: 'e', ...standingOf(open, []) },
+    ];
+    assert.equal(
+      allClustersText(clusters),
+      'c: no quorum · 1 more at risk · 1 with findings · 1 not checked · 1 not connected',
+    );
+  });
+});

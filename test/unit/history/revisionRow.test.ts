@@ -1,0 +1,91 @@
+import assert from 'node:assert/strict';
+import { orderTimes } from '../../../src/capabilities/history/readTimes';
+import {
+  isRevisionRow,
+  isStatusRow,
+  type RevisionRow,
+  revisionRows,
+  type SourcedRevision,
+} from '../../../src/capabilities/history/revisionRow';
+import { bytesFromText } from '../../../src/core/base/bytes';
+import type { KeyRevision } from '../../../src/core/keyspace/history/liveHistory';
+import { changeWords, withPathEnds } from '../../../src/report/changeWords';
+
+const target = { connectionId: 'a', key: bytesFromText('/key') };
+
+function written(type: KeyRevision['type'], modRevision: bigint, readRevision = modRevision): SourcedRevision {
+  return { connectionId: 'a', type, modRevision, readRevision, createRevision: 1n, version: 1n, lease: 0n };
+}
+
+describe('the rows of a history', () => {
+  it('are newest first, each with the value that it replaced', () => {
+    const revisions = [written('put', 2n, 5n), written('put', 6n), written('delete', 8n), written('put', 9n)];
+    const rows = revisionRows(target, revisions);
+    assert.deepEqual(
+      rows.map(({ written: { modRevision }, previous, revision }) => [modRevision, previous?.modRevision, revision]),
+      [
+        [9n, undefined, 9n],
+        [8n, 6n, 8n],
+        [6n, 2n, 6n],
+        [2n, undefined, 5n],
+      ],
+    );
+  });
+
+  it('are written from other targets', () => {
+    const [row] = revisionRows(target, [written('put', 2n)]);
+    assert.equal(isRevisionRow(row), true);
+    assert.equal(isRevisionRow(target), false);
+    assert.equal(isRevisionRow(undefined), false);
+  });
+});
+
+describe('what a row of the history shows', () => {
+  const changeOf = (...paths: readonly string[]) =>
+    ({
+      what: 'fields',
+      omitted: 0,
+      fields: paths.map(path => ({ path, what: 'changed', before: 'a', after: 'b' }) as const),
+    }) as const;
+
+  it('is the end of a long path', () => {
+    const container = 'spec.template.spec.containers[web]';
+    const ends = {
+      'spec.replicas': 'spec.replicas',
+      [`${container}.image`]: '…image',
+      [`${container}.env[MODE].value`]: '…env[MODE].value',
+      [`${container}.resources.limits.cpu`]: '…limits.cpu',
+      [`${container}.args[2]`]: '…args[2]',
+      'metadata.annotations[kubernetes.io/change-cause]': '…change-cause',
+      'data[a-long-name-of-a-file.yaml]': 'data[a-long-name-of-a-file.yaml]',
+    };
+    for (const [path, end] of Object.entries(ends)) {
+      assert.equal(changeWords({ change: withPathEnds(changeOf(path)) }), `${end} a → b`);
+    }
+  });
+
+  it('is dimmed only for the status of a Kubernetes object', () => {
+    const isDimmed = (kind: string | undefined, ...paths: readonly string[]) =>
+      isStatusRow({ details: { kind, change: changeOf(...paths) } } as unknown as RevisionRow);
+    assert.deepEqual(
+      [
+        isDimmed('Pod', 'status.phase'),
+        isDimmed('Pod', 'status.phase', 'metadata.labels.a'),
+        isDimmed(undefined, 'status'),
+      ],
+      [true, false, false],
+    );
+  });
+
+  it('is no time before that of an earlier write, unless that is implausible', () => {
+    const after = (time: number) => {
+      const rows = [
+        { time: { from: 1000, to: 1000 } },
+        { details: { origin: { kind: 'writer', time } } },
+      ] as RevisionRow[];
+      orderTimes(rows);
+      return rows[0]?.time?.from;
+    };
+    assert.deepEqual([500, 4000, 4_000_000].map(after), [1000, 4000, 1000]);
+  });
+});

@@ -1,0 +1,23 @@
+import assert from 'node:assert/strict';
+import { bytesFromText, emptyBytes } from '../../../src/core/base/bytes';
+import { searchValues, type ValueQuery } from '../../../src/core/inspection';
+import { ValueSearch } from '../../../src/vscode/search/values/valueSearch';
+import { MemoryReader } from '../../support/memoryReader';
+
+async function searched(query: ValueQuery, ...values: readonly string[]): Promise<ValueSearch> {
+  const reader = new MemoryReader();
+  reader.put(...values.map((value, index) => [`/${index}`, bytesFromText(value)] as const));
+  const search = new ValueSearch({ connectionId: 'a', prefix: emptyBytes, text: '', query }, undefined, new Set());
+  await search.run(options => searchValues(reader, query, options));
+  return search;
+}
+
+describe('a search in values', () => {
+  it('is partial if it skipped a value, or could not decrypt one', async () => {
+    const text = { kind: 'text', text: 'port' } as const;
+    assert.equal((await searched(text, 'port: 1')).isPartial, false);
+    assert.equal((await searched(text, 'port: 1', 'k8s:enc:aescbc:v1:key1:0123456789abcdef')).isPartial, true);
+    const slow = await searched({ kind: 'regularExpression', text: '^(a+)+$' }, 'a', `${'a'.repeat(60)}b`);
+    assert.deepEqual([slow.state.kind, slow.found.length, slow.isPartial], ['done', 1, true]);
+  });
+});

@@ -1,0 +1,47 @@
+import assert from 'node:assert/strict';
+import { bytesFromText } from '../../../src/core/base/bytes';
+import { decodeValue, encodeNew, renderHex, renderYaml, textOfBytes } from '../../../src/core/kubernetes';
+import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
+import { renderInThread } from '../../../src/core/kubernetes/thread';
+import { formatsOf, renderAs } from '../../../src/vscode/values/opening/renderAs';
+import type { DocumentFormat } from '../../../src/vscode/shared/targets/keyUri';
+import { storedKeys } from '../../support/kubernetesA';
+
+const tools = { renderYaml, renderHex, textOfBytes, renderInThread };
+const documentFormats: readonly DocumentFormat[] = ['yaml', 'json', 'hex', 'structure'];
+const form = { language: 'yaml', hideManagedFields: true } as const;
+const key = bytesFromText('/registry/secrets/a/b');
+
+function formats(value: Uint8Array | string) {
+  return formatsOf(decodeValue(key, typeof value === 'string' ? bytesFromText(value) : value));
+}
+
+describe('renderAs', () => {
+  it('offers the forms that a value has', async () => {
+    assert.deepEqual(formats('text'), ['hex']);
+    assert.deepEqual(formats('{"a": 1}'), ['yaml', 'json', 'hex']);
+    assert.deepEqual(formats(Uint8Array.of(0xff)), ['hex']);
+    assert.deepEqual(formats(Uint8Array.of(0x0a, 0x01, 0xff)), ['hex', 'structure']);
+    assert.deepEqual(formats('k8s:enc:aescbc:v1:a:x'), ['hex']);
+    const secret = encodeNew(
+      key,
+      'apiVersion: v1\nkind: Secret\nmetadata: {name: b, namespace: a}\n',
+      'yaml',
+      registryPrefixes,
+    );
+    assert.deepEqual(formats(secret), ['yaml', 'json', 'hex', 'structure']);
+  });
+
+  it('shows every value of a real cluster in every form, for reading only', async function () {
+    this.timeout(20_000);
+    for (const stored of storedKeys()) {
+      const decoded = decodeValue(stored.key, stored.value);
+      for (const format of documentFormats) {
+        const { content, isEditable, form: editable } = await renderAs(decoded, format, form, tools);
+        assert.ok(content.length > 0, `${Buffer.from(stored.key)} as ${format}`);
+        assert.deepEqual([isEditable, editable], [false, undefined]);
+        assert.ok(!Buffer.from(content).includes(0));
+      }
+    }
+  });
+});

@@ -1,0 +1,240 @@
+import assert from 'node:assert/strict';
+import { bytesFromText } from '../../../src/core/base/bytes';
+import { EtcdscopeError } from '../../../src/core/base/errors';
+import type { WatchOptions, WatchUpdate } from '../../../src/core/etcd';
+import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
+import { markText } from '../../../src/vscode/watch/entryRows';
+import { stateView } from '../../../src/vscode/watch/stateView';
+import { WatchModel } from '../../../src/vscode/watch/watchModel';
+import { WatchRun } from '../../../src/vscode/watch/watchRun';
+
+type Script = (options: WatchOptions) => readonly (WatchUpdate | Error)[];
+
+const endpoint = 'http://a:2379';
+const event = (revision: bigint): WatchUpdate => ({
+  type: 'put',
+  key: bytesFromText('/a'),
+  value: bytesFromText('x'),
+  modRevision: revision,
+  createRevision: 1n,
+  version: 2n,
+});
+const live = (revision: bigint): WatchUpdate => ({ type: 'live', revision, endpoint });
+
+const known = { clusterId: 1n, revision: 20n, raftTerm: 2n, otherEntries: 3n };
+
+/** A run over a source that says what a script says, and the texts of what it kept. */
+function watching(script: Script) {
+  const model = new WatchModel({ entries: 100, bytes: 1_000_000 }, registryPrefixes);
+  const asked: (bigint | undefined)[] = [];
+  let now = 0;
+  const run = new WatchRun({
+    range: { key: bytesFromText('/a') },
+    model,
+    clock: () => now,
+    open: async () => ({
+      history: { known },
+      continues: async mark => mark === known,
+      watch: async function* (options) {
+        asked.push(options.startRevision);
+        for (const update of script(options)) {
+          if (update instanceof Error) {
+            throw update;
+          }
+          yield [update];
+          now += 1500;
+        }
+      },
+    }),
+  });
+  const texts = () =>
+    model
+      .rows(model.first, model.end)
+      .map(entry =>
+        entry.kind === 'mark' ? markText(entry.mark) : `${entry.modRevision}${entry.isEarlier ? ' earlier' : ''}`,
+      );
+  return { run, asked, texts };
+}
+
+const compacted = (revision: bigint, compactRevision: bigint) =>
+  new EtcdscopeError('revision.compacted', { revision, compactRevision });
+
+describe('the run of a watch', () => {
+  it('tells history from what happens now', async () => {
+    const { run, texts } = watching(() => [live(12n), event(11n), event(12n), event(13n)]);
+    await run.start({ from: 'revision', revision: 11n });
+    assert.deepEqual(texts(), ['Watching from revision 11 on http://a:2379', '11 earlier', '12 earlier', '13']);
+  });
+
+  it('says how long it was cut off', async () => {
+    const lost: WatchUpdate = {
+      type: 'reconnecting',
+      error: new EtcdscopeError('connection.lost', { endpoint }),
+      attempt: 1,
+      delayMilliseconds: 100,
+    };
+    const { run, texts } = watching(() => [live(5n), event(6n), lost, lost, live(9n), event(7n)]);
+    await run.start({ from: 'now' });
+    assert.deepEqual(texts(), [
+      'Watching from revision 6 on http://a:2379',
+      '6',
+      'Reconnected to http://a:2379 after 3 s. No events were missed',
+      '7',
+    ]);
+  });
+
+  it('begins at the oldest revision left, and marks what is gone', async () => {
+    const { run, asked, texts } = watching(({ startRevision }) =>
+      startRevision === 1n ? [compacted(1n, 627n)] : [live(700n), event(628n)],
+    );
+    await run.start({ from: 'oldest' });
+    assert.deepEqual(asked, [1n, 628n]);
+    assert.deepEqual(texts(), [
+      'Gap: events of revisions 1 to 627 were compacted',
+      'Watching from revision 628 on http://a:2379',
+      '628 earlier',
+    ]);
+  });
+
+  it('begins at the oldest revision left if an estimated one was compacted', async () => {
+    const { run, asked, texts } = watching(({ startRevision }) =>
+      startRevision === 439n ? [compacted(439n, 627n)] : [live(700n), event(628n)],
+    );
+    await run.start({ from: 'revision', revision: 439n, isEstimate: true });
+    assert.deepEqual(asked, [439n, 628n]);
+    assert.equal(texts()[0], 'Gap: events of revisions 439 to 627 were compacted');
+  });
+
+  it('ends where a compaction overtook it, and goes on from the oldest left', async () => {
+    let isOver = false;
+    const { run, asked, texts } = watching(({ startRevision }) => {
+      const answer = isOver ? [live(90n), event(startRevision ?? 0n)] : [live(10n), event(11n), compacted(12n, 80n)];
+      isOver = true;
+      return answer;
+    });
+    await run.start({ from: 'now' });
+    assert.equal(run.state.kind, 'ended');
+    const words = { now: 0, sentence: () => 'sentence', summary: () => 'compacted' };
+    assert.deepEqual(stateView(run.state, words), {
+      kind: 'ended',
+      label: 'ended: compacted',
+      detail: 'Revision 12 was compacted. The oldest revision is 81.',
+      next: 'continueFromOldest',
+    });
+    await run.continue();
+    assert.deepEqual(asked, [undefined, 81n]);
+    assert.deepEqual(texts().slice(1), [
+      '11',
+      'The watch ended',
+      'Gap: events of revisions 12 to 80 were compacted',
+      'Watching from revision 81 on http://a:2379',
+      '81 earlier',
+    ]);
+  });
+
+  it('goes on after its last revision where something else ended it', async () => {
+    let runs = 0;
+    const { run, asked } = watching(() =>
+      runs++ === 0 ? [live(10n), event(14n), new EtcdscopeError('connection.closed', {})] : [live(20n)],
+    );
+    await run.start({ from: 'now' });
+    await run.continue();
+    assert.deepEqual(asked, [undefined, 15n]);
+  });
+
+  it('resumes when its connection is open again, and marks what was compacted in the meantime', async () => {
+    let runs = 0;
+    const { run, asked, texts } = watching(({ startRevision }) =>
+      runs++ === 0
+        ? [live(10n), event(14n), new EtcdscopeError('connection.closed', {})]
+        : startRevision === 15n
+          ? [compacted(15n, 20n)]
+          : [live(30n), event(31n)],
+    );
+    await run.start({ from: 'now' });
+    await run.resume();
+    assert.deepEqual(asked, [undefined, 15n, 21n]);
+    assert.deepEqual(texts().slice(2), [
+      'The watch ended',
+      'Gap: events of revisions 15 to 20 were compacted',
+      'Watching from revision 21 on http://a:2379',
+      '31',
+    ]);
+    await run.resume();
+    assert.equal(asked.length, 3, 'a watch that has not ended stays as it is');
+  });
+
+  it('starts over where the cluster was replaced, unless that happens again at once', async () => {
+    const replaced = new EtcdscopeError('cluster.replaced', {});
+    let runs = 0;
+    const { run, asked, texts } = watching(() => {
+      const first = [live(700n), event(701n), live(701n), event(702n), event(703n)];
+      return runs++ === 0 ? [...first, replaced] : [live(5n), event(6n), replaced];
+    });
+    await run.start({ from: 'revision', revision: 701n });
+    assert.deepEqual(asked, [701n, undefined]);
+    const mark =
+      'The cluster was restored from a backup or replaced: revisions start over, and changes made in the meantime are missing';
+    assert.deepEqual(texts().slice(-5), [
+      mark,
+      'Watching from revision 6 on http://a:2379',
+      '6',
+      mark,
+      'The watch ended',
+    ]);
+    assert.equal(run.state.kind, 'ended');
+  });
+
+  it('continues the watch of an earlier window, also after it could not connect', async () => {
+    let runs = 0;
+    const { run, asked, texts } = watching(({ startRevision }) =>
+      runs++ === 0
+        ? [new EtcdscopeError('connection.lost', {})]
+        : startRevision === 8n
+          ? [compacted(8n, 9n)]
+          : [live(20n)],
+    );
+    const start = { from: 'last', revision: 7n, history: known } as const;
+    await run.start(start);
+    assert.deepEqual(run.next, { ...start, revision: 7n });
+    await run.start(start);
+    assert.deepEqual(asked, [8n, 8n, 10n]);
+    assert.ok(texts().includes('Gap: events of revisions 8 to 9 were compacted'));
+  });
+
+  it('starts over if the cluster was replaced since an earlier window', async () => {
+    const { run, asked, texts } = watching(() => [live(5n), event(6n)]);
+    await run.start({ from: 'last', revision: 7n, history: { ...known } });
+    assert.deepEqual(asked, [undefined]);
+    assert.match(texts()[0] ?? '', /revisions start over/);
+  });
+
+  it('begins as it was asked to where it never came to a revision', async () => {
+    let runs = 0;
+    const { run, asked } = watching(() => (runs++ === 0 ? [new EtcdscopeError('auth.failed', {})] : [live(20n)]));
+    await run.start({ from: 'revision', revision: 7n });
+    await run.continue();
+    assert.deepEqual(asked, [7n, 7n]);
+  });
+
+  it('says nothing more once it was stopped', async () => {
+    const { run, texts } = watching(() => [live(1n), event(2n), event(3n)]);
+    run.onDidChange(() => {
+      if (texts().includes('2')) {
+        run.stop();
+      }
+    });
+    await run.start({ from: 'now' });
+    assert.deepEqual(texts(), ['Watching from revision 2 on http://a:2379', '2']);
+  });
+
+  it('counts the seconds of a reconnection', () => {
+    const error = new EtcdscopeError('connection.refused', {});
+    const words = { now: 13_400, sentence: () => 'refused by a', summary: () => 'refused' };
+    assert.deepEqual(stateView({ kind: 'reconnecting', error, since: 1000 }, words), {
+      kind: 'reconnecting',
+      label: 'reconnecting (12 s)',
+      detail: 'refused by a',
+    });
+  });
+});
