@@ -19,7 +19,7 @@ import { register as registerManifests } from './vscode/export/register';
 import { register as registerOperations } from './vscode/maintenance/operations/register';
 import { register as registerReferences } from './vscode/values/references/register';
 import { register as registerSnapshot } from './vscode/backups/register';
-import { register as registerStory } from './vscode/history/whatChanged/register';
+import { register as registerWhatChanged } from './vscode/history/whatChanged/register';
 import { register as registerTasks } from './vscode/tasks/register';
 import { register as registerWatch } from './vscode/watch/register';
 import { register as registerWriteAheadLog } from './vscode/recovery/wal/register';
@@ -91,7 +91,7 @@ export function activate(context: vscode.ExtensionContext): void {
   own(registerKeyRollout({ ...services, memory: context.globalState }));
   own(registerHistory(services));
   own(registerWatch(services));
-  own(registerStory(services));
+  own(registerWhatChanged(services));
   own(registerOperations(services));
   own(
     registerSnapshot({ ...services, openSnapshots, memory: context.globalState, storageUri: context.globalStorageUri }),

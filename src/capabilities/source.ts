@@ -1,6 +1,6 @@
 /** What capabilities read: an open cluster, snapshot or write-ahead log. `src/sources` opens them for all front ends. */
 import type { EtcdStore } from '../core/etcd';
-import type { KeptReadings } from '../core/keyspace/cache/keyCache';
+import type { KeyCache } from '../core/keyspace/cache/keyCache';
 import type { KeyspaceReader } from '../core/keyspace/keyspaceReader';
 import { readerAtRevision } from '../core/keyspace/keyspaceReader';
 import { ReadableKeyspace, WritableKeys } from '../core/keyspace/readableKeyspace';
@@ -26,7 +26,7 @@ interface CommonSource {
    */
   readonly generation?: number | undefined;
   /** What earlier runs have read of this source. Only a front end that stays connected has it. */
-  readonly kept?: KeptReadings | undefined;
+  readonly kept?: KeyCache | undefined;
 }
 
 export interface ClusterSource extends CommonSource {

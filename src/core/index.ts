@@ -55,7 +55,7 @@ export type { KeyNumbers } from './keyspace/compare/sharedHistory';
 export { countKeys, sampleKeys } from './keyspace/countKeys';
 export type { HistoryEnd, HistoryReader, KeyHistory } from './keyspace/history/liveHistory';
 export { type LiveHistoryOptions, liveHistory } from './keyspace/history/liveHistory';
-export { KeptReadings } from './keyspace/cache/keyCache';
+export { KeyCache } from './keyspace/cache/keyCache';
 export { keyFromPath, pathFromKey } from './keyspace/keyPath';
 export type { KeyspaceReader, KeyWriter } from './keyspace/keyspaceReader';
 export { keyText } from './keyspace/keyText';

@@ -63,7 +63,7 @@ export function createOpenConnection(tools: OpeningTools): OpenConnection<Opened
   };
 }
 
-function opening(tools: OpeningTools, { way, credentials }: RemoteAccess): OpenConnection<OpenedCluster> {
+function opening(tools: OpeningTools, { transport, credentials }: RemoteAccess): OpenConnection<OpenedCluster> {
   return async (configuration, { signal, history, etcdPrefixes, mayAsk = () => true }) => {
     const { tls } = configuration;
     const { password: readPassword, ...pem } = credentials ?? {};
@@ -105,7 +105,7 @@ function opening(tools: OpeningTools, { way, credentials }: RemoteAccess): OpenC
       try {
         const store = await tools.openEtcd({
           endpoints: [...configuration.endpoints],
-          way,
+          transport,
           ...(files && { tls: { ...files, ...(passphrase !== undefined && { passphrase }) } }),
           ...(configuration.username !== undefined && {
             auth: { username: configuration.username, password: password ?? '' },

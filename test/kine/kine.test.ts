@@ -3,8 +3,8 @@ import { bytesFromText as bytes, emptyBytes } from '../../src/core/base/bytes';
 import { type KeyValue, nextKey, prefixRange, type RangeRequest } from '../../src/core/base/keyValue';
 import { type EtcdStore, openEtcd, type WatchEvent, type WatchOptions } from '../../src/core/etcd';
 import { liveHistory } from '../../src/core/keyspace/history/liveHistory';
-import { KeptReadings } from '../../src/core/keyspace/cache/keyCache';
-import { readKept } from '../../src/core/keyspace/cache/readCached';
+import { KeyCache } from '../../src/core/keyspace/cache/keyCache';
+import { readCached } from '../../src/core/keyspace/cache/readCached';
 import { listLevel } from '../../src/core/keyspace/listLevel';
 import { runCommandLine } from '../support/commandLine';
 import { rejectsWith } from '../support/etcd/rejectsWith';
@@ -61,10 +61,10 @@ for (const series of ['0.17', '0.13'] as const) {
     };
 
     it('has its keys kept for a search', async () => {
-      const { keys: kept } = new KeptReadings();
+      const { keys: kept } = new KeyCache();
       for (const prefix of ['/x/a', '', '/many/', '']) {
         const found: (string | undefined)[] = [];
-        for await (const { page } of readKept(store, kept, [prefixRange(bytes(prefix))])) {
+        for await (const { page } of readCached(store, kept, [prefixRange(bytes(prefix))])) {
           found.push(...page.keys().map(({ key }) => text(key)));
         }
         const { keyValues } = await expected.range(prefixRange(bytes(prefix)));

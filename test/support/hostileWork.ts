@@ -33,7 +33,7 @@ import {
   textOfBytes,
   unpackValue,
 } from '../../src/core/kubernetes';
-import { fieldStory, leafPaths, objectState } from '../../src/core/kubernetes/blame';
+import { fieldHistory, leafPaths, objectState } from '../../src/core/kubernetes/blame';
 import { isEditableAsText } from '../../src/core/kubernetes/dataEntries';
 import { ObjectText, unquoted } from '../../src/core/kubernetes/editing/objectText';
 import { cursorAt } from '../../src/core/kubernetes/editing/proposals';
@@ -288,7 +288,7 @@ export const workOnValues: readonly HostileWork<Uint8Array>[] = [
     run: value => {
       const states = [value, Uint8Array.from(value)].map(each => objectState(key, each, false, registryPrefixes));
       const [path = []] = leafPaths(states[0]?.fields ?? null);
-      return fieldStory(states, path);
+      return fieldHistory(states, path);
     },
   },
   { name: 'metadata', run: decodeValueMetadata },

@@ -1,7 +1,7 @@
 import { prefixRange } from '../../core/base/keyValue';
 import { yieldIfDue } from '../../core/base/yieldIfDue';
-import type { KeptPage } from '../../core/keyspace/cache/cachedPage';
-import type { KeptReading } from '../../core/keyspace/cache/keyCache';
+import type { CachedPage } from '../../core/keyspace/cache/cachedPage';
+import type { CachedReading } from '../../core/keyspace/cache/keyCache';
 import { clipped } from '../../core/keyspace/cache/readCached';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { describeRegistryKey } from '../../core/kubernetes/registryPath';
@@ -40,7 +40,7 @@ export class RankedKeys {
   }
 
   /** Searches the next page in key order. */
-  add(page: KeptPage): void {
+  add(page: CachedPage): void {
     const hasEvents = describeRegistryKey(page.directory, this.etcdPrefixes)?.what === 'event';
     const onlyKinds = this.isFilled('text') || (hasEvents && this.isFilled('event'));
     for (const key of page.keysWith(this.query.cluesIn(page.directory, onlyKinds))) {
@@ -57,7 +57,7 @@ export class RankedKeys {
    * Searches the cached keys below a prefix, regardless of their age, without a request.
    * @returns When the oldest of them was read, in milliseconds since 1970; undefined if none is cached.
    */
-  async addKept(kept: KeptReading, prefix: Uint8Array, signal?: AbortSignal): Promise<number | undefined> {
+  async addCached(kept: CachedReading, prefix: Uint8Array, signal?: AbortSignal): Promise<number | undefined> {
     const span = prefixRange(prefix);
     let oldest: number | undefined;
     for (const { page, readAt } of kept.pagesIn(span)) {

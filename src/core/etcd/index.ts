@@ -29,4 +29,4 @@ export { type EtcdOptions, openEtcd } from './openEtcd';
 export type { TlsOptions } from './tlsMaterial';
 export type { KeyPermission, UserPermissions } from './userPermissions';
 export type { WatchEvent, WatchOptions, WatchStateChange, WatchUpdate } from './watch/watchUpdate';
-export type { LocalAddress, Route, Way } from './transport';
+export type { LocalAddress, Route, Transport } from './transport';

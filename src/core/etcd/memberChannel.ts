@@ -14,7 +14,7 @@ import type { Endpoint } from './endpoint';
 import { type MemberStream, openMemberStream, type StreamCall } from './memberStream';
 import { reach } from './reach';
 import type { TlsMaterial } from './tlsMaterial';
-import { addressOf, type Target, type Way } from './transport';
+import { addressOf, type Target, type Transport } from './transport';
 import type { EncodedRequest } from './wire';
 
 export interface ChannelOptions {
@@ -22,7 +22,7 @@ export interface ChannelOptions {
   readonly connectMilliseconds: number;
   /** In bytes. */
   readonly maxReceivedBytes: number;
-  readonly way?: Way | undefined;
+  readonly transport?: Transport | undefined;
 }
 
 export interface UnaryCall extends EncodedRequest {
@@ -158,16 +158,16 @@ export class MemberChannel {
 
   private async connect(): Promise<Client> {
     this.hangUp();
-    const { way } = this.options;
+    const { transport } = this.options;
     try {
-      return await (way ? this.connectThrough(way) : this.dial(this.endpoint));
+      return await (transport ? this.connectThrough(transport) : this.dial(this.endpoint));
     } catch (error) {
       throw this.closing.signal.aborted ? this.closedError() : error;
     }
   }
 
-  private async connectThrough(way: Way): Promise<Client> {
-    const route = await way.routeTo(this.endpoint);
+  private async connectThrough(transport: Transport): Promise<Client> {
+    const route = await transport.routeTo(this.endpoint);
     try {
       const client = await this.dial({ ...this.endpoint, address: route.address });
       route.answered();

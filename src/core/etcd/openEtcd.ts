@@ -12,14 +12,14 @@ import { KineStore } from './kineStore';
 import { MemberChannel } from './memberChannel';
 import { MemberAccess } from './members/memberAccess';
 import { checkTlsMaterial, type TlsOptions } from './tlsMaterial';
-import type { Way } from './transport';
+import type { Transport } from './transport';
 
 export interface EtcdOptions extends CallOptions {
   /** One or more members of one cluster, as `http(s)://host:port`. */
   readonly endpoints: readonly string[];
   readonly tls?: TlsOptions;
   /** Leads to the members, if this machine cannot dial them. The caller closes it. */
-  readonly way?: Way | undefined;
+  readonly transport?: Transport | undefined;
   readonly auth?: Credentials;
   /** Refuses every write with `store.readOnly`, before anything is sent. */
   readonly readOnly?: boolean;
@@ -52,7 +52,7 @@ export async function openEtcd(options: EtcdOptions): Promise<EtcdStore> {
   const timeouts = checkTimeouts(options.timeouts);
   const channelOptions = {
     tls,
-    way: options.way,
+    transport: options.transport,
     connectMilliseconds: timeouts.connect,
     maxReceivedBytes: options.maxReceivedBytes ?? defaultMostReceivedBytes,
   };

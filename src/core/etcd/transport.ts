@@ -21,7 +21,7 @@ export interface Route {
 }
 
 /** A tunnel. If a connection has one, neither its endpoints nor advertised addresses are dialed directly. */
-export interface Way {
+export interface Transport {
   /**
    * Returns a local address that leads to an endpoint. The call has its own deadline.
    * @throws {EtcdscopeError} `connection.…`

@@ -1,8 +1,8 @@
 import { emptyBytes } from '../base/bytes';
 import type { KeyValue } from '../base/keyValue';
 import type { Summary } from '../keyspace/cache/cachedPage';
-import type { KeptReadings } from '../keyspace/cache/keyCache';
-import { readKept } from '../keyspace/cache/readCached';
+import type { KeyCache } from '../keyspace/cache/keyCache';
+import { readCached } from '../keyspace/cache/readCached';
 import type { Summarizer } from '../keyspace/cache/updatePage';
 import { isIncompleteAt, type KeyspaceReader } from '../keyspace/keyspaceReader';
 import { disjointSpans } from '../keyspace/walkValues';
@@ -24,7 +24,7 @@ export interface SummaryCollector extends Pick<Collector, 'takesAnyOrder'> {
 
 export interface SummaryOptions extends ReadOptions {
   /** The cache of earlier inspections of the same live cluster. With it, only the values that have changed since are transferred. */
-  readonly kept?: KeptReadings | undefined;
+  readonly kept?: KeyCache | undefined;
 }
 
 /**
@@ -43,7 +43,7 @@ export async function inspectSummaries(
   }
   const summarizer = summarizerOf(collector, options);
   let last = { revision: 0n, walked: 0, moves: 0 };
-  for await (const step of readKept(reader, kept.named(collector.name), disjointSpans(prefixes), {
+  for await (const step of readCached(reader, kept.named(collector.name), disjointSpans(prefixes), {
     signal,
     summarizer,
   })) {
@@ -73,6 +73,6 @@ function summarizerOf(collector: SummaryCollector, { decrypt }: ReadOptions): Su
       return summaries;
     },
     // Summaries of encrypted values are not cached, because the user can add or remove the keys that decrypt them.
-    isLasting: value => !decrypt || !isEncryptedAtRest(value),
+    isCacheable: value => !decrypt || !isEncryptedAtRest(value),
   };
 }

@@ -56,7 +56,7 @@ const maxPagesOfRange = 4;
 const [firstKeysWithoutValues, maxKeysWithoutValues] = [1_000, 5_000];
 /** See `readsAhead`: the number of ranges that are read at once, and of the pages of each. */
 const [rangesAhead, pagesAhead] = [2, 3];
-const maxFruitlessMoves = 3;
+const maxRetriesWithoutProgress = 3;
 /**
  * What a caller gets at once. It can take 10 µs for each byte of a value, and the event loop has to wait for that: a page of 2 MiB would
  * block VS Code for many seconds.
@@ -103,7 +103,7 @@ export async function* walkSpans(
   let spans = (options.except ?? []).map(prefixRange).reduce(without, whole);
   let walked = 0;
   let moves = 0;
-  let fruitlessMoves = 0;
+  let retriesWithoutProgress = 0;
   for (;;) {
     let walk: RevisionWalk | undefined;
     try {
@@ -112,7 +112,7 @@ export async function* walkSpans(
       yield { keyValues: [], revision: walk.revision, walked, total, moves };
       const { next } = walk;
       for await (const { keyValues, memory } of oneAhead(next.bind(walk))) {
-        fruitlessMoves = 0;
+        retriesWithoutProgress = 0;
         spans = spansBehind(spans, (keyValues.at(-1) as KeyValue).key);
         for await (const part of options.wholePages ? [keyValues] : partsOf(keyValues)) {
           walked += part.length;
@@ -125,7 +125,7 @@ export async function* walkSpans(
       return;
     } catch (error) {
       const mayMove = options.revision === undefined && hasCode(error, 'revision.compacted');
-      if (!mayMove || ++fruitlessMoves > maxFruitlessMoves) {
+      if (!mayMove || ++retriesWithoutProgress > maxRetriesWithoutProgress) {
         throw error;
       }
       moves++;

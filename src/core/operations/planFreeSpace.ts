@@ -120,7 +120,7 @@ export function planFreeSpace(facts: HealthFacts, options: FreeSpaceOptions = {}
     hasHistory: (facts.compaction.value?.currentRevision ?? 0n) > (facts.compaction.value?.compactRevision ?? 0n),
     ...(facts.compaction.value?.compactRevision === 0n && !facts.kubernetes && { lacksCompaction: true as const }),
     ...(hashKv(facts, defaultThresholds)?.status === 'critical' && { hasDifferentData: true as const }),
-    ...keptHistoryOf(facts, options, compactRevision),
+    ...retentionOf(facts, options, compactRevision),
     largest,
     obstacles,
   };
@@ -215,7 +215,7 @@ function compactRevisionOf(
   return isRecent || currentRevision <= last ? 0n : currentRevision;
 }
 
-function keptHistoryOf(
+function retentionOf(
   { compaction }: HealthFacts,
   { keptHistory }: FreeSpaceOptions,
   revision: bigint,

@@ -4,7 +4,7 @@ import type { EtcdStore } from '../etcd';
 import { type ClusterFacts, factOf } from '../health';
 import { type MemberSpace, spaceOf } from '../health/members/memberSpace';
 import { awaitCluster, type PlanInProgress, stopped } from './awaitCluster';
-import { callMilliseconds, changeCluster, compact, endpointOf } from './runStep';
+import { callMilliseconds, runStep, compact, endpointOf } from './runStep';
 import { type Condition, conditionOfStep, isSilent, type Surprise, surpriseOf } from './conditions';
 import { membersAfter, type Plan, type PlanMember, type PlanStep } from './plan';
 import { RunJournal } from './runJournal';
@@ -159,7 +159,7 @@ class PlanRun {
       throwIfAborted(this.options.signal);
       const before = step.kind === 'defragment' ? spaceIn(facts, step.member) : undefined;
       emit('running', { ...(before?.size !== undefined && { sizeBefore: before.size }) });
-      const result = await changeCluster(step, this.progress, { ...this.options, facts, onWait });
+      const result = await runStep(step, this.progress, { ...this.options, facts, onWait });
       this.added = result.added ?? this.added;
       this.expected = { ...this.expected, members: membersAfter(this.expected.members, step, this.added) };
       const sizeAfter = step.kind === 'defragment' ? await this.sizeOf(step.member, facts) : undefined;

@@ -36,7 +36,7 @@ export interface StepResult {
  * Carries out one step.
  * @throws {EtcdscopeError} the errors of the calls, and `operation.stopped`.
  */
-export async function changeCluster(
+export async function runStep(
   step: PlanStep,
   progress: PlanInProgress,
   options: StepOptions,

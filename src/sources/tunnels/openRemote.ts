@@ -1,6 +1,6 @@
 /** Opens a cluster that has tunnels, or certificates that are not on this machine. Loaded by the first such connection. */
 import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../core/base/errors';
-import type { Way } from '../../core/etcd';
+import type { Transport } from '../../core/etcd';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import type { OpenedCluster } from '../openedConnection';
 import { kubectlForwarder, readReferences } from './kubectl';
@@ -14,7 +14,7 @@ import { Tunnels } from './tunnels';
 export type RemoteCredentials = { readonly [name in 'ca' | 'certificate' | 'key' | 'password']?: string };
 
 export interface RemoteAccess {
-  readonly way?: Way | undefined;
+  readonly transport?: Transport | undefined;
   readonly credentials?: RemoteCredentials | undefined;
 }
 
@@ -76,10 +76,10 @@ export async function openRemote(
       }
     }
   };
-  const way = tunnelsOf(configuration, tools);
+  const transport = tunnelsOf(configuration, tools);
   const openWithCredentials = async () => {
     if (!configuration.tls?.source && !configuration.kubectl?.passwordFrom) {
-      return open({ way });
+      return open({ transport });
     }
     const stored = await keeper?.stored();
     const credentials = stored ?? (await read(false));
@@ -87,13 +87,13 @@ export async function openRemote(
       throw new EtcdscopeError('cancelled');
     }
     try {
-      return await open({ way, credentials });
+      return await open({ transport, credentials });
     } catch (error) {
       const renewed = stored && hasCode(error, ...outdatedCodes) && (await read(true));
       if (!renewed) {
         throw error;
       }
-      return open({ way, credentials: renewed });
+      return open({ transport, credentials: renewed });
     }
   };
   try {
@@ -101,11 +101,11 @@ export async function openRemote(
     isOpen = true;
     const close = () => {
       opened.close();
-      way?.close();
+      transport?.close();
     };
     return { ...opened, close };
   } catch (error) {
-    way?.close();
+    transport?.close();
     throw hasReason(error, 'declined') ? new EtcdscopeError('cancelled') : error;
   }
 }
@@ -114,7 +114,7 @@ function hasReason(error: unknown, reason: string): boolean {
   return isEtcdscopeError(error) && error.facts.reason === reason;
 }
 
-export function tunnelsOf({ ssh, kubectl }: Reach, tools: ProgramTools): Way | undefined {
+export function tunnelsOf({ ssh, kubectl }: Reach, tools: ProgramTools): Transport | undefined {
   const forwarder = ssh === undefined ? kubectl && kubectlForwarder(kubectl, tools) : sshForwarder(ssh, tools);
   return forwarder && new Tunnels(forwarder, tools.log);
 }

@@ -3,7 +3,7 @@
  * runs.
  */
 import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../core/base/errors';
-import type { Endpoint, LocalAddress, Route, Way } from '../../core/etcd';
+import type { Endpoint, LocalAddress, Route, Transport } from '../../core/etcd';
 import { type Destination, maxStartMilliseconds, programError } from './programs';
 
 export interface ForwardListener {
@@ -36,7 +36,7 @@ interface Tunnel {
 const minBackoff = 250;
 const maxBackoff = 15_000;
 
-export class Tunnels implements Way {
+export class Tunnels implements Transport {
   private readonly tunnels = new Map<string, Tunnel>();
   /** An error after which no program is started again. */
   private finalError: EtcdscopeError | undefined;

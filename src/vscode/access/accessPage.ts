@@ -8,7 +8,7 @@ import { EtcdscopeError } from '../../core/base/errors';
 import { keyText } from '../../core/keyspace/keyText';
 import { connectedCluster } from '../shared/connections/connectedSource';
 import { showInputBox, showQuickPick } from '../shared/dialogs/dialogs';
-import { changeCluster, clusterToChange } from '../shared/writes/clusterChanges';
+import { confirmAndApply, clusterToChange } from '../shared/writes/clusterChanges';
 import { capabilityReport } from '../shared/panels/capabilityReport';
 import type { ReportKind } from '../shared/panels/reportTabs';
 import type { Services } from '../shared/services';
@@ -16,7 +16,7 @@ import { keyFromInput, prefixProblem } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
 
 /** Shows users, roles and permissions, with the buttons that change them. */
-export function accessInspection(services: Services): ReportKind<AccessReport> {
+export function accessPage(services: Services): ReportKind<AccessReport> {
   const { connections } = services;
   const read = async (connectionId: string) =>
     accessCapability.run(await connectedCluster(connections, connectionId), {}, {});
@@ -33,7 +33,7 @@ export function accessInspection(services: Services): ReportKind<AccessReport> {
       }
       const { capability, input } = await askChange(action, content);
       const cluster = await clusterToChange(services, connectionId);
-      const outcome = await changeCluster(services, cluster, await capability.run(cluster, input, { askNewPassword }));
+      const outcome = await confirmAndApply(services, cluster, await capability.run(cluster, input, { askNewPassword }));
       const isEnabled = capability === changes.enableCapability;
       const isOwn = capability === changes.passwordCapability && input.name === cluster.configuration.username;
       if (outcome?.level === 'good' && (isEnabled || isOwn)) {

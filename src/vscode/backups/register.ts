@@ -24,7 +24,7 @@ export function register(services: SnapshotServices): Disposable {
   );
   disposables.add(
     registerReport(services, 'planRestore', 'restorePlan', async () =>
-      (await import('./restoreGuidePage')).restorePlanKind(services),
+      (await import('./restoreGuidePage')).restoreGuidePage(services),
     ),
   );
   return disposables;

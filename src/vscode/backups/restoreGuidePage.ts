@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { examineCluster, isDataDirectory, restorePlanOf } from '../../capabilities/backups/restoreGuide/restoreGuideCapability';
-import { type DamagedCluster, type RestorePlan, restorePlanView } from '../../capabilities/backups/restoreGuide/restoreGuideView';
+import { examineCluster, isDataDirectory, restoreGuideOf } from '../../capabilities/backups/restoreGuide/restoreGuideCapability';
+import { type DamagedCluster, type ClusterRestoreGuide, restoreGuideView } from '../../capabilities/backups/restoreGuide/restoreGuideView';
 import { type RestoreSystem, usualDataDirectory } from '../../capabilities/backups/restoreGuide/restoreSteps';
 import { connectedCluster, connectedSource } from '../shared/connections/connectedSource';
 import type { Connection } from '../shared/connections/connection';
@@ -16,13 +16,13 @@ import type { SnapshotServices } from './snapshotEntry';
 import { readStatus } from './snapshotStatus';
 
 /** Makes checklists for restoring a cluster from a snapshot, one tab per file. Restores nothing itself. */
-export function restorePlanKind(services: SnapshotServices): ReportKind<RestorePlan> {
+export function restoreGuidePage(services: SnapshotServices): ReportKind<ClusterRestoreGuide> {
   return {
     icon: 'archive',
     title: l10n.t('Restore Plan'),
     tabTitle: name => l10n.t('Restore Plan: {0}', name),
     exported: { title: l10n.t('Export the Restore Plan'), suffix: 'restore' },
-    view: ({ content, name }) => restorePlanView(content, name),
+    view: ({ content, name }) => restoreGuideView(content, name),
     run: target => askAndPlan(services, target),
     act: (_compare, { connectionId }) => vscode.commands.executeCommand(commands.compareWith, { connectionId }),
   };
@@ -44,7 +44,7 @@ async function askAndPlan(services: SnapshotServices, target: unknown) {
   const { configuration, reader, file } = await connectedSource(connections, snapshot.configuration.id);
   const cluster = chosen.connection && (await examine(services, chosen.connection, configuration.id));
   const { description } = await readStatus(services, snapshot);
-  const plan = await restorePlanOf({ configuration, databasePath: file?.path ?? '' }, reader, {
+  const plan = await restoreGuideOf({ configuration, databasePath: file?.path ?? '' }, reader, {
     system,
     dataDirectory,
     description,

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { Urgency } from '../../capabilities/health/overview/clusterSummary';
-import type { ClusterStanding, ClusterStatus } from '../shared/connections/clusterStatus';
+import type { RankedCluster, ClusterStatus } from '../shared/connections/clusterStatus';
 import { createQuickPick } from '../shared/dialogs/dialogs';
 import { shortened } from '../../report/messageText';
 
@@ -58,7 +58,7 @@ export function pickCluster(
   });
 }
 
-function itemsOf(clusters: readonly ClusterStanding[]): readonly ClusterItem[] {
+function itemsOf(clusters: readonly RankedCluster[]): readonly ClusterItem[] {
   const looks: Readonly<Record<Urgency, readonly [group: string, icon: string]>> = {
     outage: [l10n.t('availability'), 'error'],
     threat: [l10n.t('availability'), 'warning'],

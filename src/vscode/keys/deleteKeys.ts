@@ -11,7 +11,7 @@ import type { ChangePlan } from '../../core/writes';
 import { loadChanges } from '../../core/lazy';
 import { showInformationMessage } from '../shared/dialogs/dialogs';
 import { withCancellableProgress } from '../shared/dialogs/progress';
-import { changeCluster, clusterToChange } from '../shared/writes/clusterChanges';
+import { confirmAndApply, clusterToChange } from '../shared/writes/clusterChanges';
 import { connectionIdOf, type KeysRow, keyRowsOf, rangeOfRow, readerOfRows } from '../shared/targets/selectedRows';
 import type { Services } from '../shared/services';
 import { commands } from '../../manifest/commands';
@@ -46,7 +46,7 @@ export async function deleteKeys(services: Services, row: unknown, selected: unk
     const plan = await withCancellableProgress(l10n.t('Reading keys'), undefined, (_report, signal) =>
       planDeletion(reader, prefixes, { maxKeys, maxValueBytes: maxUndoBytes }, { signal }),
     );
-    await changeCluster(services, cluster, plan ? deletionOf(cluster, plan) : refusedChange(tooManyText(maxKeys)));
+    await confirmAndApply(services, cluster, plan ? deletionOf(cluster, plan) : refusedChange(tooManyText(maxKeys)));
   } catch (error) {
     throw errorAbout(error, only);
   }

@@ -5,7 +5,7 @@ import { hasCode } from '../../core/base/errors';
 import { prefixRange } from '../../core/base/keyValue';
 import { pickWritableConnection } from '../shared/dialogs/chooseConnection';
 import { showInputBox, showWarningMessage } from '../shared/dialogs/dialogs';
-import { changeCluster, clusterToChange } from '../shared/writes/clusterChanges';
+import { confirmAndApply, clusterToChange } from '../shared/writes/clusterChanges';
 import { isPrefixTarget, type PrefixTarget } from '../shared/targets/keyTarget';
 import type { Services } from '../shared/services';
 import { prefixFromInput, prefixProblem, quoted } from '../../report/keyInput';
@@ -53,7 +53,7 @@ async function askAndDelete(
       services.keyChanges.fire({ connectionId, ...range, calledOn, isByOtherClient: true });
     }
     try {
-      await changeCluster(services, cluster, change, { calledOn });
+      await confirmAndApply(services, cluster, change, { calledOn });
       return;
     } catch (error) {
       if (!hasCode(error, 'key.conflict')) {

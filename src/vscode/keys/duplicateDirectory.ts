@@ -8,7 +8,7 @@ import { readableReader } from '../shared/connections/connectedSource';
 import { showInformationMessage, showInputBox } from '../shared/dialogs/dialogs';
 import { withCancellableProgress } from '../shared/dialogs/progress';
 import { requireGeneration } from '../shared/writes/clusterChanges';
-import { keptSentences } from '../shared/replacements/skippedSentences';
+import { skippedSentences } from '../shared/replacements/skippedSentences';
 import { planReplacements, replacerOf, reviewedCopies } from '../shared/replacements/planReplacements';
 import type { TextChange } from '../shared/replacements/replaceInValue';
 import { reviewReplacements } from '../shared/replacements/reviewReplacements';
@@ -47,7 +47,7 @@ export async function duplicateDirectory(
   const planned = await withCancellableProgress(l10n.t('Preparing the changes'), undefined, (_report, signal) =>
     planReplacements(reader, request, { signal }),
   );
-  const notes = keptSentences(planned.kept);
+  const notes = skippedSentences(planned.kept);
   if (planned.count === 0) {
     void showInformationMessage([l10n.t('No value has the text to replace.'), ...notes].join(' '));
     await copy();

@@ -9,7 +9,7 @@ import { keyText } from '../../core/keyspace/keyText';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { withCancellableProgress } from '../shared/dialogs/progress';
 import { showPreview } from '../shared/dialogs/showPreview';
-import { changeCluster, clusterToChange } from '../shared/writes/clusterChanges';
+import { confirmAndApply, clusterToChange } from '../shared/writes/clusterChanges';
 import type { Services } from '../shared/services';
 import { loadDescribeChange, loadMessageTypes } from '../shared/values/messageTypes';
 import { changeWords, unreadText } from '../../report/changeWords';
@@ -31,7 +31,7 @@ export async function writeKeys(
     const change = await withCancellableProgress(l10n.t('Comparing keys'), undefined, (_report, signal) =>
       keyWrites(cluster, desired, texts, { signal, typeOf }),
     );
-    await changeCluster(services, cluster, change, { preview: () => preview(change, cluster.etcdPrefixes) });
+    await confirmAndApply(services, cluster, change, { preview: () => preview(change, cluster.etcdPrefixes) });
   } catch (error) {
     throw errorAbout(error, { connectionId, prefix: emptyBytes });
   }

@@ -27,12 +27,12 @@ import { temporaryFolder } from '../../sources/files/temporaryFolder';
 const maxFile = 1024 * 1024;
 
 /** Asks for a release of etcd, and shows what would go wrong if the members changed to it. */
-export function etcdUpgradeInspection(services: Services): ReportKind<Check> {
+export function etcdUpgradePage(services: Services): ReportKind<Check> {
   return capabilityReport(services, etcdUpgradeCapability, {
     icon: 'versions',
     tabTitle: name => l10n.t('etcd Upgrade: {0}', name),
     exported: { title: l10n.t('Export the Upgrade Check'), suffix: 'etcd-upgrade' },
-    keptAs: 'etcdUpgrade',
+    savedAs: 'etcdUpgrade',
     inspect: async ({ configuration, reader }) => {
       const facts = await membersOf(services, configuration.id, configuration.name);
       const to = await chooseTarget(`${etcdUpgradeCapability.title}: ${shortened(configuration.name)}`, facts);

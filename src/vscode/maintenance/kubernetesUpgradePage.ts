@@ -12,12 +12,12 @@ import { shortened } from '../../report/messageText';
 import { pickObject } from './pickObject';
 
 /** Asks for a release of Kubernetes, and shows which stored objects it cannot read. */
-export function kubernetesUpgradeInspection(services: Services): ReportKind<UpgradeCheck> {
+export function kubernetesUpgradePage(services: Services): ReportKind<UpgradeCheck> {
   return capabilityReport(services, kubernetesUpgradeCapability, {
     icon: 'versions',
     tabTitle: name => l10n.t('Kubernetes Upgrade: {0}', name),
     exported: { title: l10n.t('Export the Upgrade Check'), suffix: 'kubernetes-upgrade' },
-    keptAs: 'kubernetesUpgrade',
+    savedAs: 'kubernetesUpgrade',
     inspect: async source => {
       const { reader } = source;
       const name = shortened(source.configuration.name);

@@ -17,7 +17,7 @@ import { shortened } from '../../report/messageText';
 import { pickObject } from './pickObject';
 
 /** Shows the objects that nobody will clean up. It deletes nothing. */
-export function leftoverInspection(services: Services): ReportKind<LeftoverCheck> {
+export function leftoversPage(services: Services): ReportKind<LeftoverCheck> {
   const inspect = (source: Source) => {
     const title = l10n.t("Reading all objects of '{0}'", shortened(source.configuration.name));
     return runWithProgress(services, leftoversCapability, source, { input: {}, title });
@@ -26,7 +26,7 @@ export function leftoverInspection(services: Services): ReportKind<LeftoverCheck
     icon: 'trash',
     tabTitle: name => l10n.t('Leftovers: {0}', name),
     exported: { title: l10n.t('Export the Leftovers'), suffix: 'leftovers' },
-    keptAs: 'leftovers',
+    savedAs: 'leftovers',
     inspect,
     act: async (action, { connectionId, content }, change) => {
       if (action === leftoverActions.setConfiguration) {

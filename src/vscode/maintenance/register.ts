@@ -22,17 +22,17 @@ export function register(services: Services): Disposable {
   const disposables = new DisposableStore();
   const add = <T>(command: CommandName, panel: PanelName, load: () => Promise<ReportKind<T>>) =>
     disposables.add(registerReport(services, command, panel, load));
-  add('analyzeSpace', 'space', async () => (await import('./spacePage')).spaceInspection(services));
+  add('analyzeSpace', 'space', async () => (await import('./spacePage')).spacePage(services));
   add('checkKubernetesUpgrade', 'kubernetesUpgrade', async () =>
-    (await import('./kubernetesUpgradePage')).kubernetesUpgradeInspection(services),
+    (await import('./kubernetesUpgradePage')).kubernetesUpgradePage(services),
   );
   add('findLeftovers', 'leftovers', async () =>
-    (await import('./leftoversPage')).leftoverInspection(services),
+    (await import('./leftoversPage')).leftoversPage(services),
   );
   add('checkEtcdUpgrade', 'etcdUpgrade', async () =>
-    (await import('./etcdUpgradePage')).etcdUpgradeInspection(services),
+    (await import('./etcdUpgradePage')).etcdUpgradePage(services),
   );
-  add('showAccess', 'access', async () => (await import('../access/accessPage')).accessInspection(services));
+  add('showAccess', 'access', async () => (await import('../access/accessPage')).accessPage(services));
   add('measureLoad', 'load', async () => (await import('../health/loadPage')).loadPage(services));
   let searches: Promise<ValueSearches> | undefined;
   disposables.add(

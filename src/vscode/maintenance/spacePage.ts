@@ -19,7 +19,7 @@ import { offerActions } from './keyMenu';
 const maxKept = 20;
 
 /** Reads all keys of a cluster or file, and shows what takes the space. */
-export function spaceInspection(services: Services): ReportKind<SpaceAnalysis> {
+export function spacePage(services: Services): ReportKind<SpaceAnalysis> {
   /** By connection, also after its tab was closed. */
   const last = new RecentMap<string, EarlierAnalysis>(maxKept);
   return capabilityReport(services, spaceCapability, {

@@ -34,13 +34,13 @@ const shape = record({
     }),
   ),
 });
-type KeptWatch = ShapeType<typeof shape>;
+type SavedWatch = ShapeType<typeof shape>;
 
 /**
  * Returns the state that the tab of a watch keeps for the next window. It contains neither events nor values. Undefined if the
  * key is too long.
  */
-export function keptWatch(scope: WatchScope, start: WatchStart): KeptWatch | undefined {
+export function savedWatch(scope: WatchScope, start: WatchStart): SavedWatch | undefined {
   const key = isKeyTarget(scope) ? scope.key : scope.prefix;
   if (key.length > maxKeyBytes) {
     return undefined;
@@ -65,7 +65,7 @@ export function keptWatch(scope: WatchScope, start: WatchStart): KeptWatch | und
   };
 }
 
-/** Returns the watch from the saved state of a tab. Undefined for any value that {@link keptWatch} does not return. */
+/** Returns the watch from the saved state of a tab. Undefined for any value that {@link savedWatch} does not return. */
 export function watchOf(kept: unknown): { readonly scope: WatchScope; readonly start: WatchStart } | undefined {
   if (!shape(kept)) {
     return undefined;
@@ -83,7 +83,7 @@ export function watchOf(kept: unknown): { readonly scope: WatchScope; readonly s
   }
 }
 
-function startOf({ first, last }: KeptWatch): WatchStart {
+function startOf({ first, last }: SavedWatch): WatchStart {
   if (last) {
     const { revision, clusterId, knownRevision, raftTerm, otherEntries } = last;
     return {

@@ -23,7 +23,7 @@ import { noFilter } from './entryRing';
 import { EntryRows, type RowTools } from './entryRows';
 import { eventDetails } from './eventDetails';
 import { exportLines } from './exportEvents';
-import { keptWatch } from './savedWatch';
+import { savedWatch } from './savedWatch';
 import { LeaseWords } from './leaseWords';
 import type { EventEntry } from './listEntry';
 import { readBefore } from './readBefore';
@@ -95,7 +95,7 @@ export class WatchPanel implements Disposable {
           translations: vscode.l10n.bundle,
           watch: number,
         } satisfies StartData,
-        kept: () => keptWatch(scope, this.run.next),
+        kept: () => savedWatch(scope, this.run.next),
         restoredTab,
         handlers: {
           requests: {

@@ -15,7 +15,7 @@ measureOnce(async (core, what = '', where = '') => {
   const cluster = where.startsWith('http') ? await core.openEtcd({ endpoints: [where] }) : undefined;
   const file = cluster || /^\d+$/.test(where) ? undefined : await core.openSnapshot(where);
   const reader = cluster ?? file ?? generatedKeys(Number(where), storedObject());
-  const kept = cluster && 'KeptReadings' in core ? new core.KeptReadings() : undefined;
+  const kept = cluster && 'KeyCache' in core ? new core.KeyCache() : undefined;
   const inspections: Readonly<Record<string, () => Promise<unknown>>> = {
     space: () => core.measureSpace(reader, { kept }),
     versions: () => core.storedVersions(reader, { kept, release: '1.37' }),

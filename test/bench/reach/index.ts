@@ -1,5 +1,5 @@
 /**
- * Listing a level through ssh on loopback, beside the direct way to the same member. Both use TLS, and take turns.
+ * Listing a level through ssh on loopback, beside the direct route to the same member. Both use TLS, and take turns.
  *
  *   npm run bench -- reach [repetitions]
  */
@@ -21,10 +21,10 @@ const warmUps = 20;
 export async function run([repetitions = '100']: readonly string[]): Promise<void> {
   const sshd = await startSshServer();
   const etcd = await startEtcd({ tls: 'mutual' });
-  const way = new Tunnels(sshForwarder('node', { environment: sshd.environment }));
+  const transport = new Tunnels(sshForwarder('node', { environment: sshd.environment }));
   const options = { endpoints: etcd.endpoints, tls: { ca: etcd.certificates?.ca, ...etcd.certificates?.client } };
   try {
-    const stores = [await openEtcd(options), await openEtcd({ ...options, way })] as const;
+    const stores = [await openEtcd(options), await openEtcd({ ...options, transport })] as const;
     for (const [prefix, names] of Object.entries(levels)) {
       await fill(stores[0], prefix, names);
       const times = stores.map((): number[] => []);
@@ -48,7 +48,7 @@ export async function run([repetitions = '100']: readonly string[]): Promise<voi
       store.close();
     }
   } finally {
-    way.close();
+    transport.close();
     await etcd.stop();
     await sshd.stop();
   }

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { RankedKeys } from '../../../src/capabilities/search/rankedKeys';
 import { emptyBytes } from '../../../src/core/base/bytes';
 import { prefixRange } from '../../../src/core/base/keyValue';
-import { KeptReadings } from '../../../src/core/keyspace/cache/keyCache';
-import { readKept } from '../../../src/core/keyspace/cache/readCached';
+import { KeyCache } from '../../../src/core/keyspace/cache/keyCache';
+import { readCached } from '../../../src/core/keyspace/cache/readCached';
 import type { KeyspaceReader } from '../../../src/core/keyspace/keyspaceReader';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { type Figures, measureOnce, median, peakMegabytes, timed } from '../../support/sideBySide';
@@ -25,7 +25,7 @@ measureOnce(async (core, what, endpoint = '', text = '') => {
   const figures =
     what === 'values'
       ? await twoHits(core.searchValues(store, { kind: 'text', text }))
-      : 'KeptReadings' in core
+      : 'KeyCache' in core
         ? await searchKept(store, text)
         : await twoHits((core as typeof import('../../../src/core')).searchKeys(store, text));
   store.close();
@@ -46,10 +46,10 @@ async function twoHits(found: AsyncIterable<unknown>): Promise<Figures> {
 
 /** As Search Keys… does it. */
 async function searchKept(reader: KeyspaceReader, text: string): Promise<Figures> {
-  const { keys: kept } = new KeptReadings();
+  const { keys: kept } = new KeyCache();
   const found = new RankedKeys(text, registryPrefixes);
   const first = await timed(async () => {
-    for await (const { page } of readKept(reader, kept, [prefixRange(emptyBytes)])) {
+    for await (const { page } of readCached(reader, kept, [prefixRange(emptyBytes)])) {
       found.add(page);
     }
   });
@@ -58,7 +58,7 @@ async function searchKept(reader: KeyspaceReader, text: string): Promise<Figures
   for (const query of typed) {
     for (let length = 1; length <= query.length; length++) {
       letters.push(
-        (await timed(() => new RankedKeys(query.slice(0, length), registryPrefixes).addKept(kept, emptyBytes)))
+        (await timed(() => new RankedKeys(query.slice(0, length), registryPrefixes).addCached(kept, emptyBytes)))
           .milliseconds,
       );
     }

@@ -25,7 +25,7 @@ const packed = join(repositoryRoot, 'test/fixtures/kubernetes-a/snapshot.db.gz')
 const secretKey = bytesFromText('/registry/secrets/shop/plain-opaque');
 
 /** What happens to a cluster after its snapshot was taken. */
-async function changeCluster(store: EtcdStore): Promise<void> {
+async function confirmAndApply(store: EtcdStore): Promise<void> {
   const edit = async (name: string, from: string, to: string) => {
     const key = bytesFromText(name);
     const value = (await store.get(key))?.value ?? new Uint8Array(0);
@@ -54,7 +54,7 @@ describe('comparing a snapshot with its cluster', () => {
     etcd = await startDemoEtcd(directory);
     store = await openEtcd({ endpoints: etcd.endpoints });
     original = (await store.get(secretKey))?.value;
-    await changeCluster(store);
+    await confirmAndApply(store);
   });
   after(async () => {
     store?.close();

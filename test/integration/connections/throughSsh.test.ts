@@ -77,8 +77,8 @@ describe('a cluster behind ssh @anyEtcd', function () {
   };
   const open = async (fields: Partial<ConnectionConfiguration>, tools: ProgramTools = {}) =>
     closing(await openClusterSource({ ...configuration, ...fields }, {}, { programs: { ...programs, ...tools } }));
-  const openWith = async (way: Tunnels, more: Partial<Parameters<typeof openEtcd>[0]> = {}) =>
-    closing(await openEtcd({ endpoints, tls: tls(), way: closing(way), ...more }));
+  const openWith = async (transport: Tunnels, more: Partial<Parameters<typeof openEtcd>[0]> = {}) =>
+    closing(await openEtcd({ endpoints, tls: tls(), transport: closing(transport), ...more }));
   const failureOf = (opening: Promise<unknown>) =>
     opening.then(
       () => assert.fail('it succeeded'),
@@ -155,11 +155,11 @@ describe('a cluster behind ssh @anyEtcd', function () {
 
   it('loses and doubles none of 10,000 events while ssh is killed and frozen, sshd restarts and a member fails @slow', async () => {
     const direct = closing(await openEtcd({ endpoints: etcd.endpoints, tls: { ...tls(), serverName: hiddenHost } }));
-    const way = new Tunnels(sshForwarder('node', programs));
+    const transport = new Tunnels(sshForwarder('node', programs));
     const store = await retryWhile('the connection through the tunnel', isEtcdscopeError, () =>
-      openEtcd({ endpoints, tls: tls(), way, timeouts: { connect: 2000, watch: 500 } }),
+      openEtcd({ endpoints, tls: tls(), transport, timeouts: { connect: 2000, watch: 500 } }),
     );
-    closers.push(store, way);
+    closers.push(store, transport);
     const { revision } = await direct.put(key, key);
     const stopping = new AbortController();
     closers.push({ close: () => stopping.abort() });
@@ -257,9 +257,9 @@ describe('a cluster behind ssh @anyEtcd', function () {
     const [endpoint] = parseEndpoints(endpoints, true);
     assert.ok(endpoint);
     lines.length = 0;
-    const way = closing(new Tunnels(sshForwarder('stranger', { ...programs, log: line => lines.push(line) })));
+    const transport = closing(new Tunnels(sshForwarder('stranger', { ...programs, log: line => lines.push(line) })));
     for (let attempt = 0; attempt < 3; attempt++) {
-      await assert.rejects(way.routeTo(endpoint), error => !isOutage(error));
+      await assert.rejects(transport.routeTo(endpoint), error => !isOutage(error));
     }
     assert.equal(lines.length, 1);
   });
@@ -278,11 +278,11 @@ describe('a cluster behind ssh @anyEtcd', function () {
     try {
       const tenTimes = async () => {
         for (let count = 0; count < 10; count++) {
-          const way = new Tunnels(sshForwarder('node', programs));
+          const transport = new Tunnels(sshForwarder('node', programs));
           (
-            await openEtcd({ endpoints: endpoints.slice(0, 1), tls: tls(), way, timeouts: { connect: 30_000 } })
+            await openEtcd({ endpoints: endpoints.slice(0, 1), tls: tls(), transport, timeouts: { connect: 30_000 } })
           ).close();
-          way.close();
+          transport.close();
         }
       };
       await Promise.all(Array.from({ length: 10 }, tenTimes));

@@ -12,7 +12,7 @@ import { leftoverView } from '../../../src/capabilities/maintenance/leftovers/le
 import { quorumView } from '../../../src/capabilities/health/members/quorumView';
 import { freeSpaceView } from '../../../src/capabilities/maintenance/operations/freeSpaceView';
 import { differentDataWarnings } from '../../../src/capabilities/maintenance/operations/stepTexts';
-import { restorePlanView } from '../../../src/capabilities/backups/restoreGuide/restoreGuideView';
+import { restoreGuideView } from '../../../src/capabilities/backups/restoreGuide/restoreGuideView';
 import { savedText } from '../../../src/capabilities/backups/save/savedSnapshotText';
 import { statusReport } from '../../../src/capabilities/backups/status/statusReport';
 import { spaceView } from '../../../src/capabilities/maintenance/space/spaceView';
@@ -444,7 +444,7 @@ describe('a situation from a public report @anyEtcd', function () {
         hasKubernetes: true,
         token: 'a',
       } as const;
-      assert.equal(restorePlanView(plan, 'a').verdict.sentence, 'The snapshot is incomplete');
+      assert.equal(restoreGuideView(plan, 'a').verdict.sentence, 'The snapshot is incomplete');
     }));
 
   it('etcd-io/etcd#13630: the certificate of a server is used for a client', () =>

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { storyCapability } from '../../../src/capabilities/history/whatChanged/whatChangedCapability';
+import { whatChangedCapability } from '../../../src/capabilities/history/whatChanged/whatChangedCapability';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { openEtcd } from '../../../src/core/etcd';
 import { textOfReport } from '../../../src/report/writers/reportText';
@@ -18,7 +18,7 @@ describe('the story of a cluster @anyEtcd', () => {
     try {
       const source = sourceOver(store);
       const storyOf = async (since: string) =>
-        textOfReport(storyCapability.report(await storyCapability.run(source, { since }, {})));
+        textOfReport(whatChangedCapability.report(await whatChangedCapability.run(source, { since }, {})));
       const [lease = ''] = /[0-9a-f]{16}/.exec(await etcd.etcdctl(['lease', 'grant', '600'])) ?? [];
       await store.put(bytesFromText('/config/mode'), bytesFromText('slow'));
       const { revision } = await store.put(bytesFromText('/services/a'), bytesFromText('up'), {

@@ -15,7 +15,7 @@ import {
   disarmCapability,
   moveLeaderCapability,
 } from '../../../src/capabilities/maintenance/operations/stepCapabilities';
-import { restorePlanCapability } from '../../../src/capabilities/backups/restoreGuide/restoreGuideCapability';
+import { restoreGuideCapability } from '../../../src/capabilities/backups/restoreGuide/restoreGuideCapability';
 import { saveSnapshotCapability } from '../../../src/capabilities/backups/save/saveSnapshotCapability';
 import type { ClusterSource } from '../../../src/capabilities/source';
 import { bytesFromText } from '../../../src/core/base/bytes';
@@ -112,8 +112,8 @@ describe('operations as capabilities @anyEtcd', function () {
     assert.equal((await readFile(file)).length, saved.size);
     const snapshot = { configuration: { id: 'file', name: 'backup', endpoints: [] }, databasePath: file };
     const input = { system: 'systemd', cluster: 'lab' } as const;
-    const plan = await restorePlanCapability.run(snapshot, input, { openSource: async () => source });
-    assert.match(restorePlanCapability.report(plan).verdict.sentence, /^'lab' still works/);
+    const plan = await restoreGuideCapability.run(snapshot, input, { openSource: async () => source });
+    assert.match(restoreGuideCapability.report(plan).verdict.sentence, /^'lab' still works/);
   });
 
   it('report what prevents a change of the members as bad, and remove a member', async () => {

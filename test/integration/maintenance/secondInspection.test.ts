@@ -4,7 +4,7 @@ import { bytesFromText, concatBytes, emptyBytes, equalBytes, textFromBytes } fro
 import { type KeyValue, prefixRange } from '../../../src/core/base/keyValue';
 import { findLeftovers, measureSpace, storedVersions } from '../../../src/core/inspection';
 import type { SummaryOptions } from '../../../src/core/inspection/inspectSummaries';
-import { KeptReadings } from '../../../src/core/keyspace/cache/keyCache';
+import { KeyCache } from '../../../src/core/keyspace/cache/keyCache';
 import type { KeyspaceReader } from '../../../src/core/keyspace/keyspaceReader';
 import { ReadableKeyspace } from '../../../src/core/keyspace/readableKeyspace';
 import { walkValues } from '../../../src/core/keyspace/walkValues';
@@ -45,7 +45,7 @@ describe('a second inspection @newEtcd', () => {
           return result;
         },
       };
-      const kept = new KeptReadings();
+      const kept = new KeyCache();
       const first = await inspectAll(reader, { kept });
       assert.deepEqual(first, await inspectAll(store));
 
@@ -73,7 +73,7 @@ describe('a second inspection @newEtcd', () => {
       };
       const value = bytesFromText(JSON.stringify(secret));
       await store.put(bytesFromText('/registry/secrets/shop/plain'), value);
-      const kept = new KeptReadings();
+      const kept = new KeyCache();
       await inspectAll(store, { kept });
       const memory = printed(kept, { depth: null, maxStringLength: null });
       assert.ok(memory.includes('Secret') && !memory.includes('hunter2'));
@@ -95,7 +95,7 @@ describe('a second inspection @newEtcd', () => {
         await etcd.etcdctl(['put', key, 'value']);
       }
       const reader = new ReadableKeyspace(await open({ auth: { username: 'client', password: 'password' } }));
-      const kept = new KeptReadings();
+      const kept = new KeyCache();
       assert.equal((await measureSpace(reader, { kept })).keys, 2);
       assert.ok(kept.named('space').covers(prefixRange(emptyBytes)));
       // This changes no revision.

@@ -4,7 +4,7 @@ import { prefixRange } from '../../../src/core/base/keyValue';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { markText } from '../../../src/vscode/watch/entryRows';
-import { keptWatch, watchOf } from '../../../src/vscode/watch/savedWatch';
+import { savedWatch, watchOf } from '../../../src/vscode/watch/savedWatch';
 import { WatchModel } from '../../../src/vscode/watch/watchModel';
 import { WatchRun, type WatchStart } from '../../../src/vscode/watch/watchRun';
 import { type RestorableEtcd, startEtcd, startRestorableEtcd } from '../../support/etcd';
@@ -31,7 +31,7 @@ function watching(store: EtcdStore | Promise<EtcdStore>, start: WatchStart) {
 
 /** Where the watch of the next window begins, by way of what VS Code stores. */
 function reloaded(run: WatchRun): WatchStart {
-  const kept = keptWatch({ connectionId: 'a', prefix }, run.next);
+  const kept = savedWatch({ connectionId: 'a', prefix }, run.next);
   run.dispose();
   const start = watchOf(JSON.parse(JSON.stringify(kept)))?.start;
   assert.ok(start);

@@ -4,7 +4,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { type RestorePlan, restorePlanView } from '../../../src/capabilities/backups/restoreGuide/restoreGuideView';
+import { type ClusterRestoreGuide, restoreGuideView } from '../../../src/capabilities/backups/restoreGuide/restoreGuideView';
 import { describeSnapshot, type SnapshotDescription } from '../../../src/core/snapshot';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
 import { repositoryRoot } from '../../support/repositoryRoot';
@@ -26,8 +26,8 @@ describe('a restore plan in words', () => {
     await rm(directory, { recursive: true });
   });
 
-  const textOf = (changes: Partial<RestorePlan> = {}) => {
-    const plan: RestorePlan = {
+  const textOf = (changes: Partial<ClusterRestoreGuide> = {}) => {
+    const plan: ClusterRestoreGuide = {
       system: 'kubeadm',
       dataDirectory: '/var/lib/etcd',
       folder: '/backups',
@@ -37,7 +37,7 @@ describe('a restore plan in words', () => {
       token: 'restore-1',
       ...changes,
     };
-    return markdownOfReport(restorePlanView(plan, 'snapshot.db')).replaceAll(/\\(?!\n|'')/g, '');
+    return markdownOfReport(restoreGuideView(plan, 'snapshot.db')).replaceAll(/\\(?!\n|'')/g, '');
   };
 
   it('asks first whether a restore is needed at all', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { auditOf, earlierVerdict, keptAudit } from '../../../src/vscode/encryption/audit/savedAudit';
+import { auditOf, earlierVerdict, savedAudit } from '../../../src/vscode/encryption/audit/savedAudit';
 
 const request = {
   connectionId: 'a',
@@ -10,7 +10,7 @@ const request = {
 
 describe('what the tab of an audit keeps', () => {
   it('is what was audited, without the configuration', () => {
-    const kept = keptAudit({ ...request, configurationFile: '/etc/kubernetes/encryption.yaml' });
+    const kept = savedAudit({ ...request, configurationFile: '/etc/kubernetes/encryption.yaml' });
     assert.ok(!JSON.stringify(kept).includes('encryption.yaml'));
     assert.deepEqual(auditOf(JSON.parse(JSON.stringify(kept))), request);
   });

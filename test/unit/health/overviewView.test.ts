@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { allClustersText, standingOf } from '../../../src/capabilities/health/overview/clusterSummary';
-import { type KeptResult, resultsOf, withResult } from '../../../src/capabilities/health/overview/savedResults';
+import { allClustersText, summaryOfCluster } from '../../../src/capabilities/health/overview/clusterSummary';
+import { type SavedCheck, resultsOf, withResult } from '../../../src/capabilities/health/overview/savedResults';
 import { taskSection } from '../../../src/capabilities/health/overview/overviewTasks';
 import { type ClusterKnowledge, overviewView } from '../../../src/capabilities/health/overview/overviewView';
 import { commandList } from '../../../src/manifest/commandList';
@@ -14,7 +14,7 @@ const { takenAt } = healthy.facts;
 const viewOf = (known: Partial<ClusterKnowledge>) => overviewView(knowledge({ health: healthy, ...known }));
 const tileOf = (title: string, known: Partial<ClusterKnowledge>) =>
   viewOf(known).sections[0]?.tiles?.find(tile => tile.title === title);
-const result = (level: KeptResult['level'], days: number) => ({ level, sentence: 'Found.', at: takenAt - days * day });
+const result = (level: SavedCheck['level'], days: number) => ({ level, sentence: 'Found.', at: takenAt - days * day });
 
 describe('the Overview', () => {
   it('is green only for what was checked, and not long ago', () => {
@@ -106,11 +106,11 @@ describe('all clusters at a glance', () => {
     const open = { isClosed: false, unreachable: [] };
     const plaintext = { summary: '9 Secrets in plaintext', problems: ['…'], isOutage: false };
     const clusters = [
-      { name: 'a', ...standingOf(open, [plaintext]) },
-      { name: 'b', ...standingOf({ ...open, unreachable: ['etcd-2'] }, [plaintext]) },
-      { name: 'c', ...standingOf({ ...open, outage: 'no quorum' }, []) },
-      { name: 'd', ...standingOf({ ...open, isClosed: true }, [{ ...plaintext, isOutage: true }]) },
-      { name: 'e', ...standingOf(open, []) },
+      { name: 'a', ...summaryOfCluster(open, [plaintext]) },
+      { name: 'b', ...summaryOfCluster({ ...open, unreachable: ['etcd-2'] }, [plaintext]) },
+      { name: 'c', ...summaryOfCluster({ ...open, outage: 'no quorum' }, []) },
+      { name: 'd', ...summaryOfCluster({ ...open, isClosed: true }, [{ ...plaintext, isOutage: true }]) },
+      { name: 'e', ...summaryOfCluster(open, []) },
     ];
     assert.equal(
       allClustersText(clusters),

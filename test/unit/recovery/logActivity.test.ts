@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { readTimeline } from '../../../src/capabilities/recovery/logActivity/logActivity';
-import { browsedRevision, firstSelection, timelineView } from '../../../src/capabilities/recovery/logActivity/logActivityView';
+import { readLogActivity } from '../../../src/capabilities/recovery/logActivity/logActivity';
+import { browsedRevision, firstSelection, logActivityView } from '../../../src/capabilities/recovery/logActivity/logActivityView';
 import { bytesFromText, emptyBytes } from '../../../src/core/base/bytes';
 import { prefixRange } from '../../../src/core/base/keyValue';
 import { delimitersFrom } from '../../../src/core/keyspace/delimiters';
@@ -73,9 +73,9 @@ async function viewOf(history: History, saved: readonly (readonly [index: number
 
 async function viewOfFile(file: SnapshotStore | WriteAheadLog) {
   try {
-    const timeline = await readTimeline(file, { delimiters: delimitersFrom('/') });
+    const timeline = await readLogActivity(file, { delimiters: delimitersFrom('/') });
     const content = { name: 'member', timeline, selected: firstSelection(timeline), isPartial: false, limits: [] };
-    const view = timelineView(content);
+    const view = logActivityView(content);
     const revision = browsedRevision(content);
     const { count } = await file.range({ ...prefixRange(emptyBytes), countOnly: true, revision });
     const browsed = { label: view.actions[0]?.label, revision, keys: count };

@@ -7,7 +7,7 @@ import { repositoryRoot } from '../../support/repositoryRoot';
 const writer =
   /\b(connections\.writer|writerOf|leases\.revoke|runPlan|clusterToChange|applyChanges|carryOutRestoration)\(/;
 /** What asks for the text that must be typed. */
-const question = /\b(askAndDelete|askAndMove|askToMove|changeCluster|confirmChange|confirmed|writeKeys)\(/;
+const question = /\b(askAndDelete|askAndMove|askToMove|confirmAndApply|confirmChange|confirmed|writeKeys)\(/;
 
 /** Files that write without a question of their own. */
 const exceptions = [

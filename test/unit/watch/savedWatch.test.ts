@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { keptWatch, watchOf } from '../../../src/vscode/watch/savedWatch';
+import { savedWatch, watchOf } from '../../../src/vscode/watch/savedWatch';
 
 // A restored cluster has more revisions than raft entries.
 const history = { clusterId: 2n ** 64n - 1n, revision: 12n, raftTerm: 3n, otherEntries: -5n };
@@ -12,7 +12,7 @@ const stored = (kept: unknown) => kept && JSON.parse(JSON.stringify(kept));
 describe('what the tab of a watch keeps', () => {
   it('is its scope and where it continues, whatever bytes are in the key', () => {
     const key = Uint8Array.of(0x2f, 0, 0xff, 0x25, 0x2f, 0x2f);
-    assert.deepEqual(watchOf(stored(keptWatch({ connectionId: 'a', key }, last))), {
+    assert.deepEqual(watchOf(stored(savedWatch({ connectionId: 'a', key }, last))), {
       scope: { connectionId: 'a', key },
       start: last,
     });
@@ -22,17 +22,17 @@ describe('what the tab of a watch keeps', () => {
       { from: 'oldest' },
       { from: 'revision', revision: 2n ** 63n - 1n },
     ] as const) {
-      assert.deepEqual(watchOf(stored(keptWatch(everything, start))), { scope: everything, start });
+      assert.deepEqual(watchOf(stored(savedWatch(everything, start))), { scope: everything, start });
     }
   });
 
   it('is nothing if the key is too long to store', () => {
     const key = bytesFromText('k'.repeat(100_000));
-    assert.equal(keptWatch({ connectionId: 'a', key }, last), undefined);
+    assert.equal(savedWatch({ connectionId: 'a', key }, last), undefined);
   });
 
   it('is refused if it is anything else', () => {
-    const kept = stored(keptWatch({ connectionId: 'a', key: bytesFromText('/a') }, last));
+    const kept = stored(savedWatch({ connectionId: 'a', key: bytesFromText('/a') }, last));
     assert.ok(watchOf(kept));
     for (const hostile of [
       undefined,

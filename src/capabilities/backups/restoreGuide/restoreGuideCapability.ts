@@ -13,7 +13,7 @@ import { storesKubernetes } from '../../knownRegistries';
 import { areDifferentClusters } from '../../sameCluster';
 import type { ClusterSource, Source } from '../../source';
 import { snapshotSource } from '../../source';
-import { type DamagedCluster, type RestorePlan, restorePlanView } from './restoreGuideView';
+import { type DamagedCluster, type ClusterRestoreGuide, restoreGuideView } from './restoreGuideView';
 import { restoreSystems, usualDataDirectory } from './restoreSteps';
 
 /** Accepts only simple absolute paths, because the path becomes a part of shell commands. */
@@ -33,10 +33,10 @@ const input = inputOf({
   ),
 });
 
-export const restorePlanCapability: Capability<
+export const restoreGuideCapability: Capability<
   'snapshot',
   ShapeType<typeof input>,
-  { readonly plan: RestorePlan; readonly name: string }
+  { readonly plan: ClusterRestoreGuide; readonly name: string }
 > = {
   title: l10n.t('Restore Plan'),
   description: l10n.t(
@@ -60,21 +60,21 @@ export const restorePlanCapability: Capability<
         live?.kind === 'cluster'
           ? await examineCluster(live, snapshotSource(source.configuration, reader, {}), signal)
           : undefined;
-      const plan = await restorePlanOf(source, reader, { system, dataDirectory, description, cluster });
+      const plan = await restoreGuideOf(source, reader, { system, dataDirectory, description, cluster });
       return { plan, name: source.configuration.name };
     } finally {
       await reader.close();
     }
   },
-  report: ({ plan, name }) => restorePlanView(plan, name),
+  report: ({ plan, name }) => restoreGuideView(plan, name),
 };
 
 /** Returns the plan for restoring a cluster, completed with the name, the format and the content of the snapshot file. */
-export async function restorePlanOf(
+export async function restoreGuideOf(
   { configuration, databasePath }: SnapshotFile,
   reader: KeyspaceReader,
-  known: Pick<RestorePlan, 'system' | 'dataDirectory' | 'description' | 'cluster'>,
-): Promise<RestorePlan> {
+  known: Pick<ClusterRestoreGuide, 'system' | 'dataDirectory' | 'description' | 'cluster'>,
+): Promise<ClusterRestoreGuide> {
   const path = resolve(fullPath(configuration.file?.path ?? databasePath));
   const { format, content } = await readFormat(path);
   const compression = content === 'tar' ? content : format === 'gzip' || format === 'zip' ? format : undefined;

@@ -19,7 +19,7 @@ export interface DamagedCluster {
   readonly members: readonly RestoredMember[];
 }
 
-export interface RestorePlan {
+export interface ClusterRestoreGuide {
   readonly system: RestoreSystem;
   readonly dataDirectory: string;
   readonly folder: string;
@@ -42,13 +42,13 @@ const restoreActions = { compare: 'compare', export: 'export' } as const;
 const margin = 1_000_000_000n;
 
 /** Returns by how much the revisions of the snapshot must be raised to be higher than all that clients can remember. */
-export function revisionBump({ description, cluster }: Pick<RestorePlan, 'description' | 'cluster'>): bigint {
+export function revisionBump({ description, cluster }: Pick<ClusterRestoreGuide, 'description' | 'cluster'>): bigint {
   const lost = (cluster?.revision ?? 0n) - description.status.revision;
   return (lost > 0n ? lost : 0n) + margin;
 }
 
 /** Returns the checklist for a restore. */
-export function restorePlanView(plan: RestorePlan, name: string): ReportView {
+export function restoreGuideView(plan: ClusterRestoreGuide, name: string): ReportView {
   const { description, cluster } = plan;
   const facts: RestoreFacts = {
     ...plan,
@@ -85,7 +85,7 @@ export function restorePlanView(plan: RestorePlan, name: string): ReportView {
 }
 
 /** The members that are to be restored, each with a name. Learners join later. */
-function membersOf({ cluster, description }: RestorePlan): readonly RestoredMember[] {
+function membersOf({ cluster, description }: ClusterRestoreGuide): readonly RestoredMember[] {
   const members =
     cluster?.members ??
     description.members
@@ -99,7 +99,7 @@ function membersOf({ cluster, description }: RestorePlan): readonly RestoredMemb
   return known.length > 0 ? known : [{ name: l10n.t('NAME'), peerUrls: ['https://ADDRESS:2380'] }];
 }
 
-function verdict({ description, cluster }: RestorePlan): ReportView['verdict'] {
+function verdict({ description, cluster }: ClusterRestoreGuide): ReportView['verdict'] {
   if (isCutOff(description)) {
     return {
       level: 'bad',
@@ -137,7 +137,7 @@ function verdict({ description, cluster }: RestorePlan): ReportView['verdict'] {
   };
 }
 
-function lossSection({ cluster, description }: RestorePlan): ReportSection {
+function lossSection({ cluster, description }: ClusterRestoreGuide): ReportSection {
   const { revision } = description.status;
   const lost = (cluster?.revision ?? revision) - revision;
   const name = nameText(cluster?.name ?? '');

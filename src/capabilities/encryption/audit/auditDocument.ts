@@ -11,7 +11,7 @@ import type { Prose, ReportFinding, ReportSection, ReportView } from '../../../r
 import { atRestText, isEncrypted } from './atRestState';
 import type { AuditRow } from './auditRows';
 import type { AtRestState, AuditView, FindingView, GroupView } from './auditView';
-import type { AuditFigure, KeptVerdict } from './savedVerdict';
+import type { AuditFigure, SavedVerdict } from './savedVerdict';
 
 /** Where, when and with what an audit was made. */
 export interface AuditRecord {
@@ -39,7 +39,7 @@ export interface AuditRecord {
     readonly digest: string;
   };
   /** The result of the audit before this one. */
-  readonly previous?: KeptVerdict;
+  readonly previous?: SavedVerdict;
 }
 
 export interface AuditedCluster {

@@ -3,7 +3,7 @@ import type { AuditView } from './auditView';
 export type Verdict = AuditView['verdict'];
 
 /** The result of an audit in the status bar. It contains counts, but no names of audited objects. */
-export interface KeptVerdict extends Pick<Verdict, 'level' | 'sentence' | 'summary'> {
+export interface SavedVerdict extends Pick<Verdict, 'level' | 'sentence' | 'summary'> {
   /** Milliseconds since 1970. */
   readonly at: number;
   /** How many Secrets are plaintext. Absent if no audit included them. */

@@ -30,7 +30,7 @@ export interface ConnectionSigns {
   readonly unreachable: readonly string[];
 }
 
-export interface Standing {
+export interface ClusterSummary {
   readonly urgency: Urgency;
   readonly summary: string;
 }
@@ -44,8 +44,8 @@ export function bySeverity<Result extends CheckResult>(results: readonly Result[
   return results.toSorted((a, b) => severity(b) - severity(a));
 }
 
-export function standingOf(signs: ConnectionSigns, results: readonly CheckResult[]): Standing {
-  const checked = checkedStanding(bySeverity(results));
+export function summaryOfCluster(signs: ConnectionSigns, results: readonly CheckResult[]): ClusterSummary {
+  const checked = summaryOfChecks(bySeverity(results));
   if (signs.isClosed) {
     return { urgency: 'closed', summary: results.length > 0 ? checked.summary : l10n.t('disconnected') };
   }
@@ -55,14 +55,14 @@ export function standingOf(signs: ConnectionSigns, results: readonly CheckResult
       ? l10n.t('{0} members not reachable', numberText(unreachable.length))
       : unreachable.map(name => l10n.t('{0} not reachable', nameText(name)))[0];
   const threat = failure ?? missing;
-  const signed: readonly Standing[] = [
+  const signed: readonly ClusterSummary[] = [
     ...(outage === undefined ? [] : [{ urgency: 'outage', summary: outage } as const]),
     ...(threat === undefined ? [] : [{ urgency: 'threat', summary: threat } as const]),
   ];
   return byUrgency([checked, ...signed])[0] ?? checked;
 }
 
-function checkedStanding(results: readonly CheckResult[]): Standing {
+function summaryOfChecks(results: readonly CheckResult[]): ClusterSummary {
   const [worst] = results;
   if (!worst) {
     return { urgency: 'unchecked', summary: l10n.t('not checked') };
@@ -81,16 +81,16 @@ function checkedStanding(results: readonly CheckResult[]): Standing {
 }
 
 /** Sorts clusters, the most urgent first. */
-export function byUrgency<Each extends Standing>(standings: readonly Each[]): readonly Each[] {
+export function byUrgency<Each extends ClusterSummary>(standings: readonly Each[]): readonly Each[] {
   return standings.toSorted((a, b) => urgencies.indexOf(a.urgency) - urgencies.indexOf(b.urgency));
 }
 
-export function isAboutAvailability({ urgency }: Standing): boolean {
+export function isAboutAvailability({ urgency }: ClusterSummary): boolean {
   return urgency === 'outage' || urgency === 'threat';
 }
 
 /** Returns one line about all clusters. It names the most urgent one if its availability is in danger, and counts the others. */
-export function allClustersText(standings: readonly (Standing & { readonly name: string })[]): string {
+export function allClustersText(standings: readonly (ClusterSummary & { readonly name: string })[]): string {
   const [first, ...others] = byUrgency(standings).filter(isAboutAvailability);
   const counted = (urgency: Urgency, text: (count: string) => string) => {
     const { length } = standings.filter(each => each.urgency === urgency);

@@ -2,7 +2,7 @@ import { count, list, oneOf, optional, record, type ShapeType, text } from '../.
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 
 const subjects = ['backup', 'encryption', 'etcdUpgrade', 'kubernetesUpgrade', 'leftovers'] as const;
-export type KeptSubject = (typeof subjects)[number];
+export type SavedSubject = (typeof subjects)[number];
 
 /** The maximum number of results of all connections. The oldest is dropped first. */
 const maxKept = 500;
@@ -25,8 +25,8 @@ const storedResults = list(
 );
 
 /** The saved verdict of a backup, or of a check that is too expensive to repeat automatically. It never contains a value. */
-export type KeptResult = Omit<ShapeType<typeof storedResults>[number], 'connection' | 'subject'>;
-export type ResultsOfCluster = { readonly [Subject in KeptSubject]?: KeptResult };
+export type SavedCheck = Omit<ShapeType<typeof storedResults>[number], 'connection' | 'subject'>;
+export type ResultsOfCluster = { readonly [Subject in SavedSubject]?: SavedCheck };
 
 type Place = Pick<ConnectionConfiguration, 'id' | 'endpoints'>;
 
@@ -37,7 +37,7 @@ export function resultsOf(stored: unknown, place: Place): ResultsOfCluster {
 }
 
 /** Returns the saved results with a new one, which replaces the earlier result of its connection and subject. */
-export function withResult(stored: unknown, place: Place, subject: KeptSubject, result: KeptResult): unknown {
+export function withResult(stored: unknown, place: Place, subject: SavedSubject, result: SavedCheck): unknown {
   const { level, sentence, summary, at } = result;
   const connection = nameOf(place);
   const others = storedResults(stored)

@@ -8,7 +8,7 @@ import type { ReportTile } from '../../../report/reportView';
 import { withoutPeriod } from '../../../report/sentences';
 import type { Level } from '../../../report/verdict';
 import type { HealthOutcome } from '../checks/healthOutcome';
-import type { KeptResult, ResultsOfCluster } from './savedResults';
+import type { SavedCheck, ResultsOfCluster } from './savedResults';
 import type { JudgedTile } from './liveTiles';
 
 const day = 86_400_000;
@@ -54,7 +54,7 @@ export function encryptionTile(kept: ResultsOfCluster, health: HealthOutcome | u
   const isAuditBetter =
     encryption && (plaintext === 0 || encryption.level === 'bad' || encryption.at > (facts?.takenAt ?? 0));
   if (!facts || sampled === 0 || isAuditBetter) {
-    return keptTile(tile, encryption, now, {}, l10n.t('Are the Secrets encrypted at rest?'));
+    return savedTile(tile, encryption, now, {}, l10n.t('Are the Secrets encrypted at rest?'));
   }
   const counts = numberTexts({ count, sampled, plaintext });
   return {
@@ -81,7 +81,7 @@ export function upgradesTile(
     .flatMap(({ name, result }) => (result ? [{ ...result, sentence: `${name}: ${result.sentence}` }] : []))
     .sort((a, b) => levelRanks[a.level] - levelRanks[b.level] || a.at - b.at);
   const isPartial = worst?.level === 'good' && checks.some(({ result }) => !result);
-  return keptTile(
+  return savedTile(
     { title: l10n.t('Upgrades'), actions },
     isPartial ? { ...worst, level: 'information', summary: l10n.t('Partly checked') } : worst,
     now,
@@ -91,7 +91,7 @@ export function upgradesTile(
 }
 
 export function leftoversTile({ leftovers }: ResultsOfCluster, now: number): JudgedTile {
-  return keptTile(
+  return savedTile(
     { title: l10n.t('Leftovers'), actions: [{ id: pageAction('leftovers'), label: l10n.t('Find Leftovers') }] },
     leftovers,
     now,
@@ -104,9 +104,9 @@ export function leftoversTile({ leftovers }: ResultsOfCluster, now: number): Jud
  * Returns the tile of a saved result.
  * @param question What the check would answer, for a tile without a result.
  */
-function keptTile(
+function savedTile(
   tile: Pick<JudgedTile, 'title' | 'actions' | 'checks'>,
-  result: KeptResult | undefined,
+  result: SavedCheck | undefined,
   now: number,
   figures: { readonly [Of in Level]?: string },
   question: string,

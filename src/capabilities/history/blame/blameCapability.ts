@@ -16,7 +16,7 @@ import { unusedFileText } from '../joinFiles';
 import { argument, field, inputOf, required } from '../../inputFields';
 import { type Listed, pageFields, pageOf, pageText } from '../../listed';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../../sourceFacts';
-import { type FieldWrite, fieldWrites, historyNotes, storyNotes, valueText, whenText, whoText } from './blameTexts';
+import { type FieldWrite, fieldWrites, historyNotes, fieldNotes, valueText, whenText, whoText } from './blameTexts';
 import { type KeyStates, readKeyStates } from './keyStates';
 
 const input = inputOf({
@@ -98,17 +98,17 @@ async function blamedFields(
   asked: ShapeType<typeof input>,
   signal: AbortSignal | undefined,
 ): Promise<Listed<BlamedField>> {
-  const { fieldStory } = await loadBlame();
+  const { fieldHistory } = await loadBlame();
   const page = await pageOf(chosenPaths(states, asked.field ?? '', signal), asked);
   const items: BlamedField[] = [];
   for (const path of page.items) {
     await yieldIfDue();
     throwIfAborted(signal);
-    const story = fieldStory(states, path);
+    const story = fieldHistory(states, path);
     if (story) {
       const { name, isSecret, owners } = story;
       const managers = owners.filter(({ isLikely }) => !isLikely).map(({ manager }) => shortened(manager.name));
-      items.push({ name, isSecret, managers, writes: fieldWrites(story), notes: storyNotes(story) });
+      items.push({ name, isSecret, managers, writes: fieldWrites(story), notes: fieldNotes(story) });
     }
   }
   return { ...page, items };

@@ -1,14 +1,14 @@
 /** Describes the history of a field, without claiming more than the sources prove. */
 import * as l10n from '@vscode/l10n';
 import type { TimeSpan } from '../../../core/keyspace/history/revisionClock';
-import type { FieldOwner, FieldPeriod, FieldStory } from '../../../core/kubernetes/blame';
+import type { FieldOwner, FieldPeriod, FieldHistory } from '../../../core/kubernetes/blame';
 import { durationText } from '../../../report/durationText';
 import { nameText } from '../../../report/messageText';
 import { revisionText } from '../../../report/revisionText';
 import { unusedFileNotes } from '../joinFiles';
 import type { KeyStates, WrittenState } from './keyStates';
 
-export type Story = FieldStory<WrittenState>;
+export type BlameHistory = FieldHistory<WrittenState>;
 
 /** Who gave a field one of its values, and when. It has no secrets. */
 export interface FieldWrite {
@@ -34,7 +34,7 @@ export interface FieldWrite {
 }
 
 /** Returns one write for each value that a field has had, newest first. */
-export function fieldWrites({ periods }: Story): readonly FieldWrite[] {
+export function fieldWrites({ periods }: BlameHistory): readonly FieldWrite[] {
   return periods.map((period, index) => {
     const { first, path, shown, owners } = period;
     // The oldest period does not prove a change: the state before it can be one that cannot be decrypted.
@@ -114,7 +114,7 @@ export function agoText({ from, to }: TimeSpan): string {
     : l10n.t('between {0} and {1} ago', durationText(least), durationText(most));
 }
 
-export function valueText({ value, isSet }: FieldWrite, { isSecret }: Pick<Story, 'isSecret'>): string {
+export function valueText({ value, isSet }: FieldWrite, { isSecret }: Pick<BlameHistory, 'isSecret'>): string {
   return value ?? (!isSet ? l10n.t('(not set)') : isSecret ? l10n.t('(hidden)') : l10n.t('(not shown)'));
 }
 
@@ -148,7 +148,7 @@ export function lastWriteText(state: WrittenState): string {
 }
 
 /** Returns notes on what managedFields and the history say about the current value, and on where they disagree. */
-export function storyNotes(story: Story): readonly string[] {
+export function fieldNotes(story: BlameHistory): readonly string[] {
   const { owners, periods, isLeaf } = story;
   const [write] = fieldWrites(story);
   const [{ first }] = periods;

@@ -11,7 +11,7 @@ import { resolveRevision } from '../resolveRevision';
 import { argument, field, inputOf } from '../../inputFields';
 import { knownRegistries } from '../../knownRegistries';
 import { sourceFacts } from '../../sourceFacts';
-import { type Story, storyView } from './whatChangedView';
+import { type Story, whatChangedView } from './whatChangedView';
 
 const input = inputOf({
   from: argument(
@@ -32,7 +32,7 @@ export type StoryInput = ShapeType<typeof input>;
 
 const maxLines = 200;
 
-export const storyCapability: Capability<'keyspace', StoryInput, Story> = {
+export const whatChangedCapability: Capability<'keyspace', StoryInput, Story> = {
   title: l10n.t('What Changed'),
   description: l10n.t(
     'Summarizes the writes of a span of time in a few lines, the most important first: each cause, its writer, and what followed.',
@@ -72,6 +72,6 @@ export const storyCapability: Capability<'keyspace', StoryInput, Story> = {
       isSinceUnknown,
     };
   },
-  report: story => storyView(story),
+  report: story => whatChangedView(story),
   formats: [{ ending: 'json', description: l10n.t('the lines, with their first writes'), write: jsonText }],
 };

@@ -17,12 +17,12 @@ export interface Story extends ChangeStory {
   readonly isSinceUnknown: boolean;
 }
 
-interface StoryLook {
+interface StoryViewOptions {
   readonly timeText?: (time: number) => string;
   readonly actionOf?: (line: StoryLine, index: number) => ReportAction;
 }
 
-export function storyView(story: Story, look: StoryLook = {}): ReportView {
+export function whatChangedView(story: Story, look: StoryViewOptions = {}): ReportView {
   const { source, earlier, lines, since, until, filters, writes, omittedLines } = story;
   const header = sourceHeader({ ...earlier, ...source });
   const notice = [...(header.notice ?? []), ...gapTexts(story)].join(' ');
@@ -70,7 +70,7 @@ function sentenceOf({ lines, omittedLines, filters, gap, isSinceUnknown, routine
   return filters.length > 0 ? l10n.t('No change matches the filter') : l10n.t('Only routine writes were found');
 }
 
-function whenText(line: StoryLine, { timeText = time => utcSpanText({ from: time, to: time }) }: StoryLook): string {
+function whenText(line: StoryLine, { timeText = time => utcSpanText({ from: time, to: time }) }: StoryViewOptions): string {
   const { time, isTimeExact, notBefore, notAfter, revision } = line;
   if (time !== undefined) {
     return `${isTimeExact ? '' : '~'}${timeText(time)}`;
@@ -83,7 +83,7 @@ function whenText(line: StoryLine, { timeText = time => utcSpanText({ from: time
     : l10n.t('Between {0} and {1}', timeText(notBefore), timeText(notAfter));
 }
 
-function findingOf(line: StoryLine, look: StoryLook, action: ReportAction | undefined): ReportFinding {
+function findingOf(line: StoryLine, look: StoryViewOptions, action: ReportAction | undefined): ReportFinding {
   return {
     level: levelOf(line),
     title: `${whenText(line, look)} · ${causeText(line)}`,

@@ -5,7 +5,7 @@ import type { FreeSpaceOptions, FreeSpacePlan } from '../../../core/operations';
 import { field, inputOf } from '../../inputFields';
 import { changeOfPlan, type MadePlan, type OperationTexts, planCapability } from './changeOfPlan';
 import { freeSpaceView, isAlarmOnly } from './freeSpaceView';
-import { historyFields, type KeptHistory, keptHistoryOf } from './retention';
+import { historyFields, type Retention, retentionOf } from './retention';
 import { stepsQuestion } from './stepCapabilities';
 import { planWarnings } from './stepTexts';
 
@@ -35,7 +35,7 @@ export const freeSpaceTexts: OperationTexts<FreeSpacePlan> = {
 
 /** The choices of the user for Free Space. */
 export interface FreeSpaceChoices extends Pick<FreeSpaceOptions, 'quota'> {
-  readonly kept?: KeptHistory | undefined;
+  readonly kept?: Retention | undefined;
 }
 
 export async function makeFreeSpacePlan(
@@ -59,7 +59,7 @@ export const freeSpaceCapability = planCapability({
     quotaBytes: field.count(l10n.t('The smallest --quota-backend-bytes of the members, if they do not report it.')),
   }),
   run: async (source, input, { signal }) => {
-    const kept = await keptHistoryOf(source.store, input, signal);
+    const kept = await retentionOf(source.store, input, signal);
     const made = await makeFreeSpacePlan(source.store, { kept, quota: input.quotaBytes || undefined }, signal);
     return changeOfPlan(source, made, freeSpaceTexts);
   },

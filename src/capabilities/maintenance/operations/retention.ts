@@ -6,7 +6,7 @@ import { oldestRevision } from '../../../core/keyspace/history/oldestRevision';
 import { revisionAtTime } from '../../history/revisionTimes';
 import { field } from '../../inputFields';
 
-export interface KeptHistory {
+export interface Retention {
   /** The first revision to keep. */
   readonly revision: bigint;
   /** The age of that revision, in milliseconds; absent if unknown. */
@@ -31,11 +31,11 @@ export const historyFields = {
  * Returns the history that the input wants to keep: undefined if it does not say, and the revision 0n if there is nothing older to remove.
  * @throws {EtcdscopeError} `operation.badInput`.
  */
-export async function keptHistoryOf(
+export async function retentionOf(
   store: EtcdStore,
   { revision, keepMinutes }: { readonly revision?: number | undefined; readonly keepMinutes?: number | undefined },
   signal: AbortSignal | undefined,
-): Promise<KeptHistory | undefined> {
+): Promise<Retention | undefined> {
   if (revision === undefined && keepMinutes === undefined) {
     return undefined;
   }

@@ -11,7 +11,7 @@ import { argument, field, inputOf } from '../../inputFields';
 import { memberNamed } from '../../health/members/memberFacts';
 import type { ClusterSource } from '../../source';
 import { changeOfPlan, type OperationTexts, type PlanChange, planCapability } from './changeOfPlan';
-import { historyFields, keptHistoryOf } from './retention';
+import { historyFields, retentionOf } from './retention';
 import { forgottenView, operationView } from './operationView';
 import { doneText, memberName, planWarnings, type StepWords } from './stepTexts';
 
@@ -165,7 +165,7 @@ export const compactCapability = planCapability({
   description: l10n.t('Removes the history before a revision.'),
   input: inputOf({ ...historyFields, revision: argument(historyFields.revision) }),
   run: async (source, input, { signal }) => {
-    const kept = await keptHistoryOf(source.store, input, signal);
+    const kept = await retentionOf(source.store, input, signal);
     if (!kept) {
       throw new EtcdscopeError('operation.badInput', { reason: 'history' });
     }

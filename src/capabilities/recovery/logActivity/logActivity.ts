@@ -44,7 +44,7 @@ export interface LostKey {
   readonly isNamespace: boolean;
 }
 
-export interface Timeline {
+export interface LogActivity {
   readonly periods: readonly Period[];
   /** The usual length of a period in milliseconds. Absent if too few times are known: then the periods have equally many revisions. */
   readonly length?: number;
@@ -61,10 +61,10 @@ const minKnownTimes = 20;
 const partsWithoutTimes = 60;
 
 /** Returns when a snapshot or a write-ahead log was written to, as far back as it reaches, and what was deleted. Reads few values. */
-export async function readTimeline(
+export async function readLogActivity(
   file: SnapshotStore | WriteAheadLog,
   { delimiters, ...options }: CallOptions & { readonly delimiters: Delimiters },
-): Promise<Timeline> {
+): Promise<LogActivity> {
   const times = await readKnownTimes(file, options);
   // Of those from before the file begins, only the last one is of use.
   const known = times.slice(

@@ -15,18 +15,18 @@ import { inputOf } from '../../inputFields';
 import type { FileSource } from '../../source';
 import { deletionRequest } from './deletionRequest';
 import { fileProblemsOf, unconfirmedText } from './logProblems';
-import { type LostKey, readTimeline } from './logActivity';
+import { type LostKey, readLogActivity } from './logActivity';
 import {
   contentsOf,
   deletedNamespaces,
   firstSelection,
   groupsOf,
   maxGroups,
-  type TimelineContent,
-  timelineView,
+  type LogActivityContent,
+  logActivityView,
 } from './logActivityView';
 
-export const timelineCapability: Capability<'file', object, TimelineContent> = {
+export const logActivityCapability: Capability<'file', object, LogActivityContent> = {
   title: l10n.t('Show Timeline'),
   description: l10n.t('Shows what was deleted in a write-ahead log or a snapshot, when, and the revision before it.'),
   needs: 'file',
@@ -35,7 +35,7 @@ export const timelineCapability: Capability<'file', object, TimelineContent> = {
   run: async (source, _input, { signal }) => {
     const { name, delimiter = '/' } = source.configuration;
     const { file } = source;
-    const timeline = await readTimeline(file, { delimiters: delimitersFrom(delimiter), signal });
+    const timeline = await readLogActivity(file, { delimiters: delimitersFrom(delimiter), signal });
     const log = source.kind === 'wal' ? source.file : undefined;
     const text = log && unconfirmedText(log);
     const hasDeletion = log?.report.unconfirmed?.newest.isDeletion === true;
@@ -51,7 +51,7 @@ export const timelineCapability: Capability<'file', object, TimelineContent> = {
       limits: limitsOf(file),
     };
   },
-  report: wholeTimeline,
+  report: wholeLogActivity,
   formats: [{ ending: 'json', description: l10n.t('all periods and deleted keys'), write: jsonText }],
 };
 
@@ -62,9 +62,9 @@ const maxNamespaces = 3;
  * Returns the report for a terminal or an agent. Unlike the tab, it has no selected time: it lists all deletions, each with the revision
  * before it.
  */
-function wholeTimeline(content: TimelineContent): ReportView {
+function wholeLogActivity(content: LogActivityContent): ReportView {
   const { lost, known } = content.timeline;
-  const view = timelineView(content);
+  const view = logActivityView(content);
   const groups = groupsOf(lost);
   const requestOf = (keys: readonly LostKey[]) =>
     content.requests?.find(request => keys.some(({ key }) => equalBytes(key, request.key)));

@@ -8,12 +8,12 @@ import { revisionText } from '../../../report/revisionText';
 import { dateTimeText, timeText } from '../../../report/timeText';
 import { goodIfSeen } from '../../../report/verdict';
 import type { DeletionRequest } from './deletionRequest';
-import { type LostKey, lostIn, type Period, type RevisionSpan, type Timeline } from './logActivity';
+import { type LostKey, lostIn, type Period, type RevisionSpan, type LogActivity } from './logActivity';
 
 /** What the tab of a file shows. */
-export interface TimelineContent {
+export interface LogActivityContent {
   readonly name: string;
-  readonly timeline: Timeline;
+  readonly timeline: LogActivity;
   /** The selected periods, by their index, both included. */
   readonly selected: readonly [from: number, to: number];
   /** True if the file lacks keys from before it begins, so that their deletion can be unknown. */
@@ -26,7 +26,7 @@ export interface TimelineContent {
   readonly requests?: readonly DeletionRequest[];
 }
 
-export const timelineActions = { browse: 'browse', deleted: 'deleted', group: 'group ' } as const;
+export const logActivityActions = { browse: 'browse', deleted: 'deleted', group: 'group ' } as const;
 
 /** Maximum number of namespaces in the headline. */
 const maxNamedNamespaces = 3;
@@ -44,7 +44,7 @@ export interface LostGroup {
  * Returns the periods to select at first: all in which keys of a deleted namespace were deleted, or those around most deletions. Kubernetes
  * deletes Pods, claims and the namespace itself up to minutes after the other objects.
  */
-export function firstSelection({ periods, lost }: Timeline): readonly [from: number, to: number] {
+export function firstSelection({ periods, lost }: LogActivity): readonly [from: number, to: number] {
   const [deleted] = deletedNamespaces(lost);
   const most = Math.max(0, ...periods.map(({ deletions }) => deletions));
   const ofNamespace = deleted ? lost.filter(({ namespace }) => namespace === deleted.namespace) : [];
@@ -78,7 +78,7 @@ export function deletedNamespaces(lost: readonly LostKey[]): readonly LostKey[] 
     .sort((a, b) => (keys.get(b.namespace) ?? 0) - (keys.get(a.namespace) ?? 0));
 }
 
-export function selectedSpan({ timeline: { periods }, selected: [from, to] }: TimelineContent): RevisionSpan {
+export function selectedSpan({ timeline: { periods }, selected: [from, to] }: LogActivityContent): RevisionSpan {
   return { from: periods[from]?.from ?? 1n, to: periods[to]?.to ?? 1n };
 }
 
@@ -86,7 +86,7 @@ export function selectedSpan({ timeline: { periods }, selected: [from, to] }: Ti
  * Returns the revision that shows what existed before the selected periods. Before the first period, nothing can be read, so that
  * this is its first revision.
  */
-export function browsedRevision({ timeline: { periods }, selected: [from] }: TimelineContent): bigint {
+export function browsedRevision({ timeline: { periods }, selected: [from] }: LogActivityContent): bigint {
   const first = periods[from]?.from ?? 1n;
   return from === 0 ? first : first - 1n;
 }
@@ -110,7 +110,7 @@ export function groupsOf(lost: readonly LostKey[]): readonly LostGroup[] {
   return [...groups.values()].sort((a, b) => b.keys.length - a.keys.length);
 }
 
-export function timelineView(content: TimelineContent): ReportView {
+export function logActivityView(content: LogActivityContent): ReportView {
   const { name, timeline, selected, limits } = content;
   const { periods, lost, expired } = timeline;
   const texts = new Moments(timeline);
@@ -170,7 +170,7 @@ export function timelineView(content: TimelineContent): ReportView {
             rows: groups.map(({ name: group, keys }) => [[{ code: group }], [contentsOf(keys)], [number(keys.length)]]),
             numbers: [2],
             rowActions: groups.map(({ name: group }, index) => ({
-              id: `${timelineActions.group}${index}`,
+              id: `${logActivityActions.group}${index}`,
               label: l10n.t('Show the deleted keys of {group}', { group }),
             })),
           },
@@ -195,11 +195,11 @@ export function timelineView(content: TimelineContent): ReportView {
         : []),
     ],
     actions: [
-      { id: timelineActions.browse, label: l10n.t('Browse at {moment}', { moment: texts.browsed(content) }) },
+      { id: logActivityActions.browse, label: l10n.t('Browse at {moment}', { moment: texts.browsed(content) }) },
       ...(found.length > 0
         ? [
             {
-              id: timelineActions.deleted,
+              id: logActivityActions.deleted,
               label: l10n.t('Show Deleted Keys ({count})', { count: number(found.length) }),
               isPrimary: true,
             },
@@ -210,7 +210,7 @@ export function timelineView(content: TimelineContent): ReportView {
 }
 
 /** Names the deleted namespaces of the headline at their bars. */
-function marksOf({ periods, lost }: Timeline): ReportTimeline['marks'] {
+function marksOf({ periods, lost }: LogActivity): ReportTimeline['marks'] {
   return deletedNamespaces(lost)
     .slice(0, maxNamedNamespaces)
     .map(({ namespace = '', revision }) => ({
@@ -221,7 +221,7 @@ function marksOf({ periods, lost }: Timeline): ReportTimeline['marks'] {
 }
 
 /** Returns what matters for everything else in the report. */
-function noticesOf({ timeline, unconfirmed }: TimelineContent): readonly string[] {
+function noticesOf({ timeline, unconfirmed }: LogActivityContent): readonly string[] {
   const { length, periods } = timeline;
   // With times, only the first and the last revision are displayed.
   const displayed = length === undefined ? periods : [...periods.slice(0, 1), ...periods.slice(-1)];
@@ -246,14 +246,14 @@ function noticesOf({ timeline, unconfirmed }: TimelineContent): readonly string[
 }
 
 /** Returns the index of the longest period, if it is much longer than usual. */
-function longestOf({ periods, length = 0 }: Timeline): readonly number[] {
+function longestOf({ periods, length = 0 }: LogActivity): readonly number[] {
   const durations = periods.map(({ time }) => (time ? time.to - time.from : 0));
   const longest = Math.max(0, ...durations);
   return longest > 2 * length ? [durations.indexOf(longest)] : [];
 }
 
 function verdict(
-  { timeline: { lost, periods }, isPartial, unconfirmed }: TimelineContent,
+  { timeline: { lost, periods }, isPartial, unconfirmed }: LogActivityContent,
   texts: Moments,
 
   number: (value: number) => string,
@@ -337,7 +337,7 @@ class Moments {
   private readonly needsDate: boolean;
   private readonly hasTimes: boolean;
 
-  constructor(private readonly timeline: Timeline) {
+  constructor(private readonly timeline: LogActivity) {
     const { known, length } = timeline;
     this.hasTimes = length !== undefined;
     this.needsDate = dayOf(known[0]?.time) !== dayOf(known.at(-1)?.time);
@@ -363,7 +363,7 @@ class Moments {
   }
 
   /** Names the revision that a content lets browse: a period begins at the time of the revision before it. */
-  browsed(content: TimelineContent): string {
+  browsed(content: LogActivityContent): string {
     const [from] = content.selected;
     const { isEstimate = false } = this.timeline.periods[from] ?? {};
     return this.hasTimes && from > 0 ? this.start(from) : this.revision(browsedRevision(content), isEstimate);

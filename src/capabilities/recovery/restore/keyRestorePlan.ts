@@ -11,7 +11,7 @@ import type { ListedDifference } from '../compare/differenceList';
 import { ownerlessText, recreatedText } from '../../keys/omittedObjects';
 
 /** The differences by what happens to their keys. */
-export interface RestorePlan {
+export interface KeyRestorePlan {
   /** They are created again, with their leases. */
   readonly deleted: readonly ListedDifference[];
   /** They are overwritten with their former values. */
@@ -40,8 +40,8 @@ export function planOf(
   differences: readonly ListedDifference[],
   leases: ReadonlySet<bigint>,
   etcdPrefixes: EtcdPrefixes,
-): RestorePlan {
-  const plan: { readonly [Part in keyof RestorePlan]: ListedDifference[] } = {
+): KeyRestorePlan {
+  const plan: { readonly [Part in keyof KeyRestorePlan]: ListedDifference[] } = {
     deleted: [],
     changed: [],
     created: [],
@@ -68,7 +68,7 @@ export function planOf(
 }
 
 /** Returns the plan without the keys that Kubernetes would not keep, or that can no longer be read. */
-export function planWithout(plan: RestorePlan, { recreated, ownerless, unavailable }: RestorationPlan): RestorePlan {
+export function planWithout(plan: KeyRestorePlan, { recreated, ownerless, unavailable }: RestorationPlan): KeyRestorePlan {
   const keysOf = (keys: readonly Pick<KeyValue, 'key'>[]) => new Set(keys.map(({ key }) => keyText(key)));
   const excluded = { recreated: keysOf(recreated), ownerless: keysOf(ownerless), compacted: keysOf(unavailable) };
   const wanted = [...plan.deleted, ...plan.changed];
@@ -101,7 +101,7 @@ export function leftOutTexts({
   recreated,
   ownerless,
   compacted,
-}: RestorePlan): readonly (readonly [ListedDifference[], string])[] {
+}: KeyRestorePlan): readonly (readonly [ListedDifference[], string])[] {
   return [
     [
       [...unavailable],

@@ -23,7 +23,7 @@ import { canUndo } from '../../keys/undoableWrite';
 import type { Source } from '../../source';
 import { likelyText, remnantText } from './restoreNotes';
 import { restoreObstacleTexts } from './restoreObstacleTexts';
-import { leftOutTexts, planOf, planWithout, type RestorePlan } from './keyRestorePlan';
+import { leftOutTexts, planOf, planWithout, type KeyRestorePlan } from './keyRestorePlan';
 import {
   corruptionLines,
   existingLeases,
@@ -59,7 +59,7 @@ interface Planned {
   readonly cluster: ChangedCluster;
   readonly source: Source;
   readonly compared: ComparedKeys;
-  readonly plan: RestorePlan;
+  readonly plan: KeyRestorePlan;
   readonly restoration: RestorationPlan;
 }
 

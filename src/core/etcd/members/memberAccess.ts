@@ -96,12 +96,12 @@ export class MemberAccess {
   }
 
   /**
-   * Sets up the routes to all members once, if the connection has a way. That can take longer than the deadline of a call.
+   * Sets up the routes to all members once, if the connection has a transport. That can take longer than the deadline of a call.
    * @throws {EtcdscopeError} `cancelled`; nothing else.
    */
   async prepare(signal?: AbortSignal): Promise<void> {
-    const { way, connectMilliseconds: timeoutMilliseconds } = this.channelOptions;
-    if (!way) {
+    const { transport, connectMilliseconds: timeoutMilliseconds } = this.channelOptions;
+    if (!transport) {
       return;
     }
     const routeToAll = async () => {
@@ -109,7 +109,7 @@ export class MemberAccess {
       const others = list?.members.filter(({ id }) => id !== list.header.memberId) ?? [];
       const advertised = others.map(({ clientUrls: [url = ''] }) => this.advertised(url));
       const endpoints = [...this.own, ...advertised.filter(address => typeof address !== 'string')];
-      await Promise.allSettled(endpoints.map(endpoint => way.routeTo(endpoint)));
+      await Promise.allSettled(endpoints.map(endpoint => transport.routeTo(endpoint)));
     };
     const done = new AbortController();
     this.prepared ??= Promise.race([
@@ -270,7 +270,7 @@ export class MemberAccess {
   }
 
   private async routed(endpoint: Endpoint): Promise<Target> {
-    const route = await this.channelOptions.way?.routeTo(endpoint);
+    const route = await this.channelOptions.transport?.routeTo(endpoint);
     return route ? { ...endpoint, address: route.address } : endpoint;
   }
 

@@ -11,7 +11,7 @@ export interface Summary {
   readonly text: string;
 }
 
-export interface KeptKey {
+export interface CachedKey {
   readonly key: Uint8Array;
   /** Absent if only keys are cached. */
   readonly summary?: Summary | undefined;
@@ -30,7 +30,7 @@ const [lineBreak, slash, backslash] = [0x0a, 0x2f, 0x5c];
 /** The estimated overhead of a page, in bytes. */
 const ownBytes = 1000;
 
-export class KeptPage {
+export class CachedPage {
   /** The common prefix of all keys, up to and including its last slash. */
   readonly directory: Uint8Array;
   /** The estimated size of the page in memory. */
@@ -46,7 +46,7 @@ export class KeptPage {
   /** @param keys All keys of the span, in key order. They are copied. */
   constructor(
     readonly span: Span,
-    keys: readonly KeptKey[],
+    keys: readonly CachedKey[],
   ) {
     this.directory = commonDirectory(keys[0]?.key, keys.at(-1)?.key);
     const { isPlain, ...rests } = restsOf(keys, this.omitted);
@@ -83,11 +83,11 @@ export class KeptPage {
   }
 
   /** Returns all keys. They share one buffer. */
-  keys(): readonly KeptKey[] {
+  keys(): readonly CachedKey[] {
     const { directory, omitted, count } = this;
     const { content, ends } = this.rests;
     const memory = new Uint8Array(content.length + omitted * count);
-    const keys: KeptKey[] = [];
+    const keys: CachedKey[] = [];
     for (let index = 0, from = 0, to = 0; index < count; index++, from++) {
       const start = to;
       for (let at = 0; at < omitted; at++) {
@@ -153,12 +153,12 @@ function commonDirectory(first: Uint8Array = new Uint8Array(0), last: Uint8Array
   return new Uint8Array(first.subarray(0, end));
 }
 
-function restsOf(keys: readonly KeptKey[], omitted: number): Lines<Buffer> & { readonly isPlain: boolean } {
+function restsOf(keys: readonly CachedKey[], omitted: number): Lines<Buffer> & { readonly isPlain: boolean } {
   const content = Buffer.alloc(keys.reduce((sum, { key }) => sum + key.length - omitted + 1, 0));
   const ends = new Uint32Array(keys.length);
   let isPlain = true;
   for (let index = 0, to = 0; index < keys.length; index++) {
-    const { key } = keys[index] as KeptKey;
+    const { key } = keys[index] as CachedKey;
     for (let at = omitted; at < key.length; at++) {
       const byte = key[at] as number;
       isPlain &&= byte >= 0x20 && byte < 0x7f && byte !== backslash;
@@ -170,7 +170,7 @@ function restsOf(keys: readonly KeptKey[], omitted: number): Lines<Buffer> & { r
   return { content, ends, isPlain };
 }
 
-function displayedRests(keys: readonly KeptKey[], omitted: number): Lines<string> {
+function displayedRests(keys: readonly CachedKey[], omitted: number): Lines<string> {
   const lines = keys.map(({ key }) => `${keyText(key.subarray(omitted)).toLowerCase()}\n`);
   let end = 0;
   const ends = Uint32Array.from(lines, line => {

@@ -11,7 +11,7 @@ const unknown = { value: emptyBytes, createRevision: 0n, modRevision: 0n, versio
  * Returns a reader that lists and counts cached keys without a request. It has neither values nor revisions.
  * @param pages In key order, without gaps.
  */
-export function keptReader(
+export function cachedReader(
   pages: readonly DatedPage[],
   { etcdPrefixes }: Pick<KeyspaceReader, 'etcdPrefixes'>,
 ): KeyspaceReader {

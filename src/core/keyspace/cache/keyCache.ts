@@ -6,11 +6,11 @@ import { compareBytes, equalBytes } from '../../base/bytes';
 import { firstNotBefore, RecentMap } from '../../base/collections';
 import { endOfKeyspace } from '../../base/keyValue';
 import { isBelow, reaches, type Span } from '../partition';
-import type { KeptPage } from './cachedPage';
+import type { CachedPage } from './cachedPage';
 
 /** A page, with the revision and the time at which it was last verified. */
 export interface DatedPage {
-  readonly page: KeptPage;
+  readonly page: CachedPage;
   readonly revision: bigint;
   /** Milliseconds since 1970. */
   readonly readAt: number;
@@ -21,13 +21,13 @@ const defaultMaxBytes = 100 * 1024 * 1024;
 const maxReadings = 8;
 
 /** The cached readings of one reader. They must not be used with a different reader, not even for the same cluster after a restore. */
-export class KeptReadings {
-  private readonly readings = new RecentMap<string, KeptReading>(maxReadings);
+export class KeyCache {
+  private readonly readings = new RecentMap<string, CachedReading>(maxReadings);
 
   constructor(private readonly maxBytes = defaultMaxBytes) {}
 
   /** The reading that has only keys. */
-  get keys(): KeptReading {
+  get keys(): CachedReading {
     return this.named('');
   }
 
@@ -35,14 +35,14 @@ export class KeptReadings {
    * Returns a reading, and creates it if necessary.
    * @param name The cache key of the summarizer.
    */
-  named(name: string): KeptReading {
-    const reading: KeptReading = this.readings.get(name) ?? new KeptReading(bytes => this.makeRoom(reading, bytes));
+  named(name: string): CachedReading {
+    const reading: CachedReading = this.readings.get(name) ?? new CachedReading(bytes => this.makeRoom(reading, bytes));
     this.readings.set(name, reading);
     return reading;
   }
 
   /** Drops other readings, the least recently used first. Returns false if that is not enough. */
-  private makeRoom(growing: KeptReading, bytes: number): boolean {
+  private makeRoom(growing: CachedReading, bytes: number): boolean {
     const all = [...new Set([...this.readings.values(), growing])];
     const fits = () => all.reduce((sum, reading) => sum + reading.bytes, bytes) <= this.maxBytes;
     for (const other of all) {
@@ -58,7 +58,7 @@ export class KeptReadings {
  * Cached pages in key order, which do not overlap. There can be gaps between them, so a read can stop anywhere, and several reads can run
  * at once.
  */
-export class KeptReading {
+export class CachedReading {
   private pages: DatedPage[] = [];
   bytes = 0;
   /** The number of keys. */

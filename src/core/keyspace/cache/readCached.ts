@@ -8,19 +8,19 @@ import type { KeyspaceReader } from '../keyspaceReader';
 import { clippedTo } from '../limitedReader';
 import { isInRange, reaches, type Span } from '../partition';
 import { walkSpans } from '../walkValues';
-import { type KeptKey, KeptPage } from './cachedPage';
-import { type DatedPage, type KeptReading, spanAfter } from './keyCache';
-import { keptKeysOf, type PageContext, type Summarizer, updatePage } from './updatePage';
+import { type CachedKey, CachedPage } from './cachedPage';
+import { type DatedPage, type CachedReading, spanAfter } from './keyCache';
+import { cachedKeysOf, type PageContext, type Summarizer, updatePage } from './updatePage';
 
-export interface ReadKeptOptions extends CallOptions {
+export interface ReadCachedOptions extends CallOptions {
   readonly summarizer?: Summarizer;
   /** A time in milliseconds since 1970. Pages that were read since then are used without a request. By default, all pages are updated. */
   readonly freshSince?: number;
 }
 
-export interface KeptProgress extends DatedPage {
+export interface CachedProgress extends DatedPage {
   /** The keys of the page, if they are already decoded. */
-  readonly keys?: readonly KeptKey[];
+  readonly keys?: readonly CachedKey[];
   /** The number of keys of this page and all previous ones. */
   readonly walked: number;
   /** The number of all keys, as far as it is known. */
@@ -40,7 +40,7 @@ const maxValueBytes = 2 * 1024 * 1024;
 const maxPagesCounted = 50;
 /** With two calls, the server can read one page while the other response is being transferred. */
 const maxCallsAtOnce = 2;
-const maxFruitlessMoves = 3;
+const maxRetriesWithoutProgress = 3;
 
 /**
  * Yields the keys of spans in key order, each once, and caches them. Gaps of the cache are read in full; of cached pages, only the changes
@@ -49,24 +49,24 @@ const maxFruitlessMoves = 3;
  * @param spans Disjoint, and in key order.
  * @throws EtcdscopeError as `walkValues` does.
  */
-export async function* readKept(
+export async function* readCached(
   reader: KeyspaceReader,
-  kept: KeptReading,
+  kept: CachedReading,
   spans: readonly Span[],
-  options: ReadKeptOptions = {},
-): AsyncGenerator<KeptProgress, void, undefined> {
+  options: ReadCachedOptions = {},
+): AsyncGenerator<CachedProgress, void, undefined> {
   let read = new RevisionRead(reader, kept, options);
-  let [walked, moves, fruitlessMoves] = [0, 0, 0];
-  let keptAhead = spans.flatMap(span => kept.pagesIn(span)).reduce((sum, { page }) => sum + page.count, 0);
+  let [walked, moves, retriesWithoutProgress] = [0, 0, 0];
+  let cachedAhead = spans.flatMap(span => kept.pagesIn(span)).reduce((sum, { page }) => sum + page.count, 0);
   for (const span of spans) {
     for (let rest: Span | undefined = span; rest; ) {
       try {
         for await (const { unread, ...dated } of read.next(rest)) {
           const page = clipped(dated.page, rest);
           walked += page.count;
-          keptAhead = Math.max(0, keptAhead - (unread === undefined ? page.count : 0));
-          fruitlessMoves = 0;
-          yield { ...dated, page, walked, total: walked + keptAhead + (unread ?? 0), moves };
+          cachedAhead = Math.max(0, cachedAhead - (unread === undefined ? page.count : 0));
+          retriesWithoutProgress = 0;
+          yield { ...dated, page, walked, total: walked + cachedAhead + (unread ?? 0), moves };
           rest = spanAfter(rest, page.span);
           if (!rest) {
             break;
@@ -75,7 +75,7 @@ export async function* readKept(
           throwIfAborted(options.signal);
         }
       } catch (error) {
-        if (!hasCode(error, 'revision.compacted') || ++fruitlessMoves > maxFruitlessMoves) {
+        if (!hasCode(error, 'revision.compacted') || ++retriesWithoutProgress > maxRetriesWithoutProgress) {
           throw error;
         }
         moves++;
@@ -86,15 +86,15 @@ export async function* readKept(
 }
 
 /** Returns the part of a page that is in a span. */
-export function clipped(page: KeptPage, span: Span): KeptPage {
+export function clipped(page: CachedPage, span: Span): CachedPage {
   if (compareBytes(page.span.key, span.key) >= 0 && reaches(span.rangeEnd, page.span.rangeEnd)) {
     return page;
   }
   const keys = page.keys().filter(({ key }) => isInRange(key, span));
-  return new KeptPage(clippedTo([page.span], span)[0] as Span, keys);
+  return new CachedPage(clippedTo([page.span], span)[0] as Span, keys);
 }
 
-interface Step extends DatedPage, Pick<KeptProgress, 'keys'> {
+interface Step extends DatedPage, Pick<CachedProgress, 'keys'> {
   /** The number of keys that follow in the same gap; undefined for a page from the cache. */
   readonly unread?: number;
 }
@@ -105,8 +105,8 @@ class RevisionRead {
 
   constructor(
     private readonly reader: KeyspaceReader,
-    private readonly kept: KeptReading,
-    private readonly options: ReadKeptOptions,
+    private readonly kept: CachedReading,
+    private readonly options: ReadCachedOptions,
   ) {}
 
   /** Yields at least one page. The first overlaps the beginning of the span, and they have no gaps between them. */
@@ -169,17 +169,17 @@ class RevisionRead {
 
   private async *readGap(gap: Span): AsyncGenerator<Step> {
     const { reader, revision, readAt, signal, summarizer } = await this.context(gap);
-    let draft = { key: gap.key, keys: [] as KeptKey[], keyBytes: 0, valueBytes: 0, isLasting: true };
+    let draft = { key: gap.key, keys: [] as CachedKey[], keyBytes: 0, valueBytes: 0, isCacheable: true };
     let unread = 0;
     const finish = (rangeEnd: Uint8Array): Step => {
-      const { key, keys, isLasting } = draft;
-      const page = new KeptPage({ key, rangeEnd }, keys);
-      if (isLasting) {
+      const { key, keys, isCacheable } = draft;
+      const page = new CachedPage({ key, rangeEnd }, keys);
+      if (isCacheable) {
         this.kept.put({ page, revision, readAt });
       } else {
         this.kept.drop(page.span);
       }
-      draft = { key: rangeEnd, keys: [], keyBytes: 0, valueBytes: 0, isLasting: true };
+      draft = { key: rangeEnd, keys: [], keyBytes: 0, valueBytes: 0, isCacheable: true };
       return { page, keys, revision, readAt, unread };
     };
     const walk = {
@@ -192,16 +192,16 @@ class RevisionRead {
       readsAhead: summarizer !== undefined,
     };
     for await (const { keyValues, walked, total } of walkSpans(reader, [gap], walk)) {
-      const keys = await keptKeysOf(keyValues, summarizer);
+      const keys = await cachedKeysOf(keyValues, summarizer);
       unread = total - walked + keys.length;
       for (const [index, { key, value }] of keyValues.entries()) {
         if (draft.keys.length >= maxKeys || draft.keyBytes >= maxKeyBytes || draft.valueBytes >= maxValueBytes) {
           yield finish(new Uint8Array(key));
         }
-        draft.keys.push(keys[index] as KeptKey);
+        draft.keys.push(keys[index] as CachedKey);
         draft.keyBytes += key.length;
         draft.valueBytes += value.length;
-        draft.isLasting &&= summarizer?.isLasting(value) ?? true;
+        draft.isCacheable &&= summarizer?.isCacheable(value) ?? true;
         unread--;
       }
     }

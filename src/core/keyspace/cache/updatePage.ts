@@ -5,7 +5,7 @@ import type { KeyValue } from '../../base/keyValue';
 import { checkOrder, checkSameCount } from '../countedRead';
 import type { KeyspaceReader } from '../keyspaceReader';
 import { partsOf } from '../walkValues';
-import { type KeptKey, KeptPage, type Summary } from './cachedPage';
+import { type CachedKey, CachedPage, type Summary } from './cachedPage';
 import type { DatedPage } from './keyCache';
 
 /** How values become summaries. */
@@ -13,7 +13,7 @@ export interface Summarizer {
   /** Returns the summaries of a few values, in their order. */
   summarize(keyValues: readonly KeyValue[]): Promise<readonly Summary[]> | readonly Summary[];
   /** Returns false if the same value can have a different summary the next time. Its page is then not cached. */
-  isLasting(value: Uint8Array): boolean;
+  isCacheable(value: Uint8Array): boolean;
 }
 
 export interface PageContext {
@@ -36,22 +36,22 @@ export async function updatePage(
   context: PageContext,
   { page, revision: before }: DatedPage,
   count: number,
-): Promise<KeptPage | undefined> {
+): Promise<CachedPage | undefined> {
   const { summarizer, revision } = context;
   // A page can be from a later revision, if another read was faster.
   if (count > maxKeysUpdated || before > revision) {
     return undefined;
   }
   const changed = before === revision ? [] : await read(context, page, count, before + 1n);
-  if (!changed || changed.some(({ value }) => summarizer?.isLasting(value) === false)) {
+  if (!changed || changed.some(({ value }) => summarizer?.isCacheable(value) === false)) {
     return undefined;
   }
   if (changed.length === 0 && count === page.count) {
     return page;
   }
-  const written: KeptKey[] = [];
+  const written: CachedKey[] = [];
   for await (const part of partsOf(changed)) {
-    written.push(...(await keptKeysOf(part, summarizer)));
+    written.push(...(await cachedKeysOf(part, summarizer)));
   }
   let keys = merged(page.keys(), written);
   if (keys.length > count) {
@@ -60,13 +60,13 @@ export async function updatePage(
     keys = existing ? common(keys, existing) : [];
   }
   // The counts differ if the user may read more keys than before.
-  return keys.length === count ? new KeptPage(page.span, keys) : undefined;
+  return keys.length === count ? new CachedPage(page.span, keys) : undefined;
 }
 
-export async function keptKeysOf(
+export async function cachedKeysOf(
   keyValues: readonly KeyValue[],
   summarizer: Summarizer | undefined,
-): Promise<readonly KeptKey[]> {
+): Promise<readonly CachedKey[]> {
   const summaries = await summarizer?.summarize(keyValues);
   return keyValues.map(({ key }, index) => ({ key, summary: summaries?.[index] }));
 }
@@ -74,7 +74,7 @@ export async function keptKeysOf(
 /** Reads the keys of a page, or only those written since `minModRevision`. Returns undefined if the response is too large. */
 async function read(
   { reader, revision, signal, summarizer }: PageContext,
-  { span }: KeptPage,
+  { span }: CachedPage,
   count: number,
   minModRevision?: bigint,
 ): Promise<readonly KeyValue[] | undefined> {
@@ -96,11 +96,11 @@ async function read(
 }
 
 /** Merges written keys into the former ones. Both lists are in key order. */
-function merged(former: readonly KeptKey[], written: readonly KeptKey[]): readonly KeptKey[] {
-  const keys: KeptKey[] = [];
+function merged(former: readonly CachedKey[], written: readonly CachedKey[]): readonly CachedKey[] {
+  const keys: CachedKey[] = [];
   let at = 0;
   for (const each of written) {
-    const end = firstNotBefore(index => compareBytes((former[index] as KeptKey).key, each.key) < 0, former.length, at);
+    const end = firstNotBefore(index => compareBytes((former[index] as CachedKey).key, each.key) < 0, former.length, at);
     keys.push(...former.slice(at, end), each);
     const same = former[end];
     at = same && equalBytes(same.key, each.key) ? end + 1 : end;
@@ -112,7 +112,7 @@ function merged(former: readonly KeptKey[], written: readonly KeptKey[]): readon
  * Returns the keys that still exist. The result ends early at an existing key that is not among `keys`, which the caller detects by the
  * count.
  */
-function common(keys: readonly KeptKey[], existing: readonly KeyValue[]): readonly KeptKey[] {
+function common(keys: readonly CachedKey[], existing: readonly KeyValue[]): readonly CachedKey[] {
   let at = 0;
   return keys.filter(({ key }) => {
     const next = existing[at];

@@ -124,7 +124,7 @@ class Comparison {
   }
 
   /** Returns true if the newer side has another revision of a key, although it is as old as the older side. */
-  private isParted(left: KeyValue, right: KeyValue): boolean {
+  private hasDiverged(left: KeyValue, right: KeyValue): boolean {
     const [newer, revision] =
       this.left.revision <= this.right.revision ? [right, this.left.revision] : [left, this.right.revision];
     const isKnown = !left.isLikely && !right.isLikely;
@@ -134,7 +134,7 @@ class Comparison {
   async *byExistence(): AsyncGenerator<KeyDifference, void, undefined> {
     for await (const pairs of this.pages(true)) {
       for (const [left, right] of pairs) {
-        if (left && right && this.isParted(left, right)) {
+        if (left && right && this.hasDiverged(left, right)) {
           this.basis = 'values';
         } else if (left && right && hasEqualRevisions(left, right)) {
           this.shared++;

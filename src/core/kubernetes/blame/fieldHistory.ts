@@ -17,7 +17,7 @@ export interface FieldPeriod<State> {
   readonly owners: readonly FieldOwner[];
 }
 
-export interface FieldStory<State> {
+export interface FieldHistory<State> {
   /** The path of the field, such as `spec.containers[web].image`. */
   readonly name: string;
   readonly isSecret: boolean;
@@ -35,10 +35,10 @@ export interface FieldStory<State> {
  * @param states Newest first.
  * @param path The path in the newest state.
  */
-export function fieldStory<State extends ObjectState>(
+export function fieldHistory<State extends ObjectState>(
   states: readonly State[],
   path: FieldPath,
-): FieldStory<State> | undefined {
+): FieldHistory<State> | undefined {
   const [newest] = states;
   const current = fieldAt(newest?.fields, path);
   if (newest?.fields === undefined || current === undefined) {
@@ -85,7 +85,7 @@ export function fieldStory<State extends ObjectState>(
   );
 }
 
-/** Returns only {@link FieldStory.name}, which is much faster than {@link fieldStory}. */
+/** Returns only {@link FieldHistory.name}, which is much faster than {@link fieldHistory}. */
 export function fieldName(state: ObjectState, path: FieldPath): string {
   return pathText(namedParts(state.concealed(), path));
 }

@@ -4,5 +4,5 @@ export { type FieldPath, fieldAt } from '../json';
 export { type FieldLine, fieldEdit, fieldLines, lineOfChange } from './fieldLines';
 export { type FieldOwner, fieldOwners } from './fieldOwners';
 export { leafPaths } from './fieldPaths';
-export { type FieldPeriod, type FieldStory, fieldName, fieldStory, isCurrentField, storedPathOf } from './fieldHistory';
+export { type FieldPeriod, type FieldHistory, fieldName, fieldHistory, isCurrentField, storedPathOf } from './fieldHistory';
 export { type ObjectState, objectState, recordedWrite } from './objectState';

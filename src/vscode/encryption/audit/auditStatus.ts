@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { KeptVerdict } from '../../../capabilities/encryption/audit/savedVerdict';
+import type { SavedVerdict } from '../../../capabilities/encryption/audit/savedVerdict';
 import type { ClusterVerdict } from '../../shared/connections/clusterStatus';
 import { commands } from '../../../manifest/commands';
 import type { Level } from '../../../report/verdict';
@@ -15,7 +15,7 @@ const icons: Readonly<Record<Level, string>> = {
 export const auditSubject = () => l10n.t('Encryption at rest');
 
 /** Returns the result of an audit for the status bar. */
-export function auditStatus(connectionId: string, { level, sentence, summary, at }: KeptVerdict): ClusterVerdict {
+export function auditStatus(connectionId: string, { level, sentence, summary, at }: SavedVerdict): ClusterVerdict {
   return {
     subject: auditSubject(),
     summary,

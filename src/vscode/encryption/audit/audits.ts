@@ -4,7 +4,7 @@ import { auditFormats } from '../../../capabilities/encryption/audit/auditCapabi
 import { type AuditedCluster, auditDocument, figuresOf } from '../../../capabilities/encryption/audit/auditDocument';
 import { type AuditRequest, AuditRun, type AuditState } from '../../../capabilities/encryption/audit/auditRun';
 import type { AuditAction } from '../../../capabilities/encryption/audit/auditTabView';
-import type { KeptVerdict } from '../../../capabilities/encryption/audit/savedVerdict';
+import type { SavedVerdict } from '../../../capabilities/encryption/audit/savedVerdict';
 import type { Disposable } from '../../../core/base/disposable';
 import { isRecord } from '../../../core/base/isRecord';
 import { secretsPrefixes } from '../../../core/encryption/audit/storedResources';
@@ -19,7 +19,7 @@ import type { ConnectionConfiguration } from '../../../report/connectionConfigur
 import { auditStatus, auditSubject } from './auditStatus';
 import { auditInputs, chooseConfiguration } from './chooseConfiguration';
 import { chooseResources } from './chooseResources';
-import { auditOf, keptAudit } from './savedAudit';
+import { auditOf, savedAudit } from './savedAudit';
 import { auditedCluster, type TabAudit, viewOfAudit } from './tabAudit';
 import type { VerdictMemory } from './verdictMemory';
 
@@ -38,7 +38,7 @@ export class Audits implements Disposable {
       view: tab => viewOfAudit(services, tab),
       rows: (query, { run }) => run?.rows.page(query),
       act: (action, { content }, _change, row) => this.act(action as AuditAction, content, row),
-      keep: ({ request }) => keptAudit(request),
+      keep: ({ request }) => savedAudit(request),
       restore: (connectionId, kept) => {
         const request = auditOf(kept);
         return request ? { request, previous: this.lastVerdict(connectionId) } : false;
@@ -72,7 +72,7 @@ export class Audits implements Disposable {
   }
 
   /** Shows the result of an earlier window in the status bar. */
-  showKept(connection: ConnectionConfiguration): void {
+  showSaved(connection: ConnectionConfiguration): void {
     const kept = this.verdicts?.get(connection);
     if (kept && !this.status.has(connection.id, auditSubject())) {
       this.status.set(connection.id, auditStatus(connection.id, kept));
@@ -155,7 +155,7 @@ export class Audits implements Disposable {
     }
   }
 
-  private lastVerdict(connectionId: string): KeptVerdict | undefined {
+  private lastVerdict(connectionId: string): SavedVerdict | undefined {
     const configuration = this.services.connections.find(connectionId)?.configuration;
     return configuration && this.verdicts?.get(configuration);
   }

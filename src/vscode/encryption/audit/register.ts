@@ -32,7 +32,7 @@ export function register(services: Services & { readonly memory?: Memory }): Dis
     services.connections.onDidChangeState(({ configuration, state }) => {
       if (state.kind === 'connected' && services.memory?.get(memoryKeys.encryptionVerdicts) !== undefined) {
         load().then(
-          audits => audits.showKept(configuration),
+          audits => audits.showSaved(configuration),
           error => services.log.error('Showing the verdict of an earlier audit', error),
         );
       }

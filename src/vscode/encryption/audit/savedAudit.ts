@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { AuditRequest } from '../../../capabilities/encryption/audit/auditRun';
-import type { KeptVerdict, Verdict } from '../../../capabilities/encryption/audit/savedVerdict';
+import type { SavedVerdict, Verdict } from '../../../capabilities/encryption/audit/savedVerdict';
 import { hasCode } from '../../../core/base/errors';
 import { flag, list, optional, record, type ShapeType, text } from '../../../core/base/shape';
 import { keyFromPath, pathFromKey } from '../../../core/keyspace/keyPath';
@@ -20,12 +20,12 @@ const shape = record({
 /**
  * Returns the state that the tab of an audit keeps for the next window: its scope, but neither the configuration nor a result.
  */
-export function keptAudit({ connectionId, prefixes, registries }: AuditRequest): ShapeType<typeof shape> | undefined {
+export function savedAudit({ connectionId, prefixes, registries }: AuditRequest): ShapeType<typeof shape> | undefined {
   const kept = { connectionId, prefixes: prefixes.map(pathFromKey), ...(registries && { registries }) };
   return shape(kept) ? kept : undefined;
 }
 
-/** Returns the audit from the saved state of a tab. Undefined for any value that {@link keptAudit} does not return. */
+/** Returns the audit from the saved state of a tab. Undefined for any value that {@link savedAudit} does not return. */
 export function auditOf(kept: unknown): AuditRequest | undefined {
   if (!shape(kept)) {
     return undefined;
@@ -45,7 +45,7 @@ export function auditOf(kept: unknown): AuditRequest | undefined {
  * Returns the verdict that a restored tab shows until the audit runs again. It is never shown as good, because it may be
  * outdated.
  */
-export function earlierVerdict(verdict: KeptVerdict | undefined): Verdict {
+export function earlierVerdict(verdict: SavedVerdict | undefined): Verdict {
   const detail = l10n.t(
     'The details were not kept when the window reloaded. Run the audit again to see them and the current state.',
   );

@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import type { AuditedCluster } from '../../../capabilities/encryption/audit/auditDocument';
 import type { AuditRequest, AuditRun } from '../../../capabilities/encryption/audit/auditRun';
 import { finishedView, runningView, unfinishedView } from '../../../capabilities/encryption/audit/auditTabView';
-import type { KeptVerdict } from '../../../capabilities/encryption/audit/savedVerdict';
+import type { SavedVerdict } from '../../../capabilities/encryption/audit/savedVerdict';
 import { viewOfReport } from '../../../capabilities/encryption/audit/viewOfReport';
 import type { ReportTab } from '../../shared/panels/reportTabs';
 import type { Services } from '../../shared/services';
@@ -22,7 +22,7 @@ export interface TabAudit {
   /** Absent in a tab that was restored from an earlier window. */
   readonly run?: AuditRun;
   /** The result of the previous audit of this connection. */
-  readonly previous?: KeptVerdict | undefined;
+  readonly previous?: SavedVerdict | undefined;
 }
 
 export function viewOfAudit(services: Services, { name, content }: ReportTab<TabAudit>): ReportView {

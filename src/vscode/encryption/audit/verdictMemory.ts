@@ -1,5 +1,5 @@
 import type * as vscode from 'vscode';
-import type { KeptVerdict } from '../../../capabilities/encryption/audit/savedVerdict';
+import type { SavedVerdict } from '../../../capabilities/encryption/audit/savedVerdict';
 import { memoryKeys } from '../../../manifest/ids';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import type { Level } from '../../../report/verdict';
@@ -18,14 +18,14 @@ const levels: readonly string[] = ['good', 'information', 'warning', 'bad'] sati
 export class VerdictMemory {
   constructor(private readonly memory: Memory) {}
 
-  get(connection: ConnectionConfiguration): KeptVerdict | undefined {
+  get(connection: ConnectionConfiguration): SavedVerdict | undefined {
     const kept = this.all().find(([name]) => name === nameOf(connection))?.[1];
     return isVerdict(kept) ? kept : undefined;
   }
 
   async keep(
     connection: ConnectionConfiguration,
-    { level, sentence, summary, at, plaintextSecrets, figures, configurationDigest }: KeptVerdict,
+    { level, sentence, summary, at, plaintextSecrets, figures, configurationDigest }: SavedVerdict,
   ): Promise<void> {
     const name = nameOf(connection);
     const others = this.all().filter(([other]) => other !== name);
@@ -54,9 +54,9 @@ function nameOf({ id, endpoints }: ConnectionConfiguration): string {
 }
 
 /** Checks a stored verdict, which may come from an earlier version of the extension. */
-function isVerdict(value: unknown): value is KeptVerdict {
+function isVerdict(value: unknown): value is SavedVerdict {
   const { level, sentence, summary, at, plaintextSecrets, figures, configurationDigest } = (value ?? {}) as Partial<
-    Record<keyof KeptVerdict, unknown>
+    Record<keyof SavedVerdict, unknown>
   >;
   return (
     typeof level === 'string' &&

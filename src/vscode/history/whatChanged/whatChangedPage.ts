@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { type StoryInput, storyCapability } from '../../../capabilities/history/whatChanged/whatChangedCapability';
-import { type Story, storyView } from '../../../capabilities/history/whatChanged/whatChangedView';
+import { type StoryInput, whatChangedCapability } from '../../../capabilities/history/whatChanged/whatChangedCapability';
+import { type Story, whatChangedView } from '../../../capabilities/history/whatChanged/whatChangedView';
 import { emptyBytes } from '../../../core/base/bytes';
 import { EtcdscopeError } from '../../../core/base/errors';
 import { prefixRange } from '../../../core/base/keyValue';
@@ -32,7 +32,7 @@ interface ShownStory {
   readonly opened?: StoryLine | undefined;
 }
 
-const { title } = storyCapability;
+const { title } = whatChangedCapability;
 /** The number of lines after Show More Lines. */
 const moreLines = 100;
 const maxPrefixes = 100;
@@ -40,7 +40,7 @@ const maxPrefixes = 100;
 const halfDay = 12 * 3_600_000;
 
 /** The page of What Changed. Each line opens its writes, and each write opens its diff. */
-export function storyPage(services: Services): ReportKind<ShownStory> {
+export function whatChangedPage(services: Services): ReportKind<ShownStory> {
   return {
     title,
     icon: 'eye',
@@ -48,7 +48,7 @@ export function storyPage(services: Services): ReportKind<ShownStory> {
     exported: {
       title: l10n.t('Export What Changed'),
       suffix: 'changes',
-      formats: storyCapability.formats?.map(format => ({ ...format, write: ({ story }) => format.write(story) })),
+      formats: whatChangedCapability.formats?.map(format => ({ ...format, write: ({ story }) => format.write(story) })),
     },
     view: ({ content }) => viewOf(content),
     run: async target => {
@@ -95,7 +95,7 @@ async function read(services: Services, id: string, input: StoryInput): Promise<
   const source = await connectedSource(services.connections, id);
   const progressTitle = l10n.t("Reading the writes of '{0}'", shortened(source.configuration.name));
   const story = await withCancellableProgress(progressTitle, undefined, (report, signal) =>
-    storyCapability.run(source, input, {
+    whatChangedCapability.run(source, input, {
       signal,
       progress: share => report({ share }),
       openSource: other => connectedSource(services.connections, other),
@@ -108,7 +108,7 @@ async function read(services: Services, id: string, input: StoryInput): Promise<
 }
 
 function viewOf({ story, opened, input }: ShownStory): ReportView {
-  const view = storyView(story, {
+  const view = whatChangedView(story, {
     timeText: time => (Math.abs(Date.now() - time) < halfDay ? timeText : dateTimeText)(time, textLanguage),
     actionOf: ({ writes }, index) => ({
       id: `line ${index}`,

@@ -9,7 +9,7 @@ import type { KeyValue } from '../../../core/base/keyValue';
 import { readKey } from '../../../core/keyspace/readKey';
 import { parseDuration } from '../../../core/kubernetes/encode/readTime';
 import { showInformationMessage, showInputBox } from '../../shared/dialogs/dialogs';
-import { changeCluster, clusterToChange } from '../../shared/writes/clusterChanges';
+import { confirmAndApply, clusterToChange } from '../../shared/writes/clusterChanges';
 import { givenTarget } from '../../shared/targets/commandTarget';
 import type { KeyTarget } from '../../shared/targets/keyTarget';
 import type { Services } from '../../shared/services';
@@ -56,7 +56,7 @@ async function askAndWrite(services: Services, { connectionId, key }: KeyTarget)
   if (typed === undefined || (typed === '' && !lease)) {
     return;
   }
-  await changeCluster(services, cluster, expiry(cluster, current, secondsFrom(typed)), {
+  await confirmAndApply(services, cluster, expiry(cluster, current, secondsFrom(typed)), {
     skipsDialog: !kubernetesLine(key, cluster.etcdPrefixes),
   });
 }

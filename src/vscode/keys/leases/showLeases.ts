@@ -8,7 +8,7 @@ import type { Lease } from '../../../core/etcd/leases';
 import { keyText } from '../../../core/keyspace/keyText';
 import { showInformationMessage, showQuickPick } from '../../shared/dialogs/dialogs';
 import { withCancellableProgress } from '../../shared/dialogs/progress';
-import { changeCluster, clusterToChange } from '../../shared/writes/clusterChanges';
+import { confirmAndApply, clusterToChange } from '../../shared/writes/clusterChanges';
 import type { Services } from '../../shared/services';
 import { commands } from '../../../manifest/commands';
 import { durationText } from '../../../report/durationText';
@@ -96,7 +96,7 @@ async function showKeys(services: Services, cluster: LiveCluster, lease: Lease):
   if (chosen?.key) {
     await vscode.commands.executeCommand(commands.openKey, { connectionId: configuration.id, key: chosen.key });
   } else if (chosen) {
-    await changeCluster(
+    await confirmAndApply(
       services,
       await clusterToChange(services, configuration.id),
       await revocation(cluster, lease.id),

@@ -8,7 +8,7 @@ import { findLocks, isElection, type Lock } from '../../../core/keyspace/locks';
 import { readableReader } from '../../shared/connections/connectedSource';
 import { showInformationMessage, showQuickPick } from '../../shared/dialogs/dialogs';
 import { withCancellableProgress } from '../../shared/dialogs/progress';
-import { changeCluster, clusterToChange } from '../../shared/writes/clusterChanges';
+import { confirmAndApply, clusterToChange } from '../../shared/writes/clusterChanges';
 import { isPrefixTarget } from '../../shared/targets/keyTarget';
 import type { Services } from '../../shared/services';
 import { commands } from '../../../manifest/commands';
@@ -147,7 +147,7 @@ async function showClients(services: Services, cluster: LiveCluster, held: HeldL
   if (chosen?.key) {
     await vscode.commands.executeCommand(commands.openKey, { connectionId, key: chosen.key });
   } else if (chosen) {
-    await changeCluster(
+    await confirmAndApply(
       services,
       await clusterToChange(services, connectionId),
       lockRelease(cluster, { ...held, holder }, clients[1]),

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { parseRevision } from '../../../capabilities/history/resolveRevision';
-import { historyBounds, type KeptHistory, revisionToKeep } from '../../../capabilities/maintenance/operations/retention';
+import { historyBounds, type Retention, revisionToKeep } from '../../../capabilities/maintenance/operations/retention';
 import type { EtcdStore } from '../../../core/etcd';
 import { showInputBox, showQuickPick } from '../../shared/dialogs/dialogs';
 import { withCancellableProgress } from '../../shared/dialogs/progress';
@@ -10,7 +10,7 @@ import { numberText } from '../../../report/numberText';
 const offered = [5 * 60_000, 60 * 60_000] as const;
 
 /** Asks how much history a compaction keeps. Returns undefined if the user closes the question. */
-export async function askHistoryToKeep(store: EtcdStore, title: string): Promise<KeptHistory | undefined> {
+export async function askHistoryToKeep(store: EtcdStore, title: string): Promise<Retention | undefined> {
   const [{ oldest, current }, recent] = await withCancellableProgress(
     l10n.t('Finding out how old the revisions are'),
     undefined,
@@ -54,7 +54,7 @@ export async function askHistoryToKeep(store: EtcdStore, title: string): Promise
 async function askRevision(
   { oldest, current }: { readonly oldest: bigint; readonly current: bigint },
   title: string,
-): Promise<KeptHistory | undefined> {
+): Promise<Retention | undefined> {
   const isValid = (revision = 0n) => revision > oldest && revision <= current;
   const typed = await showInputBox({
     title,

@@ -8,7 +8,7 @@ import { adoptPrefixes } from '../../../capabilities/recovery/restore/restoreSou
 import { emptyBytes } from '../../../core/base/bytes';
 import { differenceOf } from '../../../core/keyspace/compare/compareKeyspaces';
 import { connectedSource } from '../../shared/connections/connectedSource';
-import { changeCluster, clusterToChange } from '../../shared/writes/clusterChanges';
+import { confirmAndApply, clusterToChange } from '../../shared/writes/clusterChanges';
 import { untilUnchanged } from '../../shared/writes/keyChanges';
 import type { KeyTarget } from '../../shared/targets/keyTarget';
 import type { Services } from '../../shared/services';
@@ -71,7 +71,7 @@ async function showAndRestore(
       // The diff has replaced the editor from which the key was restored, if that was a preview.
       await vscode.commands.executeCommand(commands.openKey, target, { preserveFocus: true });
     };
-    const outcome = await changeCluster(services, cluster, change, { afterWrite });
+    const outcome = await confirmAndApply(services, cluster, change, { afterWrite });
     if (outcome?.write) {
       void followRestoration(services, outcome.write, { newUids: outcome.restored?.uids.values() });
     }

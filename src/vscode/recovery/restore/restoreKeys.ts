@@ -9,7 +9,7 @@ import { showError } from '../../shared/commandRegistry';
 import { connectedSource } from '../../shared/connections/connectedSource';
 import { showWarningMessage } from '../../shared/dialogs/dialogs';
 import { withCancellableProgress } from '../../shared/dialogs/progress';
-import { changeCluster, clusterToChange, requireGeneration } from '../../shared/writes/clusterChanges';
+import { confirmAndApply, clusterToChange, requireGeneration } from '../../shared/writes/clusterChanges';
 import type { Services } from '../../shared/services';
 import { keysText } from '../../../report/numberText';
 import { followRestoration } from './restoreCheck';
@@ -40,7 +40,7 @@ export async function restoreKeys(
   const change = await withCancellableProgress(preparing, undefined, (_report, signal) =>
     keysRestoration(cluster, source, compared, { signal }),
   );
-  const { restored, write, sentence = '' } = (await changeCluster(services, cluster, change)) ?? {};
+  const { restored, write, sentence = '' } = (await confirmAndApply(services, cluster, change)) ?? {};
   if (!restored) {
     return;
   }

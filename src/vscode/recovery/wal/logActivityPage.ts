@@ -3,14 +3,14 @@ import * as vscode from 'vscode';
 import { areSameClusters } from '../../../capabilities/sameCluster';
 import type { Source } from '../../../capabilities/source';
 import { lostIn } from '../../../capabilities/recovery/logActivity/logActivity';
-import { timelineCapability } from '../../../capabilities/recovery/logActivity/logActivityCapability';
+import { logActivityCapability } from '../../../capabilities/recovery/logActivity/logActivityCapability';
 import {
   browsedRevision,
   groupsOf,
   selectedSpan,
-  type TimelineContent,
-  timelineActions,
-  timelineView,
+  type LogActivityContent,
+  logActivityActions,
+  logActivityView,
 } from '../../../capabilities/recovery/logActivity/logActivityView';
 import { emptyBytes } from '../../../core/base/bytes';
 import { addEtcdPrefixes, registryPrefixes } from '../../../core/kubernetes/registryPath';
@@ -27,13 +27,13 @@ import { type ConnectionConfiguration, isFile } from '../../../report/connection
 import { shortened } from '../../../report/messageText';
 
 /** Timelines of files, one tab per file: when was it written to, what was deleted, and how to get that back. */
-export function timelineKind(services: Services): ReportKind<TimelineContent> {
+export function logActivityPage(services: Services): ReportKind<LogActivityContent> {
   return {
     icon: 'history',
     title: l10n.t('Timeline'),
     tabTitle: name => l10n.t('Timeline: {0}', name),
     closesWithConnection: true,
-    view: ({ content }) => timelineView(content),
+    view: ({ content }) => logActivityView(content),
     run: async target => {
       const connection = await chooseConnection(services, target, {
         title: l10n.t('Show Timeline'),
@@ -52,7 +52,7 @@ export function timelineKind(services: Services): ReportKind<TimelineContent> {
 async function read(
   { connections }: Services,
   configuration: ConnectionConfiguration,
-): Promise<TimelineContent | undefined> {
+): Promise<LogActivityContent | undefined> {
   const { id, name } = configuration;
   const source = await connectedSource(connections, id);
   if (source.kind === 'cluster') {
@@ -62,23 +62,23 @@ async function read(
   const delimited = { ...source, configuration: { ...configuration, delimiter: delimiterOf(configuration) } };
   const title = l10n.t("Reading the timeline of '{0}'", shortened(name));
   return withCancellableProgress(title, undefined, (_report, signal) =>
-    timelineCapability.run(delimited, {}, { signal }),
+    logActivityCapability.run(delimited, {}, { signal }),
   );
 }
 
 async function act(
   { connections }: Services,
   action: string,
-  { connectionId, content }: ReportTab<TimelineContent>,
+  { connectionId, content }: ReportTab<LogActivityContent>,
 ): Promise<void> {
-  if (action === timelineActions.browse) {
+  if (action === logActivityActions.browse) {
     connections.browseAt(connectionId, browsedRevision(content));
     await vscode.commands.executeCommand(commands.revealInTree, { connectionId });
     return;
   }
   const found = lostIn(content.timeline.lost, selectedSpan(content));
-  const group = action.startsWith(timelineActions.group)
-    ? groupsOf(found)[Number(action.slice(timelineActions.group.length))]
+  const group = action.startsWith(logActivityActions.group)
+    ? groupsOf(found)[Number(action.slice(logActivityActions.group.length))]
     : undefined;
   const keys = (group?.keys ?? found).map(({ key }) => key);
   const target: DeletionTarget = { connectionId, prefix: emptyBytes, keys, omitsExpired: true };

@@ -12,7 +12,7 @@ export function register(services: Services): Disposable {
   );
   disposables.add(
     registerReport(services, 'showTimeline', 'timeline', async () =>
-      (await import('./logActivityPage')).timelineKind(services),
+      (await import('./logActivityPage')).logActivityPage(services),
     ),
   );
   disposables.add(

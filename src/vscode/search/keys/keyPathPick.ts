@@ -5,14 +5,14 @@ import { DisposableStore } from '../../../core/base/disposable';
 import { hasCode, isOutage } from '../../../core/base/errors';
 import { prefixRange } from '../../../core/base/keyValue';
 import { delimiterAtEnd, delimitersFrom, parentOf } from '../../../core/keyspace/delimiters';
-import { keptReader } from '../../../core/keyspace/cache/cachedReader';
+import { cachedReader } from '../../../core/keyspace/cache/cachedReader';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { LevelChild } from '../../../core/keyspace/level';
 import { listLevel } from '../../../core/keyspace/listLevel';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { shownSource } from '../../shared/connections/connectedSource';
-import { keptOf } from '../../shared/connections/keyCacheOf';
+import { keyCacheOf } from '../../shared/connections/keyCacheOf';
 import { createQuickPick } from '../../shared/dialogs/dialogs';
 import { appearanceOfDirectory, appearanceOfKey } from '../../shared/targets/keyAppearance';
 import { isObjectSearch } from '../../shared/targets/objectSearch';
@@ -133,12 +133,12 @@ export class KeyPathPick {
         return undefined;
       }
       const { reader } = await shownSource(this.services.connections, this.configuration.id);
-      const kept = keptOf(reader).keys;
+      const kept = keyCacheOf(reader).keys;
       const span = prefixRange(prefixFromInput(text));
       const pages = kept.covers(span) ? kept.pagesIn(span) : [];
       if (pages.length > 0) {
         const readAt = pages.reduce((time, page) => Math.min(time, page.readAt), Date.now());
-        early = { items: await this.itemsFor(keptReader(pages, reader), text, signal), readAt };
+        early = { items: await this.itemsFor(cachedReader(pages, reader), text, signal), readAt };
       }
       if (pages.length >= minKeptPages) {
         showEarly();

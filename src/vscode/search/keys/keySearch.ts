@@ -9,14 +9,14 @@ import { DisposableStore } from '../../../core/base/disposable';
 import { hasCode } from '../../../core/base/errors';
 import { isRecord } from '../../../core/base/isRecord';
 import { prefixRange } from '../../../core/base/keyValue';
-import { readKept } from '../../../core/keyspace/cache/readCached';
+import { readCached } from '../../../core/keyspace/cache/readCached';
 import { keyText } from '../../../core/keyspace/keyText';
 import { isReadable } from '../../../core/keyspace/readableKeyspace';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { describeRegistryKey, registryOfKey, registryPrefixes } from '../../../core/kubernetes/registryPath';
 import { shownSource } from '../../shared/connections/connectedSource';
 import { etcdPrefixesOf } from '../../shared/connections/connection';
-import { keptOf } from '../../shared/connections/keyCacheOf';
+import { keyCacheOf } from '../../shared/connections/keyCacheOf';
 import { chooseConnection } from '../../shared/dialogs/chooseConnection';
 import { createQuickPick } from '../../shared/dialogs/dialogs';
 import { appearanceOfKey } from '../../shared/targets/keyAppearance';
@@ -182,9 +182,9 @@ class KeySearch {
     const best = () => (earlier.length > found.keys.length ? earlier : found.keys);
     try {
       const { reader } = await this.currentKeyspace();
-      const kept = keptOf(reader).keys;
+      const kept = keyCacheOf(reader).keys;
       const first = new RankedKeys(query, reader.etcdPrefixes);
-      readAt = await first.addKept(kept, this.prefix, signal);
+      readAt = await first.addCached(kept, this.prefix, signal);
       earlier = first.keys;
       // After a failure, the list has these keys already, and says why they are not current.
       if (readAt !== undefined && this.pick.busy) {
@@ -194,7 +194,7 @@ class KeySearch {
       const freshSince = Math.max(this.openedAt, Date.now() - kept.count * freshPerKey);
       const startedAt = Date.now();
       let [oldest, shownAt] = [startedAt, startedAt];
-      for await (const step of readKept(reader, kept, [prefixRange(this.prefix)], { signal, freshSince })) {
+      for await (const step of readCached(reader, kept, [prefixRange(this.prefix)], { signal, freshSince })) {
         found.add(step.page);
         oldest = Math.min(oldest, step.readAt);
         if (found.isFull) {

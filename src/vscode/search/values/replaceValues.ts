@@ -7,9 +7,9 @@ import { readableReader } from '../../shared/connections/connectedSource';
 import { canWriteKey, readWritePermissions } from '../../shared/connections/writePermissions';
 import { showInformationMessage, showInputBox } from '../../shared/dialogs/dialogs';
 import { withCancellableProgress } from '../../shared/dialogs/progress';
-import { changeCluster, clusterToChange, requireGeneration } from '../../shared/writes/clusterChanges';
+import { confirmAndApply, clusterToChange, requireGeneration } from '../../shared/writes/clusterChanges';
 import { unsavedKey } from '../../shared/writes/unsavedKey';
-import { keptSentences } from '../../shared/replacements/skippedSentences';
+import { skippedSentences } from '../../shared/replacements/skippedSentences';
 import {
   type LeftOut,
   type PlannedReplacements,
@@ -101,7 +101,7 @@ export async function replaceValues(services: Services, search: ValueSearch): Pr
     });
   });
   if (planned.count === 0) {
-    void showInformationMessage([nothing, ...keptSentences(planned.kept)].join(' '));
+    void showInformationMessage([nothing, ...skippedSentences(planned.kept)].join(' '));
     return false;
   }
   const replacer = await replacerOf(wanted, reader.etcdPrefixes);
@@ -146,9 +146,9 @@ async function askAndWrite(
   const change = replacementChange(cluster, request, {
     rewrite,
     reader: () => readableReader(connections, connectionId),
-    notes: keptSentences(kept),
+    notes: skippedSentences(kept),
   });
-  return (await changeCluster(services, cluster, change)) !== undefined;
+  return (await confirmAndApply(services, cluster, change)) !== undefined;
 }
 
 /** Returns false, and says why, if a document of some keys has unsaved changes. */

@@ -5,12 +5,12 @@ import {
   byUrgency,
   type CheckResult,
   isAboutAvailability,
-  type Standing,
-  standingOf,
+  type ClusterSummary,
+  summaryOfCluster,
 } from '../../../capabilities/health/overview/clusterSummary';
 import {
-  type KeptResult,
-  type KeptSubject,
+  type SavedCheck,
+  type SavedSubject,
   type ResultsOfCluster,
   resultsOf,
   withResult,
@@ -41,7 +41,7 @@ export interface ClusterVerdict extends CheckResult {
 }
 
 /** How a cluster is doing, by its connection and by the checks that were run. */
-export interface ClusterStanding extends Standing {
+export interface RankedCluster extends ClusterSummary {
   readonly connection: Connection;
   readonly name: string;
   /** The most severe first. */
@@ -84,8 +84,8 @@ export class ClusterStatus implements Disposable {
   }
 
   /** All clusters, the most urgent first. */
-  get clusters(): readonly ClusterStanding[] {
-    return byUrgency(this.connections.all.filter(isCluster).map(connection => this.standingOf(connection)));
+  get clusters(): readonly RankedCluster[] {
+    return byUrgency(this.connections.all.filter(isCluster).map(connection => this.summaryOfCluster(connection)));
   }
 
   has(connectionId: string, subject: string): boolean {
@@ -109,7 +109,7 @@ export class ClusterStatus implements Disposable {
   }
 
   /** Keeps a result of this moment for the Overview. */
-  keep(configuration: ConnectionConfiguration, subject: KeptSubject, result: Omit<KeptResult, 'at'>): void {
+  keep(configuration: ConnectionConfiguration, subject: SavedSubject, result: Omit<SavedCheck, 'at'>): void {
     const stored = withResult(this.memory?.get(memoryKey), configuration, subject, { ...result, at: Date.now() });
     // If it cannot be written, the next window says that this was not checked.
     this.memory?.update(memoryKey, stored).then(undefined, () => undefined);
@@ -120,7 +120,7 @@ export class ClusterStatus implements Disposable {
     this.disposables.dispose();
   }
 
-  private standingOf(connection: Connection): ClusterStanding {
+  private summaryOfCluster(connection: Connection): RankedCluster {
     const { configuration, state, condition } = connection;
     const verdicts = bySeverity([...(this.verdicts.get(configuration.id)?.values() ?? [])]);
     const outage = condition?.outage ?? condition?.alarm;
@@ -130,7 +130,7 @@ export class ClusterStatus implements Disposable {
       failure: state.kind === 'failed' ? errorSummary(state.error) : undefined,
       unreachable: condition?.unreachable ?? [],
     };
-    return { ...standingOf(signs, verdicts), connection, name: configuration.name, verdicts };
+    return { ...summaryOfCluster(signs, verdicts), connection, name: configuration.name, verdicts };
   }
 
   private refresh(): void {
@@ -138,7 +138,7 @@ export class ClusterStatus implements Disposable {
       this.verdicts.delete(id);
     }
     // Files are audited, too.
-    const all = this.connections.all.map(connection => this.standingOf(connection));
+    const all = this.connections.all.map(connection => this.summaryOfCluster(connection));
     const known = all.filter(
       each => each.verdicts.length > 0 || (isCluster(each.connection) && isAboutAvailability(each)),
     );
@@ -146,7 +146,7 @@ export class ClusterStatus implements Disposable {
     this.changes.fire();
   }
 
-  private show(standings: readonly ClusterStanding[]): void {
+  private show(standings: readonly RankedCluster[]): void {
     const [first, ...others] = standings;
     if (!first) {
       this.entry.hide();
@@ -180,7 +180,7 @@ export class ClusterStatus implements Disposable {
   }
 }
 
-function listTooltip(standings: readonly ClusterStanding[]): vscode.MarkdownString {
+function listTooltip(standings: readonly RankedCluster[]): vscode.MarkdownString {
   const tooltip = new vscode.MarkdownString('', true);
   tooltip.isTrusted = { enabledCommands: [commands.showAllClusters] };
   for (const line of firstTexts(standings, maxNamed, ({ name, summary }) => `${shortened(name)}: ${summary}`)) {

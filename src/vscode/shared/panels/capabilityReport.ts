@@ -1,13 +1,13 @@
 import * as l10n from '@vscode/l10n';
 import { decrypting } from '../../../capabilities/encryption/atRest/decrypting';
 import type { Capability } from '../../../capabilities/capability';
-import type { KeptSubject } from '../../../capabilities/health/overview/savedResults';
+import type { SavedSubject } from '../../../capabilities/health/overview/savedResults';
 import type { Source } from '../../../capabilities/source';
 import { currentStore } from '../../../capabilities/source';
 import { isCluster } from '../../../report/connectionConfiguration';
 import { shownSource } from '../connections/connectedSource';
 import type { Connection } from '../connections/connection';
-import { keptOf } from '../connections/keyCacheOf';
+import { keyCacheOf } from '../connections/keyCacheOf';
 import { chooseConnection } from '../dialogs/chooseConnection';
 import { withCancellableProgress } from '../dialogs/progress';
 import type { Services } from '../services';
@@ -20,14 +20,14 @@ interface CapabilityTab<T> extends Pick<ReportKind<T>, 'icon' | 'tabTitle' | 'ac
   /** The title of the dialog that exports the report, and the end of the file's name. */
   readonly exported?: { readonly title: string; readonly suffix: string };
   /** The name under which the Overview saves and shows the last verdict. */
-  readonly keptAs?: KeptSubject;
+  readonly savedAs?: SavedSubject;
 }
 
 /** Returns the tab of a capability, for `registerReport`: it chooses a connection, shows the report, runs it again and exports it. */
 export function capabilityReport<T>(
   services: Services,
   capability: Capability<'keyspace' | 'cluster', unknown, T>,
-  { inspect, exported, keptAs, ...tab }: CapabilityTab<T>,
+  { inspect, exported, savedAs, ...tab }: CapabilityTab<T>,
 ): ReportKind<T> {
   const { title, needs, formats } = capability;
   const clusters = { applies: isCluster, none: l10n.t('There is no connection to a cluster. Add one first.') };
@@ -46,8 +46,8 @@ export function capabilityReport<T>(
         return undefined;
       }
       const { configuration, browsedRevision } = connection;
-      if (keptAs && browsedRevision === undefined) {
-        (await services.clusterStatus()).keep(configuration, keptAs, capability.report(content).verdict);
+      if (savedAs && browsedRevision === undefined) {
+        (await services.clusterStatus()).keep(configuration, savedAs, capability.report(content).verdict);
       }
       return { configuration, content };
     },
@@ -61,7 +61,7 @@ export async function inspectedKeyspace(
 ): Promise<Source> {
   const source = await shownSource(services.connections, configuration.id);
   // kine gets no cache: it cannot omit unchanged keys, and a connection does not notice when its database is restored.
-  return currentStore(source)?.isKine === false ? { ...source, kept: keptOf(source.reader) } : source;
+  return currentStore(source)?.isKine === false ? { ...source, kept: keyCacheOf(source.reader) } : source;
 }
 
 /** Runs a capability with progress and a button that cancels it. Values are decrypted as the connection permits. */

@@ -8,7 +8,7 @@ import type { MessageTypeOf } from '../../../core/kubernetes/messages/messageTyp
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { loadChanges, loadInspection } from '../../../core/lazy';
 import { type Excerpt, excerptsOf } from './excerpts';
-import { type KeptReason, type TextChange, type ValueReplacer, valueReplacer } from './replaceInValue';
+import { type SkipReason, type TextChange, type ValueReplacer, valueReplacer } from './replaceInValue';
 
 /** The maximum number of keys to show before they are changed. */
 export const maxListed = 5000;
@@ -36,7 +36,7 @@ export interface PlannedReplacements extends RewriteRequest {
   /** The size of all values before and after, in bytes. */
   readonly bytes: number;
   /** Keys that have the text, but stay as they are. */
-  readonly kept: ReadonlyMap<KeptReason | 'denied', KeyGroup>;
+  readonly kept: ReadonlyMap<SkipReason | 'denied', KeyGroup>;
 }
 
 export interface ReplacementRequest {
@@ -77,9 +77,9 @@ export async function planReplacements(
   const options = { revision, sharesMemory: true, ...(signal && { signal }) };
   const values: PlannedValue[] = [];
   const keys: Pick<KeyValue, 'key' | 'modRevision'>[] = [];
-  const kept = new Map<KeptReason | 'denied', KeyGroup>();
+  const kept = new Map<SkipReason | 'denied', KeyGroup>();
   let [read, count, bytes] = [0, 0, 0];
-  const keep = (why: KeptReason | 'denied', { key }: KeyValue) => {
+  const keep = (why: SkipReason | 'denied', { key }: KeyValue) => {
     const group = kept.get(why) ?? { count: 0, first: [] };
     const named = group.first.length < maxNamed ? [...group.first, key.slice()] : group.first;
     kept.set(why, { count: group.count + 1, first: named });

@@ -41,7 +41,7 @@ export interface ReplacedValue {
  * be shown. `skipped`: the search takes too long in it. `named`: the text is only in the name of the object. `notText`: the value is
  * binary, or in a different encoding than UTF-8, so it is unknown if it has the text.
  */
-export type KeptReason = 'refused' | 'secret' | 'skipped' | 'named' | 'notText';
+export type SkipReason = 'refused' | 'secret' | 'skipped' | 'named' | 'notText';
 
 export interface ValueReplacer {
   /**
@@ -51,7 +51,7 @@ export interface ValueReplacer {
   replace(
     keyValue: Pick<KeyValue, 'key' | 'value'>,
     isWanted?: (place: number) => boolean,
-  ): Promise<ReplacedValue | KeptReason | undefined>;
+  ): Promise<ReplacedValue | SkipReason | undefined>;
 }
 
 /** @throws {EtcdscopeError} `search.badPattern` with the first value. */

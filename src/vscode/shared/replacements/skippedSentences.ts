@@ -4,7 +4,7 @@ import { keysText } from '../../../report/numberText';
 import type { KeyGroup, PlannedReplacements } from './planReplacements';
 
 /** Says in which keys a text is not replaced, and why. */
-export function keptSentences(kept: PlannedReplacements['kept']): readonly string[] {
+export function skippedSentences(kept: PlannedReplacements['kept']): readonly string[] {
   const reasons = ['named', 'refused', 'skipped', 'secret', 'denied', 'notText'] as const;
   const [named, refused, skipped, secret, denied, notText] = reasons.map(why => groupText(kept.get(why)));
   return [

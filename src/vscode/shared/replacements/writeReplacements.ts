@@ -10,7 +10,7 @@ import type { AppliedChange, Rewrite, RewriteReport, RewriteRequest } from '../.
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { loadChanges } from '../../../core/lazy';
 import { keysText, numberText } from '../../../report/numberText';
-import { keptSentences } from './skippedSentences';
+import { skippedSentences } from './skippedSentences';
 
 export interface ConfirmedReplacements extends RewriteRequest {
   /** The size of all values before and after, in bytes. */
@@ -68,7 +68,7 @@ export function replacementChange(
         count,
         l10n.t('Replaced in {0} of {1}.', numberText(changed), keysText(count)),
       ),
-      ...(skipped ? keptSentences(new Map([['skipped', { count: skipped.count, first: [skipped.first] }]])) : []),
+      ...(skipped ? skippedSentences(new Map([['skipped', { count: skipped.count, first: [skipped.first] }]])) : []),
     ];
     const range = prefix ? prefixRange(prefix) : rangeAround(keys);
     const written = keepsValues(request) ? { applied } : { rewrite: { request, report } };

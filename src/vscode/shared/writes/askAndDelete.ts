@@ -3,7 +3,7 @@ import { keyDeletion } from '../../../capabilities/keys/deletionChanges';
 import type { KeyValue } from '../../../core/base/keyValue';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { Services } from '../services';
-import { changeCluster } from './clusterChanges';
+import { confirmAndApply } from './clusterChanges';
 
 /** Maximum length in characters of a line that a dialog shows completely. It cuts off longer text that it cannot wrap. */
 const lineLength = 60;
@@ -20,7 +20,7 @@ export async function askAndDelete(
   current: KeyValue,
   { isAskedAgain, calledOn }: { readonly isAskedAgain?: boolean; readonly calledOn?: unknown } = {},
 ): Promise<void> {
-  await changeCluster(services, cluster, keyDeletion(cluster, current, isAskedAgain), {
+  await confirmAndApply(services, cluster, keyDeletion(cluster, current, isAskedAgain), {
     intro: exactKey(current.key),
     calledOn,
   });

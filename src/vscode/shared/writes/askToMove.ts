@@ -4,7 +4,7 @@ import { type ChangedCopies, keyMove, type MoveOutcome } from '../../../capabili
 import type { MoveRequest } from '../../../core/writes';
 import { withCancellableProgress } from '../dialogs/progress';
 import type { Services } from '../services';
-import { changeCluster } from './clusterChanges';
+import { confirmAndApply } from './clusterChanges';
 
 /** Plans a move or a copy of keys, then confirms and applies it. */
 export async function askToMove(
@@ -18,5 +18,5 @@ export async function askToMove(
     undefined,
     (_report, signal) => keyMove(cluster, request, { changed, signal }),
   );
-  return changeCluster(services, cluster, change, { skipsDialog });
+  return confirmAndApply(services, cluster, change, { skipsDialog });
 }

@@ -102,7 +102,7 @@ export type Reported<Outcome> = Outcome & { readonly write: RecentWrite | undefi
  * declines.
  * @throws EtcdscopeError `auth.permissionDenied` before the question, and whatever `apply` throws.
  */
-export async function changeCluster<Outcome extends ChangeOutcome>(
+export async function confirmAndApply<Outcome extends ChangeOutcome>(
   services: Services,
   cluster: ChangedCluster,
   change: ClusterChange<Outcome>,
@@ -119,7 +119,7 @@ export async function changeCluster<Outcome extends ChangeOutcome>(
   }
   const outcome = await withTask(task, apply);
   if (outcome.changedQuestion) {
-    return changeCluster(services, cluster, outcome.changedQuestion as ClusterChange<Outcome>, options);
+    return confirmAndApply(services, cluster, outcome.changedQuestion as ClusterChange<Outcome>, options);
   }
   return { ...outcome, write: await report(services, cluster, { task, outcome }, options) };
 }

@@ -5,7 +5,7 @@ import {
   agoText,
   fieldWrites,
   historyNotes,
-  storyNotes,
+  fieldNotes,
   valueText,
   whenText,
   whoText,
@@ -76,7 +76,7 @@ export async function blameHover(
     }
   }
   const more = writes.length > maxValues ? [l10n.t('Older values: {0}.', numberText(writes.length - maxValues))] : [];
-  appendPlainText(text.appendMarkdown('\n\n'), [...more, ...storyNotes(story), ...historyNotes(found)].join(' '));
+  appendPlainText(text.appendMarkdown('\n\n'), [...more, ...fieldNotes(story), ...historyNotes(found)].join(' '));
   return new vscode.Hover(text, new vscode.Range(line, character, line, character));
 }
 

@@ -1,6 +1,6 @@
 import type * as vscode from 'vscode';
 import { decrypting } from '../../../capabilities/encryption/atRest/decrypting';
-import type { Story } from '../../../capabilities/history/blame/blameTexts';
+import type { BlameHistory } from '../../../capabilities/history/blame/blameTexts';
 import {
   type KeyStates,
   readKeyStates,
@@ -27,7 +27,7 @@ import { onDidCloseEditors } from '../openDocuments';
 export interface BlamedLine {
   readonly field: FieldLine;
   /** The history of the stored field; undefined if the field exists only in the edited text. */
-  readonly story: Story | undefined;
+  readonly story: BlameHistory | undefined;
   /** False if the text differs from the stored field. */
   readonly isSaved: boolean;
 }
@@ -219,7 +219,7 @@ export async function blameLine(
   { object, lines }: ParsedFields,
   line: number,
 ): Promise<BlamedLine | undefined> {
-  const { fieldAt, fieldStory, isCurrentField, storedPathOf } = await loadBlame();
+  const { fieldAt, fieldHistory, isCurrentField, storedPathOf } = await loadBlame();
   const [newest] = states;
   const field = lines.get(line);
   if (newest?.fields === undefined || !field || isManagedFields(field)) {
@@ -227,7 +227,7 @@ export async function blameLine(
   }
   const path = storedPathOf(newest, object, field.path);
   const isSaved = isCurrentField(fieldAt(object, field.path), path && fieldAt(newest.fields, path));
-  return { field, story: path && fieldStory(states, path), isSaved };
+  return { field, story: path && fieldHistory(states, path), isSaved };
 }
 
 /** Returns true for managedFields, for which no blame is shown. */

@@ -3,10 +3,10 @@ import { keyQuery } from '../../../../src/capabilities/search/keyQuery';
 import { maxRankedKeys, RankedKeys } from '../../../../src/capabilities/search/rankedKeys';
 import { bytesFromText, compareBytes, concatBytes, emptyBytes, hexFromBytes } from '../../../../src/core/base/bytes';
 import { prefixRange } from '../../../../src/core/base/keyValue';
-import { KeptPage } from '../../../../src/core/keyspace/cache/cachedPage';
-import { keptReader } from '../../../../src/core/keyspace/cache/cachedReader';
-import { type KeptReading, KeptReadings } from '../../../../src/core/keyspace/cache/keyCache';
-import { type ReadKeptOptions, readKept } from '../../../../src/core/keyspace/cache/readCached';
+import { CachedPage } from '../../../../src/core/keyspace/cache/cachedPage';
+import { cachedReader } from '../../../../src/core/keyspace/cache/cachedReader';
+import { type CachedReading, KeyCache } from '../../../../src/core/keyspace/cache/keyCache';
+import { type ReadCachedOptions, readCached } from '../../../../src/core/keyspace/cache/readCached';
 import { keyText } from '../../../../src/core/keyspace/keyText';
 import { listLevel } from '../../../../src/core/keyspace/listLevel';
 import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
@@ -20,15 +20,15 @@ const numbered = (count: number, name: (number: string) => string) =>
 
 async function read(
   reader: MemoryReader,
-  kept: KeptReading,
+  kept: CachedReading,
   {
     prefix = '',
     most = Number.POSITIVE_INFINITY,
     ...options
-  }: ReadKeptOptions & { prefix?: string; most?: number } = {},
+  }: ReadCachedOptions & { prefix?: string; most?: number } = {},
 ): Promise<string[]> {
   const texts: string[] = [];
-  for await (const { page } of readKept(reader, kept, [prefixRange(bytesFromText(prefix))], options)) {
+  for await (const { page } of readCached(reader, kept, [prefixRange(bytesFromText(prefix))], options)) {
     if (texts.push(...page.keys().map(({ key }) => keyText(key))) >= most) {
       break;
     }
@@ -53,7 +53,7 @@ describe('kept keys', () => {
     const anyKey = () =>
       `/${'abc'[random.below(3)]}/${random.below(3)}/${random.below(10) === 0 ? 'é\n' : ''}${random.below(2000)}`;
     const reader = new MemoryReader(Array.from({ length: 6000 }, anyKey));
-    const { keys: kept } = new KeptReadings();
+    const { keys: kept } = new KeyCache();
     for (let round = 0; round < 25; round++) {
       const written = Array.from({ length: [0, 1, 30, 2500][random.below(4)] as number }, (): KeyChange => [anyKey()]);
       let revision = reader.put(...written);
@@ -70,7 +70,7 @@ describe('kept keys', () => {
 
   it('are only counted if nothing was written, and cost no call while they count as fresh', async () => {
     const reader = new MemoryReader(numbered(5000, number => `/app/${number}`));
-    const { keys: kept } = new KeptReadings();
+    const { keys: kept } = new KeyCache();
     await read(reader, kept);
     const { calls } = reader.work;
     assert.equal((await read(reader, kept)).length, 5000);
@@ -81,7 +81,7 @@ describe('kept keys', () => {
 
   it('are not sent again, except for the page that has lost a key', async () => {
     const reader = new MemoryReader(numbered(5000, number => `/app/${number}`));
-    const { keys: kept } = new KeptReadings();
+    const { keys: kept } = new KeyCache();
     await read(reader, kept);
     reader.put(['/app/000001'], ['/app/002500x']);
     assert.equal(await keysSent(reader, () => read(reader, kept)), 2);
@@ -94,7 +94,7 @@ describe('kept keys', () => {
 
   it('never ask for the changes in a range that has grown large', async () => {
     const reader = new MemoryReader(['/a', '/z']);
-    const { keys: kept } = new KeptReadings();
+    const { keys: kept } = new KeyCache();
     await read(reader, kept);
     reader.put(...numbered(3000, number => `/m/${number}`).map((key): KeyChange => [key]));
     const range = reader.range.bind(reader);
@@ -107,7 +107,7 @@ describe('kept keys', () => {
 
   it('continue at a later revision if theirs is compacted during a read', async () => {
     const reader = new MemoryReader(numbered(5000, number => `/app/${number}`));
-    const { keys: kept } = new KeptReadings();
+    const { keys: kept } = new KeyCache();
     await read(reader, kept, { most: 2000 });
     reader.put(['/app/000001']);
     const at = reader.work.calls + 3;
@@ -117,7 +117,7 @@ describe('kept keys', () => {
 
   it('stay within their memory, for which other readings give way, and are complete anyway', async () => {
     const reader = new MemoryReader(numbered(10_000, number => `/app/${number}`));
-    const readings = new KeptReadings(50_000);
+    const readings = new KeyCache(50_000);
     const other = readings.named('other');
     await read(reader, other, { most: 1 });
     assert.equal(other.count, 1000);
@@ -132,13 +132,13 @@ describe('kept keys', () => {
       ...storedKeys().map(({ key }) => key),
       ...numbered(3000, number => `/app/${number}/a`),
     ]);
-    const { keys: kept } = new KeptReadings();
+    const { keys: kept } = new KeyCache();
     await read(reader, kept);
     assert.ok(kept.covers(everything));
     for (const prefix of ['', '/', '/app/0015', '/registry/', '/registry/pods/', '/registry/se', '/z'].map(
       bytesFromText,
     )) {
-      const { children } = await listLevel(keptReader(kept.pagesIn(prefixRange(prefix)), {}), prefix);
+      const { children } = await listLevel(cachedReader(kept.pagesIn(prefixRange(prefix)), {}), prefix);
       const textsOf = (all: typeof children) => all.map(({ key, count }) => `${keyText(key)} ${count}`);
       assert.deepEqual(textsOf(children), textsOf((await listLevel(reader, prefix)).children));
     }
@@ -161,11 +161,11 @@ describe('a search of kept keys', () => {
       ...odd.map(bytesFromText),
       concatBytes(bytesFromText('/app/'), Uint8Array.of(0xff)),
     ].sort(compareBytes);
-    const pages: KeptPage[] = [];
+    const pages: CachedPage[] = [];
     for (let from = 0, size = 0; from < keys.length; from += size) {
       size = 1 + random.below(12);
       pages.push(
-        new KeptPage(
+        new CachedPage(
           everything,
           keys.slice(from, from + size).map(key => ({ key })),
         ),
@@ -232,7 +232,7 @@ describe('a search of kept keys', () => {
       ...numbered(8000, number => `/registry/pods/team-${number.slice(0, 3)}/web-${number}`),
       '/registry/minions/worker',
     ]);
-    const { keys: kept } = new KeptReadings();
+    const { keys: kept } = new KeyCache();
     await read(reader, kept);
     for (const [text, first, count, maxCompared] of [
       ['web-007777', '/registry/pods/team-007/web-007777', 2, 2],
@@ -241,7 +241,7 @@ describe('a search of kept keys', () => {
       ['web', '/registry/pods/team-000/web-000000', maxRankedKeys, 4000],
     ] as const) {
       const found = new RankedKeys(text, registryPrefixes);
-      await found.addKept(kept, emptyBytes);
+      await found.addCached(kept, emptyBytes);
       assert.deepEqual([keyText(found.keys[0] ?? emptyBytes), found.keys.length], [first, count], text);
       assert.ok(found.compared <= maxCompared, `${text}: ${found.compared}`);
     }

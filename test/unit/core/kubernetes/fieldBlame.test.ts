@@ -7,7 +7,7 @@ import {
   fieldEdit,
   fieldLines,
   fieldOwners,
-  fieldStory,
+  fieldHistory,
   leafPaths,
   lineOfChange,
   objectState,
@@ -82,7 +82,7 @@ const app = (spec: Json, managedFields: Json[] = []) => ({
   spec,
 });
 const valuesOf = (objects: Json[], path: FieldPath) =>
-  fieldStory(
+  fieldHistory(
     objects.map(each => stateOf(each)),
     path,
   )?.periods.map(({ shown }) => shown);
@@ -107,7 +107,7 @@ describe('the blame of fields', () => {
       // A few objects are served in a different version, with other field names.
       const expected = managersByPath(truth.apiVersion === object.apiVersion ? truth : object);
       for (const path of leafPaths(state.fields ?? null)) {
-        const managers = fieldStory([state], path)?.owners.map(({ manager }) => manager.name) ?? assert.fail();
+        const managers = fieldHistory([state], path)?.owners.map(({ manager }) => manager.name) ?? assert.fail();
         const place = `${Buffer.from(stored.key)} ${path.join('.')}`;
         assert.deepEqual(managers.toSorted(), (expected.get(JSON.stringify(path)) ?? []).toSorted(), place);
         counts.fields++;
@@ -164,7 +164,7 @@ describe('the blame of fields', () => {
     ];
     for (const make of cases) {
       const states = [make('hush2222'), make('hush1111')];
-      const stories = [...leafPaths(states[0]?.fields ?? null)].map(path => fieldStory(states, path));
+      const stories = [...leafPaths(states[0]?.fields ?? null)].map(path => fieldHistory(states, path));
       assert.ok(stories.some(story => story?.isSecret && story.periods.length === 2));
       assert.doesNotMatch(
         JSON.stringify(stories, (name, value) => (name === 'first' ? undefined : value)),
@@ -175,7 +175,7 @@ describe('the blame of fields', () => {
 
   it('hides a value that has become secret without changing', () => {
     const object = app({ note: 'hush' });
-    const story = fieldStory([stateOf(object, key, true), stateOf(object)], ['spec', 'note']);
+    const story = fieldHistory([stateOf(object, key, true), stateOf(object)], ['spec', 'note']);
     assert.deepEqual([story?.isSecret, story?.periods.map(({ shown }) => shown)], [true, [undefined]]);
   });
 
