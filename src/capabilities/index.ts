@@ -23,13 +23,16 @@ const list = {
   audit: async () => (await import('./encryption/audit/auditCapability')).auditCapability,
   'upgrade-check kubernetes': async () =>
     (await import('./maintenance/kubernetesUpgrade/kubernetesUpgradeCapability')).kubernetesUpgradeCapability,
-  'upgrade-check etcd': async () => (await import('./maintenance/etcdUpgrade/etcdUpgradeCapability')).etcdUpgradeCapability,
+  'upgrade-check etcd': async () =>
+    (await import('./maintenance/etcdUpgrade/etcdUpgradeCapability')).etcdUpgradeCapability,
   export: async () => (await import('./export/exportCapabilities')).exportCapability,
   manifests: async () => (await import('./export/exportCapabilities')).manifestsCapability,
   'snapshot save': async () => (await import('./backups/save/saveSnapshotCapability')).saveSnapshotCapability,
   'snapshot status': async () => (await import('./backups/status/snapshotStatusCapability')).snapshotStatusCapability,
-  'snapshot restore-plan': async () => (await import('./backups/restoreGuide/restoreGuideCapability')).restoreGuideCapability,
-  'snapshot schedule': async () => (await import('./backups/schedule/backupScheduleCapability')).backupScheduleCapability,
+  'snapshot restore-plan': async () =>
+    (await import('./backups/restoreGuide/restoreGuideCapability')).restoreGuideCapability,
+  'snapshot schedule': async () =>
+    (await import('./backups/schedule/backupScheduleCapability')).backupScheduleCapability,
   put: async () => (await import('./values/putCapability')).putCapability,
   delete: async () => (await import('./keys/deleteCapability')).deleteCapability,
   import: async () => (await import('./keys/importCapability')).importCapability,

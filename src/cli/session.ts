@@ -1,7 +1,7 @@
 import { setMaxListeners } from 'node:events';
+import type { Capability, RunContext } from '../capabilities/capability';
 import type { AtRest } from '../capabilities/encryption/atRest/atRestValues';
 import { decrypting } from '../capabilities/encryption/atRest/decrypting';
-import type { Capability, RunContext } from '../capabilities/capability';
 import type { Source } from '../capabilities/source';
 import { type ErrorCode, hasCode, isEtcdscopeError } from '../core/base/errors';
 import { OpenedSources } from './openedSources';

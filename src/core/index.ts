@@ -4,14 +4,6 @@ export { type ErrorCode, type ErrorFacts, EtcdscopeError, hasCode, isEtcdscopeEr
 export type { CallOptions, KeyRange, KeyValue, RangeRequest, RangeResult } from './base/keyValue';
 export { endOfKeyspace, nextKey, prefixEnd, prefixRange } from './base/keyValue';
 export {
-  applyChanges,
-  type ChangePlan,
-  type ChangeReport,
-  type DesiredKey,
-  planChanges,
-  undoOf,
-} from './writes';
-export {
   type AtRestEnvelope,
   type AuditReport,
   auditEncryption,
@@ -49,13 +41,13 @@ export {
   storedVersions,
   whatChanged,
 } from './inspection';
+export { KeyCache } from './keyspace/cache/keyCache';
 export type { DifferenceKind, KeyDifference } from './keyspace/compare/compareKeyspaces';
 export { type CompareOptions, type CompareProgress, compareKeyspaces } from './keyspace/compare/compareKeyspaces';
 export type { KeyNumbers } from './keyspace/compare/sharedHistory';
 export { countKeys, sampleKeys } from './keyspace/countKeys';
 export type { HistoryEnd, HistoryReader, KeyHistory } from './keyspace/history/liveHistory';
 export { type LiveHistoryOptions, liveHistory } from './keyspace/history/liveHistory';
-export { KeyCache } from './keyspace/cache/keyCache';
 export { keyFromPath, pathFromKey } from './keyspace/keyPath';
 export type { KeyspaceReader, KeyWriter } from './keyspace/keyspaceReader';
 export { keyText } from './keyspace/keyText';
@@ -66,3 +58,11 @@ export { searchKeys } from './keyspace/searchKeys';
 export * from './kubernetes';
 export * from './operations';
 export * from './snapshot';
+export {
+  applyChanges,
+  type ChangePlan,
+  type ChangeReport,
+  type DesiredKey,
+  planChanges,
+  undoOf,
+} from './writes';

@@ -1,17 +1,17 @@
 /** What `activate` gives a feature, over one store or file that a test opened: for the parts of a feature that have no command. */
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
+import { extensionId } from '../../src/manifest/ids';
 import { createAtRestValues } from '../../src/vscode/shared/atRest/createAtRestValues';
 import { PlaintextSecrets } from '../../src/vscode/shared/atRest/plaintextSecrets';
 import { ClusterStatus } from '../../src/vscode/shared/connections/clusterStatus';
 import type { Connection, Connections } from '../../src/vscode/shared/connections/connection';
 import { IncidentJournal } from '../../src/vscode/shared/incidentJournal';
+import type { Log } from '../../src/vscode/shared/log';
+import type { Services } from '../../src/vscode/shared/services';
 import { HeldValues } from '../../src/vscode/shared/values/heldValues';
 import { createKeyChanges } from '../../src/vscode/shared/writes/keyChanges';
 import { RecentWrites } from '../../src/vscode/shared/writes/recentWrites';
-import type { Log } from '../../src/vscode/shared/log';
-import type { Services } from '../../src/vscode/shared/services';
-import { extensionId } from '../../src/manifest/ids';
 import { connectedTo, sourceOver } from '../support/sources';
 
 export function servicesOver(

@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { noteProcess } from '../../src/core/base/folderProcess';
 import { replacePrivateFile } from '../../src/core/base/partialFiles';
-import { applyChanges, journaled, moveKeys, planChanges } from '../../src/core/writes';
 import { openEtcd } from '../../src/core/etcd';
 import { exportFolder } from '../../src/core/inspection';
 import { saveSnapshot } from '../../src/core/operations';
+import { applyChanges, journaled, moveKeys, planChanges } from '../../src/core/writes';
 import { guardedFolder } from '../../src/vscode/backups/guardedFolder';
 import { freePorts } from './etcd';
 

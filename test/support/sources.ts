@@ -4,8 +4,8 @@ import type { EtcdStore } from '../../src/core/etcd/etcdStore';
 import type { KeyspaceReader } from '../../src/core/keyspace/keyspaceReader';
 import type { SnapshotStore } from '../../src/core/snapshot/snapshotStore';
 import type { WriteAheadLog } from '../../src/core/snapshot/wal/writeAheadLog';
-import type { Connection } from '../../src/vscode/shared/connections/connection';
 import type { ConnectionConfiguration } from '../../src/report/connectionConfiguration';
+import type { Connection } from '../../src/vscode/shared/connections/connection';
 
 /** Sources and connections over what a test has opened. */
 const lab: ConnectionConfiguration = { id: 'lab', name: 'lab', endpoints: [] };

@@ -13,9 +13,9 @@ import { type Capability, type RunContext, readOptions } from '../capability';
 import { argument, field, inputOf } from '../inputFields';
 import { atField, readerAt } from '../keyContent';
 import { knownRegistries, namespaceKeys } from '../knownRegistries';
+import { deletionTime } from '../recovery/logActivity/deletionRequest';
 import type { Source } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
-import { deletionTime } from '../recovery/logActivity/deletionRequest';
 import { headerOf, omissionLines } from './manifestHeader';
 import { collectManifests, type ReadObjects } from './manifestSource';
 

@@ -1,9 +1,9 @@
 import { isOutage } from '../../core/base/errors';
 import type { KeyRange } from '../../core/base/keyValue';
-import type { AppliedChange, ChangePlan } from '../../core/writes';
 import { keyText } from '../../core/keyspace/keyText';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { loadChanges } from '../../core/lazy';
+import type { AppliedChange, ChangePlan } from '../../core/writes';
 import { keysText, numberText } from '../../report/numberText';
 import type { RunContext } from '../capability';
 import type { ChangeOutcome, ClusterChange } from '../clusterChange';

@@ -4,10 +4,10 @@ import { throwIfAborted } from '../../core/base/limiter';
 import type { EtcdStore } from '../../core/etcd/etcdStore';
 import { errorSentence } from '../../report/errors/errorSentences';
 import type { KnownConnections } from '../../report/errors/knownConnections';
-import type { AtRest } from '../encryption/atRest/atRestValues';
-import { openAtRest } from '../encryption/atRest/openAtRest';
 import type { RunContext } from '../capability';
 import type { Lines } from '../clusterChange';
+import type { AtRest } from '../encryption/atRest/atRestValues';
+import { openAtRest } from '../encryption/atRest/openAtRest';
 import { knownRegistries } from '../knownRegistries';
 import type { ClusterSource } from '../source';
 

@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import { textFromBytes } from '../../core/base/bytes';
 import { yieldIfDue } from '../../core/base/yieldIfDue';
-import type { PlannedChange } from '../../core/writes';
 import { hostNamesIn } from '../../core/keyspace/compare/hostNames';
 import type { MessageType, MessageTypeOf } from '../../core/kubernetes/messages/messageType';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { registryOfKey } from '../../core/kubernetes/registryPath';
 import { loadKubernetes, loadKubernetesThread } from '../../core/lazy';
+import type { PlannedChange } from '../../core/writes';
 import { firstNames } from '../../report/firstTexts';
 import { shortened } from '../../report/messageText';
 import { namesOf } from '../../report/namesOf';

@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import { concatBytes, emptyBytes } from '../../core/base/bytes';
 import { type CallOptions, prefixRange } from '../../core/base/keyValue';
-import type { CopyRewrite, LeftKeys, MoveReport, MoveRequest } from '../../core/writes';
 import { sampleKeys } from '../../core/keyspace/countKeys';
 import { keyText } from '../../core/keyspace/keyText';
 import { loadChanges } from '../../core/lazy';
+import type { CopyRewrite, LeftKeys, MoveReport, MoveRequest } from '../../core/writes';
 import { quoted } from '../../report/keyInput';
 import { keysText, numberText } from '../../report/numberText';
 import { type ChangeOutcome, type ClusterChange, noChange, questionOf, refusedChange } from '../clusterChange';

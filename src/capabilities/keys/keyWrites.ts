@@ -1,13 +1,13 @@
 import * as l10n from '@vscode/l10n';
 import type { CallOptions } from '../../core/base/keyValue';
-import type { DesiredKey, PlannedChange, ReturningChanges } from '../../core/writes';
 import { isEncryptedAtRest } from '../../core/kubernetes/atRest/atRestNames';
 import type { MessageTypeOf } from '../../core/kubernetes/messages/messageType';
 import { loadChanges } from '../../core/lazy';
+import type { DesiredKey, PlannedChange, ReturningChanges } from '../../core/writes';
 import { quoted } from '../../report/keyInput';
 import { keysText } from '../../report/numberText';
-import { valueCodec } from '../encryption/atRest/connectionCodec';
 import { type ClusterChange, noChange, questionOf, refusedChange } from '../clusterChange';
+import { valueCodec } from '../encryption/atRest/connectionCodec';
 import { applyingPlan, type PlanTexts } from './applyPlan';
 import { type ChangedCluster, undoLine } from './changedCluster';
 import { bypassLine, connectionLine } from './changeLines';

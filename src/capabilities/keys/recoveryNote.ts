@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import type { KeyValue } from '../../core/base/keyValue';
 import { yieldIfDue } from '../../core/base/yieldIfDue';
-import type { AppliedChange } from '../../core/writes';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { describeRegistryKey, resourceNameOf } from '../../core/kubernetes/registryPath';
 import { loadKubernetes } from '../../core/lazy';
+import type { AppliedChange } from '../../core/writes';
 import { firstNames } from '../../report/firstTexts';
 import { nameText } from '../../report/messageText';
 import { detailsOfValue } from './objectDetails';

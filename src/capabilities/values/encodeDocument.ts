@@ -4,8 +4,8 @@ import { bytesFromText, emptyBytes, textFromBytes } from '../../core/base/bytes'
 import { EtcdscopeError } from '../../core/base/errors';
 import { keyText } from '../../core/keyspace/keyText';
 import type { DecodedValue, LayerKind } from '../../core/kubernetes';
-import type { MergedChanges } from '../../core/kubernetes/diff';
 import { entriesOf, type ShownEntry, withEntry } from '../../core/kubernetes/dataEntries';
+import type { MergedChanges } from '../../core/kubernetes/diff';
 import { isJsonObject } from '../../core/kubernetes/json';
 import type { MessageType } from '../../core/kubernetes/messages/messageType';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';

@@ -4,31 +4,31 @@ import { type EtcdscopeError, hasCode } from '../../core/base/errors';
 import type { KeyValue } from '../../core/base/keyValue';
 import { readRegularFile } from '../../core/base/regularFile';
 import { type ShapeType, text } from '../../core/base/shape';
-import { plainCodec } from '../../core/writes/restoration/valueCodec';
 import { readKey } from '../../core/keyspace/readKey';
 import { isEditError } from '../../core/kubernetes/encode/editError';
 import { layersText } from '../../core/kubernetes/layers/layer';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { loadChanges, loadKubernetes } from '../../core/lazy';
+import { plainCodec } from '../../core/writes/restoration/valueCodec';
 import type { ConnectionKey } from '../../report/connectionConfiguration';
 import { keyFromInput, quoted } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
 import { numberText } from '../../report/numberText';
-import { decrypted } from '../encryption/atRest/connectionCodec';
-import { isEncryptionInUse, unusedKeyText } from '../encryption/atRest/encryptionInUse';
 import type { Capability, RunContext } from '../capability';
 import { type ClusterChange, changeReport, type Lines, noChange, questionOf, refusedChange } from '../clusterChange';
 import { optionName } from '../commandText';
+import { decrypted } from '../encryption/atRest/connectionCodec';
+import { isEncryptionInUse, unusedKeyText } from '../encryption/atRest/encryptionInUse';
 import { argument, field, inputOf, required } from '../inputFields';
 import { describeWrite } from '../keyContent';
+import { singleOutcome } from '../keys/applyPlan';
+import { type ChangedCluster, maxValueFileBytes, undoLine, writableCluster } from '../keys/changedCluster';
+import { bypassLine, changeLine, connectionLine, plaintextRefusal } from '../keys/changeLines';
 import { brokenSentence } from './brokenSentence';
 import { isObjectKey } from './documentFormat';
 import { editProblemSentence } from './editProblemSentence';
 import { type DocumentText, encodeDocument, loadCodec } from './encodeDocument';
 import { objectionLines, remarkLines, reviewWrite } from './reviewWrite';
-import { singleOutcome } from '../keys/applyPlan';
-import { type ChangedCluster, maxValueFileBytes, undoLine, writableCluster } from '../keys/changedCluster';
-import { bypassLine, changeLine, connectionLine, plaintextRefusal } from '../keys/changeLines';
 
 const input = inputOf({
   key: required(argument(field.key(l10n.t('The key to write.')))),

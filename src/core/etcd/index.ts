@@ -27,6 +27,6 @@ export type { AuthenticationStatus, KeyspaceHash, MemberAlarm } from './members/
 export type { SnapshotChunk, SnapshotStreamOptions } from './members/snapshotStream';
 export { type EtcdOptions, openEtcd } from './openEtcd';
 export type { TlsOptions } from './tlsMaterial';
+export type { LocalAddress, Route, Transport } from './transport';
 export type { KeyPermission, UserPermissions } from './userPermissions';
 export type { WatchEvent, WatchOptions, WatchStateChange, WatchUpdate } from './watch/watchUpdate';
-export type { LocalAddress, Route, Transport } from './transport';

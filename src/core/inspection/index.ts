@@ -21,9 +21,6 @@ export { type FoundValue, type SearchValuesOptions, searchValues, type ValuesPro
 export type { RankedKey } from './space/largestKeys';
 export { measureSpace, type SpaceCause, type SpaceOptions, type SpaceReport, spaceCauses } from './space/measureSpace';
 export type { Area, PrefixTotals, Totals } from './space/spaceTree';
-export type { ChangeStory, StoryEffect, StoryLine, StoryWrite } from './whatChanged/changeStory';
-export { differenceHistory } from './whatChanged/differenceHistory';
-export { whatChanged } from './whatChanged/whatChanged';
 export type { Definition } from './versions/customResources';
 export { knownReleases, minorRelease } from './versions/releases';
 export { checkedOn } from './versions/removedVersions.generated';
@@ -34,3 +31,6 @@ export {
   type StoredVersions,
   storedVersions,
 } from './versions/storedVersions';
+export type { ChangeStory, StoryEffect, StoryLine, StoryWrite } from './whatChanged/changeStory';
+export { differenceHistory } from './whatChanged/differenceHistory';
+export { whatChanged } from './whatChanged/whatChanged';

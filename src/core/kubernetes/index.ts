@@ -1,12 +1,12 @@
 /** Decodes, describes and renders Kubernetes values. Loaded on first use; only `registryPath.ts` is cheap to load. */
 
 export type { AtRestNames } from './atRest/atRestNames';
-export * from './diff';
 export { corruptedAt } from './corruption';
 export type { Creation } from './create/createdObject';
 export { definedType, newObjectText } from './create/newObjectText';
 export type { DecodedValue, ValueFormat } from './decodedValue';
 export { decodeValue, decodeValueMetadata } from './decodeValue';
+export * from './diff';
 export {
   EditError,
   type EditProblem,

@@ -4,10 +4,10 @@ import type { EtcdStore } from '../etcd';
 import { type ClusterFacts, factOf } from '../health';
 import { type MemberSpace, spaceOf } from '../health/members/memberSpace';
 import { awaitCluster, type PlanInProgress, stopped } from './awaitCluster';
-import { callMilliseconds, runStep, compact, endpointOf } from './runStep';
 import { type Condition, conditionOfStep, isSilent, type Surprise, surpriseOf } from './conditions';
 import { membersAfter, type Plan, type PlanMember, type PlanStep } from './plan';
 import { RunJournal } from './runJournal';
+import { callMilliseconds, compact, endpointOf, runStep } from './runStep';
 
 export interface RunPlanOptions {
   /** Called once, after the first check and before the first change. The plan is cancelled if it resolves with false. */

@@ -36,11 +36,7 @@ export interface StepResult {
  * Carries out one step.
  * @throws {EtcdscopeError} the errors of the calls, and `operation.stopped`.
  */
-export async function runStep(
-  step: PlanStep,
-  progress: PlanInProgress,
-  options: StepOptions,
-): Promise<StepResult> {
+export async function runStep(step: PlanStep, progress: PlanInProgress, options: StepOptions): Promise<StepResult> {
   const { maintenance } = progress.store;
   const { facts } = options;
   const leader = endpointOf(facts, facts.leader);

@@ -6,14 +6,14 @@ import type { Capability } from '../../capabilities/capability';
 import type { ClusterChange } from '../../capabilities/clusterChange';
 import { EtcdscopeError } from '../../core/base/errors';
 import { keyText } from '../../core/keyspace/keyText';
+import { keyFromInput, prefixProblem } from '../../report/keyInput';
+import { shortened } from '../../report/messageText';
 import { connectedCluster } from '../shared/connections/connectedSource';
 import { showInputBox, showQuickPick } from '../shared/dialogs/dialogs';
-import { confirmAndApply, clusterToChange } from '../shared/writes/clusterChanges';
 import { capabilityReport } from '../shared/panels/capabilityReport';
 import type { ReportKind } from '../shared/panels/reportTabs';
 import type { Services } from '../shared/services';
-import { keyFromInput, prefixProblem } from '../../report/keyInput';
-import { shortened } from '../../report/messageText';
+import { clusterToChange, confirmAndApply } from '../shared/writes/clusterChanges';
 
 /** Shows users, roles and permissions, with the buttons that change them. */
 export function accessPage(services: Services): ReportKind<AccessReport> {
@@ -33,7 +33,11 @@ export function accessPage(services: Services): ReportKind<AccessReport> {
       }
       const { capability, input } = await askChange(action, content);
       const cluster = await clusterToChange(services, connectionId);
-      const outcome = await confirmAndApply(services, cluster, await capability.run(cluster, input, { askNewPassword }));
+      const outcome = await confirmAndApply(
+        services,
+        cluster,
+        await capability.run(cluster, input, { askNewPassword }),
+      );
       const isEnabled = capability === changes.enableCapability;
       const isOwn = capability === changes.passwordCapability && input.name === cluster.configuration.username;
       if (outcome?.level === 'good' && (isEnabled || isOwn)) {

@@ -7,6 +7,10 @@ import { agentsMayUse } from '../../agents/agentAccess';
 import { type AgentHost, callTool } from '../../agents/callTool';
 import { keyWord, sourceWords } from '../../capabilities/commandText';
 import { isRecord } from '../../core/base/isRecord';
+import { settings } from '../../manifest/ids';
+import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+import { shellWord } from '../../report/etcdctlCommand';
+import { shortened } from '../../report/messageText';
 import { connectedSource } from '../shared/connections/connectedSource';
 import {
   setStatusBarMessage,
@@ -14,15 +18,11 @@ import {
   showQuickPick,
   showWarningMessage,
 } from '../shared/dialogs/dialogs';
-import { givenTarget } from '../shared/targets/commandTarget';
-import { isPrefixTarget } from '../shared/targets/keyTarget';
 import { writeLauncher } from '../shared/launcher';
 import type { Services } from '../shared/services';
 import { delimiterOf } from '../shared/settings';
-import { settings } from '../../manifest/ids';
-import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
-import { shellWord } from '../../report/etcdctlCommand';
-import { shortened } from '../../report/messageText';
+import { givenTarget } from '../shared/targets/commandTarget';
+import { isPrefixTarget } from '../shared/targets/keyTarget';
 
 export interface AgentServices extends Services {
   /** The storage folder of the extension, whose path does not change with an update. */

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
-import { registerCommands } from '../shared/commandRegistry';
 import { agentTools } from '../../manifest/ids';
+import { registerCommands } from '../shared/commandRegistry';
 import type { AgentServices } from './agentCommands';
 
 /** Registers the tools for agents, and the commands that lead to the command line. */

@@ -2,9 +2,9 @@ import { basename, dirname } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { loadSnapshot } from '../../core/lazy';
-import { showInformationMessage } from '../shared/dialogs/dialogs';
 import { commands } from '../../manifest/commands';
 import { shortened } from '../../report/messageText';
+import { showInformationMessage } from '../shared/dialogs/dialogs';
 
 /** Says that a full backup is not the newest state if there are incremental ones after it, and offers to open them together. */
 export async function offerLaterChanges(path: string): Promise<void> {

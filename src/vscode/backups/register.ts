@@ -1,8 +1,8 @@
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
-import { registerCommand } from '../shared/commandRegistry';
-import { registerReport } from '../shared/panels/registerTabs';
 import type { CommandId } from '../../manifest/commands';
 import { commands } from '../../manifest/commands';
+import { registerCommand } from '../shared/commandRegistry';
+import { registerReport } from '../shared/panels/registerTabs';
 import type { SnapshotServices } from './snapshotEntry';
 
 /** Registers the commands for snapshot files: opening, closing, and showing their status. */

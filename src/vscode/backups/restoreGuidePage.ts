@@ -1,16 +1,24 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { examineCluster, isDataDirectory, restoreGuideOf } from '../../capabilities/backups/restoreGuide/restoreGuideCapability';
-import { type DamagedCluster, type ClusterRestoreGuide, restoreGuideView } from '../../capabilities/backups/restoreGuide/restoreGuideView';
+import {
+  examineCluster,
+  isDataDirectory,
+  restoreGuideOf,
+} from '../../capabilities/backups/restoreGuide/restoreGuideCapability';
+import {
+  type ClusterRestoreGuide,
+  type DamagedCluster,
+  restoreGuideView,
+} from '../../capabilities/backups/restoreGuide/restoreGuideView';
 import { type RestoreSystem, usualDataDirectory } from '../../capabilities/backups/restoreGuide/restoreSteps';
+import { commands } from '../../manifest/commands';
+import { isCluster } from '../../report/connectionConfiguration';
+import { shortened } from '../../report/messageText';
 import { connectedCluster, connectedSource } from '../shared/connections/connectedSource';
 import type { Connection } from '../shared/connections/connection';
 import { showInputBox, showQuickPick } from '../shared/dialogs/dialogs';
 import { withCancellableProgress } from '../shared/dialogs/progress';
 import type { ReportKind } from '../shared/panels/reportTabs';
-import { commands } from '../../manifest/commands';
-import { isCluster } from '../../report/connectionConfiguration';
-import { shortened } from '../../report/messageText';
 import { chooseSnapshot } from './snapshotCommands';
 import type { SnapshotServices } from './snapshotEntry';
 import { readStatus } from './snapshotStatus';

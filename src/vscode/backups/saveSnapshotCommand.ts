@@ -8,22 +8,17 @@ import { hasCode } from '../../core/base/errors';
 import type { EtcdStore } from '../../core/etcd';
 import type { ClusterFacts } from '../../core/health';
 import { loadHealth, loadOperations } from '../../core/lazy';
-import { connectedCluster } from '../shared/connections/connectedSource';
-import { chooseConnection } from '../shared/dialogs/chooseConnection';
-import {
-  showErrorMessage,
-  showInformationMessage,
-  showQuickPick,
-  showWarningMessage,
-} from '../shared/dialogs/dialogs';
-import { withCancellableProgress } from '../shared/dialogs/progress';
-import { askForFile } from '../shared/dialogs/saveText';
-import type { Services } from '../shared/services';
 import { commands } from '../../manifest/commands';
 import { isCluster } from '../../report/connectionConfiguration';
 import { errorSentence } from '../../report/errors/errorSentences';
 import { shortened } from '../../report/messageText';
 import { numberText } from '../../report/numberText';
+import { connectedCluster } from '../shared/connections/connectedSource';
+import { chooseConnection } from '../shared/dialogs/chooseConnection';
+import { showErrorMessage, showInformationMessage, showQuickPick, showWarningMessage } from '../shared/dialogs/dialogs';
+import { withCancellableProgress } from '../shared/dialogs/progress';
+import { askForFile } from '../shared/dialogs/saveText';
+import type { Services } from '../shared/services';
 
 type Source = ReturnType<Awaited<ReturnType<typeof loadOperations>>['snapshotSources']>[number];
 

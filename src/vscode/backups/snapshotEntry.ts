@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import { basename, dirname } from 'node:path';
 import type * as vscode from 'vscode';
+import type { LogSources } from '../../report/connectionConfiguration';
 import type { OpenSnapshots, SnapshotEntry } from '../shared/connections/snapshot/snapshotList';
 import type { Services } from '../shared/services';
-import type { LogSources } from '../../report/connectionConfiguration';
 
 /** Hexadecimal characters of the digest in an id. 64 bits are enough to distinguish the few files of a user. */
 const digestLength = 16;

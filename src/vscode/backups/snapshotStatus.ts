@@ -1,15 +1,15 @@
 import { stat } from 'node:fs/promises';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { fileOverview } from '../../capabilities/health/overview/fileOverview';
 import { type Status, snapshotStatusCapability } from '../../capabilities/backups/status/snapshotStatusCapability';
 import { statusActions } from '../../capabilities/backups/status/statusReport';
+import { fileOverview } from '../../capabilities/health/overview/fileOverview';
 import { hasCode } from '../../core/base/errors';
+import { shortened } from '../../report/messageText';
 import type { Connection } from '../shared/connections/connection';
 import { withCancellableProgress } from '../shared/dialogs/progress';
 import type { ReportKind } from '../shared/panels/reportTabs';
 import { runTask } from '../shared/panels/runTask';
-import { shortened } from '../../report/messageText';
 import { chooseSnapshot, open } from './snapshotCommands';
 import { type SnapshotServices, snapshotEntry } from './snapshotEntry';
 

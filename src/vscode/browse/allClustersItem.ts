@@ -2,8 +2,8 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { allClustersText } from '../../capabilities/health/overview/clusterSummary';
 import type { Disposable } from '../../core/base/disposable';
-import type { ClusterStatus } from '../shared/connections/clusterStatus';
 import { commands } from '../../manifest/commands';
+import type { ClusterStatus } from '../shared/connections/clusterStatus';
 
 /** The row above several clusters, which names the one that needs attention first. */
 export class AllClustersRow implements Disposable {

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { type Connection, isKine, isReadOnly } from '../shared/connections/connection';
 import { type ConnectionConfiguration, wayText } from '../../report/connectionConfiguration';
 import { nameText } from '../../report/messageText';
 import { numberText } from '../../report/numberText';
+import { type Connection, isKine, isReadOnly } from '../shared/connections/connection';
 import { type ConnectionNode, nodeId } from './treeNode';
 
 /**

@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { type Connection, type Connections, isKine } from '../shared/connections/connection';
-import { appendPlainText } from '../shared/dialogs/inertText';
 import { wayText } from '../../report/connectionConfiguration';
 import { errorSentence, errorSummary, failureSentence } from '../../report/errors/errorSentences';
 import { kineSentence } from '../../report/kineSentence';
 import { shortened } from '../../report/messageText';
 import { numberText } from '../../report/numberText';
+import { type Connection, type Connections, isKine } from '../shared/connections/connection';
+import { appendPlainText } from '../shared/dialogs/inertText';
 import { stateText } from './connectionItem';
 
 /** Returns the tooltip of a connection. Names and endpoints are user input, so they are shown as plain text, never as Markdown. */

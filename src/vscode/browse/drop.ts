@@ -2,13 +2,13 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { concatBytes, emptyBytes, equalBytes } from '../../core/base/bytes';
 import { commonDirectory, type Delimiters, delimitersFrom, parentOf } from '../../core/keyspace/delimiters';
-import { showInformationMessage } from '../shared/dialogs/dialogs';
-import type { CopyTarget } from '../shared/targets/copyTarget';
-import { connectionIdOf } from '../shared/targets/selectedRows';
-import type { Services } from '../shared/services';
-import { delimiterOf } from '../shared/settings';
 import { commands } from '../../manifest/commands';
 import { shortened } from '../../report/messageText';
+import { showInformationMessage } from '../shared/dialogs/dialogs';
+import type { Services } from '../shared/services';
+import { delimiterOf } from '../shared/settings';
+import type { CopyTarget } from '../shared/targets/copyTarget';
+import { connectionIdOf } from '../shared/targets/selectedRows';
 import type { TreeNode } from './treeNode';
 
 export interface Drop {

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { readKey } from '../../core/keyspace/readKey';
+import { durationText } from '../../report/durationText';
 import { liveStore } from '../shared/connections/connectedSource';
 import { isKine } from '../shared/connections/connection';
 import type { Services } from '../shared/services';
-import { durationText } from '../../report/durationText';
 import type { KeyNode } from './treeNode';
 
 /** Milliseconds after which the tooltip appears without the lease. */

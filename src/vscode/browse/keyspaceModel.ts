@@ -7,9 +7,9 @@ import type { AtRestValues } from '../../capabilities/encryption/atRest/atRestVa
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { Emitter } from '../../core/base/emitter';
 import { EtcdscopeError, hasCode, isOutage } from '../../core/base/errors';
+import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import type { Connection, Connections } from '../shared/connections/connection';
 import type { KeyChange } from '../shared/writes/keyChanges';
-import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { type AdjacentPage, hasPage } from './adjacentPages';
 import type { NamespaceLayout } from './byNamespace/namespaceLayout';
 import { ChangeFollower, recountPath } from './changeFollower';

@@ -1,8 +1,8 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
+import { isCluster } from '../../report/connectionConfiguration';
 import { etcdPrefixesOf, isKine } from '../shared/connections/connection';
 import type { Services } from '../shared/services';
-import { isCluster } from '../../report/connectionConfiguration';
 import type { AllClustersRow } from './allClustersItem';
 import { connectionItem, isWritable } from './connectionItem';
 import type { KeyspaceModel } from './keyspaceModel';

@@ -1,13 +1,13 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
+import { contextKeys, views } from '../../manifest/ids';
+import { isCluster } from '../../report/connectionConfiguration';
 import { setContext } from '../shared/commandRegistry';
 import type { Connection } from '../shared/connections/connection';
 import { connectOnStart } from '../shared/connections/resumeConnection';
 import { showInformationMessage } from '../shared/dialogs/dialogs';
-import { type ConnectionTarget, isKeyTarget, isPrefixTarget } from '../shared/targets/keyTarget';
 import type { Services } from '../shared/services';
-import { contextKeys, views } from '../../manifest/ids';
-import { isCluster } from '../../report/connectionConfiguration';
+import { type ConnectionTarget, isKeyTarget, isPrefixTarget } from '../shared/targets/keyTarget';
 import type { KeyspaceModel } from './keyspaceModel';
 import { KeyspaceTreeProvider } from './keyspaceTreeProvider';
 import type { RowLocation, RowTarget } from './locateRow';

@@ -5,6 +5,8 @@ import { maxDocumentKey } from '../../core/keyspace/keyPath';
 import { keyText } from '../../core/keyspace/keyText';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { describeRegistryKey } from '../../core/kubernetes/registryPath';
+import { shortened } from '../../report/messageText';
+import { atRevision, keysText, numberText } from '../../report/numberText';
 import { withoutLinks } from '../shared/dialogs/inertText';
 import {
   appearanceOfDirectory,
@@ -13,8 +15,6 @@ import {
   showsPlaintextSecret,
 } from '../shared/targets/keyAppearance';
 import { uriFromKey } from '../shared/targets/keyUri';
-import { shortened } from '../../report/messageText';
-import { atRevision, keysText, numberText } from '../../report/numberText';
 import { decorationUri } from './rowDecorations';
 import { type KeyNode, nodeId, type PrefixNode } from './treeNode';
 

@@ -2,11 +2,11 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../core/base/bytes';
 import { keyText } from '../../core/keyspace/keyText';
-import type { Connection, Connections } from '../shared/connections/connection';
 import { commands } from '../../manifest/commands';
 import { errorSentence, errorSummary, failureSentence } from '../../report/errors/errorSentences';
 import { nameText, shortened } from '../../report/messageText';
 import { numberText } from '../../report/numberText';
+import type { Connection, Connections } from '../shared/connections/connection';
 import { connectionItem } from './connectionItem';
 import type { GroupNode, Scope } from './treeNode';
 import {

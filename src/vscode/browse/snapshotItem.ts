@@ -1,15 +1,15 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { problemsOf } from '../../capabilities/recovery/logActivity/logProblems';
 import type { Corruption, FileChange, Source } from '../../capabilities/source';
 import { sourceGaps } from '../../capabilities/sourceGaps';
-import { problemsOf } from '../../capabilities/recovery/logActivity/logProblems';
 import { isIncompleteAt } from '../../core/keyspace/keyspaceReader';
 import type { SnapshotStore, WriteAheadLog } from '../../core/snapshot';
+import { failureSentence } from '../../report/errors/errorSentences';
+import { numberText } from '../../report/numberText';
 import type { Connection, Connections } from '../shared/connections/connection';
 import { revisionIn } from '../shared/connections/revisionIn';
 import { appendPlainText } from '../shared/dialogs/inertText';
-import { failureSentence } from '../../report/errors/errorSentences';
-import { numberText } from '../../report/numberText';
 import { pastMark } from './connectionItem';
 import { pastNote } from './connectionTooltip';
 import { type ConnectionNode, nodeId } from './treeNode';

@@ -2,7 +2,6 @@ import * as l10n from '@vscode/l10n';
 import { loadEtcd } from '../../core/lazy';
 import { errorSentence } from '../../report/errors/errorSentences';
 import { shortened } from '../../report/messageText';
-import type { Reach } from '../../sources/tunnels/nodeFinder';
 import {
   type EndpointProblem,
   parseEndpoint,
@@ -11,6 +10,7 @@ import {
   splitEndpoints,
   usesTls,
 } from '../../sources/settings/endpointInput';
+import type { Reach } from '../../sources/tunnels/nodeFinder';
 import { clusterOfCommand, type FoundCluster } from './foundClusters';
 import { askText } from './quickInputs';
 import { type Answer, mapAnswer, type StepPlace } from './stepSequence';

@@ -2,8 +2,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { hasCode } from '../../core/base/errors';
-import { showErrorMessage, showInformationMessage } from '../shared/dialogs/dialogs';
-import { withCancellableProgress } from '../shared/dialogs/progress';
 import { commands } from '../../manifest/commands';
 import { errorSentence } from '../../report/errors/errorSentences';
 import { shortened } from '../../report/messageText';
@@ -12,6 +10,8 @@ import { type FoundEtcd, findOnHost, type Reach } from '../../sources/tunnels/no
 import { type FoundPods, findInNamespace } from '../../sources/tunnels/podFinder';
 import type { ProgramTools } from '../../sources/tunnels/programs';
 import { configuredHosts, sshHostGrammar } from '../../sources/tunnels/ssh';
+import { showErrorMessage, showInformationMessage } from '../shared/dialogs/dialogs';
+import { withCancellableProgress } from '../shared/dialogs/progress';
 import { askEndpoints } from './askEndpoints';
 import { describeTls } from './certificatesForm';
 import type { FoundCluster } from './foundClusters';

@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { hasCode } from '../../core/base/errors';
-import { showErrorMessage, showWarningMessage } from '../shared/dialogs/dialogs';
-import type { ConnectionTarget } from '../shared/targets/keyTarget';
-import type { Services } from '../shared/services';
 import { commands } from '../../manifest/commands';
+import { showErrorMessage, showWarningMessage } from '../shared/dialogs/dialogs';
+import type { Services } from '../shared/services';
+import type { ConnectionTarget } from '../shared/targets/keyTarget';
 
 /**
  * Connects, and returns true if the connection is established. An error message offers to correct the connection; the function

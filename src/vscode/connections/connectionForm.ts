@@ -1,13 +1,13 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { placeOf } from '../../report/connectionConfiguration';
+import { usesTls } from '../../sources/settings/endpointInput';
+import type { ProgramTools } from '../../sources/tunnels/programs';
 import { askConfigurationFile } from '../shared/atRest/askConfigurationFile';
 import type { Connection } from '../shared/connections/connection';
 import { programTools } from '../shared/connections/remotePrompts';
 import { showWarningMessage } from '../shared/dialogs/dialogs';
-import { placeOf } from '../../report/connectionConfiguration';
-import type { ProgramTools } from '../../sources/tunnels/programs';
-import { usesTls } from '../../sources/settings/endpointInput';
 import { askEndpoints } from './askEndpoints';
 import { askPolicy } from './askPolicy';
 import { askWhere } from './askWhere';

@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import type * as vscode from 'vscode';
 import type { ConnectionServices } from '../shared/connections/createConnections';
 import type { Services } from '../shared/services';
 

@@ -4,8 +4,8 @@ import type { EtcdscopeError } from '../../core/base/errors';
 import { isUnencrypted } from '../../core/base/loopback';
 import { errorSummary } from '../../report/errors/errorSentences';
 import { shortened } from '../../report/messageText';
-import type { Reach } from '../../sources/tunnels/nodeFinder';
 import { usesTls } from '../../sources/settings/endpointInput';
+import type { Reach } from '../../sources/tunnels/nodeFinder';
 
 type Step = 'program' | 'signIn' | 'network' | 'tls' | 'names' | 'user' | 'read';
 

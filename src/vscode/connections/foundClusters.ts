@@ -1,8 +1,8 @@
 import { constants } from 'node:fs';
 import { access } from 'node:fs/promises';
 import { isAbsolute, join } from 'node:path';
-import { etcdOfApiServer } from '../../sources/tunnels/nodeFinder';
 import { parseEndpoint, splitEndpoints, usesTls } from '../../sources/settings/endpointInput';
+import { etcdOfApiServer } from '../../sources/tunnels/nodeFinder';
 import type { ConnectionDraft, TlsDraft } from './connectionDraft';
 
 /** A cluster for which this machine has the addresses and certificates. */

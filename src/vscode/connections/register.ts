@@ -1,7 +1,7 @@
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
-import { registerCommand, registerCommands } from '../shared/commandRegistry';
 import type { CommandId } from '../../manifest/commands';
 import { commands } from '../../manifest/commands';
+import { registerCommand, registerCommands } from '../shared/commandRegistry';
 import type { ConnectionFeatureServices } from './connectionServices';
 
 /** Each runs the function of its name. */

@@ -3,18 +3,18 @@ import type { Source } from '../../capabilities/source';
 import { hasCode } from '../../core/base/errors';
 import type { ClusterFacts, MemberFacts } from '../../core/health';
 import { loadHealth } from '../../core/lazy';
-import type { Connections } from '../shared/connections/connection';
-import { withConnection } from '../shared/connections/connectionSession';
-import type { ConnectionServices } from '../shared/connections/createConnections';
-import { showErrorMessage, showInformationMessage, showWarningMessage } from '../shared/dialogs/dialogs';
-import { withCancellableProgress } from '../shared/dialogs/progress';
-import type { Log } from '../shared/log';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { errorSentence } from '../../report/errors/errorSentences';
 import { problemText } from '../../report/errors/problemText';
 import { kineSentence } from '../../report/kineSentence';
 import { shortened } from '../../report/messageText';
 import { numberText } from '../../report/numberText';
+import type { Connections } from '../shared/connections/connection';
+import { withConnection } from '../shared/connections/connectionSession';
+import type { ConnectionServices } from '../shared/connections/createConnections';
+import { showErrorMessage, showInformationMessage, showWarningMessage } from '../shared/dialogs/dialogs';
+import { withCancellableProgress } from '../shared/dialogs/progress';
+import type { Log } from '../shared/log';
 import { stepLines } from './connectionSteps';
 
 /** The maximum number of members in a report. etcd recommends at most seven. */

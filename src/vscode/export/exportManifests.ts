@@ -1,18 +1,22 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { decrypting } from '../../capabilities/encryption/atRest/decrypting';
 import type { RunContext } from '../../capabilities/capability';
+import { decrypting } from '../../capabilities/encryption/atRest/decrypting';
 import { headerOf, omissionLines } from '../../capabilities/export/manifestHeader';
 import { collectManifests, type ReadObjects } from '../../capabilities/export/manifestSource';
 import { errorAbout } from '../../capabilities/keys/errorAbout';
 import { knownRegistries } from '../../capabilities/knownRegistries';
 import { emptyBytes } from '../../core/base/bytes';
 import type { ManifestList } from '../../core/kubernetes';
+import { lastSegment } from '../../report/keyInput';
+import { shortened } from '../../report/messageText';
+import { numberText } from '../../report/numberText';
 import { shownSource } from '../shared/connections/connectedSource';
 import { chooseConnection } from '../shared/dialogs/chooseConnection';
 import { showInformationMessage, showWarningMessage } from '../shared/dialogs/dialogs';
 import { withCancellableProgress } from '../shared/dialogs/progress';
 import { askForFile, writeChosenFile } from '../shared/dialogs/saveText';
+import type { Services } from '../shared/services';
 import {
   type ConnectionTarget,
   isConnectionTarget,
@@ -21,10 +25,6 @@ import {
   isPrefixTarget,
 } from '../shared/targets/keyTarget';
 import { connectionIdOf, givenRows, keyRowsOf } from '../shared/targets/selectedRows';
-import type { Services } from '../shared/services';
-import { lastSegment } from '../../report/keyInput';
-import { shortened } from '../../report/messageText';
-import { numberText } from '../../report/numberText';
 
 /**
  * Exports Kubernetes objects as a YAML file for `kubectl apply`: those of the selected rows, of a namespace, or those that another

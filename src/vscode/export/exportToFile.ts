@@ -8,17 +8,17 @@ import { replacePrivateFile } from '../../core/base/partialFiles';
 import type { ExportFormat, ExportOptions } from '../../core/inspection';
 import { keyText } from '../../core/keyspace/keyText';
 import { loadInspection } from '../../core/lazy';
+import { lastSegment } from '../../report/keyInput';
+import { shortened } from '../../report/messageText';
+import { notWrittenSentence } from '../../report/notWrittenSentence';
+import { keysText, numberText } from '../../report/numberText';
 import { shownSource } from '../shared/connections/connectedSource';
 import { chooseConnection } from '../shared/dialogs/chooseConnection';
 import { showErrorMessage, showInformationMessage, showQuickPick } from '../shared/dialogs/dialogs';
 import { withCancellableProgress } from '../shared/dialogs/progress';
 import { askForFile } from '../shared/dialogs/saveText';
-import { connectionIdOf, givenRows, type KeysRow, keyRowsOf, readerOfRows } from '../shared/targets/selectedRows';
 import type { Services } from '../shared/services';
-import { lastSegment } from '../../report/keyInput';
-import { shortened } from '../../report/messageText';
-import { notWrittenSentence } from '../../report/notWrittenSentence';
-import { keysText, numberText } from '../../report/numberText';
+import { connectionIdOf, givenRows, type KeysRow, keyRowsOf, readerOfRows } from '../shared/targets/selectedRows';
 
 interface FormatItem extends vscode.QuickPickItem {
   /** Absent for a folder of files. */

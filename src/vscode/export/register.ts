@@ -1,7 +1,7 @@
 import type { Disposable } from '../../core/base/disposable';
+import { commands } from '../../manifest/commands';
 import { registerCommand } from '../shared/commandRegistry';
 import type { Services } from '../shared/services';
-import { commands } from '../../manifest/commands';
 
 /** Registers the export of Kubernetes objects for `kubectl apply`. */
 export function register(services: Services): Disposable {

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { Urgency } from '../../capabilities/health/overview/clusterSummary';
-import type { RankedCluster, ClusterStatus } from '../shared/connections/clusterStatus';
-import { createQuickPick } from '../shared/dialogs/dialogs';
 import { shortened } from '../../report/messageText';
+import type { ClusterStatus, RankedCluster } from '../shared/connections/clusterStatus';
+import { createQuickPick } from '../shared/dialogs/dialogs';
 
 interface ClusterItem extends vscode.QuickPickItem {
   readonly connectionId?: string;

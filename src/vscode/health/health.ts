@@ -1,7 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { healthCapability } from '../../capabilities/health/checks/healthCapability';
-import { type HealthOutcome, isAnyMemberDown, takenAtOf, verdictOf } from '../../capabilities/health/checks/healthOutcome';
+import {
+  type HealthOutcome,
+  isAnyMemberDown,
+  takenAtOf,
+  verdictOf,
+} from '../../capabilities/health/checks/healthOutcome';
 import { healthSummary } from '../../capabilities/health/checks/healthSummary';
 import { checkViews, type Wording } from '../../capabilities/health/checks/healthView';
 import { parseThresholds } from '../../capabilities/health/checks/thresholdSetting';
@@ -9,6 +14,7 @@ import type { ClusterKnowledge } from '../../capabilities/health/overview/overvi
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { Emitter } from '../../core/base/emitter';
 import { hasCode, isOutage } from '../../core/base/errors';
+import { shortened } from '../../report/messageText';
 import type { ClusterStatus } from '../shared/connections/clusterStatus';
 import { type Connection, isKine, isLive } from '../shared/connections/connection';
 import { Poller } from '../shared/connections/poller';
@@ -17,7 +23,6 @@ import { withCancellableProgress } from '../shared/dialogs/progress';
 import { saveResult } from '../shared/dialogs/saveReport';
 import type { Services } from '../shared/services';
 import { healthThresholds } from '../shared/settings';
-import { shortened } from '../../report/messageText';
 import { examine } from './examine';
 import { type FinishedCheck, HealthChecks } from './healthChecks';
 import { healthStatus, healthSubject, unopenedStatus } from './healthStatus';

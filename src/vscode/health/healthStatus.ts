@@ -4,11 +4,11 @@ import { verdictWord } from '../../capabilities/health/checks/healthVerdict';
 import type { CheckView, Wording } from '../../capabilities/health/checks/healthView';
 import type { EtcdscopeError } from '../../core/base/errors';
 import type { CheckId, CheckStatus } from '../../core/health/healthReport';
-import type { ClusterVerdict } from '../shared/connections/clusterStatus';
-import type { Connection } from '../shared/connections/connection';
 import { commands } from '../../manifest/commands';
 import { problemText } from '../../report/errors/problemText';
 import { numberText } from '../../report/numberText';
+import type { ClusterVerdict } from '../shared/connections/clusterStatus';
+import type { Connection } from '../shared/connections/connection';
 
 const icons: Readonly<Record<CheckStatus, string>> = {
   ok: 'pass',

@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import { loadCapability } from '../../capabilities/health/load/loadCapability';
 import type { Load } from '../../capabilities/health/load/loadView';
+import { shortened } from '../../report/messageText';
 import { connectedCluster } from '../shared/connections/connectedSource';
 import { withCancellableProgress } from '../shared/dialogs/progress';
 import { capabilityReport } from '../shared/panels/capabilityReport';
 import type { ReportKind } from '../shared/panels/reportTabs';
 import type { Services } from '../shared/services';
-import { shortened } from '../../report/messageText';
 
 /** Shows what clients ask of each member. */
 export function loadPage(services: Services): ReportKind<Load> {

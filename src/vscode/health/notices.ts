@@ -6,12 +6,12 @@ import { checkViews, securityChecks, type Wording } from '../../capabilities/hea
 import { isThresholdName, type ThresholdProblem } from '../../capabilities/health/checks/thresholdSetting';
 import type { CheckId } from '../../core/health/healthReport';
 import { defaultThresholds } from '../../core/health/thresholds';
-import { showErrorMessage, showWarningMessage } from '../shared/dialogs/dialogs';
 import { commands } from '../../manifest/commands';
 import { settings } from '../../manifest/ids';
 import { problemText } from '../../report/errors/problemText';
 import { shortened } from '../../report/messageText';
 import { numberText } from '../../report/numberText';
+import { showErrorMessage, showWarningMessage } from '../shared/dialogs/dialogs';
 
 const place = `${settings.section}.${settings.healthThresholds}`;
 

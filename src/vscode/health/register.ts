@@ -1,9 +1,9 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
+import { settings } from '../../manifest/ids';
 import { registerTabs } from '../shared/panels/registerTabs';
 import type { Services } from '../shared/services';
 import { healthIntervalMinutes } from '../shared/settings';
-import { settings } from '../../manifest/ids';
 
 /** Registers the Overview of a cluster, and the health check behind it with its optional interval. */
 export function register(services: Services): Disposable {

@@ -8,20 +8,20 @@ import {
 } from '../../capabilities/history/revisionRow';
 import { readPast } from '../../core/keyspace/readKey';
 import { loadBlame, loadKubernetesThread } from '../../core/lazy';
+import { commands } from '../../manifest/commands';
+import { keyFromInput, lastSegment, prefixProblem } from '../../report/keyInput';
+import { shortened } from '../../report/messageText';
+import { numberText } from '../../report/numberText';
 import { shownSource } from '../shared/connections/connectedSource';
+import { askRevision } from '../shared/dialogs/askRevision';
 import { chooseConnection, pickConnection } from '../shared/dialogs/chooseConnection';
 import { showInformationMessage, showInputBox } from '../shared/dialogs/dialogs';
-import { askRevision } from '../shared/dialogs/askRevision';
+import type { Services } from '../shared/services';
 import { givenTarget } from '../shared/targets/commandTarget';
 import { titleOfDocument } from '../shared/targets/documentTitle';
 import type { KeyTarget } from '../shared/targets/keyTarget';
 import { uriFromKey } from '../shared/targets/keyUri';
 import { isObjectSearch, type SearchTarget } from '../shared/targets/objectSearch';
-import type { Services } from '../shared/services';
-import { commands } from '../../manifest/commands';
-import { keyFromInput, lastSegment, prefixProblem } from '../../report/keyInput';
-import { shortened } from '../../report/messageText';
-import { numberText } from '../../report/numberText';
 import type { HistoryView } from './historyView';
 
 /** In bytes. Parsing a larger value would delay its diff. */

@@ -1,9 +1,9 @@
 import { equalBytes } from '../../core/base/bytes';
 import type { Disposable } from '../../core/base/disposable';
 import type { EtcdStore } from '../../core/etcd';
+import type { Services } from '../shared/services';
 import { followKey } from '../shared/targets/followKey';
 import type { KeyTarget } from '../shared/targets/keyTarget';
-import type { Services } from '../shared/services';
 
 interface Watched extends KeyTarget {
   readonly store: EtcdStore;

@@ -1,14 +1,14 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
-import { registerCommand, registerCommands } from '../shared/commandRegistry';
-import { isConnectionTarget } from '../shared/targets/keyTarget';
-import type { Services } from '../shared/services';
 import type { CommandId } from '../../manifest/commands';
 import { commands } from '../../manifest/commands';
 import { keyScheme } from '../../manifest/ids';
 import { numberText } from '../../report/numberText';
-import { HistoryView } from './historyView';
+import { registerCommand, registerCommands } from '../shared/commandRegistry';
+import type { Services } from '../shared/services';
+import { isConnectionTarget } from '../shared/targets/keyTarget';
+import type { HistoryView } from './historyView';
 
 /** Each runs the function of its name. */
 const historyCommands = ['showHistory', 'openRevision', 'compareWithPrevious', 'compareWithCurrent'] as const;

@@ -9,18 +9,18 @@ import { type KeyspaceReader, maxKeyBytesTogether, readerAtRevision } from '../.
 import { walkValues } from '../../core/keyspace/walkValues';
 import { registryOfKey } from '../../core/kubernetes/registryPath';
 import { loadChanges } from '../../core/lazy';
-import { connectedSource, shownSource } from '../shared/connections/connectedSource';
-import { writerOf } from '../shared/connections/writePermissions';
-import { showInformationMessage } from '../shared/dialogs/dialogs';
-import { withCancellableProgress } from '../shared/dialogs/progress';
-import type { CopyTarget } from '../shared/targets/copyTarget';
-import { isKeyTarget, type KeyTarget } from '../shared/targets/keyTarget';
-import { readerOfRows } from '../shared/targets/selectedRows';
-import type { Services } from '../shared/services';
 import { quoted } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
 import { namesOf } from '../../report/namesOf';
 import { keysText } from '../../report/numberText';
+import { connectedSource, shownSource } from '../shared/connections/connectedSource';
+import { writerOf } from '../shared/connections/writePermissions';
+import { showInformationMessage } from '../shared/dialogs/dialogs';
+import { withCancellableProgress } from '../shared/dialogs/progress';
+import type { Services } from '../shared/services';
+import type { CopyTarget } from '../shared/targets/copyTarget';
+import { isKeyTarget, type KeyTarget } from '../shared/targets/keyTarget';
+import { readerOfRows } from '../shared/targets/selectedRows';
 import { offeringRetry } from './tryAgain';
 import { writeKeys } from './writeKeys';
 

@@ -2,17 +2,17 @@ import * as l10n from '@vscode/l10n';
 import { emptyBytes, equalBytes } from '../../core/base/bytes';
 import { commonDirectory, type Delimiters, delimitersFrom, endingLike } from '../../core/keyspace/delimiters';
 import { keyText } from '../../core/keyspace/keyText';
-import type { Connection } from '../shared/connections/connection';
-import { pickWritableConnection } from '../shared/dialogs/chooseConnection';
-import { showInputBox } from '../shared/dialogs/dialogs';
-import { type CopyTarget, isCopyTarget } from '../shared/targets/copyTarget';
-import { isConnectionTarget } from '../shared/targets/keyTarget';
-import { connectionIdOf, givenRows, type KeysRow, keyRowsOf } from '../shared/targets/selectedRows';
-import type { Services } from '../shared/services';
-import { delimiterOf } from '../shared/settings';
 import { prefixFromInput, prefixProblem, quoted } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
 import { numberText } from '../../report/numberText';
+import type { Connection } from '../shared/connections/connection';
+import { pickWritableConnection } from '../shared/dialogs/chooseConnection';
+import { showInputBox } from '../shared/dialogs/dialogs';
+import type { Services } from '../shared/services';
+import { delimiterOf } from '../shared/settings';
+import { type CopyTarget, isCopyTarget } from '../shared/targets/copyTarget';
+import { isConnectionTarget } from '../shared/targets/keyTarget';
+import { connectionIdOf, givenRows, type KeysRow, keyRowsOf } from '../shared/targets/selectedRows';
 import { copyKeys } from './copyKeys';
 
 /**

@@ -1,15 +1,15 @@
 import * as l10n from '@vscode/l10n';
 import { errorAbout } from '../../capabilities/keys/errorAbout';
 import { readKey } from '../../core/keyspace/readKey';
-import { showInformationMessage } from '../shared/dialogs/dialogs';
-import { askAndDelete } from '../shared/writes/askAndDelete';
-import { clusterToChange } from '../shared/writes/clusterChanges';
-import { givenTarget } from '../shared/targets/commandTarget';
-import { untilUnchanged } from '../shared/writes/keyChanges';
-import type { KeyTarget } from '../shared/targets/keyTarget';
-import type { Services } from '../shared/services';
 import { quoted } from '../../report/keyInput';
 import { numberText } from '../../report/numberText';
+import { showInformationMessage } from '../shared/dialogs/dialogs';
+import type { Services } from '../shared/services';
+import { givenTarget } from '../shared/targets/commandTarget';
+import type { KeyTarget } from '../shared/targets/keyTarget';
+import { askAndDelete } from '../shared/writes/askAndDelete';
+import { clusterToChange } from '../shared/writes/clusterChanges';
+import { untilUnchanged } from '../shared/writes/keyChanges';
 
 /** Deletes the key of a row or of the active editor, after asking for confirmation. */
 export async function deleteKey(services: Services, row: unknown): Promise<void> {

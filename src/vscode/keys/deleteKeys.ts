@@ -7,16 +7,16 @@ import { connectionLine, deletedList, deleteLabel, kubernetesLine } from '../../
 import { tooManyText } from '../../capabilities/keys/deletionChanges';
 import { errorAbout } from '../../capabilities/keys/errorAbout';
 import { canUndo, maxUndoBytes } from '../../capabilities/keys/undoableWrite';
-import type { ChangePlan } from '../../core/writes';
 import { loadChanges } from '../../core/lazy';
-import { showInformationMessage } from '../shared/dialogs/dialogs';
-import { withCancellableProgress } from '../shared/dialogs/progress';
-import { confirmAndApply, clusterToChange } from '../shared/writes/clusterChanges';
-import { connectionIdOf, type KeysRow, keyRowsOf, rangeOfRow, readerOfRows } from '../shared/targets/selectedRows';
-import type { Services } from '../shared/services';
+import type { ChangePlan } from '../../core/writes';
 import { commands } from '../../manifest/commands';
 import { quoted } from '../../report/keyInput';
 import { keysText } from '../../report/numberText';
+import { showInformationMessage } from '../shared/dialogs/dialogs';
+import { withCancellableProgress } from '../shared/dialogs/progress';
+import type { Services } from '../shared/services';
+import { connectionIdOf, type KeysRow, keyRowsOf, rangeOfRow, readerOfRows } from '../shared/targets/selectedRows';
+import { clusterToChange, confirmAndApply } from '../shared/writes/clusterChanges';
 
 /** The maximum number of keys to delete from several rows. They are deleted one by one, unlike those of a directory. */
 const maxKeys = 10_000;

@@ -3,13 +3,13 @@ import { prefixDeletion } from '../../capabilities/keys/deletionChanges';
 import { errorAbout } from '../../capabilities/keys/errorAbout';
 import { hasCode } from '../../core/base/errors';
 import { prefixRange } from '../../core/base/keyValue';
-import { pickWritableConnection } from '../shared/dialogs/chooseConnection';
-import { showInputBox, showWarningMessage } from '../shared/dialogs/dialogs';
-import { confirmAndApply, clusterToChange } from '../shared/writes/clusterChanges';
-import { isPrefixTarget, type PrefixTarget } from '../shared/targets/keyTarget';
-import type { Services } from '../shared/services';
 import { prefixFromInput, prefixProblem, quoted } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
+import { pickWritableConnection } from '../shared/dialogs/chooseConnection';
+import { showInputBox, showWarningMessage } from '../shared/dialogs/dialogs';
+import type { Services } from '../shared/services';
+import { isPrefixTarget, type PrefixTarget } from '../shared/targets/keyTarget';
+import { clusterToChange, confirmAndApply } from '../shared/writes/clusterChanges';
 
 /** Deletes all keys with the prefix of a row, or with one that the user enters, after showing how many and which ones. */
 export async function deletePrefix(services: Services, row: unknown): Promise<void> {

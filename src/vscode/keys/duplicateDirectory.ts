@@ -2,18 +2,18 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { ChangedCopies } from '../../capabilities/keys/keyMoves';
 import { concatBytes } from '../../core/base/bytes';
-import type { MoveRequest } from '../../core/writes';
 import { keyText } from '../../core/keyspace/keyText';
+import type { MoveRequest } from '../../core/writes';
 import { readableReader } from '../shared/connections/connectedSource';
 import { showInformationMessage, showInputBox } from '../shared/dialogs/dialogs';
 import { withCancellableProgress } from '../shared/dialogs/progress';
-import { requireGeneration } from '../shared/writes/clusterChanges';
-import { skippedSentences } from '../shared/replacements/skippedSentences';
 import { planReplacements, replacerOf, reviewedCopies } from '../shared/replacements/planReplacements';
 import type { TextChange } from '../shared/replacements/replaceInValue';
 import { reviewReplacements } from '../shared/replacements/reviewReplacements';
+import { skippedSentences } from '../shared/replacements/skippedSentences';
 import type { Services } from '../shared/services';
 import { loadMessageTypes } from '../shared/values/messageTypes';
+import { requireGeneration } from '../shared/writes/clusterChanges';
 import { parsePairs, suggestedPair } from './replacementPairs';
 
 /**

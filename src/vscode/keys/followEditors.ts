@@ -2,9 +2,9 @@
 import * as vscode from 'vscode';
 import { concatBytes, startsWithBytes } from '../../core/base/bytes';
 import type { MoveReport, MoveRequest } from '../../core/writes';
-import { targetFromUri } from '../shared/targets/keyUri';
 import { commands } from '../../manifest/commands';
 import { keyScheme } from '../../manifest/ids';
+import { targetFromUri } from '../shared/targets/keyUri';
 
 interface KeyEditor {
   readonly key: Uint8Array;

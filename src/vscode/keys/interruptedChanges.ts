@@ -1,20 +1,20 @@
 import * as l10n from '@vscode/l10n';
 import { hexFromBytes } from '../../core/base/bytes';
 import type { Note } from '../../core/base/workNotes';
-import type { InterruptedChange } from '../../core/writes';
 import type { EtcdStore } from '../../core/etcd';
 import { countKeys } from '../../core/keyspace/countKeys';
 import { keyText } from '../../core/keyspace/keyText';
 import { loadChanges } from '../../core/lazy';
+import type { InterruptedChange } from '../../core/writes';
+import { firstTexts } from '../../report/firstTexts';
+import { shortened } from '../../report/messageText';
+import { keysText, numberText, textLanguage } from '../../report/numberText';
+import { dateTimeText } from '../../report/timeText';
 import { showError } from '../shared/commandRegistry';
 import { liveStore } from '../shared/connections/connectedSource';
 import { showWarningMessage } from '../shared/dialogs/dialogs';
 import { showPreview } from '../shared/dialogs/showPreview';
 import type { Services } from '../shared/services';
-import { firstTexts } from '../../report/firstTexts';
-import { shortened } from '../../report/messageText';
-import { keysText, numberText, textLanguage } from '../../report/numberText';
-import { dateTimeText } from '../../report/timeText';
 import { askAndMove } from './renameKey';
 
 /** The maximum number of keys to list. */

@@ -1,13 +1,13 @@
 /** Each command runs the function of its name. They load together, with the first of them. */
 
+export { exportKeys } from '../export/exportToFile';
+export { goToKey } from '../search/keys/goToKey';
+export { searchKeys } from '../search/keys/keySearch';
 export { copyToConnection } from './copyToConnection';
 export { deleteKey } from './deleteKey';
 export { deleteKeys } from './deleteKeys';
 export { deletePrefix } from './deletePrefix';
-export { exportKeys } from '../export/exportToFile';
-export { goToKey } from '../search/keys/goToKey';
 export { importKeys } from './importKeys';
-export { searchKeys } from '../search/keys/keySearch';
 export { newKey } from './newKey';
 export { openKey } from './openKey';
 export { duplicateKey, renameKey } from './renameKey';

@@ -1,9 +1,9 @@
 import * as vscode from 'vscode';
 import { EtcdscopeError } from '../../core/base/errors';
+import type { Services } from '../shared/services';
 import { titleOfDocument } from '../shared/targets/documentTitle';
 import { isKeyTarget } from '../shared/targets/keyTarget';
 import { uriFromKey } from '../shared/targets/keyUri';
-import type { Services } from '../shared/services';
 
 /**
  * Opens the document of a key, in a preview tab unless the caller specifies otherwise. If the key cannot be read, the editor

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { isOutage } from '../../core/base/errors';
+import { shortened } from '../../report/messageText';
 import { showError } from '../shared/commandRegistry';
 import { showErrorMessage } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
-import { shortened } from '../../report/messageText';
 
 /**
  * Runs a job that reads, asks and then writes. If a cluster does not answer before anything is written, says so, with a button that runs the

@@ -2,8 +2,8 @@ import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { leftIn } from '../../core/base/ownNames';
 import { sharedFolder } from '../../core/base/workNotes';
 import type { Connection } from '../shared/connections/connection';
-import { followLostWrites } from '../shared/writes/settleWrites';
 import type { Services } from '../shared/services';
+import { followLostWrites } from '../shared/writes/settleWrites';
 
 /**
  * Reports the changes that killed windows did not finish, as soon as their clusters are connected. Does the same for the writes of this

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { valueCodec } from '../../capabilities/encryption/atRest/connectionCodec';
 import { questionOf } from '../../capabilities/clusterChange';
+import { valueCodec } from '../../capabilities/encryption/atRest/connectionCodec';
 import { maxValueFileBytes } from '../../capabilities/keys/changedCluster';
 import { bypassLine, connectionLine, plaintextRefusal } from '../../capabilities/keys/changeLines';
 import { errorAbout } from '../../capabilities/keys/errorAbout';
@@ -14,6 +14,9 @@ import type { KeyValue } from '../../core/base/keyValue';
 import { keyText } from '../../core/keyspace/keyText';
 import { readKey } from '../../core/keyspace/readKey';
 import { loadChanges } from '../../core/lazy';
+import { wayText } from '../../report/connectionConfiguration';
+import { quoted } from '../../report/keyInput';
+import { shortened } from '../../report/messageText';
 import { connectedSource } from '../shared/connections/connectedSource';
 import { etcdPrefixesOf } from '../shared/connections/connection';
 import { writerOf } from '../shared/connections/writePermissions';
@@ -24,15 +27,12 @@ import {
   showWarningMessage,
 } from '../shared/dialogs/dialogs';
 import { writeChosenFile } from '../shared/dialogs/saveText';
-import { confirmed } from '../shared/writes/clusterChanges';
+import type { Services } from '../shared/services';
 import { givenTarget } from '../shared/targets/commandTarget';
-import { confirmObjection } from '../shared/writes/confirmObjection';
 import { isPrefixTarget, type KeyTarget, type PrefixTarget } from '../shared/targets/keyTarget';
 import { uriFromKey } from '../shared/targets/keyUri';
-import type { Services } from '../shared/services';
-import { wayText } from '../../report/connectionConfiguration';
-import { quoted } from '../../report/keyInput';
-import { shortened } from '../../report/messageText';
+import { confirmed } from '../shared/writes/clusterChanges';
+import { confirmObjection } from '../shared/writes/confirmObjection';
 import { etcdctlForKey, type KeyCommand, shellOf } from './etcdctlForKey';
 
 /** Longer values are passed as a file, because systems limit the length of a command. */

@@ -4,16 +4,16 @@ import { type KeyWrites, keyWrites, type WritingTexts } from '../../capabilities
 import { type LeaseTimes, leaseWords } from '../../capabilities/keys/leaseNotes';
 import { emptyBytes, equalBytes } from '../../core/base/bytes';
 import { yieldIfDue } from '../../core/base/yieldIfDue';
-import type { DesiredKey, PlannedChange } from '../../core/writes';
 import { keyText } from '../../core/keyspace/keyText';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
-import { withCancellableProgress } from '../shared/dialogs/progress';
-import { showPreview } from '../shared/dialogs/showPreview';
-import { confirmAndApply, clusterToChange } from '../shared/writes/clusterChanges';
-import type { Services } from '../shared/services';
-import { loadDescribeChange, loadMessageTypes } from '../shared/values/messageTypes';
+import type { DesiredKey, PlannedChange } from '../../core/writes';
 import { changeWords, unreadText } from '../../report/changeWords';
 import { numberText } from '../../report/numberText';
+import { withCancellableProgress } from '../shared/dialogs/progress';
+import { showPreview } from '../shared/dialogs/showPreview';
+import type { Services } from '../shared/services';
+import { loadDescribeChange, loadMessageTypes } from '../shared/values/messageTypes';
+import { clusterToChange, confirmAndApply } from '../shared/writes/clusterChanges';
 
 /** The maximum number of changes that the preview lists. */
 const maxListed = 5000;

@@ -13,15 +13,15 @@ import { readRegularFile } from '../../core/base/regularFile';
 import type { ClusterFacts } from '../../core/health';
 import { loadHealth, loadOperations } from '../../core/lazy';
 import type { MemberConfiguration, MemberRecords } from '../../core/operations';
+import { commandOfAction } from '../../manifest/commands';
+import { shortened } from '../../report/messageText';
+import { temporaryFolder } from '../../sources/files/temporaryFolder';
 import { liveStore } from '../shared/connections/connectedSource';
 import { showInformationMessage, showQuickPick } from '../shared/dialogs/dialogs';
 import { withCancellableProgress } from '../shared/dialogs/progress';
 import { capabilityReport } from '../shared/panels/capabilityReport';
 import type { ReportKind } from '../shared/panels/reportTabs';
 import type { Services } from '../shared/services';
-import { commandOfAction } from '../../manifest/commands';
-import { shortened } from '../../report/messageText';
-import { temporaryFolder } from '../../sources/files/temporaryFolder';
 
 /** Bytes. A manifest has a few thousand. */
 const maxFile = 1024 * 1024;

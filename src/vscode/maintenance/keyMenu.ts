@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { Area } from '../../core/inspection';
-import { isLive, isReadOnly } from '../shared/connections/connection';
-import { showQuickPick } from '../shared/dialogs/dialogs';
-import type { Services } from '../shared/services';
 import type { CommandId } from '../../manifest/commands';
 import { commands } from '../../manifest/commands';
 import { shownKey } from '../../report/shownKey';
+import { isLive, isReadOnly } from '../shared/connections/connection';
+import { showQuickPick } from '../shared/dialogs/dialogs';
+import type { Services } from '../shared/services';
 
 interface Choice {
   readonly label: string;

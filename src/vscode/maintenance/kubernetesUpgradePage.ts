@@ -4,11 +4,11 @@ import { nodeRelease } from '../../capabilities/maintenance/kubernetesUpgrade/no
 import { objectsOf, type UpgradeCheck } from '../../capabilities/maintenance/kubernetesUpgrade/upgradeConcerns';
 import { findRegistries } from '../../core/health/kubernetes/findRegistries';
 import { loadInspection } from '../../core/lazy';
+import { shortened } from '../../report/messageText';
 import { showQuickPick } from '../shared/dialogs/dialogs';
 import { capabilityReport, runWithProgress } from '../shared/panels/capabilityReport';
 import type { ReportKind } from '../shared/panels/reportTabs';
 import type { Services } from '../shared/services';
-import { shortened } from '../../report/messageText';
 import { pickObject } from './pickObject';
 
 /** Asks for a release of Kubernetes, and shows which stored objects it cannot read. */

@@ -8,12 +8,12 @@ import {
   shownEntries,
 } from '../../capabilities/maintenance/leftovers/leftoverView';
 import type { Source } from '../../capabilities/source';
+import { commands } from '../../manifest/commands';
+import { shortened } from '../../report/messageText';
 import type { Connection } from '../shared/connections/connection';
 import { capabilityReport, inspectedKeyspace, runWithProgress } from '../shared/panels/capabilityReport';
 import type { ReportKind } from '../shared/panels/reportTabs';
 import type { Services } from '../shared/services';
-import { commands } from '../../manifest/commands';
-import { shortened } from '../../report/messageText';
 import { pickObject } from './pickObject';
 
 /** Shows the objects that nobody will clean up. It deletes nothing. */

@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { showQuickPick } from '../shared/dialogs/dialogs';
 import type { CommandId } from '../../manifest/commands';
 import { commands } from '../../manifest/commands';
 import type { FoundObjects } from '../../report/foundObjects';
 import { shortened } from '../../report/messageText';
 import { numberText } from '../../report/numberText';
 import { shownKey } from '../../report/shownKey';
+import { showQuickPick } from '../shared/dialogs/dialogs';
 
 /** Lets the user choose one of the objects of a finding, and opens it or runs a different command about it. */
 export async function pickObject(

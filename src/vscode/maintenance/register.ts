@@ -1,11 +1,11 @@
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
+import type { CommandName } from '../../manifest/commands';
+import type { ValueSearches } from '../search/values/valueSearches';
 import { registerCommands } from '../shared/commandRegistry';
 import type { PanelName } from '../shared/panels/pageList';
 import { registerReport } from '../shared/panels/registerTabs';
 import type { ReportKind } from '../shared/panels/reportTabs';
 import type { Services } from '../shared/services';
-import type { CommandName } from '../../manifest/commands';
-import type { ValueSearches } from '../search/values/valueSearches';
 
 /** Each runs the method of its name. */
 const searchCommands = [
@@ -26,18 +26,16 @@ export function register(services: Services): Disposable {
   add('checkKubernetesUpgrade', 'kubernetesUpgrade', async () =>
     (await import('./kubernetesUpgradePage')).kubernetesUpgradePage(services),
   );
-  add('findLeftovers', 'leftovers', async () =>
-    (await import('./leftoversPage')).leftoversPage(services),
-  );
-  add('checkEtcdUpgrade', 'etcdUpgrade', async () =>
-    (await import('./etcdUpgradePage')).etcdUpgradePage(services),
-  );
+  add('findLeftovers', 'leftovers', async () => (await import('./leftoversPage')).leftoversPage(services));
+  add('checkEtcdUpgrade', 'etcdUpgrade', async () => (await import('./etcdUpgradePage')).etcdUpgradePage(services));
   add('showAccess', 'access', async () => (await import('../access/accessPage')).accessPage(services));
   add('measureLoad', 'load', async () => (await import('../health/loadPage')).loadPage(services));
   let searches: Promise<ValueSearches> | undefined;
   disposables.add(
     registerCommands(services, searchCommands, async (name, target, selected) => {
-      searches ??= import('../search/values/valueSearches').then(part => disposables.add(new part.ValueSearches(services)));
+      searches ??= import('../search/values/valueSearches').then(part =>
+        disposables.add(new part.ValueSearches(services)),
+      );
       return (await searches)[name](target, selected);
     }),
   );

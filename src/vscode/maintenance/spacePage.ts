@@ -1,18 +1,22 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { Source } from '../../capabilities/source';
-import { type EarlierAnalysis, minInterval, type SpaceAnalysis } from '../../capabilities/maintenance/space/spaceAnalysis';
+import {
+  type EarlierAnalysis,
+  minInterval,
+  type SpaceAnalysis,
+} from '../../capabilities/maintenance/space/spaceAnalysis';
 import { spaceCapability } from '../../capabilities/maintenance/space/spaceCapability';
 import { spaceActions, targetOf } from '../../capabilities/maintenance/space/spaceView';
+import type { Source } from '../../capabilities/source';
 import { RecentMap } from '../../core/base/collections';
 import type { Totals } from '../../core/inspection';
+import { commands } from '../../manifest/commands';
+import { shortened } from '../../report/messageText';
 import { pickConnection } from '../shared/dialogs/chooseConnection';
 import { capabilityReport, inspectedKeyspace, runWithProgress } from '../shared/panels/capabilityReport';
 import type { ReportKind } from '../shared/panels/reportTabs';
 import type { Services } from '../shared/services';
 import { delimiterOf } from '../shared/settings';
-import { commands } from '../../manifest/commands';
-import { shortened } from '../../report/messageText';
 import { offerActions } from './keyMenu';
 
 /** The number of connections whose last analysis is kept to compare the next one with. */

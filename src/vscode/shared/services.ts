@@ -3,11 +3,11 @@ import type { PlaintextSecrets } from './atRest/plaintextSecrets';
 import type { ClusterStatus } from './connections/clusterStatus';
 import type { Connections } from './connections/connection';
 import type { IncidentJournal } from './incidentJournal';
+import type { Log } from './log';
+import type { ConnectionTarget } from './targets/keyTarget';
 import type { HeldValues } from './values/heldValues';
 import type { KeyChanges } from './writes/keyChanges';
-import type { ConnectionTarget } from './targets/keyTarget';
 import type { RecentWrites } from './writes/recentWrites';
-import type { Log } from './log';
 
 /** The services that every feature receives. `activate` creates them once, in order, without a framework. */
 export interface Services {

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { commands } from '../../manifest/commands';
 import { contextValues } from '../shared/commandRegistry';
 import { createQuickPick, showQuickPick } from '../shared/dialogs/dialogs';
 import { isConnectionTarget } from '../shared/targets/keyTarget';
-import { commands } from '../../manifest/commands';
 import { type DeclaredCommand, offeredTasks } from './taskList';
 
 interface TaskItem extends vscode.QuickPickItem {

@@ -1,9 +1,9 @@
 import * as vscode from 'vscode';
 import type { Disposable } from '../../core/base/disposable';
-import { registerCommand } from '../shared/commandRegistry';
-import type { Services } from '../shared/services';
 import { commands } from '../../manifest/commands';
 import { twinSuffix } from '../../manifest/ids';
+import { registerCommand } from '../shared/commandRegistry';
+import type { Services } from '../shared/services';
 import type { DeclaredCommand } from './taskList';
 
 /** Registers All Tasks…, and the aliases that represent commands in the Command Palette (`src/manifest/paletteList.ts`). */

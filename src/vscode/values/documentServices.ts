@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import type * as vscode from 'vscode';
 import type { Services } from '../shared/services';
 import type { Memory } from './saving/saveWarning';
 

@@ -1,10 +1,10 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
-import { registerCommand } from '../shared/commandRegistry';
-import { registerTabs } from '../shared/panels/registerTabs';
 import type { CommandId } from '../../manifest/commands';
 import { commands } from '../../manifest/commands';
 import { keyScheme, rawBytesScheme } from '../../manifest/ids';
+import { registerCommand } from '../shared/commandRegistry';
+import { registerTabs } from '../shared/panels/registerTabs';
 import type { Documents } from './createDocuments';
 import type { DocumentServices } from './documentServices';
 import { LazyFileSystem } from './fileSystem/lazyFileSystem';

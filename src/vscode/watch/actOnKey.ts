@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { KeyTarget } from '../shared/targets/keyTarget';
-import { missingUri, uriFromKey } from '../shared/targets/keyUri';
-import type { Services } from '../shared/services';
 import { commands } from '../../manifest/commands';
 import type { KeyAction } from '../../protocol/watch';
 import { lastSegment } from '../../report/keyInput';
 import { numberText } from '../../report/numberText';
+import type { Services } from '../shared/services';
+import type { KeyTarget } from '../shared/targets/keyTarget';
+import { missingUri, uriFromKey } from '../shared/targets/keyUri';
 import type { EventEntry } from './listEntry';
 
 /**

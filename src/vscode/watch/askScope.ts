@@ -6,16 +6,16 @@ import { EtcdscopeError, hasCode } from '../../core/base/errors';
 import type { KeyRange } from '../../core/base/keyValue';
 import { keyText } from '../../core/keyspace/keyText';
 import { isReadable, readablePrefixes } from '../../core/keyspace/readableKeyspace';
-import { chooseConnection } from '../shared/dialogs/chooseConnection';
-import { showInputBox, showQuickPick } from '../shared/dialogs/dialogs';
-import { selectedTarget } from '../shared/targets/commandTarget';
-import { isConnectionTarget, isKeyTarget, isPrefixTarget } from '../shared/targets/keyTarget';
-import { targetFromUri } from '../shared/targets/keyUri';
-import type { Services } from '../shared/services';
 import { keyScheme } from '../../manifest/ids';
 import { type ConnectionConfiguration, isCluster } from '../../report/connectionConfiguration';
 import { prefixFromInput, prefixProblem } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
+import { chooseConnection } from '../shared/dialogs/chooseConnection';
+import { showInputBox, showQuickPick } from '../shared/dialogs/dialogs';
+import type { Services } from '../shared/services';
+import { selectedTarget } from '../shared/targets/commandTarget';
+import { isConnectionTarget, isKeyTarget, isPrefixTarget } from '../shared/targets/keyTarget';
+import { targetFromUri } from '../shared/targets/keyUri';
 import { rangeOfScope, scopeText, type WatchScope } from './watchScope';
 
 /** Returns what to watch: the row that a command was called on, the key of an editor, or the prefix that the user enters. */

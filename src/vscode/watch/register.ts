@@ -1,8 +1,8 @@
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
+import { commands } from '../../manifest/commands';
 import { registerCommand } from '../shared/commandRegistry';
 import { registerTabs } from '../shared/panels/registerTabs';
 import type { Services } from '../shared/services';
-import { commands } from '../../manifest/commands';
 
 /** The commands in the context menu of an event. */
 const eventCommands = [

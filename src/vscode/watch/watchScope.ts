@@ -1,7 +1,7 @@
 import { type KeyRange, prefixRange } from '../../core/base/keyValue';
 import { keyText } from '../../core/keyspace/keyText';
-import { isKeyTarget, type KeyTarget, type PrefixTarget } from '../shared/targets/keyTarget';
 import { shortened } from '../../report/messageText';
+import { isKeyTarget, type KeyTarget, type PrefixTarget } from '../shared/targets/keyTarget';
 
 /** The scope of a watch: one key, or all keys with a prefix. */
 export type WatchScope = KeyTarget | PrefixTarget;

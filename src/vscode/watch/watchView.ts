@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import { errorAbout } from '../../capabilities/keys/errorAbout';
-import { isReadOnly } from '../shared/connections/connection';
-import { isKeyTarget } from '../shared/targets/keyTarget';
-import type { Services } from '../shared/services';
 import type { PinView, WatchView } from '../../protocol/watch';
 import { errorSentence, errorSummary } from '../../report/errors/errorSentences';
 import { shortened } from '../../report/messageText';
+import { isReadOnly } from '../shared/connections/connection';
+import type { Services } from '../shared/services';
+import { isKeyTarget } from '../shared/targets/keyTarget';
 import type { EntryRows } from './entryRows';
 import { readable } from './listEntry';
 import { stateView } from './stateView';

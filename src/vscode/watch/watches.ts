@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import type * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
-import { showInformationMessage } from '../shared/dialogs/dialogs';
-import { keyRowsOf } from '../shared/targets/selectedRows';
-import type { Services } from '../shared/services';
 import { eventContext } from '../../protocol/watch';
 import { numberText } from '../../report/numberText';
+import { showInformationMessage } from '../shared/dialogs/dialogs';
+import type { Services } from '../shared/services';
+import { keyRowsOf } from '../shared/targets/selectedRows';
 import type { EventAction } from './actOnKey';
 import { askReadableScope, askScope } from './askScope';
 import { askStart } from './askStart';

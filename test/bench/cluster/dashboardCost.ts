@@ -7,9 +7,9 @@ import { clusterView } from '../../../src/capabilities/health/members/dashboardV
 import type { EtcdStore } from '../../../src/core/etcd';
 import { collectMembers } from '../../../src/core/health';
 import { thresholdsWith } from '../../../src/core/health/thresholds';
+import type { HistoryView, SampleView } from '../../../src/report/membersView';
 import { ClusterWatch } from '../../../src/vscode/health/dashboard/clusterWatch';
 import { panelPage } from '../../../src/vscode/shared/panels/panelPage';
-import type { HistoryView, SampleView } from '../../../src/report/membersView';
 import { launchChromium } from '../../support/browser/chromium';
 import { repositoryRoot } from '../../support/repositoryRoot';
 

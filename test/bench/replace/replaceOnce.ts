@@ -4,10 +4,10 @@
  */
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { batchesOf } from '../../../src/core/base/collections';
-import { rewriteValues } from '../../../src/core/writes';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { walkValues } from '../../../src/core/keyspace/walkValues';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
+import { rewriteValues } from '../../../src/core/writes';
 import { planReplacements, replacerOf } from '../../../src/vscode/shared/replacements/planReplacements';
 
 const prefix = bytesFromText('/app/');

@@ -11,6 +11,8 @@ import { randomUUID } from 'node:crypto';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { batchesOf } from '../../../src/core/base/collections';
 import { prefixRange } from '../../../src/core/base/keyValue';
+import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
+import { readPastKeys } from '../../../src/core/keyspace/readKey';
 import {
   applyChanges,
   carryOutRestoration,
@@ -20,8 +22,6 @@ import {
   planRestoration,
 } from '../../../src/core/writes';
 import { plainCodec } from '../../../src/core/writes/restoration/valueCodec';
-import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
-import { readPastKeys } from '../../../src/core/keyspace/readKey';
 import { startEtcd } from '../../support/etcd';
 
 const repetitions = 9;

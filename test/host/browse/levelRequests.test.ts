@@ -1,8 +1,8 @@
 import { setImmediate } from 'node:timers/promises';
 import * as vscode from 'vscode';
+import { contextKeys, views } from '../../../src/manifest/ids';
 import { LevelRequests } from '../../../src/vscode/browse/levelRequests';
 import { setContext } from '../../../src/vscode/shared/commandRegistry';
-import { contextKeys, views } from '../../../src/manifest/ids';
 import { assertIncludes, eventually } from '../../support/eventually';
 
 describe('the requests of a tree for its levels', () => {

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import { ConnectionSecrets } from '../../../src/vscode/shared/connections/connectionSecrets';
-import { offerToStore } from '../../../src/vscode/shared/connections/secretPrompts';
 import { commands } from '../../../src/manifest/commands';
 import { extensionId } from '../../../src/manifest/ids';
+import { ConnectionSecrets } from '../../../src/vscode/shared/connections/connectionSecrets';
+import { offerToStore } from '../../../src/vscode/shared/connections/secretPrompts';
 import { freePorts, type RunningEtcd, startEtcd } from '../../support/etcd';
 import { assertIncludes, eventually } from '../../support/eventually';
 import { memoryStorage } from '../../support/memoryStorage';
-import { acceptUntilEnd, closeUntilEnd } from './quickInput';
 import { answering } from '../testCluster';
 import { connectSoon, setConnections } from '../testConnections';
+import { acceptUntilEnd, closeUntilEnd } from './quickInput';
 
 function setting(): unknown {
   return vscode.workspace.getConfiguration('etcdscope').get('connections');

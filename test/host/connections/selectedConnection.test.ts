@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { commands } from '../../../src/manifest/commands';
 import { eventually } from '../../support/eventually';
-import { acceptUntilEnd, quickPickOf } from './quickInput';
 import { closeEditors, openEditor, startTestCluster, type TestCluster, uriOf } from '../testCluster';
+import { acceptUntilEnd, quickPickOf } from './quickInput';
 
 describe('a command of the palette', function () {
   this.timeout(60_000);

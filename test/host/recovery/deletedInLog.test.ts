@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as vscode from 'vscode';
 import { bytesFromText, emptyBytes } from '../../../src/core/base/bytes';
-import { snapshotEntry } from '../../../src/vscode/backups/snapshotEntry';
 import { commands } from '../../../src/manifest/commands';
 import type { ReportView } from '../../../src/report/reportView';
+import { snapshotEntry } from '../../../src/vscode/backups/snapshotEntry';
 import { LogWriter, message, put } from '../../unit/core/snapshot/logWriter';
 import {
   answering,

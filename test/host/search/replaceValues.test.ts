@@ -4,8 +4,8 @@ import { bytesFromText } from '../../../src/core/base/bytes';
 import { prefixRange } from '../../../src/core/base/keyValue';
 import { commands } from '../../../src/manifest/commands';
 import { keyScheme } from '../../../src/manifest/ids';
-import { applyReplacements, replaceInValues } from './replaceInValues';
 import { answering, closeEditors, startTestCluster, type TestCluster, valueText } from '../testCluster';
+import { applyReplacements, replaceInValues } from './replaceInValues';
 
 const connectionId = 'writable';
 

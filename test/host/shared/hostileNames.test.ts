@@ -13,6 +13,10 @@ import { detailTexts } from '../../../src/capabilities/keys/objectDetailTexts';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { describeChange } from '../../../src/core/kubernetes';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
+import { commandList } from '../../../src/manifest/commandList';
+import type { CommandName } from '../../../src/manifest/commands';
+import { commands } from '../../../src/manifest/commands';
+import { changeWords } from '../../../src/report/changeWords';
 import { snapshotEntry } from '../../../src/vscode/backups/snapshotEntry';
 import {
   createInputBox,
@@ -22,10 +26,6 @@ import {
   showQuickPick,
 } from '../../../src/vscode/shared/dialogs/dialogs';
 import { uriFromKey } from '../../../src/vscode/shared/targets/keyUri';
-import { commandList } from '../../../src/manifest/commandList';
-import type { CommandName } from '../../../src/manifest/commands';
-import { commands } from '../../../src/manifest/commands';
-import { changeWords } from '../../../src/report/changeWords';
 import { assertSome, eventually } from '../../support/eventually';
 import { repositoryRoot } from '../../support/repositoryRoot';
 import { skip } from '../../support/skip';

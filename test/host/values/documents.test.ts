@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { documentFormats, targetFromUri, uriFromKey } from '../../../src/vscode/shared/targets/keyUri';
 import { commands } from '../../../src/manifest/commands';
+import { documentFormats, targetFromUri, uriFromKey } from '../../../src/vscode/shared/targets/keyUri';
 import { eventually } from '../../support/eventually';
 import { storedKeys } from '../../support/kubernetesA';
 import { seededRandom } from '../../support/seededRandom';

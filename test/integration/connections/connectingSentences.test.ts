@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { isEtcdscopeError } from '../../../src/core/base/errors';
 import { openEtcd, type TlsOptions } from '../../../src/core/etcd';
-import type { Connection } from '../../../src/vscode/shared/connections/connection';
 import { errorSubject } from '../../../src/report/errors/errorSubject';
 import { errorTexts } from '../../../src/report/errors/errorTexts';
+import type { Connection } from '../../../src/vscode/shared/connections/connection';
 import { type StartEtcdOptions, startEtcd, type TestCertificates } from '../../support/etcd';
 
 interface Mistake {

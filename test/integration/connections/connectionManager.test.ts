@@ -8,11 +8,11 @@ import { bytesFromText } from '../../../src/core/base/bytes';
 import { type ErrorCode, hasCode, isEtcdscopeError } from '../../../src/core/base/errors';
 import { prefixRange } from '../../../src/core/base/keyValue';
 import { openEtcd } from '../../../src/core/etcd';
-import { ConnectionManager } from '../../../src/vscode/shared/connections/connectionManager';
-import { ConnectionSecrets } from '../../../src/vscode/shared/connections/connectionSecrets';
 import type { ConnectionConfiguration } from '../../../src/report/connectionConfiguration';
 import { createOpenConnection, type SecretRequest } from '../../../src/sources/openConnection';
 import type { SecretKind } from '../../../src/sources/openedConnection';
+import { ConnectionManager } from '../../../src/vscode/shared/connections/connectionManager';
+import { ConnectionSecrets } from '../../../src/vscode/shared/connections/connectionSecrets';
 import { freePorts, type RunningEtcd, startEtcd } from '../../support/etcd';
 import { memoryStorage } from '../../support/memoryStorage';
 

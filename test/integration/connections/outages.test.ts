@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import type { EtcdscopeError } from '../../../src/core/base/errors';
 import { openEtcd } from '../../../src/core/etcd';
-import type { Connection } from '../../../src/vscode/shared/connections/connection';
-import { ConnectionManager } from '../../../src/vscode/shared/connections/connectionManager';
 import type { ConnectionConfiguration } from '../../../src/report/connectionConfiguration';
 import { createOpenConnection } from '../../../src/sources/openConnection';
+import type { Connection } from '../../../src/vscode/shared/connections/connection';
+import { ConnectionManager } from '../../../src/vscode/shared/connections/connectionManager';
 import { type RunningEtcd, withEtcd } from '../../support/etcd';
 import { assertSome, eventually } from '../../support/eventually';
 

@@ -6,11 +6,11 @@ import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { bytesFromText, emptyBytes, joinBytes } from '../../../src/core/base/bytes';
 import type { KeyValue } from '../../../src/core/base/keyValue';
-import { applyChanges, planChanges } from '../../../src/core/writes';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { type ExportFormat, exportKeys } from '../../../src/core/inspection';
 import { readKeyRecord } from '../../../src/core/keyspace/keyRecord';
 import { walkValues } from '../../../src/core/keyspace/walkValues';
+import { applyChanges, planChanges } from '../../../src/core/writes';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { storedKeys } from '../../support/kubernetesA';
 

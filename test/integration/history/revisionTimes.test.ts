@@ -4,8 +4,8 @@ import { timeOfRevision, timesSince } from '../../../src/capabilities/history/re
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { ReadableKeyspace } from '../../../src/core/keyspace/readableKeyspace';
-import { keepClock } from '../../../src/vscode/shared/connections/savedClock';
 import type { OpenedConnection } from '../../../src/sources/openedConnection';
+import { keepClock } from '../../../src/vscode/shared/connections/savedClock';
 import { type RestorableEtcd, startRestorableEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';
 import { memoryStorage } from '../../support/memoryStorage';

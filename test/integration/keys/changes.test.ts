@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, textFromBytes } from '../../../src/core/base/bytes';
 import { prefixRange } from '../../../src/core/base/keyValue';
+import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
+import type { KeyspaceReader } from '../../../src/core/keyspace/keyspaceReader';
 import {
   applyChanges,
   type ChangeReport,
@@ -14,8 +16,6 @@ import {
   undoDeletion,
   undoOf,
 } from '../../../src/core/writes';
-import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
-import type { KeyspaceReader } from '../../../src/core/keyspace/keyspaceReader';
 import { type RunningEtcd, rejectsWith, startEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';
 import { seededRandom } from '../../support/seededRandom';

@@ -5,15 +5,9 @@ import { join } from 'node:path';
 import { bytesFromText, textFromBytes } from '../../../src/core/base/bytes';
 import { removeLeftFolders } from '../../../src/core/base/ownNames';
 import { removeLeftFiles } from '../../../src/core/base/partialFiles';
-import {
-  type InterruptedChange,
-  interruptedChanges,
-  journaled,
-  moveKeys,
-  writtenKeys,
-} from '../../../src/core/writes';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { countKeys } from '../../../src/core/keyspace/countKeys';
+import { type InterruptedChange, interruptedChanges, journaled, moveKeys, writtenKeys } from '../../../src/core/writes';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';
 import type { WorkName } from '../../support/interruptedWork';

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, concatBytes, emptyBytes, hexFromBytes } from '../../../src/core/base/bytes';
 import { type KeyValue, prefixRange } from '../../../src/core/base/keyValue';
+import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
+import { walkValues } from '../../../src/core/keyspace/walkValues';
 import {
   applyChanges,
   FormerStates,
@@ -12,8 +14,6 @@ import {
   undoChanges,
   undoMove,
 } from '../../../src/core/writes';
-import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
-import { walkValues } from '../../../src/core/keyspace/walkValues';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { seededRandom } from '../../support/seededRandom';
 

@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { restoreGuideCapability } from '../../../src/capabilities/backups/restoreGuide/restoreGuideCapability';
+import { saveSnapshotCapability } from '../../../src/capabilities/backups/save/saveSnapshotCapability';
 import type { ClusterChange } from '../../../src/capabilities/clusterChange';
 import { membersCapability } from '../../../src/capabilities/health/members/membersCapability';
 import { freeSpaceCapability } from '../../../src/capabilities/maintenance/operations/freeSpaceCapability';
@@ -15,8 +17,6 @@ import {
   disarmCapability,
   moveLeaderCapability,
 } from '../../../src/capabilities/maintenance/operations/stepCapabilities';
-import { restoreGuideCapability } from '../../../src/capabilities/backups/restoreGuide/restoreGuideCapability';
-import { saveSnapshotCapability } from '../../../src/capabilities/backups/save/saveSnapshotCapability';
 import type { ClusterSource } from '../../../src/capabilities/source';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';

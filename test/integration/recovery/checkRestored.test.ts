@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../src/core/base/bytes';
+import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
+import { keyText } from '../../../src/core/keyspace/keyText';
+import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import {
   applyChanges,
   checkRestored,
@@ -8,9 +11,6 @@ import {
   type RestoredKey,
   restoredKeys,
 } from '../../../src/core/writes';
-import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
-import { keyText } from '../../../src/core/keyspace/keyText';
-import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { type RunningEtcd, startEtcd, startRestorableEtcd } from '../../support/etcd';
 
 interface StoredObject {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, equalBytes } from '../../../src/core/base/bytes';
-import { carryOutRestoration, findObstacles, planRestoration } from '../../../src/core/writes';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { decodeValue, type JsonObject } from '../../../src/core/kubernetes';
 import { objectAt } from '../../../src/core/kubernetes/json';
+import { carryOutRestoration, findObstacles, planRestoration } from '../../../src/core/writes';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { storedKeys } from '../../support/kubernetesA';
 

@@ -2,6 +2,11 @@ import assert from 'node:assert/strict';
 import { bytesFromText, equalBytes } from '../../../src/core/base/bytes';
 import { EtcdscopeError } from '../../../src/core/base/errors';
 import { type KeyValue, prefixRange } from '../../../src/core/base/keyValue';
+import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
+import { compareKeyspaces, type KeyDifference } from '../../../src/core/keyspace/compare/compareKeyspaces';
+import { keyText } from '../../../src/core/keyspace/keyText';
+import { isInNamespace, isShortLived } from '../../../src/core/kubernetes';
+import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import {
   applyChanges,
   areSameExceptUids,
@@ -25,11 +30,6 @@ import { linksOf } from '../../../src/core/writes/restoration/objectLinks';
 import { planReturn } from '../../../src/core/writes/restoration/planReturn';
 import { takenClaims } from '../../../src/core/writes/restoration/takenClaims';
 import { plainCodec, type ValueCodec } from '../../../src/core/writes/restoration/valueCodec';
-import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
-import { compareKeyspaces, type KeyDifference } from '../../../src/core/keyspace/compare/compareKeyspaces';
-import { keyText } from '../../../src/core/keyspace/keyText';
-import { isInNamespace, isShortLived } from '../../../src/core/kubernetes';
-import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';
 import { storedKeys } from '../../support/kubernetesA';

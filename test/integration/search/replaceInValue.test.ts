@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { bytesFromText, hexFromBytes, textFromBytes } from '../../../src/core/base/bytes';
 import { prefixRange } from '../../../src/core/base/keyValue';
-import { moveKeys } from '../../../src/core/writes';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { searchValues, type ValueQuery } from '../../../src/core/inspection';
 import { keyText } from '../../../src/core/keyspace/keyText';
 import { readSchemaFile } from '../../../src/core/kubernetes/messages/readSchemaFile';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
+import { moveKeys } from '../../../src/core/writes';
 import {
   chosenPlace,
   type LeftOut,

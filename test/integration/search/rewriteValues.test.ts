@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, emptyBytes, textFromBytes } from '../../../src/core/base/bytes';
 import type { KeyValue } from '../../../src/core/base/keyValue';
-import { moveKeys, type RewriteRequest, rewriteValues, undoMove, undoRewrite } from '../../../src/core/writes';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { walkValues } from '../../../src/core/keyspace/walkValues';
+import { moveKeys, type RewriteRequest, rewriteValues, undoMove, undoRewrite } from '../../../src/core/writes';
 import { type RunningEtcd, rejectsWith, startEtcd } from '../../support/etcd';
 import { assertIncludes, eventually } from '../../support/eventually';
 import { startTcpProxy } from '../../support/tcpProxy';

@@ -8,14 +8,10 @@ import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import * as kubernetes from '../../../src/core/kubernetes';
 import { decodeValue, isEditError, type JsonObject, renderYaml } from '../../../src/core/kubernetes';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import { DocumentStates } from '../../../src/vscode/values/documentStates';
-import {
-  DocumentSaver,
-  type SaveConflict,
-  type SaveRequest,
-} from '../../../src/vscode/values/saving/documentSaver';
-import { digestOfContent, digestOfText, stateOf } from '../../../src/vscode/values/saving/edition';
 import type { KeyTarget } from '../../../src/vscode/shared/targets/keyTarget';
+import { DocumentStates } from '../../../src/vscode/values/documentStates';
+import { DocumentSaver, type SaveConflict, type SaveRequest } from '../../../src/vscode/values/saving/documentSaver';
+import { digestOfContent, digestOfText, stateOf } from '../../../src/vscode/values/saving/edition';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { storedKeys } from '../../support/kubernetesA';
 

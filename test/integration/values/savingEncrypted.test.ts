@@ -14,12 +14,12 @@ import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../../src/core/bas
 import { decryptAtRest, encryptAtRest, parseAtRest, parseEncryptionConfiguration } from '../../../src/core/encryption';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { decodeValue, renderYaml } from '../../../src/core/kubernetes';
+import type { ConnectionConfiguration } from '../../../src/report/connectionConfiguration';
+import type { Connection } from '../../../src/vscode/shared/connections/connection';
+import type { KeyTarget } from '../../../src/vscode/shared/targets/keyTarget';
 import { DocumentStates } from '../../../src/vscode/values/documentStates';
 import { DocumentSaver } from '../../../src/vscode/values/saving/documentSaver';
 import { digestOfText, stateOf } from '../../../src/vscode/values/saving/edition';
-import type { Connection } from '../../../src/vscode/shared/connections/connection';
-import type { KeyTarget } from '../../../src/vscode/shared/targets/keyTarget';
-import type { ConnectionConfiguration } from '../../../src/report/connectionConfiguration';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { startKmsPlugin, type TestKmsPlugin } from '../../support/kmsPlugin';
 import { storedKeys } from '../../support/kubernetesA';

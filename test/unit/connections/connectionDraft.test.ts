@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { fieldsOf, suggestedName, usualKeyFiles } from '../../../src/vscode/connections/connectionDraft';
 import { parseConnections } from '../../../src/sources/settings/parseConnections';
+import { fieldsOf, suggestedName, usualKeyFiles } from '../../../src/vscode/connections/connectionDraft';
 
 describe('fieldsOf', () => {
   it('leaves out what is off or empty', () => {

@@ -1,11 +1,7 @@
 import assert from 'node:assert/strict';
 import { parseAtRest } from '../../../src/core/encryption';
 import { decodeValue } from '../../../src/core/kubernetes';
-import {
-  envelopeFacts,
-  labelledEnvelope,
-  labelledPlaintext,
-} from '../../../src/vscode/encryption/audit/byteLabels';
+import { envelopeFacts, labelledEnvelope, labelledPlaintext } from '../../../src/vscode/encryption/audit/byteLabels';
 import { type LabelledBytes, rawBytesText } from '../../../src/vscode/encryption/audit/rawBytesText';
 import { storedKeys } from '../../support/kubernetesA';
 

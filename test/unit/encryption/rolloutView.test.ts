@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict';
 import type { RolloutFacts, RolloutFile } from '../../../src/capabilities/encryption/keyRollout/rolloutSteps';
-import { canCreateNextFile, isComplete, rolloutView } from '../../../src/capabilities/encryption/keyRollout/rolloutView';
+import {
+  canCreateNextFile,
+  isComplete,
+  rolloutView,
+} from '../../../src/capabilities/encryption/keyRollout/rolloutView';
 import type { KeyUseReport } from '../../../src/core/encryption';
 import type { KeyUse } from '../../../src/core/encryption/rollout/keyUseTally';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';

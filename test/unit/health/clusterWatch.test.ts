@@ -2,18 +2,11 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { EtcdscopeError } from '../../../src/core/base/errors';
 import type { ClusterFacts, MemberFacts } from '../../../src/core/health';
+import type { SampleView } from '../../../src/report/membersView';
 import { ClusterMemory } from '../../../src/vscode/health/dashboard/clusterMemory';
 import { ClusterWatch, type Sample } from '../../../src/vscode/health/dashboard/clusterWatch';
-import type { SampleView } from '../../../src/report/membersView';
 import { eventually } from '../../support/eventually';
-import {
-  answering,
-  clusterOf,
-  metricsAt,
-  statusOf,
-  takenAt,
-  unreachable,
-} from './clusterFacts';
+import { answering, clusterOf, metricsAt, statusOf, takenAt, unreachable } from './clusterFacts';
 
 /** A cluster that answers when it is told to. */
 class Rounds {

@@ -3,12 +3,7 @@ import { healthSummary } from '../../../src/capabilities/health/checks/healthSum
 import { known } from '../../../src/core/health/healthFacts';
 import type { HealthCheck } from '../../../src/core/health/healthReport';
 import { etcdctlCommand, shellWord } from '../../../src/report/etcdctlCommand';
-import {
-  markdownCode,
-  markdownCodeBlock,
-  markdownTable,
-  markdownText,
-} from '../../../src/report/writers/markdownText';
+import { markdownCode, markdownCodeBlock, markdownTable, markdownText } from '../../../src/report/writers/markdownText';
 import { reportText, wording } from './reportText';
 import { sampleCheck, sampleMember, sampleResult, sampleStatus } from './samples';
 

@@ -1,14 +1,7 @@
 import assert from 'node:assert/strict';
 import type { MemberMetrics } from '../../../src/core/health';
 import { MemberSampler } from '../../../src/vscode/health/dashboard/memberSampler';
-import {
-  answering,
-  histogramOf,
-  metricsAt,
-  statusOf,
-  takenAt,
-  unreachable,
-} from './clusterFacts';
+import { answering, histogramOf, metricsAt, statusOf, takenAt, unreachable } from './clusterFacts';
 
 /** The figures of the last of several answers, a reading of /metrics each. */
 function afterReadings(...readings: readonly MemberMetrics[]) {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { allClustersText, summaryOfCluster } from '../../../src/capabilities/health/overview/clusterSummary';
-import { type SavedCheck, resultsOf, withResult } from '../../../src/capabilities/health/overview/savedResults';
 import { taskSection } from '../../../src/capabilities/health/overview/overviewTasks';
 import { type ClusterKnowledge, overviewView } from '../../../src/capabilities/health/overview/overviewView';
+import { resultsOf, type SavedCheck, withResult } from '../../../src/capabilities/health/overview/savedResults';
 import { commandList } from '../../../src/manifest/commandList';
 import { knowledge } from '../../support/overviewKnowledge';
 import { sampleCheck, sampleMember, sampleResult } from './samples';

@@ -1,5 +1,9 @@
 import assert from 'node:assert/strict';
-import { type LeftoverCheck, leftoverView, shownEntries } from '../../../src/capabilities/maintenance/leftovers/leftoverView';
+import {
+  type LeftoverCheck,
+  leftoverView,
+  shownEntries,
+} from '../../../src/capabilities/maintenance/leftovers/leftoverView';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { findLeftovers } from '../../../src/core/inspection';
 import { MemoryReader } from '../../support/memoryReader';

@@ -1,5 +1,9 @@
 import assert from 'node:assert/strict';
-import { type EarlierAnalysis, type SpaceAnalysis, timeLeft } from '../../../src/capabilities/maintenance/space/spaceAnalysis';
+import {
+  type EarlierAnalysis,
+  type SpaceAnalysis,
+  timeLeft,
+} from '../../../src/capabilities/maintenance/space/spaceAnalysis';
 import { spaceView, targetOf } from '../../../src/capabilities/maintenance/space/spaceView';
 import { measureSpace } from '../../../src/core/inspection';
 import { keyText } from '../../../src/core/keyspace/keyText';

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { offeredTasks } from '../../../src/vscode/tasks/taskList';
 import { commandList } from '../../../src/manifest/commandList';
 import { commands } from '../../../src/manifest/commands';
 import { contextKeys } from '../../../src/manifest/ids';
 import type { CommandEntry } from '../../../src/manifest/menuPlaces';
 import { onlyInAllTasks } from '../../../src/manifest/paletteList';
+import { offeredTasks } from '../../../src/vscode/tasks/taskList';
 import { declaredCommands, paletteCommands, taskOf } from '../../support/declaredCommands';
 import { repositoryRoot } from '../../support/repositoryRoot';
 

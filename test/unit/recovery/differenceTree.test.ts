@@ -1,5 +1,9 @@
 import assert from 'node:assert/strict';
-import { DifferenceList, type ListedDifference, maxListed } from '../../../src/capabilities/recovery/compare/differenceList';
+import {
+  DifferenceList,
+  type ListedDifference,
+  maxListed,
+} from '../../../src/capabilities/recovery/compare/differenceList';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import type { DifferenceKind } from '../../../src/core/keyspace/compare/compareKeyspaces';
 import { DifferenceTree, type DirectoryNode } from '../../../src/vscode/recovery/compare/differenceTree';

@@ -3,7 +3,11 @@ import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readLogActivity } from '../../../src/capabilities/recovery/logActivity/logActivity';
-import { browsedRevision, firstSelection, logActivityView } from '../../../src/capabilities/recovery/logActivity/logActivityView';
+import {
+  browsedRevision,
+  firstSelection,
+  logActivityView,
+} from '../../../src/capabilities/recovery/logActivity/logActivityView';
 import { bytesFromText, emptyBytes } from '../../../src/core/base/bytes';
 import { prefixRange } from '../../../src/core/base/keyValue';
 import { delimitersFrom } from '../../../src/core/keyspace/delimiters';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { restoreObstacleTexts } from '../../../src/capabilities/recovery/restore/restoreObstacleTexts';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import type { Obstacles } from '../../../src/core/writes';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
+import type { Obstacles } from '../../../src/core/writes';
 
 const [web, api, claim, other, job] = [
   'services/specs/shop/web',

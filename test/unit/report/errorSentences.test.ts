@@ -4,10 +4,10 @@ import { type ErrorCode, type ErrorFacts, EtcdscopeError } from '../../../src/co
 import { type KeyRange, prefixRange } from '../../../src/core/base/keyValue';
 import { unitedSpans } from '../../../src/core/keyspace/limitedReader';
 import type { ReadableKeyspace, WritableKeys } from '../../../src/core/keyspace/readableKeyspace';
-import type { Connection } from '../../../src/vscode/shared/connections/connection';
 import { errorSubject } from '../../../src/report/errors/errorSubject';
 import { errorTexts } from '../../../src/report/errors/errorTexts';
 import { plainSentence } from '../../../src/report/errors/plainSentence';
+import type { Connection } from '../../../src/vscode/shared/connections/connection';
 
 const endpoint = 'https://10.0.0.1:2379';
 const production: Connection = {

@@ -4,13 +4,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { mock } from 'node:test';
 import { type ErrorCode, type ErrorFacts, EtcdscopeError } from '../../../src/core/base/errors';
+import { etcdctlStart } from '../../../src/report/etcdctlCommand';
+import { parseConnections } from '../../../src/sources/settings/parseConnections';
+import { configuredHosts } from '../../../src/sources/tunnels/ssh';
+import { Tunnels } from '../../../src/sources/tunnels/tunnels';
 import { stepLines } from '../../../src/vscode/connections/connectionSteps';
 import { clusterOfCommand } from '../../../src/vscode/connections/foundClusters';
 import { ConnectionSecrets } from '../../../src/vscode/shared/connections/connectionSecrets';
-import { etcdctlStart } from '../../../src/report/etcdctlCommand';
-import { configuredHosts } from '../../../src/sources/tunnels/ssh';
-import { Tunnels } from '../../../src/sources/tunnels/tunnels';
-import { parseConnections } from '../../../src/sources/settings/parseConnections';
 import { memoryStorage } from '../../support/memoryStorage';
 
 const endpoints = ['https://127.0.0.1:2379'];

@@ -3,8 +3,8 @@ import { bytesFromText } from '../../../src/core/base/bytes';
 import { decodeValue, encodeNew, renderHex, renderYaml, textOfBytes } from '../../../src/core/kubernetes';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { renderInThread } from '../../../src/core/kubernetes/thread';
-import { formatsOf, renderAs } from '../../../src/vscode/values/opening/renderAs';
 import type { DocumentFormat } from '../../../src/vscode/shared/targets/keyUri';
+import { formatsOf, renderAs } from '../../../src/vscode/values/opening/renderAs';
 import { storedKeys } from '../../support/kubernetesA';
 
 const tools = { renderYaml, renderHex, textOfBytes, renderInThread };

@@ -13,7 +13,7 @@ import { storesKubernetes } from '../../knownRegistries';
 import { areDifferentClusters } from '../../sameCluster';
 import type { ClusterSource, Source } from '../../source';
 import { snapshotSource } from '../../source';
-import { type DamagedCluster, type ClusterRestoreGuide, restoreGuideView } from './restoreGuideView';
+import { type ClusterRestoreGuide, type DamagedCluster, restoreGuideView } from './restoreGuideView';
 import { restoreSystems, usualDataDirectory } from './restoreSteps';
 
 /** Accepts only simple absolute paths, because the path becomes a part of shell commands. */

@@ -13,10 +13,10 @@ import { textLanguage } from '../../../report/numberText';
 import { quantityText } from '../../../report/quantityText';
 import { goodIfSeen } from '../../../report/verdict';
 import { jsonText } from '../../../report/writers/dataFormats';
-import { readConfiguration } from '../../encryption/atRest/readConfiguration';
 import type { Capability } from '../../capability';
-import { argument, field, inputOf, required } from '../../inputFields';
+import { readConfiguration } from '../../encryption/atRest/readConfiguration';
 import { memberNamed } from '../../health/members/memberFacts';
+import { argument, field, inputOf, required } from '../../inputFields';
 import type { ClusterSource } from '../../source';
 import { type SavedResult, savedText } from './savedSnapshotText';
 

@@ -1,5 +1,10 @@
 import * as l10n from '@vscode/l10n';
-import { type AuditReport, type ProviderCount, type UnreadableReason, unreadableEvidence } from '../../../core/encryption';
+import {
+  type AuditReport,
+  type ProviderCount,
+  type UnreadableReason,
+  unreadableEvidence,
+} from '../../../core/encryption';
 import { numberText, numberTexts } from '../../../report/numberText';
 import type { ReportView } from '../../../report/reportView';
 import { goodIfSeen } from '../../../report/verdict';

@@ -4,7 +4,13 @@ import { failedMemberStatus } from '../../../core/health/checks/checkTools';
 import { unusedEndpoints, wasNotAsked } from '../../../core/health/members/quorum';
 import { problemText } from '../../../report/errors/problemText';
 import { levelOfStatus } from '../../../report/levels';
-import { type DashboardView, factNames, type HistoryView, type MemberView, maxMembers } from '../../../report/membersView';
+import {
+  type DashboardView,
+  factNames,
+  type HistoryView,
+  type MemberView,
+  maxMembers,
+} from '../../../report/membersView';
 import { nameText, shortened } from '../../../report/messageText';
 import { numberText, textLanguage } from '../../../report/numberText';
 import { dateTimeText, timeText } from '../../../report/timeText';

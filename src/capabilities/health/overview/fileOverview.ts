@@ -9,9 +9,9 @@ import { pageAction } from '../../../report/reportActions';
 import type { ReportTile, ReportView } from '../../../report/reportView';
 import { dateTimeText } from '../../../report/timeText';
 import { isCutOff } from '../../backups/status/statusReport';
+import { finderField, taskSection } from './overviewTasks';
 import type { ResultsOfCluster } from './savedResults';
 import { encryptionTile, leftoversTile, upgradesTile } from './savedTiles';
-import { finderField, taskSection } from './overviewTasks';
 
 export interface FileKnowledge {
   readonly description: SnapshotDescription;

@@ -14,10 +14,10 @@ import { type HealthOutcome, type OutdatedReason, storesKubernetes, takenAtOf } 
 import { healthReport } from '../checks/healthReportView';
 import { clusterText } from '../checks/healthVerdict';
 import { checkViews, threatsToService, type Wording } from '../checks/healthView';
-import type { ResultsOfCluster } from './savedResults';
-import { backupTile, encryptionTile, leftoversTile, upgradesTile } from './savedTiles';
 import { type JudgedTile, membersTile, spaceTile } from './liveTiles';
 import { finderField, taskSection } from './overviewTasks';
+import type { ResultsOfCluster } from './savedResults';
+import { backupTile, encryptionTile, leftoversTile, upgradesTile } from './savedTiles';
 
 /** A write of this window. */
 export interface OwnChange {

@@ -8,8 +8,8 @@ import type { ReportTile } from '../../../report/reportView';
 import { withoutPeriod } from '../../../report/sentences';
 import type { Level } from '../../../report/verdict';
 import type { HealthOutcome } from '../checks/healthOutcome';
-import type { SavedCheck, ResultsOfCluster } from './savedResults';
 import type { JudgedTile } from './liveTiles';
+import type { ResultsOfCluster, SavedCheck } from './savedResults';
 
 const day = 86_400_000;
 /** The age in milliseconds after which a good result is no longer shown as good. */

@@ -11,12 +11,12 @@ import { numberText } from '../../../report/numberText';
 import type { ReportView } from '../../../report/reportView';
 import { jsonText } from '../../../report/writers/dataFormats';
 import type { Capability } from '../../capability';
-import { utcSpanText } from '../historyStart';
-import { unusedFileText } from '../joinFiles';
 import { argument, field, inputOf, required } from '../../inputFields';
 import { type Listed, pageFields, pageOf, pageText } from '../../listed';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../../sourceFacts';
-import { type FieldWrite, fieldWrites, historyNotes, fieldNotes, valueText, whenText, whoText } from './blameTexts';
+import { utcSpanText } from '../historyStart';
+import { unusedFileText } from '../joinFiles';
+import { type FieldWrite, fieldNotes, fieldWrites, historyNotes, valueText, whenText, whoText } from './blameTexts';
 import { type KeyStates, readKeyStates } from './keyStates';
 
 const input = inputOf({

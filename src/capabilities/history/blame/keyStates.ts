@@ -9,10 +9,10 @@ import type { FieldManager } from '../../../core/kubernetes';
 import { isEncryptedAtRest } from '../../../core/kubernetes/atRest/atRestNames';
 import type { ObjectState } from '../../../core/kubernetes/blame';
 import { loadBlame } from '../../../core/lazy';
+import type { Source } from '../../source';
 import type { RecordedWrite, UnusedFiles } from '../joinFiles';
 import { joinFiles } from '../joinFiles';
 import { timeOfRevision } from '../revisionTimes';
-import type { Source } from '../../source';
 
 interface FoundValue {
   readonly source: Source;

@@ -11,8 +11,8 @@ import { numberText } from '../../../report/numberText';
 import type { ReportView } from '../../../report/reportView';
 import { lineText } from '../../../report/whatChangedTexts';
 import { visible } from '../../../report/writers/markdownText';
-import { utcSpanText } from '../historyStart';
 import { doneText, stepView } from '../../maintenance/operations/stepTexts';
+import { utcSpanText } from '../historyStart';
 
 /** The maximum number of entries, for all connections together. */
 export const maxEntries = 1000;

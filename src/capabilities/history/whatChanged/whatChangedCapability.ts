@@ -7,10 +7,10 @@ import { loadInspection } from '../../../core/lazy';
 import { prefixFromInput } from '../../../report/keyInput';
 import { jsonText } from '../../../report/writers/dataFormats';
 import type { Capability } from '../../capability';
-import { resolveRevision } from '../resolveRevision';
 import { argument, field, inputOf } from '../../inputFields';
 import { knownRegistries } from '../../knownRegistries';
 import { sourceFacts } from '../../sourceFacts';
+import { resolveRevision } from '../resolveRevision';
 import { type Story, whatChangedView } from './whatChangedView';
 
 const input = inputOf({

@@ -3,10 +3,10 @@ import type { ChangeStory, StoryLine } from '../../../core/inspection';
 import { nameText } from '../../../report/messageText';
 import { atRevision, numberText } from '../../../report/numberText';
 import type { ReportAction, ReportFinding, ReportView } from '../../../report/reportView';
-import { causeText, effectTexts, isHarm, routineTexts } from '../../../report/whatChangedTexts';
 import type { Level } from '../../../report/verdict';
-import { utcSpanText } from '../historyStart';
+import { causeText, effectTexts, isHarm, routineTexts } from '../../../report/whatChangedTexts';
 import { type SourceFacts, sourceHeader } from '../../sourceFacts';
+import { utcSpanText } from '../historyStart';
 
 export interface Story extends ChangeStory {
   readonly source: SourceFacts;
@@ -70,7 +70,10 @@ function sentenceOf({ lines, omittedLines, filters, gap, isSinceUnknown, routine
   return filters.length > 0 ? l10n.t('No change matches the filter') : l10n.t('Only routine writes were found');
 }
 
-function whenText(line: StoryLine, { timeText = time => utcSpanText({ from: time, to: time }) }: StoryViewOptions): string {
+function whenText(
+  line: StoryLine,
+  { timeText = time => utcSpanText({ from: time, to: time }) }: StoryViewOptions,
+): string {
   const { time, isTimeExact, notBefore, notAfter, revision } = line;
   if (time !== undefined) {
     return `${isTimeExact ? '' : '~'}${timeText(time)}`;

@@ -5,7 +5,13 @@ import { maxQuotaUse, roomyQuotaUse } from '../../../core/operations/plan';
 import { millisecondsText } from '../../../report/durationText';
 import { textLanguage } from '../../../report/numberText';
 import { quantityText, shareText } from '../../../report/quantityText';
-import { prose, type ReportAction, type ReportBar, type ReportSection, type ReportView } from '../../../report/reportView';
+import {
+  prose,
+  type ReportAction,
+  type ReportBar,
+  type ReportSection,
+  type ReportView,
+} from '../../../report/reportView';
 import { goodIfSeen } from '../../../report/verdict';
 import { forgottenView, type OperationState, operationActions, operationView, type ViewWords } from './operationView';
 import { differentDataWarnings, memberName } from './stepTexts';

@@ -7,12 +7,12 @@ import { spaceOf } from '../../../core/health/members/memberSpace';
 import { loadHealth, loadOperations } from '../../../core/lazy';
 import type { Plan, PlanReport, PlanStep } from '../../../core/operations';
 import { goodIfSeen } from '../../../report/verdict';
-import { argument, field, inputOf } from '../../inputFields';
 import { memberNamed } from '../../health/members/memberFacts';
+import { argument, field, inputOf } from '../../inputFields';
 import type { ClusterSource } from '../../source';
 import { changeOfPlan, type OperationTexts, type PlanChange, planCapability } from './changeOfPlan';
-import { historyFields, retentionOf } from './retention';
 import { forgottenView, operationView } from './operationView';
+import { historyFields, retentionOf } from './retention';
 import { doneText, memberName, planWarnings, type StepWords } from './stepTexts';
 
 /** The steps to carry out, or the reason why there are none. */

@@ -19,7 +19,6 @@ import type { ReportView } from '../../../report/reportView';
 import { goodIfSeen } from '../../../report/verdict';
 import { jsonText } from '../../../report/writers/dataFormats';
 import type { Capability, RunContext } from '../../capability';
-import { compareSources } from './compareSources';
 import { resolveRevision } from '../../history/resolveRevision';
 import { argument, field, inputOf } from '../../inputFields';
 import { atField, describeWrite } from '../../keyContent';
@@ -29,6 +28,7 @@ import { areDifferentClusters } from '../../sameCluster';
 import type { Source } from '../../source';
 import { sourceAt } from '../../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../../sourceFacts';
+import { compareSources } from './compareSources';
 
 const input = inputOf({
   from: argument(

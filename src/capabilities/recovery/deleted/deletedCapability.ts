@@ -8,14 +8,14 @@ import type { ReportView } from '../../../report/reportView';
 import { revisionText } from '../../../report/revisionText';
 import { jsonText } from '../../../report/writers/dataFormats';
 import type { Capability } from '../../capability';
-import { findDeleted } from './findDeleted';
+import { utcSpanText } from '../../history/historyStart';
+import { timeOfRevision } from '../../history/revisionTimes';
 import { argument, field, inputOf } from '../../inputFields';
 import { prefixesOfSources } from '../../knownRegistries';
 import { type Listed, pageFields, pageOf, pageText } from '../../listed';
 import { keyQuery } from '../../search/keyQuery';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../../sourceFacts';
-import { utcSpanText } from '../../history/historyStart';
-import { timeOfRevision } from '../../history/revisionTimes';
+import { findDeleted } from './findDeleted';
 
 const input = inputOf({
   text: argument(

@@ -11,9 +11,9 @@ import { isShortLived } from '../../../core/kubernetes/registryObjects';
 import { timeOfRevision } from '../../history/revisionTimes';
 import { prefixesOfSources } from '../../knownRegistries';
 import type { Source } from '../../source';
-import type { TimeSpan } from '../logActivity/logActivity';
 import { readableOnBoth } from '../compare/compareSources';
 import type { ListedDifference } from '../compare/differenceList';
+import type { TimeSpan } from '../logActivity/logActivity';
 
 export interface FindDeletedOptions extends CallOptions {
   /** The keyspace in which the keys are missing: the cluster to which a file belongs. Defaults to the source itself. */

@@ -14,17 +14,17 @@ import { utcSpanText } from '../../history/historyStart';
 import { inputOf } from '../../inputFields';
 import type { FileSource } from '../../source';
 import { deletionRequest } from './deletionRequest';
-import { fileProblemsOf, unconfirmedText } from './logProblems';
 import { type LostKey, readLogActivity } from './logActivity';
 import {
   contentsOf,
   deletedNamespaces,
   firstSelection,
   groupsOf,
-  maxGroups,
   type LogActivityContent,
   logActivityView,
+  maxGroups,
 } from './logActivityView';
+import { fileProblemsOf, unconfirmedText } from './logProblems';
 
 export const logActivityCapability: Capability<'file', object, LogActivityContent> = {
   title: l10n.t('Show Timeline'),

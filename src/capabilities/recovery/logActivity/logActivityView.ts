@@ -8,7 +8,7 @@ import { revisionText } from '../../../report/revisionText';
 import { dateTimeText, timeText } from '../../../report/timeText';
 import { goodIfSeen } from '../../../report/verdict';
 import type { DeletionRequest } from './deletionRequest';
-import { type LostKey, lostIn, type Period, type RevisionSpan, type LogActivity } from './logActivity';
+import { type LogActivity, type LostKey, lostIn, type Period, type RevisionSpan } from './logActivity';
 
 /** What the tab of a file shows. */
 export interface LogActivityContent {

@@ -2,10 +2,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as l10n from '@vscode/l10n';
 import type { CallOptions } from '../../../core/base/keyValue';
-import type { AppliedChange, RestorationCheck, RestoredKey } from '../../../core/writes';
 import type { EtcdStore } from '../../../core/etcd/etcdStore';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { loadChanges } from '../../../core/lazy';
+import type { AppliedChange, RestorationCheck, RestoredKey } from '../../../core/writes';
 import { durationText } from '../../../report/durationText';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import type { KnownConnections } from '../../../report/errors/knownConnections';

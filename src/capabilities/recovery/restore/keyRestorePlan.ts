@@ -1,14 +1,14 @@
 import * as l10n from '@vscode/l10n';
 import type { KeyValue } from '../../../core/base/keyValue';
-import type { RestorationPlan } from '../../../core/writes';
 import { keyText } from '../../../core/keyspace/keyText';
 import { isShortLived } from '../../../core/kubernetes/registryObjects';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { describeRegistryKey } from '../../../core/kubernetes/registryPath';
+import type { RestorationPlan } from '../../../core/writes';
 import { namesOf } from '../../../report/namesOf';
 import { keysText } from '../../../report/numberText';
-import type { ListedDifference } from '../compare/differenceList';
 import { ownerlessText, recreatedText } from '../../keys/omittedObjects';
+import type { ListedDifference } from '../compare/differenceList';
 
 /** The differences by what happens to their keys. */
 export interface KeyRestorePlan {
@@ -68,7 +68,10 @@ export function planOf(
 }
 
 /** Returns the plan without the keys that Kubernetes would not keep, or that can no longer be read. */
-export function planWithout(plan: KeyRestorePlan, { recreated, ownerless, unavailable }: RestorationPlan): KeyRestorePlan {
+export function planWithout(
+  plan: KeyRestorePlan,
+  { recreated, ownerless, unavailable }: RestorationPlan,
+): KeyRestorePlan {
   const keysOf = (keys: readonly Pick<KeyValue, 'key'>[]) => new Set(keys.map(({ key }) => keyText(key)));
   const excluded = { recreated: keysOf(recreated), ownerless: keysOf(ownerless), compacted: keysOf(unavailable) };
   const wanted = [...plan.deleted, ...plan.changed];

@@ -1,18 +1,16 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as l10n from '@vscode/l10n';
 import { type CallOptions, prefixRange } from '../../../core/base/keyValue';
-import type { AppliedChange, FormerKey, Obstacles, RestorationPlan } from '../../../core/writes';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { describeRegistryKey } from '../../../core/kubernetes/registryPath';
 import { loadChanges } from '../../../core/lazy';
+import type { AppliedChange, FormerKey, Obstacles, RestorationPlan } from '../../../core/writes';
 import { quoted } from '../../../report/keyInput';
 import { namesOf } from '../../../report/namesOf';
 import { keysText, numberText } from '../../../report/numberText';
 import type { RunContext } from '../../capability';
 import { type ChangeOutcome, type ClusterChange, type Lines, noChange, questionOf } from '../../clusterChange';
-import type { ComparisonRequest } from '../compare/comparisonRequest';
-import type { ListedDifference } from '../compare/differenceList';
 import { writeOf } from '../../keys/applyPlan';
 import { type ChangedCluster, withReason } from '../../keys/changedCluster';
 import { connectionLine, kubernetesLine, maxListedKeys } from '../../keys/changeLines';
@@ -21,9 +19,11 @@ import { outcomeSentences } from '../../keys/outcomeSentences';
 import { recoveryNoteOf } from '../../keys/recoveryNote';
 import { canUndo } from '../../keys/undoableWrite';
 import type { Source } from '../../source';
+import type { ComparisonRequest } from '../compare/comparisonRequest';
+import type { ListedDifference } from '../compare/differenceList';
+import { type KeyRestorePlan, leftOutTexts, planOf, planWithout } from './keyRestorePlan';
 import { likelyText, remnantText } from './restoreNotes';
 import { restoreObstacleTexts } from './restoreObstacleTexts';
-import { leftOutTexts, planOf, planWithout, type KeyRestorePlan } from './keyRestorePlan';
 import {
   corruptionLines,
   existingLeases,

@@ -1,8 +1,8 @@
 /** Says what has become of restored keys: the fact, its reason, and what to do. */
 
 import * as l10n from '@vscode/l10n';
-import type { RestorationCheck, RestoredFinding } from '../../../core/writes';
 import { keyText } from '../../../core/keyspace/keyText';
+import type { RestorationCheck, RestoredFinding } from '../../../core/writes';
 import { firstTexts } from '../../../report/firstTexts';
 import { quoted } from '../../../report/keyInput';
 import { nameText } from '../../../report/messageText';

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
-import type { AddressConflict, Obstacles, VolumeState } from '../../../core/writes';
 import { describeStoredKey } from '../../../core/kubernetes/registryObjects';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
+import type { AddressConflict, Obstacles, VolumeState } from '../../../core/writes';
 import { nameText } from '../../../report/messageText';
 import { namesOf } from '../../../report/namesOf';
 import { keysText } from '../../../report/numberText';

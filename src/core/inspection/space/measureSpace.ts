@@ -1,12 +1,12 @@
 import { bytesFromText, emptyBytes, startsWithBytes } from '../../base/bytes';
 import { hasCode } from '../../base/errors';
 import { type KeyValue, prefixRange, type RangeRequest } from '../../base/keyValue';
-import { type Delimiters, delimitersFrom } from '../../keyspace/delimiters';
 import type { Summary } from '../../keyspace/cache/cachedPage';
+import { type Delimiters, delimitersFrom } from '../../keyspace/delimiters';
 import { type KeyspaceReader, readerAtRevision } from '../../keyspace/keyspaceReader';
 import { isEncryptedAtRest } from '../../kubernetes/atRest/atRestNames';
-import { writeOrigin } from '../../kubernetes/diff/writeOrigin';
 import { decodeValue } from '../../kubernetes/decodeValue';
+import { writeOrigin } from '../../kubernetes/diff/writeOrigin';
 import type { EtcdPrefixes } from '../../kubernetes/registryPath';
 import { describeRegistryKey } from '../../kubernetes/registryPath';
 import type { Inspection, ReadOptions } from '../inspect';

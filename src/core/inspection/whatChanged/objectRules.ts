@@ -6,11 +6,11 @@
  * count as not ready until `takeReadiness` sees that they are.
  */
 import type { Write } from '../../keyspace/history/writeHistory';
-import { writeOrigin } from '../../kubernetes/diff';
-import { shownValue, wholeObject } from '../../kubernetes/secrets/shownValue';
 import type { DecodedValue } from '../../kubernetes/decodedValue';
+import { writeOrigin } from '../../kubernetes/diff';
 import { equalJson, fieldAt, type JsonObject, listAt, textAt, timeAt } from '../../kubernetes/json';
 import { resourceNameOf } from '../../kubernetes/registryPath';
+import { shownValue, wholeObject } from '../../kubernetes/secrets/shownValue';
 import { type ObjectWrite, ownerOf, takeEndpoints, takeReadiness } from './readinessRules';
 import {
   anonymous,

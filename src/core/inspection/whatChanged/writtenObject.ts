@@ -1,6 +1,5 @@
 /** Reads what the rules need from a value. Most writes only change a status, and are classified without decoding them. */
 
-import { wholeObject } from '../../kubernetes/secrets/shownValue';
 import type { DecodedValue } from '../../kubernetes/decodedValue';
 import { decodePartly } from '../../kubernetes/decodeValue';
 import { equalJson, fieldAt, type JsonObject, listAt, textAt } from '../../kubernetes/json';
@@ -8,6 +7,7 @@ import { ProblemError } from '../../kubernetes/problem';
 import { managedFieldsBytes, type OmitsField } from '../../kubernetes/protobuf/decodeMessage';
 import { hasEnvelope, readerOfMessage } from '../../kubernetes/protobuf/envelope';
 import { type WireReader, wireType } from '../../kubernetes/protobuf/wireReader';
+import { wholeObject } from '../../kubernetes/secrets/shownValue';
 
 /** The maximum size of a value to decode, in bytes. It is the default limit of etcd. */
 const maxDecoded = 1.5 * 1024 * 1024;

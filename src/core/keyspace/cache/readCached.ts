@@ -9,7 +9,7 @@ import { clippedTo } from '../limitedReader';
 import { isInRange, reaches, type Span } from '../partition';
 import { walkSpans } from '../walkValues';
 import { type CachedKey, CachedPage } from './cachedPage';
-import { type DatedPage, type CachedReading, spanAfter } from './keyCache';
+import { type CachedReading, type DatedPage, spanAfter } from './keyCache';
 import { cachedKeysOf, type PageContext, type Summarizer, updatePage } from './updatePage';
 
 export interface ReadCachedOptions extends CallOptions {

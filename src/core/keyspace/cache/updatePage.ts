@@ -100,7 +100,11 @@ function merged(former: readonly CachedKey[], written: readonly CachedKey[]): re
   const keys: CachedKey[] = [];
   let at = 0;
   for (const each of written) {
-    const end = firstNotBefore(index => compareBytes((former[index] as CachedKey).key, each.key) < 0, former.length, at);
+    const end = firstNotBefore(
+      index => compareBytes((former[index] as CachedKey).key, each.key) < 0,
+      former.length,
+      at,
+    );
     keys.push(...former.slice(at, end), each);
     const same = former[end];
     at = same && equalBytes(same.key, each.key) ? end + 1 : end;

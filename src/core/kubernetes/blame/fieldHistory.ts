@@ -1,6 +1,6 @@
 import { nameOfElement } from '../diff/fieldChanges';
-import { hidesValues, type PathPart, pathText, shownValue } from '../secrets/shownValue';
 import { childOf, equalJson, type FieldPath, fieldAt, type JsonValue } from '../json';
+import { hidesValues, type PathPart, pathText, shownValue } from '../secrets/shownValue';
 import { type FieldOwner, fieldOwners } from './fieldOwners';
 import { isLeaf, samePathIn } from './fieldPaths';
 import type { ObjectState } from './objectState';

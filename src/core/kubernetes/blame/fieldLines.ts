@@ -1,12 +1,12 @@
 /** Relates the lines of a document to the fields of its object. */
 import { firstNotBefore } from '../../base/collections';
 import type { FieldChange } from '../diff/lineChanges';
-import { pathText } from '../secrets/shownValue';
 import type { EditLanguage } from '../encode/readYamlText';
 import { type TextNode, type TextRange, valueOfNode } from '../encode/textNode';
 import type { FieldPath, JsonValue } from '../json';
 import { writeJson } from '../render/renderValue';
 import { writeYaml } from '../render/writeYaml';
+import { pathText } from '../secrets/shownValue';
 import { namedParts } from './fieldHistory';
 
 export interface FieldLine {

@@ -1,9 +1,9 @@
-import { concealValue } from '../secrets/concealValue';
-import { type FieldManager, fieldsEntries, writeOrigin } from '../diff/writeOrigin';
 import type { DecodedValue } from '../decodedValue';
+import { type FieldManager, fieldsEntries, writeOrigin } from '../diff/writeOrigin';
 import { isJsonObject, type JsonValue } from '../json';
 import { decodeContent } from '../layers/decodeContent';
 import type { EtcdPrefixes } from '../registryPath';
+import { concealValue } from '../secrets/concealValue';
 
 /** What one revision of a key contains. */
 export interface ObjectState {

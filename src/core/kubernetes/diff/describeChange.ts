@@ -5,9 +5,9 @@ import { decodeContent } from '../layers/decodeContent';
 import type { EtcdPrefixes } from '../registryPath';
 import { describeRegistryKey } from '../registryPath';
 import { isSecretObject } from '../secrets/secretContent';
+import { namesSecret, shownPair, wholeObject } from '../secrets/shownValue';
 import { compareObjects, type FieldChanges } from './fieldChanges';
 import { changedLines, hasLines, withoutLastBreaks } from './lineChanges';
-import { namesSecret, shownPair, wholeObject } from '../secrets/shownValue';
 import { type WriteOrigin, writeOrigin } from './writeOrigin';
 
 /** A key's value before and after a write. `before` is absent if the write created the key, `after` if it deleted the key. */

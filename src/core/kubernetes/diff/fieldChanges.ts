@@ -1,9 +1,16 @@
 import { identityOf, matchElements } from '../encode/matchElements';
 import { equalJson, isJsonObject, type JsonObject, type JsonValue } from '../json';
 import { isSecretObject } from '../secrets/secretContent';
+import {
+  hidesValues,
+  type ChangePath as Path,
+  type PathPart,
+  pathText,
+  shownPair,
+  shownValue,
+} from '../secrets/shownValue';
 import type { FieldChange } from './lineChanges';
 import { changedLines, hasLines, type MatchingBudget, newMatchingBudget } from './lineChanges';
-import { hidesValues, type ChangePath as Path, type PathPart, pathText, shownPair, shownValue } from '../secrets/shownValue';
 
 export interface FieldChanges {
   /** The most informative fields first. */

@@ -1,4 +1,6 @@
 export type { AtRestNames } from '../atRest/atRestNames';
+export { containsSecretObject, isSecretByName } from '../secrets/secretKeys';
+export { namesSecret } from '../secrets/shownValue';
 export {
   type ChangedValue,
   type DescribedChange,
@@ -10,7 +12,5 @@ export {
 export type { FieldChanges } from './fieldChanges';
 export type { FieldChange } from './lineChanges';
 export { type MergedChanges, mergeChanges } from './mergeChanges';
-export { containsSecretObject, isSecretByName } from '../secrets/secretKeys';
-export { namesSecret } from '../secrets/shownValue';
 export type { FieldManager } from './writeOrigin';
 export { type WriteOrigin, type WrittenValue, writeOrigin } from './writeOrigin';

@@ -1,7 +1,7 @@
 import { identityOf } from '../encode/matchElements';
 import { equalJson, isJsonObject, type JsonObject, type JsonValue, setProperty } from '../json';
-import { compareObjects, nameOfElement } from './fieldChanges';
 import { type ChangePath, pathText } from '../secrets/shownValue';
+import { compareObjects, nameOfElement } from './fieldChanges';
 
 /** The changes that a user and a different client made to the same object. Fields are named as in `spec.replicas`. */
 export interface MergedChanges {

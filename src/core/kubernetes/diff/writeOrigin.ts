@@ -18,8 +18,8 @@
  */
 import type { DecodedValue } from '../decodedValue';
 import { isJsonObject, type JsonObject, type JsonValue, textAt, timeAt } from '../json';
-import { compareObjects } from './fieldChanges';
 import { type ChangePath, type PathPart, pathText, shownValue, wholeObject } from '../secrets/shownValue';
+import { compareObjects } from './fieldChanges';
 
 /** What an object reveals about the write that produced it. Times are in milliseconds since 1970, by the API server's clock. */
 export type WriteOrigin =

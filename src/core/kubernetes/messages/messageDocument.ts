@@ -2,8 +2,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { fromBinary, fromJson, toBinary, toJson } from '@bufbuild/protobuf';
 import { bytesFromText, emptyBytes } from '../../base/bytes';
-import type { ChangedValue } from '../diff/describeChange';
 import { decodeValue } from '../decodeValue';
+import type { ChangedValue } from '../diff/describeChange';
 import { ProblemList } from '../encode/editError';
 import { readText } from '../encode/readYamlText';
 import type { JsonValue } from '../json';

@@ -1,6 +1,4 @@
 import { emptyBytes, textFromBytes } from '../../base/bytes';
-import { containsSecretObject } from '../secrets/secretKeys';
-import { pathText } from '../secrets/shownValue';
 import type { DecodedValue } from '../decodedValue';
 import type { FieldPath } from '../json';
 import { isJsonObject, type JsonValue } from '../json';
@@ -10,6 +8,8 @@ import { isKubernetesObject, mayHideText, textOfContent } from '../layers/valueT
 import { type FieldPlace, locateFields } from '../references/findReferences';
 import { writeYaml } from '../render/writeYaml';
 import { isSecretKind, isSecretObject, secretDataOf } from '../secrets/secretContent';
+import { containsSecretObject } from '../secrets/secretKeys';
+import { pathText } from '../secrets/shownValue';
 import { type FoundLines, LineMatcher, maxLines } from './lineMatcher';
 import { relevantLines } from './relevantLines';
 import { type FieldQuery, type FoundField, fieldsThatMatch, type ValueQuery } from './valueQuery';

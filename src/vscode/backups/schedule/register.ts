@@ -1,7 +1,7 @@
 import type { Disposable } from '../../../core/base/disposable';
+import { commands } from '../../../manifest/commands';
 import { registerCommand } from '../../shared/commandRegistry';
 import type { Services } from '../../shared/services';
-import { commands } from '../../../manifest/commands';
 
 /** Registers the command that writes the files for regular backups, which run without VS Code. */
 export function register(services: Services): Disposable {

@@ -2,7 +2,7 @@
 import { bytesFromText, emptyBytes, equalBytes, startsWithBytes, textFromBytes } from '../../../core/base/bytes';
 import { type CallOptions, prefixRange } from '../../../core/base/keyValue';
 import { Limiter } from '../../../core/base/limiter';
-import { type KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
+import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { LevelChild } from '../../../core/keyspace/level';
 import { readTogether } from '../../../core/keyspace/limitedReader';

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import type { SavedVerdict } from '../../../capabilities/encryption/audit/savedVerdict';
-import type { ClusterVerdict } from '../../shared/connections/clusterStatus';
 import { commands } from '../../../manifest/commands';
 import type { Level } from '../../../report/verdict';
+import type { ClusterVerdict } from '../../shared/connections/clusterStatus';
 
 const icons: Readonly<Record<Level, string>> = {
   good: 'shield',

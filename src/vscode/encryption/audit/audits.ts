@@ -8,14 +8,14 @@ import type { SavedVerdict } from '../../../capabilities/encryption/audit/savedV
 import type { Disposable } from '../../../core/base/disposable';
 import { isRecord } from '../../../core/base/isRecord';
 import { secretsPrefixes } from '../../../core/encryption/audit/storedResources';
+import { commands } from '../../../manifest/commands';
+import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import type { ClusterStatus } from '../../shared/connections/clusterStatus';
 import { chooseConnection } from '../../shared/dialogs/chooseConnection';
 import { saveResult } from '../../shared/dialogs/saveReport';
-import { isConnectionTarget } from '../../shared/targets/keyTarget';
 import { ReportTabs } from '../../shared/panels/reportTabs';
 import type { Services } from '../../shared/services';
-import { commands } from '../../../manifest/commands';
-import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
+import { isConnectionTarget } from '../../shared/targets/keyTarget';
 import { auditStatus, auditSubject } from './auditStatus';
 import { auditInputs, chooseConfiguration } from './chooseConfiguration';
 import { chooseResources } from './chooseResources';

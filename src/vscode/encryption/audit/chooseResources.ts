@@ -7,10 +7,10 @@ import { policyPrefixes } from '../../../core/encryption/audit/policyPrefixes';
 import { type AuditableResource, findResources, secretsPrefixes } from '../../../core/encryption/audit/storedResources';
 import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
 import { type Registries, registryPrefixes } from '../../../core/kubernetes/registryPath';
-import { pickSeveral } from '../../shared/dialogs/pickSeveral';
-import type { Services } from '../../shared/services';
 import { shortened } from '../../../report/messageText';
 import { numberText } from '../../../report/numberText';
+import { pickSeveral } from '../../shared/dialogs/pickSeveral';
+import type { Services } from '../../shared/services';
 import { auditedReader } from './chooseConfiguration';
 
 interface ResourceItem extends vscode.QuickPickItem {

@@ -4,14 +4,14 @@ import { type Disposable, DisposableStore } from '../../../core/base/disposable'
 import { EtcdscopeError } from '../../../core/base/errors';
 import { keyFromPath, pathFromKey } from '../../../core/keyspace/keyPath';
 import { keyText } from '../../../core/keyspace/keyText';
-import { showInformationMessage } from '../../shared/dialogs/dialogs';
-import { withoutLinks } from '../../shared/dialogs/inertText';
-import { isKeyTarget, type KeyTarget } from '../../shared/targets/keyTarget';
-import { targetFromUri } from '../../shared/targets/keyUri';
-import type { Services } from '../../shared/services';
 import { binaryLanguage, keyScheme, rawBytesScheme } from '../../../manifest/ids';
 import { shortened } from '../../../report/messageText';
 import { atRevision } from '../../../report/numberText';
+import { showInformationMessage } from '../../shared/dialogs/dialogs';
+import { withoutLinks } from '../../shared/dialogs/inertText';
+import type { Services } from '../../shared/services';
+import { isKeyTarget, type KeyTarget } from '../../shared/targets/keyTarget';
+import { targetFromUri } from '../../shared/targets/keyUri';
 import { decorateRawBytes, provideRawBytes } from './rawBytesDocument';
 
 /** Shows the value of a key as etcd stores it, with a description of each part. */

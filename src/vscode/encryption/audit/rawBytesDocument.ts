@@ -7,12 +7,12 @@ import { parseAtRest } from '../../../core/encryption';
 import { keyText } from '../../../core/keyspace/keyText';
 import { isReadableAtRest } from '../../../core/kubernetes/atRest/atRestLabel';
 import { loadKubernetes } from '../../../core/lazy';
-import { signalOf } from '../../shared/dialogs/progress';
-import type { KeyTarget } from '../../shared/targets/keyTarget';
-import type { Services } from '../../shared/services';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import { shortened } from '../../../report/messageText';
 import { numberText } from '../../../report/numberText';
+import { signalOf } from '../../shared/dialogs/progress';
+import type { Services } from '../../shared/services';
+import type { KeyTarget } from '../../shared/targets/keyTarget';
 import { envelopeFacts, labelledEnvelope, labelledPlaintext } from './byteLabels';
 import {
   bytesText,

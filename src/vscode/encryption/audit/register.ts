@@ -1,11 +1,11 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
+import { commands } from '../../../manifest/commands';
+import { memoryKeys, rawBytesScheme } from '../../../manifest/ids';
 import { registerCommand } from '../../shared/commandRegistry';
 import { registerTabs } from '../../shared/panels/registerTabs';
 import type { Services } from '../../shared/services';
-import { commands } from '../../../manifest/commands';
-import { memoryKeys, rawBytesScheme } from '../../../manifest/ids';
-import { RawBytes } from './rawBytes';
+import type { RawBytes } from './rawBytes';
 import type { Memory } from './verdictMemory';
 
 /**

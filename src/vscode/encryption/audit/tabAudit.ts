@@ -5,8 +5,6 @@ import type { AuditRequest, AuditRun } from '../../../capabilities/encryption/au
 import { finishedView, runningView, unfinishedView } from '../../../capabilities/encryption/audit/auditTabView';
 import type { SavedVerdict } from '../../../capabilities/encryption/audit/savedVerdict';
 import { viewOfReport } from '../../../capabilities/encryption/audit/viewOfReport';
-import type { ReportTab } from '../../shared/panels/reportTabs';
-import type { Services } from '../../shared/services';
 import { extensionId } from '../../../manifest/ids';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import { etcdctlCommand } from '../../../report/etcdctlCommand';
@@ -14,6 +12,8 @@ import { numberText, textLanguage } from '../../../report/numberText';
 import type { ReportView } from '../../../report/reportView';
 import { dateTimeText } from '../../../report/timeText';
 import { authorOfReport } from '../../../report/writers/reportAuthor';
+import type { ReportTab } from '../../shared/panels/reportTabs';
+import type { Services } from '../../shared/services';
 import { earlierVerdict } from './savedAudit';
 
 /** The audit that a tab shows. */

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import type { AuditInputs } from '../../../capabilities/encryption/audit/auditRun';
 import { loadOperations, loadSnapshot } from '../../../core/lazy';
+import { temporaryFolder } from '../../../sources/files/temporaryFolder';
 import { liveStore } from '../../shared/connections/connectedSource';
 import type { Connections } from '../../shared/connections/connection';
-import { temporaryFolder } from '../../../sources/files/temporaryFolder';
 
 /**
  * Saves a snapshot of a live cluster in a temporary folder, and opens it. `close` deletes it.

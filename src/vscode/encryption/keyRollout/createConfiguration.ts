@@ -22,6 +22,9 @@ import {
   rolloutStage,
 } from '../../../core/encryption';
 import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
+import { shortened } from '../../../report/messageText';
+import { numberText } from '../../../report/numberText';
+import { markdownOfReport } from '../../../report/writers/reportMarkdown';
 import { askConfigurationFile } from '../../shared/atRest/askConfigurationFile';
 import { askResources } from '../../shared/atRest/askResources';
 import type { Connection } from '../../shared/connections/connection';
@@ -34,9 +37,6 @@ import {
 } from '../../shared/dialogs/dialogs';
 import { withCancellableProgress } from '../../shared/dialogs/progress';
 import type { Services } from '../../shared/services';
-import { shortened } from '../../../report/messageText';
-import { numberText } from '../../../report/numberText';
-import { markdownOfReport } from '../../../report/writers/reportMarkdown';
 import { findExistingEncryption } from './existingEncryption';
 import { showRollout } from './rolloutDocument';
 import { readRolloutFile } from './rolloutFile';

@@ -2,10 +2,20 @@ import { basename, dirname } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { readConfiguration, readHashedConfiguration } from '../../../capabilities/encryption/atRest/readConfiguration';
-import { isWrittenByAll, type RolloutFacts, rolloutActions } from '../../../capabilities/encryption/keyRollout/rolloutSteps';
+import {
+  isWrittenByAll,
+  type RolloutFacts,
+  rolloutActions,
+} from '../../../capabilities/encryption/keyRollout/rolloutSteps';
 import { canCreateNextFile, isComplete, rolloutView } from '../../../capabilities/encryption/keyRollout/rolloutView';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { loadEncryption } from '../../../core/lazy';
+import { commands } from '../../../manifest/commands';
+import { type ConnectionConfiguration, isCluster } from '../../../report/connectionConfiguration';
+import { errorSentence } from '../../../report/errors/errorSentences';
+import { numberText } from '../../../report/numberText';
+import type { ReportView } from '../../../report/reportView';
+import { authorOfReport } from '../../../report/writers/reportAuthor';
 import { askConfigurationFile } from '../../shared/atRest/askConfigurationFile';
 import { liveStore } from '../../shared/connections/connectedSource';
 import type { Connection } from '../../shared/connections/connection';
@@ -16,12 +26,6 @@ import { withCancellableProgress } from '../../shared/dialogs/progress';
 import { saveReport } from '../../shared/dialogs/saveReport';
 import { type ReportTab, ReportTabs } from '../../shared/panels/reportTabs';
 import type { Services } from '../../shared/services';
-import { commands } from '../../../manifest/commands';
-import { type ConnectionConfiguration, isCluster } from '../../../report/connectionConfiguration';
-import { errorSentence } from '../../../report/errors/errorSentences';
-import { numberText } from '../../../report/numberText';
-import type { ReportView } from '../../../report/reportView';
-import { authorOfReport } from '../../../report/writers/reportAuthor';
 import { createConfiguration } from './createConfiguration';
 import type { Rollout, RolloutMemory } from './rolloutMemory';
 import { RolloutRun } from './rolloutRun';

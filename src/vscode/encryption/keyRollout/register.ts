@@ -1,10 +1,10 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
+import { commands } from '../../../manifest/commands';
+import { rolloutScheme } from '../../../manifest/ids';
 import { registerCommand } from '../../shared/commandRegistry';
 import { registerTabs } from '../../shared/panels/registerTabs';
 import type { Services } from '../../shared/services';
-import { commands } from '../../../manifest/commands';
-import { rolloutScheme } from '../../../manifest/ids';
 
 /**
  * Registers the creation of EncryptionConfigurations, and the pages that follow their rollout.

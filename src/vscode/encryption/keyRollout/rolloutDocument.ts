@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { documentName } from '../../shared/dialogs/inertText';
 import { rolloutScheme } from '../../../manifest/ids';
+import { documentName } from '../../shared/dialogs/inertText';
 
 /** The Markdown preview that is built into VS Code. */
 const previewEditor = 'vscode.markdown.preview.editor';

@@ -1,5 +1,9 @@
 import { fileVersion } from '../../../capabilities/encryption/atRest/readConfiguration';
-import { checkSecretName, type RolloutFacts, type RolloutFile } from '../../../capabilities/encryption/keyRollout/rolloutSteps';
+import {
+  checkSecretName,
+  type RolloutFacts,
+  type RolloutFile,
+} from '../../../capabilities/encryption/keyRollout/rolloutSteps';
 import { maxServers, runningServers } from '../../../capabilities/encryption/keyRollout/runningServers';
 import { isOutage } from '../../../core/base/errors';
 import type { EncryptionConfiguration, KeyUseReport } from '../../../core/encryption';

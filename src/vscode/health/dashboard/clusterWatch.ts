@@ -3,9 +3,9 @@ import type { Disposable } from '../../../core/base/disposable';
 import { Emitter } from '../../../core/base/emitter';
 import type { ClusterFacts, MemberFacts } from '../../../core/health';
 import { leaderOf } from '../../../core/health/members/quorum';
-import { Poller } from '../../shared/connections/poller';
 import type { SampleHistory } from '../../../protocol/sampleHistory';
 import type { SampleView } from '../../../report/membersView';
+import { Poller } from '../../shared/connections/poller';
 import { ClusterMemory, GapMemory, type KnownMembers, MeasuresMemory } from './clusterMemory';
 import type { Sampler } from './memberSampler';
 

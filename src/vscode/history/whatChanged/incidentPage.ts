@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { incidentText, incidentView } from '../../../capabilities/history/whatChanged/incidentTimeline';
+import { shortened } from '../../../report/messageText';
+import { exportAction } from '../../../report/reportActions';
 import { chooseConnection } from '../../shared/dialogs/chooseConnection';
 import { showInformationMessage, showWarningMessage } from '../../shared/dialogs/dialogs';
 import { ReportTabs } from '../../shared/panels/reportTabs';
 import type { Services } from '../../shared/services';
-import { shortened } from '../../../report/messageText';
-import { exportAction } from '../../../report/reportActions';
 
 /** Shows the timeline of a connection. It does not connect: the cluster may be down. */
 export async function incidentPage(services: Services): Promise<ReportTabs<null>> {

@@ -1,6 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { type StoryInput, whatChangedCapability } from '../../../capabilities/history/whatChanged/whatChangedCapability';
+import {
+  type StoryInput,
+  whatChangedCapability,
+} from '../../../capabilities/history/whatChanged/whatChangedCapability';
 import { type Story, whatChangedView } from '../../../capabilities/history/whatChanged/whatChangedView';
 import { emptyBytes } from '../../../core/base/bytes';
 import { EtcdscopeError } from '../../../core/base/errors';
@@ -8,19 +11,19 @@ import { prefixRange } from '../../../core/base/keyValue';
 import type { StoryLine, StoryWrite } from '../../../core/inspection';
 import { keyText } from '../../../core/keyspace/keyText';
 import { readablePrefixes } from '../../../core/keyspace/readableKeyspace';
-import { connectedSource, readableParts } from '../../shared/connections/connectedSource';
-import { chooseConnection } from '../../shared/dialogs/chooseConnection';
-import { withCancellableProgress } from '../../shared/dialogs/progress';
-import { missingUri, uriFromKey } from '../../shared/targets/keyUri';
-import type { ReportKind } from '../../shared/panels/reportTabs';
-import type { Services } from '../../shared/services';
 import { lastSegment } from '../../../report/keyInput';
 import { shortened } from '../../../report/messageText';
 import { numberText, textLanguage } from '../../../report/numberText';
 import { againAction, exportAction } from '../../../report/reportActions';
 import type { ReportView } from '../../../report/reportView';
-import { causeText, effectTexts } from '../../../report/whatChangedTexts';
 import { dateTimeText, timeText } from '../../../report/timeText';
+import { causeText, effectTexts } from '../../../report/whatChangedTexts';
+import { connectedSource, readableParts } from '../../shared/connections/connectedSource';
+import { chooseConnection } from '../../shared/dialogs/chooseConnection';
+import { withCancellableProgress } from '../../shared/dialogs/progress';
+import type { ReportKind } from '../../shared/panels/reportTabs';
+import type { Services } from '../../shared/services';
+import { missingUri, uriFromKey } from '../../shared/targets/keyUri';
 import { askFilter, askSpan } from './whatChangedQuestions';
 
 interface ShownStory {

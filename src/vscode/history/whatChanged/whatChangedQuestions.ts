@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import { parseRevision, parseTime } from '../../../capabilities/history/resolveRevision';
 import type { StoryInput } from '../../../capabilities/history/whatChanged/whatChangedCapability';
+import { isCluster, isFile } from '../../../report/connectionConfiguration';
+import { shortened } from '../../../report/messageText';
 import type { Connection } from '../../shared/connections/connection';
 import { showInputBox, showQuickPick } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';
-import { isCluster, isFile } from '../../../report/connectionConfiguration';
-import { shortened } from '../../../report/messageText';
 
 type Span = Pick<StoryInput, 'from' | 'since' | 'until'>;
 

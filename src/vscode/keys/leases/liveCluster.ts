@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import type { EtcdStore } from '../../../core/etcd';
+import { type ConnectionConfiguration, isCluster } from '../../../report/connectionConfiguration';
 import { liveStore } from '../../shared/connections/connectedSource';
 import { chooseConnection } from '../../shared/dialogs/chooseConnection';
 import type { Services } from '../../shared/services';
-import { type ConnectionConfiguration, isCluster } from '../../../report/connectionConfiguration';
 
 export interface LiveCluster {
   readonly configuration: ConnectionConfiguration;

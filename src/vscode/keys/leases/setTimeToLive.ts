@@ -8,13 +8,13 @@ import { EtcdscopeError } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';
 import { readKey } from '../../../core/keyspace/readKey';
 import { parseDuration } from '../../../core/kubernetes/encode/readTime';
-import { showInformationMessage, showInputBox } from '../../shared/dialogs/dialogs';
-import { confirmAndApply, clusterToChange } from '../../shared/writes/clusterChanges';
-import { givenTarget } from '../../shared/targets/commandTarget';
-import type { KeyTarget } from '../../shared/targets/keyTarget';
-import type { Services } from '../../shared/services';
 import { durationText } from '../../../report/durationText';
 import { quoted } from '../../../report/keyInput';
+import { showInformationMessage, showInputBox } from '../../shared/dialogs/dialogs';
+import type { Services } from '../../shared/services';
+import { givenTarget } from '../../shared/targets/commandTarget';
+import type { KeyTarget } from '../../shared/targets/keyTarget';
+import { clusterToChange, confirmAndApply } from '../../shared/writes/clusterChanges';
 
 /** Seconds. etcd refuses longer leases (etcd-io/etcd, server/lease/lessor.go, MaxLeaseTTL). */
 const maxSeconds = 9_000_000_000;

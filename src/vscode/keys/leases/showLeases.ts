@@ -6,14 +6,14 @@ import { hexFromBytes } from '../../../core/base/bytes';
 import { leaseText } from '../../../core/base/keyValue';
 import type { Lease } from '../../../core/etcd/leases';
 import { keyText } from '../../../core/keyspace/keyText';
-import { showInformationMessage, showQuickPick } from '../../shared/dialogs/dialogs';
-import { withCancellableProgress } from '../../shared/dialogs/progress';
-import { confirmAndApply, clusterToChange } from '../../shared/writes/clusterChanges';
-import type { Services } from '../../shared/services';
 import { commands } from '../../../manifest/commands';
 import { durationText } from '../../../report/durationText';
 import { shortened } from '../../../report/messageText';
 import { keysText, numberText } from '../../../report/numberText';
+import { showInformationMessage, showQuickPick } from '../../shared/dialogs/dialogs';
+import { withCancellableProgress } from '../../shared/dialogs/progress';
+import type { Services } from '../../shared/services';
+import { clusterToChange, confirmAndApply } from '../../shared/writes/clusterChanges';
 import { chooseCluster, type LiveCluster } from './liveCluster';
 
 /** The maximum number of keys of a lease in a list. */

@@ -8,12 +8,12 @@ import {
 import { freeSpaceActions } from '../../../capabilities/maintenance/operations/freeSpaceView';
 import type { Disposable } from '../../../core/base/disposable';
 import type { FreeSpacePlan } from '../../../core/operations';
+import { isCluster } from '../../../report/connectionConfiguration';
+import { shortened } from '../../../report/messageText';
 import { liveStore } from '../../shared/connections/connectedSource';
 import { chooseConnection } from '../../shared/dialogs/chooseConnection';
 import { showInputBox } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';
-import { isCluster } from '../../../report/connectionConfiguration';
-import { shortened } from '../../../report/messageText';
 import { askHistoryToKeep } from './historyQuestion';
 import { OperationTabs } from './operationTabs';
 

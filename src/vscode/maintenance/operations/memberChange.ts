@@ -11,15 +11,15 @@ import type { OperationState } from '../../../capabilities/maintenance/operation
 import type { Disposable } from '../../../core/base/disposable';
 import { loadOperations } from '../../../core/lazy';
 import type { MemberChange, MemberPlan } from '../../../core/operations';
+import { commands } from '../../../manifest/commands';
+import { isCluster } from '../../../report/connectionConfiguration';
+import { shortened } from '../../../report/messageText';
 import { liveStore } from '../../shared/connections/connectedSource';
 import { chooseConnection } from '../../shared/dialogs/chooseConnection';
 import { showInformationMessage } from '../../shared/dialogs/dialogs';
 import { withCancellableProgress } from '../../shared/dialogs/progress';
-import { isMemberTarget } from '../../shared/targets/keyTarget';
 import type { Services } from '../../shared/services';
-import { commands } from '../../../manifest/commands';
-import { isCluster } from '../../../report/connectionConfiguration';
-import { shortened } from '../../../report/messageText';
+import { isMemberTarget } from '../../shared/targets/keyTarget';
 import { askForChange } from './memberQuestions';
 import { OperationTabs } from './operationTabs';
 

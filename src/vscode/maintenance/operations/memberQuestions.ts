@@ -3,8 +3,8 @@ import type { ChangeFacts } from '../../../capabilities/maintenance/operations/m
 import { changeLabel } from '../../../capabilities/maintenance/operations/memberTexts';
 import type { MemberFacts } from '../../../core/health';
 import type { MemberChange } from '../../../core/operations';
-import { showInformationMessage, showInputBox, showQuickPick } from '../../shared/dialogs/dialogs';
 import { nameText } from '../../../report/messageText';
+import { showInformationMessage, showInputBox, showQuickPick } from '../../shared/dialogs/dialogs';
 
 /**
  * Asks everything that a change of the members requires. Returns undefined if the user closes one of the questions.

@@ -1,6 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { type MadePlan, maxPlanAge, type OperationTexts } from '../../../capabilities/maintenance/operations/changeOfPlan';
+import {
+  type MadePlan,
+  maxPlanAge,
+  type OperationTexts,
+} from '../../../capabilities/maintenance/operations/changeOfPlan';
 import { type OperationState, operationActions } from '../../../capabilities/maintenance/operations/operationView';
 import { stepView } from '../../../capabilities/maintenance/operations/stepTexts';
 import type { Disposable } from '../../../core/base/disposable';
@@ -8,18 +12,18 @@ import { EtcdscopeError } from '../../../core/base/errors';
 import type { EtcdStore } from '../../../core/etcd';
 import { loadOperations } from '../../../core/lazy';
 import type { Plan, StepReport } from '../../../core/operations';
-import { liveStore } from '../../shared/connections/connectedSource';
-import { confirmDanger } from '../../shared/dialogs/confirmation';
-import { showInformationMessage, showWarningMessage } from '../../shared/dialogs/dialogs';
-import { withCancellableProgress } from '../../shared/dialogs/progress';
-import { confirmChange } from '../../shared/writes/confirmChange';
-import type { PanelName } from '../../shared/panels/pageList';
-import { type ReportTab, ReportTabs } from '../../shared/panels/reportTabs';
-import type { Services } from '../../shared/services';
 import { commands } from '../../../manifest/commands';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import { shortened } from '../../../report/messageText';
+import { liveStore } from '../../shared/connections/connectedSource';
+import { confirmDanger } from '../../shared/dialogs/confirmation';
+import { showInformationMessage, showWarningMessage } from '../../shared/dialogs/dialogs';
+import { withCancellableProgress } from '../../shared/dialogs/progress';
+import type { PanelName } from '../../shared/panels/pageList';
+import { type ReportTab, ReportTabs } from '../../shared/panels/reportTabs';
+import type { Services } from '../../shared/services';
+import { confirmChange } from '../../shared/writes/confirmChange';
 
 /** What distinguishes one kind of guided operation from the others. */
 export interface Operation<P extends Plan> extends OperationTexts<P> {

@@ -14,18 +14,18 @@ import type { EtcdStore } from '../../../core/etcd';
 import type { ClusterFacts, MemberFacts } from '../../../core/health';
 import { spaceOf } from '../../../core/health/members/memberSpace';
 import type { StepReport } from '../../../core/operations';
-import { connectedCluster } from '../../shared/connections/connectedSource';
-import { chooseConnection } from '../../shared/dialogs/chooseConnection';
-import { showInformationMessage, showQuickPick, showWarningMessage } from '../../shared/dialogs/dialogs';
-import { withCancellableProgress } from '../../shared/dialogs/progress';
-import { confirmed } from '../../shared/writes/clusterChanges';
-import { isMemberTarget } from '../../shared/targets/keyTarget';
-import type { Services } from '../../shared/services';
 import { isCluster } from '../../../report/connectionConfiguration';
 import { nameText, shortened } from '../../../report/messageText';
 import { textLanguage } from '../../../report/numberText';
 import { quantityText } from '../../../report/quantityText';
 import type { ReportSection } from '../../../report/reportView';
+import { connectedCluster } from '../../shared/connections/connectedSource';
+import { chooseConnection } from '../../shared/dialogs/chooseConnection';
+import { showInformationMessage, showQuickPick, showWarningMessage } from '../../shared/dialogs/dialogs';
+import { withCancellableProgress } from '../../shared/dialogs/progress';
+import type { Services } from '../../shared/services';
+import { isMemberTarget } from '../../shared/targets/keyTarget';
+import { confirmed } from '../../shared/writes/clusterChanges';
 import { askHistoryToKeep } from './historyQuestion';
 
 interface QuestionContext {

@@ -1,22 +1,26 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { ComparedConnection, ComparisonRequest, Side } from '../../../capabilities/recovery/compare/comparisonRequest';
+import type {
+  ComparedConnection,
+  ComparisonRequest,
+  Side,
+} from '../../../capabilities/recovery/compare/comparisonRequest';
 import { type DifferenceList, differenceKinds } from '../../../capabilities/recovery/compare/differenceList';
 import { emptyBytes, equalBytes } from '../../../core/base/bytes';
 import type { DifferenceKind } from '../../../core/keyspace/compare/compareKeyspaces';
 import { delimitersFrom, endingLike } from '../../../core/keyspace/delimiters';
 import { keyText } from '../../../core/keyspace/keyText';
-import type { Connection, Connections } from '../../shared/connections/connection';
-import { pickConnection } from '../../shared/dialogs/chooseConnection';
-import { showInputBox, showQuickPick } from '../../shared/dialogs/dialogs';
-import { pickSeveral } from '../../shared/dialogs/pickSeveral';
-import { askRevision } from '../../shared/dialogs/askRevision';
-import { isConnectionTarget, isPrefixTarget } from '../../shared/targets/keyTarget';
-import { delimiterOf } from '../../shared/settings';
 import { isFile, placeOf } from '../../../report/connectionConfiguration';
 import { prefixFromInput, prefixProblem, quoted } from '../../../report/keyInput';
 import { shortened } from '../../../report/messageText';
 import { numberText } from '../../../report/numberText';
+import type { Connection, Connections } from '../../shared/connections/connection';
+import { askRevision } from '../../shared/dialogs/askRevision';
+import { pickConnection } from '../../shared/dialogs/chooseConnection';
+import { showInputBox, showQuickPick } from '../../shared/dialogs/dialogs';
+import { pickSeveral } from '../../shared/dialogs/pickSeveral';
+import { delimiterOf } from '../../shared/settings';
+import { isConnectionTarget, isPrefixTarget } from '../../shared/targets/keyTarget';
 import { nameOf } from './openDifference';
 
 /**

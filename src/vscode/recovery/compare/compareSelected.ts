@@ -1,13 +1,13 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { keyText } from '../../../core/keyspace/keyText';
-import { etcdPrefixesOf } from '../../shared/connections/connection';
-import { showInformationMessage } from '../../shared/dialogs/dialogs';
-import { isKeyTarget, type KeyTarget, rowsOf } from '../../shared/targets/keyTarget';
-import { uriFromKey } from '../../shared/targets/keyUri';
-import type { Services } from '../../shared/services';
 import { lastSegment } from '../../../report/keyInput';
 import { shortened } from '../../../report/messageText';
+import { etcdPrefixesOf } from '../../shared/connections/connection';
+import { showInformationMessage } from '../../shared/dialogs/dialogs';
+import type { Services } from '../../shared/services';
+import { isKeyTarget, type KeyTarget, rowsOf } from '../../shared/targets/keyTarget';
+import { uriFromKey } from '../../shared/targets/keyUri';
 import { offerMessageType } from './offerMessageType';
 import { nameOf } from './openDifference';
 

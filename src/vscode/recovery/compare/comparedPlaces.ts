@@ -1,7 +1,7 @@
 import type { ComparisonRequest, Side } from '../../../capabilities/recovery/compare/comparisonRequest';
 import { hasTwoPrefixes } from '../../../capabilities/recovery/compare/comparisonRequest';
-import type { Connections } from '../../shared/connections/connection';
 import { quoted } from '../../../report/keyInput';
+import type { Connections } from '../../shared/connections/connection';
 import { nameOf } from './openDifference';
 
 type Sides = Pick<ComparisonRequest, 'left' | 'right' | 'prefix' | 'leftPrefix' | 'findsDeletedKeys'>;

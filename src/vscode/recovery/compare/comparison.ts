@@ -1,3 +1,4 @@
+import { prefixesOfSources } from '../../../capabilities/knownRegistries';
 import type { ComparedSource, CompareSourcesOptions } from '../../../capabilities/recovery/compare/compareSources';
 import { compareKey, compareSources } from '../../../capabilities/recovery/compare/compareSources';
 import type { ComparisonRequest, Side } from '../../../capabilities/recovery/compare/comparisonRequest';
@@ -6,7 +7,6 @@ import type { ListedDifference } from '../../../capabilities/recovery/compare/di
 import { DifferenceList, maxListed } from '../../../capabilities/recovery/compare/differenceList';
 import type { SearchedHistory } from '../../../capabilities/recovery/deleted/findDeleted';
 import { findDeleted } from '../../../capabilities/recovery/deleted/findDeleted';
-import { prefixesOfSources } from '../../../capabilities/knownRegistries';
 import type { Source } from '../../../capabilities/source';
 import { sourceAt } from '../../../capabilities/source';
 import { RecentMap } from '../../../core/base/collections';
@@ -15,10 +15,10 @@ import { Emitter } from '../../../core/base/emitter';
 import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../../core/base/errors';
 import type { KeyRange } from '../../../core/base/keyValue';
 import { Limiter } from '../../../core/base/limiter';
-import type { ValueCodec } from '../../../core/writes';
 import type { CompareProgress } from '../../../core/keyspace/compare/compareKeyspaces';
 import { mappedKey } from '../../../core/keyspace/compare/prefixMapping';
 import { keyText } from '../../../core/keyspace/keyText';
+import type { ValueCodec } from '../../../core/writes';
 
 export type ComparisonState =
   | { readonly kind: 'running' | 'done' | 'cancelled' }

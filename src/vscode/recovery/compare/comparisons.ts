@@ -1,7 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { valueCodec } from '../../../capabilities/encryption/atRest/connectionCodec';
-import type { ComparedConnection, ComparisonRequest, Side } from '../../../capabilities/recovery/compare/comparisonRequest';
+import type {
+  ComparedConnection,
+  ComparisonRequest,
+  Side,
+} from '../../../capabilities/recovery/compare/comparisonRequest';
 import { mappingFrom } from '../../../capabilities/recovery/compare/comparisonRequest';
 import {
   type DifferenceList,
@@ -14,19 +18,22 @@ import { hexFromBytes } from '../../../core/base/bytes';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { hasCode } from '../../../core/base/errors';
 import { isInNamespace, namespaceOfKey } from '../../../core/kubernetes/registryObjects';
+import { commands } from '../../../manifest/commands';
+import { numberText } from '../../../report/numberText';
 import { showError } from '../../shared/commandRegistry';
 import { connectedSource } from '../../shared/connections/connectedSource';
 import { pickWritableConnection } from '../../shared/dialogs/chooseConnection';
 import { showInformationMessage } from '../../shared/dialogs/dialogs';
 import { withCancellableProgress } from '../../shared/dialogs/progress';
 import { saveText } from '../../shared/dialogs/saveText';
+import type { Services } from '../../shared/services';
 import { givenTarget } from '../../shared/targets/commandTarget';
 import type { CopyTarget } from '../../shared/targets/copyTarget';
-import type { KeyChange } from '../../shared/writes/keyChanges';
 import { isDeletionTarget, type KeysTarget, rowsOf } from '../../shared/targets/keyTarget';
-import type { Services } from '../../shared/services';
-import { commands } from '../../../manifest/commands';
-import { numberText } from '../../../report/numberText';
+import type { KeyChange } from '../../shared/writes/keyChanges';
+import { askDeletedKeys, askRestoration } from '../restore/formerKeys';
+import { restoreKey } from '../restore/restoreKey';
+import { restoreKeys } from '../restore/restoreKeys';
 import { askComparison, askKinds, askText } from './askComparison';
 import { placeName } from './comparedPlaces';
 import { compareSelected } from './compareSelected';
@@ -34,10 +41,7 @@ import { Comparison } from './comparison';
 import { differenceDecorations, kindText } from './differenceItem';
 import { DifferencesView } from './differencesView';
 import type { DifferenceNode, DirectoryNode } from './differenceTree';
-import { askDeletedKeys, askRestoration } from '../restore/formerKeys';
 import { openDifference } from './openDifference';
-import { restoreKey } from '../restore/restoreKey';
-import { restoreKeys } from '../restore/restoreKeys';
 
 /** The number of calls of KMS plugins that a comparison can make for each side, to recognize restored objects. */
 const maxPluginCalls = 100;

@@ -2,9 +2,9 @@ import * as l10n from '@vscode/l10n';
 import { textFromBytes } from '../../../core/base/bytes';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { describeRegistryKey } from '../../../core/kubernetes/registryPath';
+import { shortened } from '../../../report/messageText';
 import { showInformationMessage } from '../../shared/dialogs/dialogs';
 import { entryOfKey, setMessageType } from '../../shared/values/messageTypes';
-import { shortened } from '../../../report/messageText';
 
 /** Offers the protobuf type of one side of a diff for the directory of the other. Without it, YAML is compared with a hex dump. */
 export async function offerMessageType(

@@ -4,14 +4,14 @@ import type { ComparisonRequest, Side } from '../../../capabilities/recovery/com
 import type { ListedDifference } from '../../../capabilities/recovery/compare/differenceList';
 import { hasCode } from '../../../core/base/errors';
 import { keyText } from '../../../core/keyspace/keyText';
+import { lastSegment } from '../../../report/keyInput';
+import { shortened } from '../../../report/messageText';
 import type { Connections } from '../../shared/connections/connection';
 import { etcdPrefixesOf } from '../../shared/connections/connection';
 import { revisionIn } from '../../shared/connections/revisionIn';
 import { showInformationMessage } from '../../shared/dialogs/dialogs';
-import { missingUri, uriFromKey } from '../../shared/targets/keyUri';
 import type { Services } from '../../shared/services';
-import { lastSegment } from '../../../report/keyInput';
-import { shortened } from '../../../report/messageText';
+import { missingUri, uriFromKey } from '../../shared/targets/keyUri';
 import { offerMessageType } from './offerMessageType';
 
 interface SideDocument {

@@ -1,22 +1,22 @@
 /** Comparisons that find what can be restored: former keys of a row in the tree, and keys that were deleted. */
 
 import * as l10n from '@vscode/l10n';
-import type { ComparedPart, ComparisonRequest } from '../../../capabilities/recovery/compare/comparisonRequest';
 import { knownRegistries } from '../../../capabilities/knownRegistries';
+import type { ComparedPart, ComparisonRequest } from '../../../capabilities/recovery/compare/comparisonRequest';
 import { emptyBytes } from '../../../core/base/bytes';
 import { keyText } from '../../../core/keyspace/keyText';
 import { unitedSpans } from '../../../core/keyspace/limitedReader';
 import { sharedPrefixLength } from '../../../core/keyspace/partition';
 import { namespaceOfKey } from '../../../core/kubernetes/registryObjects';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
+import { isCluster } from '../../../report/connectionConfiguration';
 import { shownSource } from '../../shared/connections/connectedSource';
 import type { Connection } from '../../shared/connections/connection';
 import { chooseConnection, pickConnection, pickWritableConnection } from '../../shared/dialogs/chooseConnection';
 import { showInformationMessage } from '../../shared/dialogs/dialogs';
+import type { Services } from '../../shared/services';
 import { isConnectionTarget, isDeletionTarget, isKeyTarget, isPrefixTarget } from '../../shared/targets/keyTarget';
 import { connectionIdOf, type KeysRow, keyRowsOf, rangeOfRow } from '../../shared/targets/selectedRows';
-import type { Services } from '../../shared/services';
-import { isCluster } from '../../../report/connectionConfiguration';
 
 export interface Restoration {
   readonly request: ComparisonRequest;

@@ -4,20 +4,25 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { RestoredObjects } from '../../../capabilities/recovery/restore/checkKept';
-import { checkKept, keptVerdict, restoredObjects, settlingTime } from '../../../capabilities/recovery/restore/checkKept';
+import {
+  checkKept,
+  keptVerdict,
+  restoredObjects,
+  settlingTime,
+} from '../../../capabilities/recovery/restore/checkKept';
 import { detailLines } from '../../../capabilities/recovery/restore/restoreCheckTexts';
 import { DisposableStore } from '../../../core/base/disposable';
 import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../../core/base/errors';
 import type { AppliedChange, RestorationCheck } from '../../../core/writes';
+import { keysText } from '../../../report/numberText';
 import { showError } from '../../shared/commandRegistry';
 import { liveStore } from '../../shared/connections/connectedSource';
 import { etcdPrefixesOf } from '../../shared/connections/connection';
 import { showInformationMessage, showWarningMessage, withProgress } from '../../shared/dialogs/dialogs';
 import { showPreview } from '../../shared/dialogs/showPreview';
+import type { Services } from '../../shared/services';
 import { requireGeneration } from '../../shared/writes/clusterChanges';
 import type { RecentWrite } from '../../shared/writes/recentWrites';
-import type { Services } from '../../shared/services';
-import { keysText } from '../../../report/numberText';
 
 /** Milliseconds after the restoration. */
 const usualDelays: readonly number[] = [5000, settlingTime];

@@ -1,19 +1,19 @@
 import * as vscode from 'vscode';
-import type { ComparisonRequest } from '../../../capabilities/recovery/compare/comparisonRequest';
-import type { ListedDifference } from '../../../capabilities/recovery/compare/differenceList';
 import { changeLine } from '../../../capabilities/keys/changeLines';
 import { errorAbout } from '../../../capabilities/keys/errorAbout';
+import type { ComparisonRequest } from '../../../capabilities/recovery/compare/comparisonRequest';
+import type { ListedDifference } from '../../../capabilities/recovery/compare/differenceList';
 import { keyRestoration, readFormerState } from '../../../capabilities/recovery/restore/keyRestoration';
 import { adoptPrefixes } from '../../../capabilities/recovery/restore/restoreSource';
 import { emptyBytes } from '../../../core/base/bytes';
 import { differenceOf } from '../../../core/keyspace/compare/compareKeyspaces';
-import { connectedSource } from '../../shared/connections/connectedSource';
-import { confirmAndApply, clusterToChange } from '../../shared/writes/clusterChanges';
-import { untilUnchanged } from '../../shared/writes/keyChanges';
-import type { KeyTarget } from '../../shared/targets/keyTarget';
-import type { Services } from '../../shared/services';
-import { loadDescribeChange } from '../../shared/values/messageTypes';
 import { commands } from '../../../manifest/commands';
+import { connectedSource } from '../../shared/connections/connectedSource';
+import type { Services } from '../../shared/services';
+import type { KeyTarget } from '../../shared/targets/keyTarget';
+import { loadDescribeChange } from '../../shared/values/messageTypes';
+import { clusterToChange, confirmAndApply } from '../../shared/writes/clusterChanges';
+import { untilUnchanged } from '../../shared/writes/keyChanges';
 import { closeDifference, openDifference } from '../compare/openDifference';
 import { followRestoration } from './restoreCheck';
 

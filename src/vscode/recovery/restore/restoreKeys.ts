@@ -1,17 +1,17 @@
 import * as l10n from '@vscode/l10n';
-import type { ComparisonRequest } from '../../../capabilities/recovery/compare/comparisonRequest';
 import { withoutOwnerText } from '../../../capabilities/keys/omittedObjects';
+import type { ComparisonRequest } from '../../../capabilities/recovery/compare/comparisonRequest';
 import { type ComparedKeys, keysRestoration } from '../../../capabilities/recovery/restore/keysRestoration';
 import { adoptPrefixes } from '../../../capabilities/recovery/restore/restoreSource';
 import { isOutage } from '../../../core/base/errors';
 import { prefixRange } from '../../../core/base/keyValue';
+import { keysText } from '../../../report/numberText';
 import { showError } from '../../shared/commandRegistry';
 import { connectedSource } from '../../shared/connections/connectedSource';
 import { showWarningMessage } from '../../shared/dialogs/dialogs';
 import { withCancellableProgress } from '../../shared/dialogs/progress';
-import { confirmAndApply, clusterToChange, requireGeneration } from '../../shared/writes/clusterChanges';
 import type { Services } from '../../shared/services';
-import { keysText } from '../../../report/numberText';
+import { clusterToChange, confirmAndApply, requireGeneration } from '../../shared/writes/clusterChanges';
 import { followRestoration } from './restoreCheck';
 
 /**

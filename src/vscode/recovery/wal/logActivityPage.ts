@@ -1,30 +1,30 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { areSameClusters } from '../../../capabilities/sameCluster';
-import type { Source } from '../../../capabilities/source';
 import { lostIn } from '../../../capabilities/recovery/logActivity/logActivity';
 import { logActivityCapability } from '../../../capabilities/recovery/logActivity/logActivityCapability';
 import {
   browsedRevision,
   groupsOf,
-  selectedSpan,
   type LogActivityContent,
   logActivityActions,
   logActivityView,
+  selectedSpan,
 } from '../../../capabilities/recovery/logActivity/logActivityView';
+import { areSameClusters } from '../../../capabilities/sameCluster';
+import type { Source } from '../../../capabilities/source';
 import { emptyBytes } from '../../../core/base/bytes';
 import { addEtcdPrefixes, registryPrefixes } from '../../../core/kubernetes/registryPath';
+import { commands } from '../../../manifest/commands';
+import { type ConnectionConfiguration, isFile } from '../../../report/connectionConfiguration';
+import { shortened } from '../../../report/messageText';
 import { connectedSource } from '../../shared/connections/connectedSource';
 import type { Connections } from '../../shared/connections/connection';
 import { chooseConnection } from '../../shared/dialogs/chooseConnection';
 import { withCancellableProgress } from '../../shared/dialogs/progress';
-import type { DeletionTarget } from '../../shared/targets/keyTarget';
 import type { ReportKind, ReportTab } from '../../shared/panels/reportTabs';
 import type { Services } from '../../shared/services';
 import { delimiterOf } from '../../shared/settings';
-import { commands } from '../../../manifest/commands';
-import { type ConnectionConfiguration, isFile } from '../../../report/connectionConfiguration';
-import { shortened } from '../../../report/messageText';
+import type { DeletionTarget } from '../../shared/targets/keyTarget';
 
 /** Timelines of files, one tab per file: when was it written to, what was deleted, and how to get that back. */
 export function logActivityPage(services: Services): ReportKind<LogActivityContent> {

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { commands } from '../../../manifest/commands';
 import { showQuickPick } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';
-import { commands } from '../../../manifest/commands';
 
 /**
  * Opens the copy of a write-ahead log like a snapshot, and shows its timeline. Returns true if it is open.

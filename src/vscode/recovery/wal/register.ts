@@ -1,8 +1,8 @@
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
+import { commands } from '../../../manifest/commands';
 import { registerCommand } from '../../shared/commandRegistry';
 import { registerReport } from '../../shared/panels/registerTabs';
 import type { Services } from '../../shared/services';
-import { commands } from '../../../manifest/commands';
 
 /** Registers the commands that find what was deleted or changed hours ago, in the write-ahead log of a member. */
 export function register(services: Services): Disposable {

@@ -5,13 +5,13 @@ import { hasCode } from '../../../core/base/errors';
 import { prefixRange } from '../../../core/base/keyValue';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { keyText } from '../../../core/keyspace/keyText';
-import { shownSource } from '../../shared/connections/connectedSource';
-import { chooseConnection } from '../../shared/dialogs/chooseConnection';
-import { isKeyTarget, isPrefixTarget, type KeyTarget, type PrefixTarget } from '../../shared/targets/keyTarget';
-import { isObjectSearch, type SearchTarget } from '../../shared/targets/objectSearch';
-import type { Services } from '../../shared/services';
 import { commands } from '../../../manifest/commands';
 import { shortened } from '../../../report/messageText';
+import { shownSource } from '../../shared/connections/connectedSource';
+import { chooseConnection } from '../../shared/dialogs/chooseConnection';
+import type { Services } from '../../shared/services';
+import { isKeyTarget, isPrefixTarget, type KeyTarget, type PrefixTarget } from '../../shared/targets/keyTarget';
+import { isObjectSearch, type SearchTarget } from '../../shared/targets/objectSearch';
 import { KeyPathPick } from './keyPathPick';
 
 /**

@@ -3,8 +3,8 @@ import * as vscode from 'vscode';
 import { DisposableStore } from '../../../core/base/disposable';
 import type { ValueQuery } from '../../../core/inspection';
 import { loadInspection } from '../../../core/lazy';
-import { createQuickPick } from '../../shared/dialogs/dialogs';
 import { keysText } from '../../../report/numberText';
+import { createQuickPick } from '../../shared/dialogs/dialogs';
 
 interface QueryItem extends vscode.QuickPickItem {
   readonly query: ValueQuery;

@@ -1,15 +1,15 @@
 import * as l10n from '@vscode/l10n';
 import { hexFromBytes } from '../../../core/base/bytes';
 import { type KeyRange, prefixRange } from '../../../core/base/keyValue';
-import type { Rewrite } from '../../../core/writes';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
+import type { Rewrite } from '../../../core/writes';
+import { quoted } from '../../../report/keyInput';
+import { shortened } from '../../../report/messageText';
+import { keysText } from '../../../report/numberText';
 import { readableReader } from '../../shared/connections/connectedSource';
 import { canWriteKey, readWritePermissions } from '../../shared/connections/writePermissions';
 import { showInformationMessage, showInputBox } from '../../shared/dialogs/dialogs';
 import { withCancellableProgress } from '../../shared/dialogs/progress';
-import { confirmAndApply, clusterToChange, requireGeneration } from '../../shared/writes/clusterChanges';
-import { unsavedKey } from '../../shared/writes/unsavedKey';
-import { skippedSentences } from '../../shared/replacements/skippedSentences';
 import {
   type LeftOut,
   type PlannedReplacements,
@@ -21,12 +21,12 @@ import {
 } from '../../shared/replacements/planReplacements';
 import type { TextChange, ValueReplacer } from '../../shared/replacements/replaceInValue';
 import { reviewReplacements } from '../../shared/replacements/reviewReplacements';
+import { skippedSentences } from '../../shared/replacements/skippedSentences';
 import { replacementChange } from '../../shared/replacements/writeReplacements';
 import type { Services } from '../../shared/services';
 import { loadMessageTypes } from '../../shared/values/messageTypes';
-import { quoted } from '../../../report/keyInput';
-import { shortened } from '../../../report/messageText';
-import { keysText } from '../../../report/numberText';
+import { clusterToChange, confirmAndApply, requireGeneration } from '../../shared/writes/clusterChanges';
+import { unsavedKey } from '../../shared/writes/unsavedKey';
 import type { ValueSearch } from './valueSearch';
 
 /**

@@ -7,6 +7,11 @@ import { type Disposable, DisposableStore } from '../../../core/base/disposable'
 import type { FoundLine, FoundValue } from '../../../core/inspection';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
+import { contextKeys, views } from '../../../manifest/ids';
+import { errorSentence } from '../../../report/errors/errorSentences';
+import { shortened } from '../../../report/messageText';
+import { keysText, numberText } from '../../../report/numberText';
+import { visible } from '../../../report/writers/markdownText';
 import { setContext } from '../../shared/commandRegistry';
 import type { Connections } from '../../shared/connections/connection';
 import { etcdPrefixesOf } from '../../shared/connections/connection';
@@ -16,11 +21,6 @@ import { keepsFocus } from '../../shared/targets/keepsFocus';
 import { appearanceOfKey } from '../../shared/targets/keyAppearance';
 import type { KeyTarget } from '../../shared/targets/keyTarget';
 import { uriFromKey } from '../../shared/targets/keyUri';
-import { contextKeys, views } from '../../../manifest/ids';
-import { errorSentence } from '../../../report/errors/errorSentences';
-import { shortened } from '../../../report/messageText';
-import { keysText, numberText } from '../../../report/numberText';
-import { visible } from '../../../report/writers/markdownText';
 import { maxFound, type ValueSearch } from './valueSearch';
 
 /** The row of a key. It is a `KeyTarget`, so that commands for keys accept it. */

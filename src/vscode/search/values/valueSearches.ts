@@ -7,14 +7,14 @@ import { type Disposable, DisposableStore } from '../../../core/base/disposable'
 import { countKeys } from '../../../core/keyspace/countKeys';
 import { keyText } from '../../../core/keyspace/keyText';
 import { loadInspection } from '../../../core/lazy';
+import { shortened } from '../../../report/messageText';
 import { shownSource } from '../../shared/connections/connectedSource';
 import { chooseConnection } from '../../shared/dialogs/chooseConnection';
+import type { Services } from '../../shared/services';
 import { focusedRows } from '../../shared/targets/focusedRow';
 import { isConnectionTarget, isKeyTarget, isPrefixTarget, rowsOf } from '../../shared/targets/keyTarget';
 import { directoryFromUri } from '../../shared/targets/keyUri';
-import type { Services } from '../../shared/services';
 import { loadMessageTypes } from '../../shared/values/messageTypes';
-import { shortened } from '../../../report/messageText';
 import { askQuery } from './askQuery';
 import { ResultsView } from './resultsView';
 import { type SearchRequest, ValueSearch } from './valueSearch';

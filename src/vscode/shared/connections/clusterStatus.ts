@@ -4,15 +4,15 @@ import {
   bySeverity,
   byUrgency,
   type CheckResult,
-  isAboutAvailability,
   type ClusterSummary,
+  isAboutAvailability,
   summaryOfCluster,
 } from '../../../capabilities/health/overview/clusterSummary';
 import {
-  type SavedCheck,
-  type SavedSubject,
   type ResultsOfCluster,
   resultsOf,
+  type SavedCheck,
+  type SavedSubject,
   withResult,
 } from '../../../capabilities/health/overview/savedResults';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';

@@ -5,10 +5,10 @@ import { commands } from '../../../manifest/commands';
 import { isFile, placeOf } from '../../../report/connectionConfiguration';
 import { shortened } from '../../../report/messageText';
 import type { Connection, Connections } from '../connections/connection';
-import { selectedTarget } from '../targets/commandTarget';
-import { isConnectionTarget } from '../targets/keyTarget';
 import { connectionOfActiveTab } from '../panels/openTabs';
 import type { Services } from '../services';
+import { selectedTarget } from '../targets/commandTarget';
+import { isConnectionTarget } from '../targets/keyTarget';
 import { showInformationMessage, showQuickPick } from './dialogs';
 
 type Remedies = readonly (readonly [label: string, command: string])[];

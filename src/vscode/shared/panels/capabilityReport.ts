@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import { decrypting } from '../../../capabilities/encryption/atRest/decrypting';
 import type { Capability } from '../../../capabilities/capability';
+import { decrypting } from '../../../capabilities/encryption/atRest/decrypting';
 import type { SavedSubject } from '../../../capabilities/health/overview/savedResults';
 import type { Source } from '../../../capabilities/source';
 import { currentStore } from '../../../capabilities/source';

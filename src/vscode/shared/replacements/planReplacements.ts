@@ -2,11 +2,11 @@ import { hexFromBytes } from '../../../core/base/bytes';
 import type { CallOptions, KeyValue } from '../../../core/base/keyValue';
 import { prefixRange } from '../../../core/base/keyValue';
 import { yieldIfDue } from '../../../core/base/yieldIfDue';
-import type { CopyRewrite, RewriteRequest } from '../../../core/writes';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import type { MessageTypeOf } from '../../../core/kubernetes/messages/messageType';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { loadChanges, loadInspection } from '../../../core/lazy';
+import type { CopyRewrite, RewriteRequest } from '../../../core/writes';
 import { type Excerpt, excerptsOf } from './excerpts';
 import { type SkipReason, type TextChange, type ValueReplacer, valueReplacer } from './replaceInValue';
 

@@ -6,9 +6,9 @@ import { bypassLine, connectionLine } from '../../../capabilities/keys/changeLin
 import { groupSentences, type OutcomeGroup } from '../../../capabilities/keys/outcomeSentences';
 import { maxUndoBytes, rangeAround } from '../../../capabilities/keys/undoableWrite';
 import { prefixRange } from '../../../core/base/keyValue';
-import type { AppliedChange, Rewrite, RewriteReport, RewriteRequest } from '../../../core/writes';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { loadChanges } from '../../../core/lazy';
+import type { AppliedChange, Rewrite, RewriteReport, RewriteRequest } from '../../../core/writes';
 import { keysText, numberText } from '../../../report/numberText';
 import { skippedSentences } from './skippedSentences';
 

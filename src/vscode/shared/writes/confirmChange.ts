@@ -1,4 +1,9 @@
-import { type ChangeExtent, type ChangeTarget, textToType, typingPrompt } from '../../../capabilities/typedConfirmation';
+import {
+  type ChangeExtent,
+  type ChangeTarget,
+  textToType,
+  typingPrompt,
+} from '../../../capabilities/typedConfirmation';
 import { confirmByTyping } from '../dialogs/confirmation';
 
 /**

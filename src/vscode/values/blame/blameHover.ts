@@ -3,24 +3,24 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import {
   agoText,
+  fieldNotes,
   fieldWrites,
   historyNotes,
-  fieldNotes,
   valueText,
   whenText,
   whoText,
 } from '../../../capabilities/history/blame/blameTexts';
 import { utcSpanText } from '../../../capabilities/history/historyStart';
 import { loadBlame } from '../../../core/lazy';
+import { commands } from '../../../manifest/commands';
+import { nameText } from '../../../report/messageText';
+import { numberText } from '../../../report/numberText';
+import { revisionText } from '../../../report/revisionText';
 import { commandLink } from '../../shared/dialogs/commandLink';
 import { showInformationMessage } from '../../shared/dialogs/dialogs';
 import { appendPlainText } from '../../shared/dialogs/inertText';
 import { nameOfDocument } from '../../shared/targets/documentTitle';
 import { targetFromUri, uriFromKey } from '../../shared/targets/keyUri';
-import { commands } from '../../../manifest/commands';
-import { nameText } from '../../../report/messageText';
-import { numberText } from '../../../report/numberText';
-import { revisionText } from '../../../report/revisionText';
 import { findOpenDocument } from '../openDocuments';
 import { type BlamedDocuments, blameLine } from './blamedDocuments';
 

@@ -5,11 +5,11 @@ import { type FieldWrite, fieldWrites, lineText } from '../../../capabilities/hi
 import type { KeyStates } from '../../../capabilities/history/blame/keyStates';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { yieldIfDue } from '../../../core/base/yieldIfDue';
+import { keyScheme } from '../../../manifest/ids';
+import { durationText } from '../../../report/durationText';
 import { showInformationMessage } from '../../shared/dialogs/dialogs';
 import type { Log } from '../../shared/log';
 import { showsBlame } from '../../shared/settings';
-import { keyScheme } from '../../../manifest/ids';
-import { durationText } from '../../../report/durationText';
 import { onDidCloseEditors } from '../openDocuments';
 import { type BlamedDocuments, type BlamedLine, blameLine, type ParsedFields } from './blamedDocuments';
 

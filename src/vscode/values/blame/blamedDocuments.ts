@@ -18,8 +18,8 @@ import type { FieldLine } from '../../../core/kubernetes/blame';
 import { valueOfNode } from '../../../core/kubernetes/encode/textNode';
 import { loadBlame, loadKubernetesThread } from '../../../core/lazy';
 import { otherFiles } from '../../shared/connections/connectedSource';
-import { targetFromUri } from '../../shared/targets/keyUri';
 import type { Services } from '../../shared/services';
+import { targetFromUri } from '../../shared/targets/keyUri';
 import type { DocumentStates } from '../documentStates';
 import { onDidCloseEditors } from '../openDocuments';
 

@@ -1,9 +1,9 @@
 import * as vscode from 'vscode';
 import { isObjectKey } from '../../../capabilities/values/documentFormat';
 import type { Disposable } from '../../../core/base/disposable';
+import { keyScheme, kubernetesSource } from '../../../manifest/ids';
 import { etcdPrefixesOf } from '../../shared/connections/connection';
 import type { Services } from '../../shared/services';
-import { keyScheme, kubernetesSource } from '../../../manifest/ids';
 import type { DocumentStates } from '../documentStates';
 import { findTarget } from '../fileSystem/fileOfKey';
 import type { ObjectDocument } from './fieldProviders';

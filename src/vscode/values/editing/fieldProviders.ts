@@ -17,13 +17,13 @@ import {
 } from '../../../core/kubernetes/editing/proposals';
 import { type QuickFix, quickFixesAt } from '../../../core/kubernetes/editing/quickFixes';
 import type { JsonValue } from '../../../core/kubernetes/json';
+import { firstNames } from '../../../report/firstTexts';
+import { shortened, withoutControls } from '../../../report/messageText';
 import { etcdPrefixesOf } from '../../shared/connections/connection';
 import { readerIfAvailable } from '../../shared/connections/readerIfAvailable';
 import { appendPlainText } from '../../shared/dialogs/inertText';
-import type { KeyTarget } from '../../shared/targets/keyTarget';
 import type { Services } from '../../shared/services';
-import { firstNames } from '../../../report/firstTexts';
-import { shortened, withoutControls } from '../../../report/messageText';
+import type { KeyTarget } from '../../shared/targets/keyTarget';
 
 /** A document that shows an object. */
 export interface ObjectDocument {

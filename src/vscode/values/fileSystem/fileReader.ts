@@ -2,8 +2,8 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { hasCode } from '../../../core/base/errors';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import type { Connection, Connections } from '../../shared/connections/connection';
 import { shortened } from '../../../report/messageText';
+import type { Connection, Connections } from '../../shared/connections/connection';
 
 /**
  * Returns the reader for a file that VS Code reads. VS Code also reads files without any user action, such as documents that it

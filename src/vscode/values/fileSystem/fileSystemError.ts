@@ -5,12 +5,12 @@ import { editProblemSentence } from '../../../capabilities/values/editProblemSen
 import { type EtcdscopeError, hasCode } from '../../../core/base/errors';
 import { keyText } from '../../../core/keyspace/keyText';
 import { type EditError, isEditError } from '../../../core/kubernetes/encode/editError';
-import type { Connections } from '../../shared/connections/connection';
-import { showErrorMessage, showInformationMessage } from '../../shared/dialogs/dialogs';
-import { withoutLinks } from '../../shared/dialogs/inertText';
 import { commands } from '../../../manifest/commands';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import { shortened } from '../../../report/messageText';
+import type { Connections } from '../../shared/connections/connection';
+import { showErrorMessage, showInformationMessage } from '../../shared/dialogs/dialogs';
+import { withoutLinks } from '../../shared/dialogs/inertText';
 import { findOpenDocument, hasEditor } from '../openDocuments';
 import { findTarget } from './fileOfKey';
 

@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import type * as vscode from 'vscode';
 import type { ObjectForm } from '../../../capabilities/values/documentFormat';
 import type { KeyValue } from '../../../core/base/keyValue';
 import type { DocumentOptions } from '../../shared/targets/keyUri';

@@ -7,10 +7,10 @@ import { type Disposable, DisposableStore } from '../../../core/base/disposable'
 import { hasCode } from '../../../core/base/errors';
 import { keyText } from '../../../core/keyspace/keyText';
 import { isEditError } from '../../../core/kubernetes/encode/editError';
-import type { DocumentTarget } from '../../shared/targets/keyUri';
-import type { Services } from '../../shared/services';
 import { binaryLanguage } from '../../../manifest/ids';
 import { quoted } from '../../../report/keyInput';
+import type { Services } from '../../shared/services';
+import type { DocumentTarget } from '../../shared/targets/keyUri';
 import type { TextOrigin } from '../documentStates';
 import { findOpenDocument, openDocuments } from '../openDocuments';
 import { AutomaticSaves } from '../saving/automaticSaves';

@@ -5,8 +5,8 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
-import { showWarningMessage } from '../../shared/dialogs/dialogs';
 import { rawBytesScheme } from '../../../manifest/ids';
+import { showWarningMessage } from '../../shared/dialogs/dialogs';
 import type { OnceNotice } from '../onceNotice';
 import { secretLanguages } from '../opening/documentLanguage';
 import { implicitContext, placesThatReadEditors } from './chatContext';

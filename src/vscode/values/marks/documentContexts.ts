@@ -1,9 +1,9 @@
 import * as vscode from 'vscode';
 import { hasEncodedData } from '../../../capabilities/values/documentFormat';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
-import { setContext } from '../../shared/commandRegistry';
 import type { ContextKey } from '../../../manifest/ids';
 import { contextKeys } from '../../../manifest/ids';
+import { setContext } from '../../shared/commandRegistry';
 import type { DocumentStates } from '../documentStates';
 import { openDocuments } from '../openDocuments';
 import type { DocumentFacts } from '../opening/loadedDocument';

@@ -3,10 +3,10 @@ import { type Disposable, DisposableStore } from '../../../core/base/disposable'
 import type { KeyValue } from '../../../core/base/keyValue';
 import { isInRange } from '../../../core/keyspace/partition';
 import { readKey } from '../../../core/keyspace/readKey';
-import type { Connection } from '../../shared/connections/connection';
-import { targetFromUri, uriFromKey } from '../../shared/targets/keyUri';
-import type { Services } from '../../shared/services';
 import { keyScheme } from '../../../manifest/ids';
+import type { Connection } from '../../shared/connections/connection';
+import type { Services } from '../../shared/services';
+import { targetFromUri, uriFromKey } from '../../shared/targets/keyUri';
 import type { DocumentStates, KeyNews } from '../documentStates';
 import type { KeyFileSystem } from '../fileSystem/keyFileSystem';
 import { findOpenDocument, isKeyDocument, openDocuments } from '../openDocuments';

@@ -5,12 +5,12 @@ import { hasEncodedData } from '../../../capabilities/values/documentFormat';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { type EtcdscopeError, isOutage } from '../../../core/base/errors';
 import { hasEntries } from '../../../core/kubernetes/dataEntries';
-import type { Connection, Connections } from '../../shared/connections/connection';
-import { FollowedConnections } from '../../shared/connections/followedConnections';
-import { targetFromUri } from '../../shared/targets/keyUri';
 import { commands } from '../../../manifest/commands';
 import { keyScheme } from '../../../manifest/ids';
 import { numberText } from '../../../report/numberText';
+import type { Connection, Connections } from '../../shared/connections/connection';
+import { FollowedConnections } from '../../shared/connections/followedConnections';
+import { targetFromUri } from '../../shared/targets/keyUri';
 import type { DocumentStates, KeyNews } from '../documentStates';
 import { urisOf } from '../openDocuments';
 

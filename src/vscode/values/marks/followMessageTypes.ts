@@ -1,10 +1,10 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
+import { settings } from '../../../manifest/ids';
 import type { Connections } from '../../shared/connections/connection';
 import { etcdPrefixesOf } from '../../shared/connections/connection';
 import { entryOfKey, messageTypeEntries } from '../../shared/values/messageTypes';
 import { watchFile } from '../../shared/watchFile';
-import { settings } from '../../../manifest/ids';
 import { findTarget } from '../fileSystem/fileOfKey';
 import type { KeyFileSystem } from '../fileSystem/keyFileSystem';
 import { openDocuments } from '../openDocuments';

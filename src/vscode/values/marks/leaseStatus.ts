@@ -3,10 +3,10 @@ import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { leaseText } from '../../../core/base/keyValue';
 import type { Lease } from '../../../core/etcd/leases';
-import { StatusBarEntry } from '../../shared/dialogs/dialogs';
-import type { Services } from '../../shared/services';
 import { commands } from '../../../manifest/commands';
 import { durationText } from '../../../report/durationText';
+import { StatusBarEntry } from '../../shared/dialogs/dialogs';
+import type { Services } from '../../shared/services';
 import type { DocumentStates } from '../documentStates';
 
 /** Milliseconds between two reads of the lease, because other clients can keep it alive at any time. */

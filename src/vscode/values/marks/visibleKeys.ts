@@ -1,10 +1,10 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import type { EtcdStore } from '../../../core/etcd';
+import type { Services } from '../../shared/services';
 import { followKey } from '../../shared/targets/followKey';
 import type { KeyTarget } from '../../shared/targets/keyTarget';
 import { targetFromUri, uriFromKey } from '../../shared/targets/keyUri';
-import type { Services } from '../../shared/services';
 import { isKeyDocument } from '../openDocuments';
 
 /** Maximum number of keys that are watched at once. More editors do not fit on a screen. */

@@ -3,9 +3,9 @@ import * as vscode from 'vscode';
 import type { ObjectForm } from '../../../capabilities/values/documentFormat';
 import { RecentMap } from '../../../core/base/collections';
 import { EtcdscopeError } from '../../../core/base/errors';
+import { keyScheme } from '../../../manifest/ids';
 import { showInformationMessage } from '../../shared/dialogs/dialogs';
 import { objectSettings } from '../../shared/values/objectSettings';
-import { keyScheme } from '../../../manifest/ids';
 import { findOpenDocument, openDocuments } from '../openDocuments';
 
 /** Maximum number of documents, which are all open. One that is evicted uses the settings again. */

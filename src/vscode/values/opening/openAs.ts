@@ -5,14 +5,14 @@ import { editModeOf, hasEncodedData, isEditableAsBytes } from '../../../capabili
 import { layersText } from '../../../core/kubernetes/layers/layer';
 import { describeRegistryKey } from '../../../core/kubernetes/registryPath';
 import { loadKubernetes, loadKubernetesThread } from '../../../core/lazy';
+import { commands } from '../../../manifest/commands';
 import { etcdPrefixesOf } from '../../shared/connections/connection';
 import { showInformationMessage, showQuickPick } from '../../shared/dialogs/dialogs';
+import type { Services } from '../../shared/services';
 import { givenTarget } from '../../shared/targets/commandTarget';
 import { titleOfDocument } from '../../shared/targets/documentTitle';
 import { type DocumentFormat, uriFromKey } from '../../shared/targets/keyUri';
-import type { Services } from '../../shared/services';
 import { loadMessageType } from '../../shared/values/messageTypes';
-import { commands } from '../../../manifest/commands';
 import type { KeyFileSystem } from '../fileSystem/keyFileSystem';
 import { type ChosenForm, chooseForm, type ObjectForms } from './objectForms';
 import { pickEncoding } from './pickEncoding';

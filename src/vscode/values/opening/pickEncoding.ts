@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
+import { shortened } from '../../../report/messageText';
 import { showQuickPick } from '../../shared/dialogs/dialogs';
 import { fromEncoding } from '../../shared/values/textEncoding';
-import { shortened } from '../../../report/messageText';
 import type { ChosenForm } from './objectForms';
 
 /** By their names in VS Code, which knows more of them. Labels are proper names. */

@@ -8,9 +8,9 @@ import { descriptorOf, registryOf } from '../../../core/kubernetes/messages/mess
 import { matchesPrefix } from '../../../core/kubernetes/messages/messageType';
 import type { SchemaFile } from '../../../core/kubernetes/messages/readSchemaFile';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
+import { shortened } from '../../../report/messageText';
 import { showInformationMessage, showInputBox, showQuickPick } from '../../shared/dialogs/dialogs';
 import { entryOfKey, loadSchemaFile, messageTypeEntries, setMessageType } from '../../shared/values/messageTypes';
-import { shortened } from '../../../report/messageText';
 
 /** Maximum number of `.proto` files of the workspace to offer. */
 const maxOffered = 200;

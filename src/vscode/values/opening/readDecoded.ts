@@ -4,8 +4,8 @@ import { readKey } from '../../../core/keyspace/readKey';
 import type { DecodedValue } from '../../../core/kubernetes';
 import { loadKubernetesThread } from '../../../core/lazy';
 import { etcdPrefixesOf } from '../../shared/connections/connection';
-import type { KeyTarget } from '../../shared/targets/keyTarget';
 import type { Services } from '../../shared/services';
+import type { KeyTarget } from '../../shared/targets/keyTarget';
 
 export interface DecodedKey {
   readonly keyValue: KeyValue;

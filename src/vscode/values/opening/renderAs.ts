@@ -5,8 +5,8 @@ import { bytesFromText } from '../../../core/base/bytes';
 import type { DecodedValue } from '../../../core/kubernetes';
 import { readStructure } from '../../../core/kubernetes/protobuf/structure';
 import { structureLines } from '../../../core/kubernetes/render/renderStructure';
-import type { DocumentFormat } from '../../shared/targets/keyUri';
 import { binaryLanguage } from '../../../manifest/ids';
+import type { DocumentFormat } from '../../shared/targets/keyUri';
 import type { RenderedValue } from './loadedDocument';
 import { aboutValue, type RenderTools, renderObject } from './renderDocument';
 

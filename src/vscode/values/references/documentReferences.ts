@@ -4,8 +4,8 @@ import type { FieldPlace, LocatedReferences, Reference } from '../../../core/kub
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { loadKubernetesThread } from '../../../core/lazy';
 import { etcdPrefixesOf } from '../../shared/connections/connection';
-import { type DocumentTarget, targetFromUri } from '../../shared/targets/keyUri';
 import type { Services } from '../../shared/services';
+import { type DocumentTarget, targetFromUri } from '../../shared/targets/keyUri';
 
 /** The references at a position in a document. */
 export interface PointedReferences {

@@ -5,12 +5,12 @@ import { yieldIfDue } from '../../../core/base/yieldIfDue';
 import type { ObjectUser } from '../../../core/inspection';
 import { ObjectText } from '../../../core/kubernetes/editing/objectText';
 import { loadInspection, loadKubernetes, loadKubernetesThread } from '../../../core/lazy';
+import { quoted } from '../../../report/keyInput';
 import { withCancellableProgress } from '../../shared/dialogs/progress';
+import type { Services } from '../../shared/services';
 import type { KeyTarget } from '../../shared/targets/keyTarget';
 import { uriFromKey } from '../../shared/targets/keyUri';
-import type { Services } from '../../shared/services';
 import { objectSettings } from '../../shared/values/objectSettings';
-import { quoted } from '../../../report/keyInput';
 import { usersText } from './usersText';
 
 export interface FoundUsers {

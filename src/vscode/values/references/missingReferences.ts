@@ -5,11 +5,11 @@ import { isObjectKey } from '../../../capabilities/values/documentFormat';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { isEtcdscopeError } from '../../../core/base/errors';
 import { keyText } from '../../../core/keyspace/keyText';
+import { kubernetesSource } from '../../../manifest/ids';
+import { shortened } from '../../../report/messageText';
 import { etcdPrefixesOf } from '../../shared/connections/connection';
 import { readerIfAvailable } from '../../shared/connections/readerIfAvailable';
 import type { Services } from '../../shared/services';
-import { kubernetesSource } from '../../../manifest/ids';
-import { shortened } from '../../../report/messageText';
 import { parse, targetOf } from './documentReferences';
 import { lookUpReferences } from './lookUpReferences';
 

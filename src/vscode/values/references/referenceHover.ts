@@ -4,9 +4,9 @@ import type { ObjectDetails } from '../../../capabilities/keys/objectDetails';
 import { detailSentences } from '../../../capabilities/keys/objectDetailTexts';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { Reference } from '../../../core/kubernetes/references';
-import { appendPlainText } from '../../shared/dialogs/inertText';
 import { shortened } from '../../../report/messageText';
 import { numberText } from '../../../report/numberText';
+import { appendPlainText } from '../../shared/dialogs/inertText';
 
 /** A reference, and what is known about the key that it refers to. */
 export interface ReferenceState {

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
-import type { Services } from '../../shared/services';
 import { keyScheme } from '../../../manifest/ids';
+import type { Services } from '../../shared/services';
 
 /** Registers what follows the references between objects. Its code loads with the first document of a key. */
 export function register(services: Services): Disposable {

@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { keyText } from '../../../core/keyspace/keyText';
-import type { Connection, Connections } from '../../shared/connections/connection';
-import { showWarningMessage } from '../../shared/dialogs/dialogs';
-import { uriFromKey } from '../../shared/targets/keyUri';
 import { firstNames } from '../../../report/firstTexts';
 import { shortened } from '../../../report/messageText';
 import { numberText } from '../../../report/numberText';
+import type { Connection, Connections } from '../../shared/connections/connection';
+import { showWarningMessage } from '../../shared/dialogs/dialogs';
+import { uriFromKey } from '../../shared/targets/keyUri';
 import { findOpenDocument } from '../openDocuments';
 import type { AskToReplace, SaveConflict } from './documentSaver';
 import { connectionLineOf } from './saveLines';

@@ -3,10 +3,10 @@ import type { Encryption } from '../../../capabilities/encryption/atRest/atRestV
 import { isEncryptionInUse, unusedKeyText } from '../../../capabilities/encryption/atRest/encryptionInUse';
 import { EtcdscopeError } from '../../../core/base/errors';
 import { keyText } from '../../../core/keyspace/keyText';
+import { shortened } from '../../../report/messageText';
 import type { Connections } from '../../shared/connections/connection';
 import { showWarningMessage } from '../../shared/dialogs/dialogs';
 import type { KeyTarget } from '../../shared/targets/keyTarget';
-import { shortened } from '../../../report/messageText';
 import { connectionLineOf } from './saveLines';
 
 /** How a save would change the encryption of a value. */

@@ -2,10 +2,10 @@ import * as l10n from '@vscode/l10n';
 import { brokenSentence } from '../../../capabilities/values/brokenSentence';
 import type { EtcdscopeError } from '../../../core/base/errors';
 import { keyText } from '../../../core/keyspace/keyText';
+import { shortened } from '../../../report/messageText';
 import type { Connections } from '../../shared/connections/connection';
 import { showWarningMessage } from '../../shared/dialogs/dialogs';
 import type { KeyTarget } from '../../shared/targets/keyTarget';
-import { shortened } from '../../../report/messageText';
 import { connectionLineOf } from './saveLines';
 
 /** Asks before a configuration file is written that was valid and no longer is. Throws the error unless the user insists. */

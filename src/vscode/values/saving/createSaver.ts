@@ -1,9 +1,9 @@
 import { loadCodec } from '../../../capabilities/values/encodeDocument';
 import { reviewWrite } from '../../../capabilities/values/reviewWrite';
 import { connectedSource } from '../../shared/connections/connectedSource';
-import { confirmObjection } from '../../shared/writes/confirmObjection';
 import type { Services } from '../../shared/services';
 import { toEncoding } from '../../shared/values/textEncoding';
+import { confirmObjection } from '../../shared/writes/confirmObjection';
 import { createAskToReplace } from './askToReplace';
 import { EncryptionChooser } from './chooseEncryption';
 import { confirmBrokenText } from './confirmBrokenText';

@@ -2,10 +2,10 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { Disposable } from '../../../core/base/disposable';
-import type { Connections } from '../../shared/connections/connection';
-import { canWriteKey } from '../../shared/connections/writePermissions';
 import { keyScheme } from '../../../manifest/ids';
 import { shortened } from '../../../report/messageText';
+import type { Connections } from '../../shared/connections/connection';
+import { canWriteKey } from '../../shared/connections/writePermissions';
 import type { DocumentStates } from '../documentStates';
 import { findTarget, isCurrentDocument } from '../fileSystem/fileOfKey';
 

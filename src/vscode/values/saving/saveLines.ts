@@ -5,8 +5,8 @@ import type { Remark } from '../../../capabilities/values/reviewWrite';
 import { remarkLines } from '../../../capabilities/values/reviewWrite';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { describeRegistryKey } from '../../../core/kubernetes/registryPath';
-import type { Connections } from '../../shared/connections/connection';
 import { quoted } from '../../../report/keyInput';
+import type { Connections } from '../../shared/connections/connection';
 
 /**
  * The resources for which kubectl compares the generation with status.observedGeneration (kubectl,

@@ -12,18 +12,18 @@ import { countKeys } from '../../../core/keyspace/countKeys';
 import { finalizeCommand, objectCommands } from '../../../core/kubernetes/kubectlCommands';
 import { describeStoredKey } from '../../../core/kubernetes/registryObjects';
 import { loadInspection, loadKubernetes } from '../../../core/lazy';
-import { showError } from '../../shared/commandRegistry';
-import { etcdPrefixesOf } from '../../shared/connections/connection';
-import { showInformationMessage, showWarningMessage } from '../../shared/dialogs/dialogs';
-import { withCancellableProgress } from '../../shared/dialogs/progress';
-import { askAndDelete } from '../../shared/writes/askAndDelete';
-import { clusterToChange, requireGeneration } from '../../shared/writes/clusterChanges';
-import type { RecentWrite } from '../../shared/writes/recentWrites';
-import type { Services } from '../../shared/services';
 import { commands } from '../../../manifest/commands';
 import { quoted } from '../../../report/keyInput';
 import { nameText } from '../../../report/messageText';
 import { keysText, numberText } from '../../../report/numberText';
+import { showError } from '../../shared/commandRegistry';
+import { etcdPrefixesOf } from '../../shared/connections/connection';
+import { showInformationMessage, showWarningMessage } from '../../shared/dialogs/dialogs';
+import { withCancellableProgress } from '../../shared/dialogs/progress';
+import type { Services } from '../../shared/services';
+import { askAndDelete } from '../../shared/writes/askAndDelete';
+import { clusterToChange, requireGeneration } from '../../shared/writes/clusterChanges';
+import type { RecentWrite } from '../../shared/writes/recentWrites';
 
 export interface SavedObject {
   readonly before: KeyValue;

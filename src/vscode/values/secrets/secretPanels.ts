@@ -1,10 +1,10 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { EtcdscopeError } from '../../../core/base/errors';
+import type { Services } from '../../shared/services';
 import { givenTarget } from '../../shared/targets/commandTarget';
 import type { KeyTarget } from '../../shared/targets/keyTarget';
 import { targetFromUri, uriFromKey } from '../../shared/targets/keyUri';
-import type { Services } from '../../shared/services';
 import { SecretPanel } from './secretPanel';
 
 /** The tabs with decoded data, one per Secret and revision. */

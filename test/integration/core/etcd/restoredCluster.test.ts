@@ -3,6 +3,8 @@ import { createHash } from 'node:crypto';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { hasCode } from '../../../../src/core/base/errors';
 import { prefixRange } from '../../../../src/core/base/keyValue';
+import { type EtcdStore, openEtcd } from '../../../../src/core/etcd';
+import { deleteSampled, sampleKeys } from '../../../../src/core/keyspace/countKeys';
 import {
   applyChanges,
   knownStatesOf,
@@ -11,8 +13,6 @@ import {
   undoDeletion,
   undoMove,
 } from '../../../../src/core/writes';
-import { type EtcdStore, openEtcd } from '../../../../src/core/etcd';
-import { deleteSampled, sampleKeys } from '../../../../src/core/keyspace/countKeys';
 import { type RestorableEtcd, rejectsWith, startRestorableEtcd, withEtcd } from '../../../support/etcd';
 import { retryWhile } from '../../../support/eventually';
 import { WatchRecorder } from '../../watch/watchRecorder';

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { copyFile, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
-import { carryOutRestoration, planRestoration } from '../../../../src/core/writes';
-import { plainCodec } from '../../../../src/core/writes/restoration/valueCodec';
 import { openEtcd } from '../../../../src/core/etcd';
 import { type DeletedKey, deletedKeys } from '../../../../src/core/keyspace/history/deletedKeys';
 import { openSnapshot } from '../../../../src/core/snapshot';
+import { carryOutRestoration, planRestoration } from '../../../../src/core/writes';
+import { plainCodec } from '../../../../src/core/writes/restoration/valueCodec';
 import { startEtcd } from '../../../support/etcd';
 import { rejectsWith } from '../../../support/etcd/rejectsWith';
 

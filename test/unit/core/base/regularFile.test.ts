@@ -8,9 +8,9 @@ import { hasCode } from '../../../../src/core/base/errors';
 import { fullPath, openRegularFile, readRegularFile, statRegularFile } from '../../../../src/core/base/regularFile';
 import { openSnapshot } from '../../../../src/core/snapshot';
 import { readFormat } from '../../../../src/core/snapshot/archive/unpacking';
-import { findConfigurations } from '../../../../src/vscode/shared/atRest/foundConfigurations';
 import { unpackSnapshot } from '../../../../src/sources/files/unpackSnapshot';
 import { readTlsFiles } from '../../../../src/sources/openConnection';
+import { findConfigurations } from '../../../../src/vscode/shared/atRest/foundConfigurations';
 import { skip } from '../../../support/skip';
 
 describe('regular files', () => {

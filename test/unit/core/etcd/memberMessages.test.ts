@@ -4,7 +4,14 @@ import { statusMethod } from '../../../../src/core/etcd/clusterMessages';
 import { type Endpoint, parseEndpoints } from '../../../../src/core/etcd/endpoint';
 import { advertisedAddress } from '../../../../src/core/etcd/members/advertisedAddress';
 import { alarmListMethod, authStatusMethod, hashKvMethod } from '../../../../src/core/etcd/members/memberMessages';
-import { BinaryWriter, writeFlag, writeInt64, writeMessage, writeNumber, writeText } from '../../../../src/core/etcd/wire';
+import {
+  BinaryWriter,
+  writeFlag,
+  writeInt64,
+  writeMessage,
+  writeNumber,
+  writeText,
+} from '../../../../src/core/etcd/wire';
 
 function message(write: (writer: BinaryWriter) => void): Uint8Array {
   const writer = new BinaryWriter();

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { type Story, whatChangedView } from '../../../../src/capabilities/history/whatChanged/whatChangedView';
 import { type ChangeStory, differenceHistory, whatChanged } from '../../../../src/core/inspection';
 import { RevisionClock } from '../../../../src/core/keyspace/history/revisionClock';
-import { concealValue } from '../../../../src/core/kubernetes/secrets/concealValue';
 import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
+import { concealValue } from '../../../../src/core/kubernetes/secrets/concealValue';
 import { openSnapshot } from '../../../../src/core/snapshot';
 import { lineText } from '../../../../src/report/whatChangedTexts';
 import { jsonText } from '../../../../src/report/writers/dataFormats';
@@ -304,7 +304,9 @@ describe('the story of an invented incident', () => {
     const empty = await whatChanged(new WrittenHistory());
     const source = { name: 'prod', revision: 1n } as Story['source'];
     const isQuiet = (facts: Partial<Story>) =>
-      /routine/.test(whatChangedView({ ...empty, source, filters: [], isSinceUnknown: false, ...facts }).verdict.sentence);
+      /routine/.test(
+        whatChangedView({ ...empty, source, filters: [], isSinceUnknown: false, ...facts }).verdict.sentence,
+      );
     const routineKinds = { ...empty.routineKinds, unread: 1 };
     const doubts = [{ gap: 'limit' }, { isSinceUnknown: true }, { routineKinds }, { omittedLines: 1 }] as const;
     assert.deepEqual([{}, ...doubts].map(isQuiet), [true, false, false, false, false]);

@@ -7,9 +7,9 @@ import { decodeValue, encodeNew } from '../../../../src/core/kubernetes';
 import { describeChange } from '../../../../src/core/kubernetes/diff';
 import { ManifestList } from '../../../../src/core/kubernetes/manifests';
 import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
+import { valueReplacer } from '../../../../src/vscode/shared/replacements/replaceInValue';
 import { aboutValue } from '../../../../src/vscode/values/opening/renderDocument';
 import { secretEntries } from '../../../../src/vscode/values/secrets/secretEntries';
-import { valueReplacer } from '../../../../src/vscode/shared/replacements/replaceInValue';
 import { MemoryReader } from '../../../support/memoryReader';
 
 const name = 'sh.helm.release.v1.web.v3';

@@ -1,8 +1,20 @@
 import assert from 'node:assert/strict';
 import type { HealthFacts, MemberFacts } from '../../../../src/core/health';
-import { type FreeSpaceOptions, maintenancePlanOf, type PlanStep, planFreeSpace } from '../../../../src/core/operations';
+import {
+  type FreeSpaceOptions,
+  maintenancePlanOf,
+  type PlanStep,
+  planFreeSpace,
+} from '../../../../src/core/operations';
 import { conditionOfStep } from '../../../../src/core/operations/conditions';
-import { healthFacts, memberFacts, metricsFacts, statusFacts, takenAt, unreachable } from '../../../support/healthFacts';
+import {
+  healthFacts,
+  memberFacts,
+  metricsFacts,
+  statusFacts,
+  takenAt,
+  unreachable,
+} from '../../../support/healthFacts';
 
 const mebibyte = 1024 ** 2;
 

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
+import { decodeValue, type JsonObject } from '../../../../src/core/kubernetes';
+import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
 import { type PlannedChange, withIdentities } from '../../../../src/core/writes';
 import { linksOf } from '../../../../src/core/writes/restoration/objectLinks';
 import { plainCodec } from '../../../../src/core/writes/restoration/valueCodec';
-import { decodeValue, type JsonObject } from '../../../../src/core/kubernetes';
-import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
 
 describe('objects that are copied into a cluster', () => {
   const [a, b] = ['a', 'b'].map(digit => `${digit.repeat(8)}-1111-4111-8111-${digit.repeat(12)}`) as [string, string];

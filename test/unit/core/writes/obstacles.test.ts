@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
-import { type AddressConflict, type FormerKey, findObstacles, planRestoration } from '../../../../src/core/writes';
-import { type Binding, type ClaimBinding, withBinding } from '../../../../src/core/writes/restoration/binding';
 import { keyText } from '../../../../src/core/keyspace/keyText';
 import { decodeValue, encodeEdit, encodeNew, type JsonObject, renderJson } from '../../../../src/core/kubernetes';
 import { objectAt } from '../../../../src/core/kubernetes/json';
 import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
+import { type AddressConflict, type FormerKey, findObstacles, planRestoration } from '../../../../src/core/writes';
+import { type Binding, type ClaimBinding, withBinding } from '../../../../src/core/writes/restoration/binding';
 import { storedKeys } from '../../../support/kubernetesA';
 import { MemoryReader } from '../../../support/memoryReader';
 

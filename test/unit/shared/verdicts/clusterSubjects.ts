@@ -1,8 +1,8 @@
 /** Verdicts about a live cluster, from the answers of its members. */
 
-import { etcdUpgradeView } from '../../../../src/capabilities/maintenance/etcdUpgrade/etcdUpgradeView';
 import { healthReport } from '../../../../src/capabilities/health/checks/healthReportView';
 import { quorumView } from '../../../../src/capabilities/health/members/quorumView';
+import { etcdUpgradeView } from '../../../../src/capabilities/maintenance/etcdUpgrade/etcdUpgradeView';
 import { freeSpaceView } from '../../../../src/capabilities/maintenance/operations/freeSpaceView';
 import { evaluateHealth, type HealthFacts, type MemberFacts } from '../../../../src/core/health';
 import { quorumOf } from '../../../../src/core/health/members/quorum';

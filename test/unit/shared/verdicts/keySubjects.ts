@@ -1,15 +1,14 @@
 /** Verdicts about keys: of a cluster, of a file, and of what was deleted or restored. */
 
-import type { SearchedSource } from '../../../../src/capabilities/recovery/deleted/locateDeleted';
+import { statusReport } from '../../../../src/capabilities/backups/status/statusReport';
 import { viewOfReport } from '../../../../src/capabilities/encryption/audit/viewOfReport';
 import { upgradeView } from '../../../../src/capabilities/maintenance/kubernetesUpgrade/upgradeView';
 import { leftoverView } from '../../../../src/capabilities/maintenance/leftovers/leftoverView';
-import { verdictText as restoreVerdict } from '../../../../src/capabilities/recovery/restore/restoreCheckTexts';
-import { statusReport } from '../../../../src/capabilities/backups/status/statusReport';
 import { spaceView } from '../../../../src/capabilities/maintenance/space/spaceView';
+import type { SearchedSource } from '../../../../src/capabilities/recovery/deleted/locateDeleted';
+import { verdictText as restoreVerdict } from '../../../../src/capabilities/recovery/restore/restoreCheckTexts';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { EtcdscopeError } from '../../../../src/core/base/errors';
-import type { RestorationCheck } from '../../../../src/core/writes';
 import {
   type AuditReport,
   auditEncryption,
@@ -19,6 +18,7 @@ import {
 } from '../../../../src/core/encryption';
 import { findLeftovers, measureSpace, storedVersions } from '../../../../src/core/inspection';
 import type { SnapshotDescription } from '../../../../src/core/snapshot';
+import type { RestorationCheck } from '../../../../src/core/writes';
 import { type RecoveryContent, recoveryView } from '../../../../src/vscode/recovery/wal/recoveryView';
 import { MemoryReader } from '../../../support/memoryReader';
 import { changed, type Subject } from './subject';
