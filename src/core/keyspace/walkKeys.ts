@@ -1,4 +1,5 @@
 import { type CallOptions, prefixRange } from '../base/keyValue';
+import { throwIfAborted } from '../base/limiter';
 import type { KeyspaceReader } from './keyspaceReader';
 import { walkSpans } from './walkValues';
 
@@ -33,6 +34,8 @@ export async function* walkKeys(
 ): AsyncGenerator<WalkedPage, void, undefined> {
   const options = { revision, signal, keysOnly: true, wholePages: true };
   for await (const { keyValues, moves: _, ...progress } of walkSpans(reader, [prefixRange(prefix)], options)) {
+    // The next page is read ahead, and can have arrived before the signal fired.
+    throwIfAborted(signal);
     if (keyValues.length > 0) {
       yield { keys: keyValues.map(({ key }) => key), ...progress };
     }

@@ -66,7 +66,7 @@ describe('searchKeys', function () {
       progress.map(({ searched, total }) => [searched, total]),
       [
         [1_000, 7_500],
-        [6_000, 7_500],
+        [5_000, 7_500],
         [7_500, 7_500],
       ],
     );
@@ -99,7 +99,7 @@ describe('walkKeys', function () {
     for await (const page of walkKeys(reader, nothing)) {
       keys.push(...page.keys.map(keyText));
       revisions.add(page.revision);
-      if (keys.length === 6_000) {
+      if (keys.length === 5_000) {
         reader.put(['key-00000a'], ['key-29999a']);
         reader.compact(reader.delete('key-29998'));
       }
