@@ -1,5 +1,5 @@
 /**
- * The rows of the tree, as plain objects. They have the shape of the targets in host/keys/keyTarget.ts, so that the commands of
+ * The rows of the tree, as plain objects. They have the shape of the targets in shared/targets/keyTarget.ts, so that the commands of
  * every feature accept a row. VS Code identifies a row by its object, so a row is changed in place.
  */
 

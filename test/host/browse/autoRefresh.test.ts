@@ -1,4 +1,4 @@
-/** When the tree follows the clusters, and when it does not. What its rows show then: test/integration/features/autoRefresh. */
+/** When the tree follows the clusters, and when it does not. What its rows show then: test/integration/browse. */
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../../src/core/base/bytes';

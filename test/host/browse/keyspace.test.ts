@@ -1,6 +1,6 @@
 /**
  * VS Code shows no tests the rows of a tree. What is selected can be told all the same: a copy without a row copies the
- * selected one. The rows themselves are looked at in test/unit/features/keyspace and in the journeys of test/e2e.
+ * selected one. The rows themselves are looked at in test/unit/browse and in the journeys of test/e2e.
  */
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';

@@ -59,7 +59,7 @@ function menuOf(view: string, viewItem: string, menu = 'view/item/context'): rea
   );
 }
 
-/** The tokens are those of `contextValue` in features/keyspace. */
+/** The tokens are those of `contextValue` in src/vscode/browse. */
 const rows = [
   'connection live connected writable',
   'connection live connected writable (plain)',

@@ -19,7 +19,7 @@ const exceptions = [
 
 describe('commands that write to a cluster', () => {
   it('ask for what must be typed', () => {
-    const folder = join(repositoryRoot, 'src/features');
+    const folder = join(repositoryRoot, 'src/vscode');
     const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter(name => name.endsWith('.ts'));
     const silent = files.filter(name => {
       const text = readFileSync(join(folder, name), 'utf8');

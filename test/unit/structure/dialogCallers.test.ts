@@ -11,11 +11,11 @@ const names =
 const caller = new RegExp(`\\bwindow\\s*\\??\\.\\s*(${names})\\b|\\b(${names})\\b[^{}]*\\}\\s*=[^;]*\\bwindow\\b`);
 
 describe('messages, progress, inputs, picks and status bar texts', () => {
-  it('pass through host/dialogs, which neutralizes links and icons', () => {
+  it('pass through shared/dialogs, which neutralizes links and icons', () => {
     const files = readdirSync(join(repositoryRoot, 'src'), { recursive: true, encoding: 'utf8' });
     const callers = files.filter(
       name => name.endsWith('.ts') && caller.test(readFileSync(join(repositoryRoot, 'src', name), 'utf8')),
     );
-    assert.deepEqual(callers, [join('host', 'dialogs', 'dialogs.ts')]);
+    assert.deepEqual(callers, [join('vscode', 'shared', 'dialogs', 'dialogs.ts')]);
   });
 });

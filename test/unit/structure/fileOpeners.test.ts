@@ -24,11 +24,11 @@ describe('files', () => {
     );
   });
 
-  it('that a user chooses are written by host/dialogs/saveText, for their owner only', () => {
+  it('that a user chooses are written by shared/dialogs/saveText, for their owner only', () => {
     const writers = sources.filter(({ text }) => sharedWriter.test(text));
     assert.deepEqual(
       writers.map(({ name }) => name),
-      [join('host', 'dialogs', 'saveText.ts')],
+      [join('vscode', 'shared', 'dialogs', 'saveText.ts')],
     );
   });
 });

@@ -11,7 +11,7 @@ import type { Source } from '../../source';
 import type { SourceGap } from '../../sourceGaps';
 import { sourceGaps } from '../../sourceGaps';
 
-/** Returns both sides as `core/changes` takes them. */
+/** Returns both sides as `core/writes` takes them. */
 export function sidesOf(cluster: ChangedCluster, { configuration, wholeReader }: Source) {
   return {
     from: { reader: wholeReader, codec: valueCodec(cluster, configuration.id) },

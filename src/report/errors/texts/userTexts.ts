@@ -10,7 +10,7 @@ export function userTexts(): ErrorTexts<'configuration' | 'file' | 'edit' | 'sea
         const reason = fact('reason');
         switch (reason) {
           case 'unknownConnection':
-            // The format of ids from features/snapshot/snapshotEntry.ts. Documents can stay open after their snapshot
+            // The format of ids from vscode/backups/snapshotEntry.ts. Documents can stay open after their snapshot
             // file was closed.
             if (/^snapshot-[0-9a-f]{16}$/.test(fact('connectionId') ?? '')) {
               return l10n.t('The snapshot file of this document was closed. Open it again to read the document.');
