@@ -1,5 +1,5 @@
 /** The tools for agents: few, each with a choice of capabilities inside. Their schemas follow from the input fields. */
-import { type CapabilityName, capabilities } from '../capabilities';
+import { type CapabilityName, capabilities, capabilitiesOfTool } from '../capabilities';
 import type { InputField } from '../capabilities/inputFields';
 
 interface Tool {
@@ -22,55 +22,33 @@ export const tools: Readonly<Record<string, Tool>> = {
     description:
       'Reads one key, or lists a level of keys, also as they were earlier. Kubernetes objects are at /registry/RESOURCE/NAMESPACE/NAME. ' +
       'Secrets appear as "(hidden FINGERPRINT)": within a session, equal fingerprints mean equal values.',
-    choices: ['get', 'list'],
+    choices: capabilitiesOfTool('etcd_read'),
   },
   etcd_find: {
     title: 'Find in etcd',
     description: 'Finds keys by name, by a text in their values or by a field, and finds deleted keys.',
-    choices: ['search', 'deleted'],
+    choices: capabilitiesOfTool('etcd_find'),
   },
   etcd_changes: {
     title: 'Show Changes in etcd',
     description:
       'Answers what changed before an incident (start with changes); who changed a key, when, and from what to what; what is different since a backup or a time; what was deleted in a ' +
       'write-ahead log; and what is being written now.',
-    choices: ['changes', 'history', 'blame', 'diff', 'wal', 'watch'],
+    choices: capabilitiesOfTool('etcd_changes'),
   },
   etcd_check: {
     title: 'Check etcd',
     description:
       'Answers what is wrong with a cluster, what fills its database, whether Secrets are encrypted, what an upgrade breaks, and whether ' +
       'a backup is intact. Each answer has a verdict, its evidence and the remedy.',
-    choices: [
-      'health',
-      'members',
-      'load',
-      'space',
-      'leftovers',
-      'audit',
-      'upgrade-check kubernetes',
-      'upgrade-check etcd',
-      'snapshot status',
-      'snapshot restore-plan',
-    ],
+    choices: capabilitiesOfTool('etcd_check'),
   },
   etcd_prepare_change: {
     title: 'Prepare a Change of etcd',
     description:
       'Plans a change and changes NOTHING. Returns its consequences, and the command with which a person can review and start it. ' +
       'Show both to the user. Do not run the command yourself.',
-    // `put` is omitted: its answer "already has this value" would confirm a guessed secret.
-    choices: [
-      'restore',
-      'delete',
-      'free-space',
-      'compact',
-      'defragment',
-      'disarm',
-      'move-leader',
-      'member remove',
-      'member promote',
-    ],
+    choices: capabilitiesOfTool('etcd_prepare_change'),
   },
 };
 

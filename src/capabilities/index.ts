@@ -1,61 +1,88 @@
 /**
- * The list of all capabilities, by their commands. The command line and the tools for agents loop over it. Each is loaded with its first use,
- * so that a command starts quickly.
+ * The list of all capabilities, by their commands. The command line and the tools for agents loop over it. Each subject is loaded with its
+ * first use, so that a command starts quickly.
  */
 import type { Capability } from './capability';
 
+const access = () => import('./access');
+const backups = () => import('./backups');
+const browse = () => import('./browse');
+const encryption = () => import('./encryption');
+const exportSubject = () => import('./export');
+const health = () => import('./health');
+const history = () => import('./history');
+const keys = () => import('./keys');
+const maintenance = () => import('./maintenance');
+const recovery = () => import('./recovery');
+const search = () => import('./search');
+const values = () => import('./values');
+const watch = () => import('./watch');
+
+/** @param tool The tool of `src/agents/toolList.ts` that offers the capability. Without one, agents cannot run it. */
+function entry<Name extends string>(
+  subject: () => Promise<NoInfer<Record<Name, Capability>>>,
+  name: Name,
+  tool?: `etcd_${'read' | 'find' | 'changes' | 'check' | 'prepare_change'}`,
+) {
+  return { load: async (): Promise<Capability> => (await subject())[name], tool };
+}
+
 const list = {
-  health: async () => (await import('./health/checks/healthCapability')).healthCapability,
-  members: async () => (await import('./health/members/membersCapability')).membersCapability,
-  load: async () => (await import('./health/load/loadCapability')).loadCapability,
-  get: async () => (await import('./browse/getCapability')).getCapability,
-  list: async () => (await import('./browse/listCapability')).listCapability,
-  search: async () => (await import('./search/searchCapability')).searchCapability,
-  changes: async () => (await import('./history/whatChanged/whatChangedCapability')).whatChangedCapability,
-  history: async () => (await import('./history/historyCapability')).historyCapability,
-  blame: async () => (await import('./history/blame/blameCapability')).blameCapability,
-  deleted: async () => (await import('./recovery/deleted/deletedCapability')).deletedCapability,
-  wal: async () => (await import('./recovery/logActivity/logActivityCapability')).logActivityCapability,
-  diff: async () => (await import('./recovery/compare/diffCapability')).diffCapability,
-  watch: async () => (await import('./watch/watchCapability')).watchCapability,
-  space: async () => (await import('./maintenance/space/spaceCapability')).spaceCapability,
-  leftovers: async () => (await import('./maintenance/leftovers/leftoversCapability')).leftoversCapability,
-  audit: async () => (await import('./encryption/audit/auditCapability')).auditCapability,
-  'upgrade-check kubernetes': async () =>
-    (await import('./maintenance/kubernetesUpgrade/kubernetesUpgradeCapability')).kubernetesUpgradeCapability,
-  'upgrade-check etcd': async () =>
-    (await import('./maintenance/etcdUpgrade/etcdUpgradeCapability')).etcdUpgradeCapability,
-  export: async () => (await import('./export/exportCapabilities')).exportCapability,
-  manifests: async () => (await import('./export/exportCapabilities')).manifestsCapability,
-  'snapshot save': async () => (await import('./backups/save/saveSnapshotCapability')).saveSnapshotCapability,
-  'snapshot status': async () => (await import('./backups/status/snapshotStatusCapability')).snapshotStatusCapability,
-  'snapshot restore-plan': async () =>
-    (await import('./backups/restoreGuide/restoreGuideCapability')).restoreGuideCapability,
-  'snapshot schedule': async () =>
-    (await import('./backups/schedule/backupScheduleCapability')).backupScheduleCapability,
-  put: async () => (await import('./values/putCapability')).putCapability,
-  delete: async () => (await import('./keys/deleteCapability')).deleteCapability,
-  import: async () => (await import('./keys/importCapability')).importCapability,
-  restore: async () => (await import('./recovery/restore/restoreCapability')).restoreCapability,
-  'free-space': async () => (await import('./maintenance/operations/freeSpaceCapability')).freeSpaceCapability,
-  compact: async () => (await import('./maintenance/operations/stepCapabilities')).compactCapability,
-  defragment: async () => (await import('./maintenance/operations/stepCapabilities')).defragmentCapability,
-  disarm: async () => (await import('./maintenance/operations/stepCapabilities')).disarmCapability,
-  'move-leader': async () => (await import('./maintenance/operations/stepCapabilities')).moveLeaderCapability,
-  'member remove': async () => (await import('./maintenance/operations/memberCapabilities')).removeMemberCapability,
-  'member promote': async () => (await import('./maintenance/operations/memberCapabilities')).promoteMemberCapability,
-  'access show': async () => (await import('./access/accessCapability')).accessCapability,
-  'access grant': async () => (await import('./access/accessChanges')).grantCapability,
-  'access revoke': async () => (await import('./access/accessChanges')).revokeCapability,
-  'access grant-role': async () => (await import('./access/accessChanges')).grantRoleCapability,
-  'access revoke-role': async () => (await import('./access/accessChanges')).revokeRoleCapability,
-  'access add-user': async () => (await import('./access/accessChanges')).addUserCapability,
-  'access password': async () => (await import('./access/accessChanges')).passwordCapability,
-  'access enable': async () => (await import('./access/accessChanges')).enableCapability,
+  health: entry(health, 'healthCapability', 'etcd_check'),
+  members: entry(health, 'membersCapability', 'etcd_check'),
+  load: entry(health, 'loadCapability', 'etcd_check'),
+  get: entry(browse, 'getCapability', 'etcd_read'),
+  list: entry(browse, 'listCapability', 'etcd_read'),
+  search: entry(search, 'searchCapability', 'etcd_find'),
+  changes: entry(history, 'whatChangedCapability', 'etcd_changes'),
+  history: entry(history, 'historyCapability', 'etcd_changes'),
+  blame: entry(history, 'blameCapability', 'etcd_changes'),
+  deleted: entry(recovery, 'deletedCapability', 'etcd_find'),
+  wal: entry(recovery, 'logActivityCapability', 'etcd_changes'),
+  diff: entry(recovery, 'diffCapability', 'etcd_changes'),
+  watch: entry(watch, 'watchCapability', 'etcd_changes'),
+  space: entry(maintenance, 'spaceCapability', 'etcd_check'),
+  leftovers: entry(maintenance, 'leftoversCapability', 'etcd_check'),
+  audit: entry(encryption, 'auditCapability', 'etcd_check'),
+  'upgrade-check kubernetes': entry(maintenance, 'kubernetesUpgradeCapability', 'etcd_check'),
+  'upgrade-check etcd': entry(maintenance, 'etcdUpgradeCapability', 'etcd_check'),
+  export: entry(exportSubject, 'exportCapability'),
+  manifests: entry(exportSubject, 'manifestsCapability'),
+  'snapshot save': entry(backups, 'saveSnapshotCapability'),
+  'snapshot status': entry(backups, 'snapshotStatusCapability', 'etcd_check'),
+  'snapshot restore-plan': entry(backups, 'restoreGuideCapability', 'etcd_check'),
+  'snapshot schedule': entry(backups, 'backupScheduleCapability'),
+  // Not for agents: the answer "already has this value" would confirm a guessed secret.
+  put: entry(values, 'putCapability'),
+  delete: entry(keys, 'deleteCapability', 'etcd_prepare_change'),
+  import: entry(keys, 'importCapability'),
+  restore: entry(recovery, 'restoreCapability', 'etcd_prepare_change'),
+  'free-space': entry(maintenance, 'freeSpaceCapability', 'etcd_prepare_change'),
+  compact: entry(maintenance, 'compactCapability', 'etcd_prepare_change'),
+  defragment: entry(maintenance, 'defragmentCapability', 'etcd_prepare_change'),
+  disarm: entry(maintenance, 'disarmCapability', 'etcd_prepare_change'),
+  'move-leader': entry(maintenance, 'moveLeaderCapability', 'etcd_prepare_change'),
+  'member remove': entry(maintenance, 'removeMemberCapability', 'etcd_prepare_change'),
+  'member promote': entry(maintenance, 'promoteMemberCapability', 'etcd_prepare_change'),
+  'access show': entry(access, 'accessCapability'),
+  'access grant': entry(access, 'grantCapability'),
+  'access revoke': entry(access, 'revokeCapability'),
+  'access grant-role': entry(access, 'grantRoleCapability'),
+  'access revoke-role': entry(access, 'revokeRoleCapability'),
+  'access add-user': entry(access, 'addUserCapability'),
+  'access password': entry(access, 'passwordCapability'),
+  'access enable': entry(access, 'enableCapability'),
 };
 
 export type CapabilityName = keyof typeof list;
 
-export const capabilities: Readonly<Record<CapabilityName, () => Promise<Capability>>> = list;
-
 export const capabilityNames = Object.keys(list) as readonly CapabilityName[];
+
+export const capabilities = Object.fromEntries(capabilityNames.map(name => [name, list[name].load])) as Readonly<
+  Record<CapabilityName, () => Promise<Capability>>
+>;
+
+/** Returns the capabilities that a tool for agents offers. */
+export function capabilitiesOfTool(tool: string): readonly CapabilityName[] {
+  return capabilityNames.filter(name => list[name].tool === tool);
+}

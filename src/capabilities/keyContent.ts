@@ -2,10 +2,10 @@
 import * as l10n from '@vscode/l10n';
 import type { KeyValue } from '../core/base/keyValue';
 import { type KeyspaceReader, readerAtRevision } from '../core/keyspace/keyspaceReader';
-import type { DescribedChange, describeChange } from '../core/kubernetes';
+import type { DescribedChange } from '../core/kubernetes';
 import { isEncryptedAtRest } from '../core/kubernetes/atRest/atRestNames';
+import { describeChange, describeDecryptedChange } from '../core/kubernetes/diff/describeChange';
 import type { EtcdPrefixes } from '../core/kubernetes/registryPath';
-import { loadKubernetes } from '../core/lazy';
 import type { RunContext } from './capability';
 import { resolveRevision } from './history/resolveRevision';
 import { field } from './inputFields';
@@ -33,11 +33,10 @@ export async function contentOf(keyValue: KeyValue, { decrypt, conceal }: RunCon
 }
 
 /** Returns a `describeChange` that hides secrets if the front end does. Encrypted values are described by their labels. */
-export async function describing({ conceal }: RunContext): Promise<typeof describeChange> {
-  const tools = await loadKubernetes();
+export function describing({ conceal }: RunContext): typeof describeChange {
   return ({ key, before, after }, etcdPrefixes, options) => {
     const [old, current] = [before, after].map(value => value && (conceal?.(key, value, false) ?? value));
-    return tools.describeChange(
+    return describeChange(
       { key, ...(old && { before: old }), ...(current && { after: current }) },
       etcdPrefixes,
       options,
@@ -56,11 +55,9 @@ export async function describeWrite(
   etcdPrefixes: EtcdPrefixes,
   context: RunContext,
 ): Promise<DescribedChange> {
-  const stored = (await describing(context))(
-    { key, ...(before && { before }), ...(after && { after }) },
-    etcdPrefixes,
-    { most: maxFields },
-  );
+  const stored = describing(context)({ key, ...(before && { before }), ...(after && { after }) }, etcdPrefixes, {
+    most: maxFields,
+  });
   const [old, current] = await Promise.all(
     [before, after].map(value => (value && isEncryptedAtRest(value) ? context.decrypt?.({ key, value }) : undefined)),
   );
@@ -68,5 +65,5 @@ export async function describeWrite(
     return stored;
   }
   const decrypted = { key, ...(before && { before: old ?? before }), ...(after && { after: current ?? after }) };
-  return (await loadKubernetes()).describeDecryptedChange(stored, decrypted, maxFields, etcdPrefixes);
+  return describeDecryptedChange(stored, decrypted, maxFields, etcdPrefixes);
 }

@@ -1,5 +1,5 @@
 import { bytesFromText } from '../core/base/bytes';
-import { findRegistries, hasKubernetes } from '../core/health/kubernetes/findRegistries';
+import { findRegistries, hasKubernetes, registriesAmong } from '../core/health/kubernetes/findRegistries';
 import { type KeyspaceReader, maxRangesTogether } from '../core/keyspace/keyspaceReader';
 import { prefixesOfBoth } from '../core/kubernetes/registryObjects';
 import { addEtcdPrefixes } from '../core/kubernetes/registryPath';
@@ -54,4 +54,13 @@ export async function namespaceKeys(
 export async function prefixesOfSources(...sources: readonly Source[]): Promise<Set<string>> {
   await Promise.all(sources.map(({ reader }) => knownRegistries(reader).catch(() => undefined)));
   return prefixesOfBoth(...sources);
+}
+
+/** Adds those of the prefixes to `reader.etcdPrefixes` below which an API server keeps its objects. Ignores errors of the reader. */
+export async function learnRegistries(
+  reader: KeyspaceReader,
+  prefixes: readonly string[],
+  signal?: AbortSignal,
+): Promise<void> {
+  addEtcdPrefixes(reader, await registriesAmong(reader, prefixes, signal).catch(() => []));
 }

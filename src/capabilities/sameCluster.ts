@@ -1,6 +1,6 @@
 import { bytesFromText } from '../core/base/bytes';
+import { decodeValue } from '../core/kubernetes/decodeValue';
 import { textAt } from '../core/kubernetes/json';
-import { loadKubernetes } from '../core/lazy';
 import { knownRegistries } from './knownRegistries';
 import type { Source } from './source';
 
@@ -50,7 +50,6 @@ async function uidsOf({ reader }: Source): Promise<Ids> {
       allowsMissingValues: true,
     })),
   );
-  const { decodeValue } = await loadKubernetes();
   const ids = new Map<string, string>();
   for (const [index, { keyValues }] of results.entries()) {
     const [found] = keyValues;

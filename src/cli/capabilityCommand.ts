@@ -1,4 +1,5 @@
 /** Turns a capability into a command: derives its options from the input fields, and handles its output formats and its exit code. */
+
 import { access, constants } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { type Command, Option } from 'commander';
@@ -10,10 +11,16 @@ import type { InputField } from '../capabilities/inputFields';
 import { corruptionSentence } from '../capabilities/sourceFacts';
 import { isCorruptedSnapshot } from '../capabilities/sourceGaps';
 import { bytesFromText } from '../core/base/bytes';
+import { replacePrivateFile } from '../core/base/partialFiles';
+import { writeYaml } from '../core/kubernetes/render/writeYaml';
 import { notWrittenSentence } from '../report/notWrittenSentence';
 import type { Level } from '../report/verdict';
 import { jsonText } from '../report/writers/dataFormats';
+import { htmlOfReport } from '../report/writers/reportHtml';
+import { junitOfReport } from '../report/writers/reportJunit';
+import { markdownOfReport } from '../report/writers/reportMarkdown';
 import { textOfReport } from '../report/writers/reportText';
+import { applyChange } from './applyChange';
 import { exitCodes, type Session } from './session';
 import { type Terminal, UsageError } from './terminal';
 
@@ -175,7 +182,6 @@ async function run(
   }
   const result = await capability.run(source, input, context);
   if (capability.effect === 'changes') {
-    const { applyChange } = await import('./applyChange');
     return applyChange(capability, result as ClusterChange, context, { ...options, output }, session);
   }
   const report = capability.report(result);
@@ -183,14 +189,14 @@ async function run(
   const isFailed = capability.fails?.(result) ?? isFailure(report.verdict.level);
   const data = (ending: string) =>
     capability.formats?.find(format => format.ending === ending)?.write(result) ?? jsonText(report);
-  const writers: Readonly<Record<string, () => Promise<string>>> = {
-    table: async () => textOfReport(report, options.out === undefined ? terminal.text : {}),
-    yaml: async () => (await import('../core/kubernetes/render/writeYaml')).writeYaml(JSON.parse(data('json'))),
-    markdown: async () => (await import('../report/writers/reportMarkdown')).markdownOfReport(report),
-    html: async () => (await import('../report/writers/reportHtml')).htmlOfReport(report),
-    junit: async () => (await import('../report/writers/reportJunit')).junitOfReport(report, isFailure, isFailed),
+  const writers: Readonly<Record<string, () => string>> = {
+    table: () => textOfReport(report, options.out === undefined ? terminal.text : {}),
+    yaml: () => writeYaml(JSON.parse(data('json'))),
+    markdown: () => markdownOfReport(report),
+    html: () => htmlOfReport(report),
+    junit: () => junitOfReport(report, isFailure, isFailed),
   };
-  const text = (await writers[output]?.()) ?? data(output);
+  const text = writers[output]?.() ?? data(output);
   try {
     await (output === 'table' && options.out === undefined ? terminal.print(text) : deliver([text], invocation));
   } catch (error) {
@@ -213,7 +219,7 @@ async function checkFiles({ options: { out }, session }: Invocation): Promise<vo
     });
   }
   if (encryptionConfiguration !== undefined) {
-    const { readConfiguration } = await import('../capabilities/encryption/atRest/readConfiguration');
+    const { readConfiguration } = await import('../capabilities/encryption/atRest');
     await readConfiguration(resolve(encryptionConfiguration));
   }
 }
@@ -253,7 +259,7 @@ async function deliver(
     return isEmpty;
   }
   try {
-    await (await import('../core/base/partialFiles')).replacePrivateFile(resolve(out), bytes());
+    await replacePrivateFile(resolve(out), bytes());
   } catch (error) {
     throw (error as NodeJS.ErrnoException).syscall === undefined
       ? error

@@ -61,10 +61,7 @@ export class OpenedSources {
   }
 
   async files(paths: readonly string[]): Promise<Source> {
-    const [{ openFileSource }, { looksLikeLog }] = await Promise.all([
-      import('../sources/openFileSource'),
-      import('../sources/files/fileKind'),
-    ]);
+    const { openFileSource, looksLikeLog } = await import('../sources/openFileSource');
     const { wal = [] } = this.options;
     const areLogs = await Promise.all(paths.map(async path => wal.includes(path) || looksLikeLog(resolve(path))));
     const [logs, databases] = [true, false].map(isLog => paths.filter((_, at) => areLogs[at] === isLog)) as [

@@ -1,9 +1,12 @@
 /** The commands of `etcdscope`: one for each capability, and those about the program itself. */
+
 import { Command, CommanderError } from 'commander';
 import { version } from '../../package.json';
 import { capabilities, capabilityNames } from '../capabilities';
 import type { Definitions } from './capabilityCommand';
 import { collect, defineCommand } from './capabilityCommand';
+import { complete, completionScript } from './completion';
+import { listConnections } from './listConnections';
 import { exitCodes, type Session } from './session';
 import { UsageError } from './terminal';
 
@@ -102,7 +105,7 @@ export function createProgram(session: Session): { readonly program: Command; re
   program
     .command('connections')
     .description('Lists the connections in the settings of VS Code, and what each requires here.')
-    .action(async () => (await import('./listConnections')).listConnections(session));
+    .action(() => listConnections(session));
   program
     .command('mcp')
     .description('Serves read-only tools for agents on the standard streams (Model Context Protocol).')
@@ -111,7 +114,7 @@ export function createProgram(session: Session): { readonly program: Command; re
     .command('completion')
     .description('Prints the script that completes commands, options and keys.')
     .argument('<shell>', 'bash, zsh, fish or powershell')
-    .action(async (shell: string) => terminal.print((await import('./completion')).completionScript(shell)));
+    .action((shell: string) => terminal.print(completionScript(shell)));
   return { program, definitions };
 }
 
@@ -123,7 +126,7 @@ export async function runProgram(given: readonly string[], session: Session): Pr
   session.isJson = /(^| )(-[ow] ?|--(output|write-out)[ =])jsonl?( |$)/.test(words.join(' '));
   try {
     if (words[0] === 'complete') {
-      await (await import('./completion')).complete(words.slice(1), program, definitions, session);
+      await complete(words.slice(1), program, definitions, session);
       return;
     }
     const isComplete = capabilityNames.some(name => name.split(' ').every(word => words.includes(word)));

@@ -4,6 +4,7 @@ import type { AtRest } from '../capabilities/encryption/atRest/atRestValues';
 import { decrypting } from '../capabilities/encryption/atRest/decrypting';
 import type { Source } from '../capabilities/source';
 import { type ErrorCode, hasCode, isEtcdscopeError } from '../core/base/errors';
+import { plainSentence } from '../report/errors/plainSentence';
 import { OpenedSources } from './openedSources';
 import type { SourceOptions } from './sourceOptions';
 import { Terminal, UsageError } from './terminal';
@@ -70,11 +71,12 @@ export class Session {
 
   async atRestOf(source: Source): Promise<AtRest> {
     const { encryptionConfigurationFile: file } = source.configuration;
+    const { openAtRest, readConfiguration } = await import('../capabilities/encryption/atRest');
     if (file !== undefined) {
       // An invalid file fails the command. Otherwise, values would stay encrypted without an explanation.
-      await (await import('../capabilities/encryption/atRest/readConfiguration')).readConfiguration(file);
+      await readConfiguration(file);
     }
-    const atRest = (await import('../capabilities/encryption/atRest/openAtRest')).openAtRest(source);
+    const atRest = openAtRest(source);
     this.disposables.push(atRest);
     return atRest;
   }
@@ -85,7 +87,6 @@ export class Session {
       return;
     }
     const code = isEtcdscopeError(error) ? error.code : error instanceof UsageError ? 'usage' : 'internal';
-    const { plainSentence } = await import('../report/errors/plainSentence');
     const sentence =
       error instanceof UsageError ? error.message : plainSentence(error, { all: this.opened?.all ?? [] });
     const message = [sentence, hints[code as ErrorCode]].join(' ').trim();

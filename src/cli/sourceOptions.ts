@@ -7,6 +7,7 @@ import { type ConnectionConfiguration, wayText } from '../report/connectionConfi
 import { shortened } from '../report/messageText';
 import { connectionNamed } from '../sources/settings/connectionNamed';
 import type { UserSettings } from '../sources/settings/userSettings';
+import { readUserSettings } from '../sources/settings/userSettings';
 import { UsageError } from './terminal';
 
 export interface SourceOptions {
@@ -38,7 +39,7 @@ export function hasEndpoints(options: SourceOptions): boolean {
 }
 
 export async function settingsOf({ settings = process.env.ETCDSCOPE_SETTINGS }: SourceOptions): Promise<UserSettings> {
-  return (await import('../sources/settings/userSettings')).readUserSettings(settings || undefined);
+  return readUserSettings(settings || undefined);
 }
 
 /** Returns true if an option names a cluster that is not in the settings. */
@@ -65,7 +66,7 @@ export async function flagConnection(options: SourceOptions, signal: AbortSignal
   if (ssh !== undefined && context !== undefined) {
     throw new UsageError('Give only one of --ssh and --kube-context.');
   }
-  const finders = () => import('../sources/tunnels/foundConnection');
+  const finders = () => import('../sources/tunnels');
   if (ssh !== undefined) {
     return (await finders()).connectionThroughSsh(ssh, { given, signal });
   }

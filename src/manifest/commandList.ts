@@ -394,7 +394,7 @@ export const commandList = {
     palette: [hasConnections],
     menus: [inCheck('1_content@3', is('connected'), is('live'), notKine)],
   },
-  measureLoad: { title: 'Measure Load', palette: false },
+  measureLoad: { title: 'Measure Load', capability: 'load', palette: false },
   searchValues: {
     title: 'Search Values…',
     menus: [

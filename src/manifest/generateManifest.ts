@@ -25,11 +25,13 @@ const entries = (Object.entries(commandList) as [CommandName, CommandEntry][])
 
 /** The parts of `contributes` in package.json that are generated. */
 export const contributions = {
-  commands: entries.map(({ name, command, icon, category = 'etcd' }) => ({
+  commands: entries.map(({ name, command, icon, capability, category = 'etcd' }) => ({
     command,
     title: `%command.${name}%`,
     category,
     ...(icon && { icon: `$(${icon})` }),
+    // VS Code ignores this field. Activation reads it here, so that it does not have to load the list.
+    ...(capability && { capability }),
   })),
   keybindings: entries.flatMap(({ command, keybinding }) => (keybinding ? [{ command, ...keybinding }] : [])),
   submenus: Object.keys(submenus).map(name => ({ id: `etcdscope.${name}`, label: `%submenu.${name}%` })),

@@ -1,4 +1,6 @@
 /** The helpers with which commandList.ts says where a command appears. */
+
+import type { CapabilityName } from '../capabilities';
 import type { ContextKey } from './ids';
 import { panels, views } from './ids';
 
@@ -10,6 +12,8 @@ export interface CommandEntry {
   readonly icon?: string;
   /** The conditions under which the Command Palette and All Tasks… offer the command: by default always, with `false` never. */
   readonly palette?: false | readonly string[];
+  /** A capability that reads and requires no input. The command then needs no code: it shows the report in a tab. */
+  readonly capability?: CapabilityName;
   readonly menus?: readonly MenuPlace[];
   readonly keybinding?: { readonly key: string; readonly mac?: string; readonly args?: string; readonly when: string };
 }

@@ -1,7 +1,6 @@
 /** Opens a cluster with the code that VS Code uses, for front ends that ask no questions. */
 
 import type { ClusterSource } from '../capabilities/source';
-import { loadEtcd } from '../core/lazy';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import { createOpenConnection } from './openConnection';
 import type { OpenedConnection, SecretKind } from './openedConnection';
@@ -26,7 +25,7 @@ export async function openClusterSource(
   { password = '', passphrase }: ClusterSecrets = {},
   { signal = new AbortController().signal, callTimeoutSeconds = 10, programs = {} }: ClusterOpening = {},
 ): Promise<ClusterSource & Pick<OpenedConnection, 'close'>> {
-  const { openEtcd } = await loadEtcd();
+  const { openEtcd } = await import('../core/etcd');
   const open = createOpenConnection({
     openEtcd,
     secrets: { get: async (_, kind) => (kind === 'password' ? password : passphrase), remember: () => undefined },

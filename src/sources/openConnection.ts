@@ -5,7 +5,8 @@ import { throwIfAborted } from '../core/base/limiter';
 import { readRegularFile } from '../core/base/regularFile';
 import type { EtcdOptions, EtcdStore, Timeouts, TlsOptions } from '../core/etcd';
 import type { ClusterCondition } from '../core/health';
-import { loadHealth } from '../core/lazy';
+import { collectMembers } from '../core/health/members/collectMembers';
+import { conditionOf } from '../core/health/members/quorum';
 import { type ConnectionConfiguration, wayText } from '../report/connectionConfiguration';
 import type { OpenConnection, OpenedCluster, SecretKind } from './openedConnection';
 import type { RemoteAccess, RemoteTools } from './tunnels/openRemote';
@@ -54,7 +55,7 @@ export function createOpenConnection(tools: OpeningTools): OpenConnection<Opened
     if (!(wayText(configuration) ?? configuration.tls?.source)) {
       return opening(tools, {})(configuration, options);
     }
-    const { openRemote } = await import('./tunnels/openRemote');
+    const { openRemote } = await import('./tunnels');
     const { signal, mayAsk = () => true } = options;
     const remote = (await tools.remoteTools?.(configuration)) ?? {};
     return openRemote(configuration, { signal, mayAsk }, remote, access =>
@@ -179,7 +180,6 @@ async function findCondition(store: EtcdStore, signal: AbortSignal): Promise<Clu
     throwIfAborted(signal);
     return { unreachable: [], ...(isOutage(outage) && { outage }) };
   }
-  const { collectMembers, conditionOf } = await loadHealth();
   const condition = conditionOf(await collectMembers(store, { isBrief: true, areEndpointsEnough: true, signal }));
   if (!condition.outage) {
     return condition;

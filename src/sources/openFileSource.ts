@@ -9,6 +9,8 @@ import { openLogFolder } from './files/openLogFolder';
 import { findCorruption } from './files/snapshotFile';
 import { temporaryParent } from './files/temporaryFolder';
 
+export { looksLikeLog };
+
 /** `close` also deletes what was unpacked. */
 export type OpenedFileSource = FileSource & { close(): Promise<void> };
 

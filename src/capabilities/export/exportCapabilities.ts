@@ -2,10 +2,10 @@ import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../../core/base/errors';
 import type { ShapeType } from '../../core/base/shape';
 import type { ExportFormat } from '../../core/inspection';
+import { exportKeys } from '../../core/inspection/exportKeys';
 import { countKeys, currentRevision } from '../../core/keyspace/countKeys';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { readPast } from '../../core/keyspace/readKey';
-import { loadInspection } from '../../core/lazy';
 import { prefixFromInput } from '../../report/keyInput';
 import { keysText, numberText } from '../../report/numberText';
 import { jsonText } from '../../report/writers/dataFormats';
@@ -27,7 +27,7 @@ function streamOf(format: ExportFormat) {
   return async function* ({ reader }: Source, input: KeysInput, context: RunContext) {
     const options = readOptions(context);
     let [withoutValue, omitted] = [0, 0];
-    yield* (await loadInspection()).exportKeys(await readerAt(reader, input.at, context), format, {
+    yield* exportKeys(await readerAt(reader, input.at, context), format, {
       ...options,
       prefixes: [prefixFromInput(input.prefix ?? '')],
       onOmitted: () => omitted++,
@@ -117,7 +117,7 @@ async function readManifests(source: Source, input: ManifestsInput, context: Run
       : { key: await namespaceKey(reader, namespace, prefix) };
   const stored =
     target.key && (await readPast(reader, target.key, { revision: await currentRevision(reader, context) }));
-  if (typeof stored === 'object' && (await deletionTime(stored.key, stored.value)) !== undefined) {
+  if (typeof stored === 'object' && deletionTime(stored.key, stored.value) !== undefined) {
     context.warn?.(
       l10n.t(
         'At this revision, the namespace is already being deleted, so objects can be missing. Choose an earlier one.',

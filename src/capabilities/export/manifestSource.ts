@@ -7,9 +7,9 @@ import { yieldIfDue } from '../../core/base/yieldIfDue';
 import { type KeyspaceReader, maxKeyBytesTogether } from '../../core/keyspace/keyspaceReader';
 import { type PastKey, readPastKeys } from '../../core/keyspace/readKey';
 import { walkValues } from '../../core/keyspace/walkValues';
-import type { ManifestList } from '../../core/kubernetes/manifests/manifestList';
+import { decodeValue } from '../../core/kubernetes/decodeValue';
+import { ManifestList } from '../../core/kubernetes/manifests/manifestList';
 import { isInNamespace, namespaceOfKey } from '../../core/kubernetes/registryObjects';
-import { loadKubernetes } from '../../core/lazy';
 import type { RunContext } from '../capability';
 import { contentOf } from '../keyContent';
 
@@ -42,7 +42,6 @@ export async function collectManifests(
   context: RunContext,
 ): Promise<ReadObjects> {
   const { signal, progress } = context;
-  const { decodeValue, ManifestList } = await loadKubernetes();
   const list = new ManifestList();
   const named: Uint8Array[] = [];
   for (const [index, target] of targets.entries()) {

@@ -3,7 +3,6 @@ import type { ShapeType } from '../../core/base/shape';
 import type { HistoryEnd } from '../../core/keyspace/history/liveHistory';
 import type { TimeSpan } from '../../core/keyspace/history/revisionClock';
 import { keyText } from '../../core/keyspace/keyText';
-import type { describeChange } from '../../core/kubernetes';
 import { changeWords, unreadText, writerWords } from '../../report/changeWords';
 import { keyFromInput } from '../../report/keyInput';
 import { numberText } from '../../report/numberText';
@@ -15,13 +14,13 @@ import { argument, field, inputOf, required } from '../inputFields';
 import { describing } from '../keyContent';
 import { type Listed, pageFields, pageOf, pageText } from '../listed';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
-import { utcSpanText } from './historyStart';
 import type { UnusedFiles } from './joinFiles';
 import { unusedFileNotes, unusedFileText } from './joinFiles';
 import { keyHistory } from './keyHistory';
 import { readTimes } from './readTimes';
 import { readRevisionDetails } from './revisionDetails';
 import { type RevisionDetails, revisionRows } from './revisionRow';
+import { utcSpanText } from './timeSpanTexts';
 
 const input = inputOf({
   key: argument(required(field.key(l10n.t('The key, which can be deleted.')))),
@@ -66,7 +65,7 @@ export const historyCapability: Capability<'keyspace', ShapeType<typeof input>, 
     const open = async (_target: unknown, value: Uint8Array) => ({
       plaintext: (await decrypt?.({ key, value })) ?? value,
     });
-    const describe: typeof describeChange = await describing(context);
+    const describe = describing(context);
     await readRevisionDetails(
       async id => (file?.configuration.id === id ? file : source).wholeReader,
       rows.items,

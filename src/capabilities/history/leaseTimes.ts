@@ -7,7 +7,7 @@ import { bytesFromText } from '../../core/base/bytes';
 import { type CallOptions, type KeyValue, prefixRange } from '../../core/base/keyValue';
 import type { TimeSpan } from '../../core/keyspace/history/revisionClock';
 import { type KeyspaceReader, maxRangesTogether } from '../../core/keyspace/keyspaceReader';
-import type { decodeValue } from '../../core/kubernetes';
+import { decodeValue } from '../../core/kubernetes/decodeValue';
 import { timeAt } from '../../core/kubernetes/json';
 import { registryPrefixes } from '../../core/kubernetes/registryPath';
 import { knownRegistries } from '../knownRegistries';
@@ -22,12 +22,8 @@ const maxAhead = 60_000;
 const maxFollowed = 3;
 
 /** Returns true if the user can read Leases, so that they show the times of revisions. Never rejects. */
-export async function hasLeases(
-  reader: KeyspaceReader,
-  decode: typeof decodeValue,
-  options: CallOptions = {},
-): Promise<boolean> {
-  return (await leasesAt(reader, undefined, decode, options).catch(() => [])).length > 0;
+export async function hasLeases(reader: KeyspaceReader, options: CallOptions = {}): Promise<boolean> {
+  return (await leasesAt(reader, undefined, options).catch(() => [])).length > 0;
 }
 
 /**
@@ -38,10 +34,9 @@ export async function hasLeases(
 export async function leaseSpanOf(
   reader: KeyspaceReader,
   revision: bigint,
-  decode: typeof decodeValue,
   options: CallOptions = {},
 ): Promise<TimeSpan | undefined> {
-  const leases = await leasesAt(reader, revision, decode, options);
+  const leases = await leasesAt(reader, revision, options);
   const [readable] = leases;
   if (!readable) {
     return undefined;
@@ -58,7 +53,7 @@ export async function leaseSpanOf(
   const results = await reader.ranges(requests.slice(0, maxRangesTogether), options).catch(() => []);
   const renewals = results.flatMap(({ keyValues: [state] }, index) => {
     const { keyValue } = followed[Math.floor(index / later.length)] as RenewedLease;
-    const time = state && state.modRevision !== keyValue.modRevision ? renewTime(state, decode) : undefined;
+    const time = state && state.modRevision !== keyValue.modRevision ? renewTime(state) : undefined;
     return time !== undefined && time >= from ? [time] : [];
   });
   // Only a cluster shows that there is still no renewal. A file ends right after the last one.
@@ -74,7 +69,6 @@ interface RenewedLease {
 async function leasesAt(
   reader: KeyspaceReader,
   revision: bigint | undefined,
-  decode: typeof decodeValue,
   options: CallOptions,
 ): Promise<readonly RenewedLease[]> {
   const registries = await knownRegistries(reader).catch(() => registryPrefixes);
@@ -87,7 +81,7 @@ async function leasesAt(
   const latest = Date.now() + maxAhead;
   return results
     .flatMap(({ keyValues }) => keyValues)
-    .map(keyValue => ({ keyValue, time: renewTime(keyValue, decode) ?? Number.POSITIVE_INFINITY }))
+    .map(keyValue => ({ keyValue, time: renewTime(keyValue) ?? Number.POSITIVE_INFINITY }))
     .filter(({ time }) => time <= latest);
 }
 
@@ -96,6 +90,6 @@ function newestOf(leases: readonly RenewedLease[]): number {
 }
 
 /** Returns the time in milliseconds since 1970 at which a Kubernetes Lease was renewed; undefined for all other values. */
-export function renewTime({ key, value }: KeyValue, decode: typeof decodeValue): number | undefined {
-  return timeAt(decode(key, value).object, 'spec', 'renewTime');
+export function renewTime({ key, value }: KeyValue): number | undefined {
+  return timeAt(decodeValue(key, value).object, 'spec', 'renewTime');
 }

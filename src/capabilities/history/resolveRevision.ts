@@ -2,8 +2,8 @@
 
 import { EtcdscopeError } from '../../core/base/errors';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
-import { utcSpanText } from './historyStart';
 import { revisionAtTime } from './revisionTimes';
+import { utcSpanText } from './timeSpanTexts';
 
 /**
  * Returns the revision that a text contains, also with the separators that reports print in any language: 1469, 1,469, 1.469 or 1 469.

@@ -1,9 +1,10 @@
 import { throwIfAborted } from '../../core/base/limiter';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { readPast } from '../../core/keyspace/readKey';
-import type { describeChange } from '../../core/kubernetes/diff/describeChange';
+import { decodeValue } from '../../core/kubernetes/decodeValue';
+import { describeChange, describeDecryptedChange } from '../../core/kubernetes/diff/describeChange';
+import { writeOrigin } from '../../core/kubernetes/diff/writeOrigin';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
-import { loadKubernetes } from '../../core/lazy';
 import type { AtRestValues } from '../encryption/atRest/atRestValues';
 import type { ConnectionKey, RevisionDetails, RevisionRow, SourcedRevision } from './revisionRow';
 
@@ -37,9 +38,8 @@ export async function readRevisionDetails(
   atRest: Pick<AtRestValues, 'open'>,
   signal: AbortSignal,
   etcdPrefixes: EtcdPrefixes,
-  describe?: typeof describeChange,
+  describe = describeChange,
 ): Promise<void> {
-  const tools = { ...(await loadKubernetes()), ...(describe && { describeChange: describe }) };
   const budget = { pluginCalls: maxPluginCalls };
   let bytes = 0;
   const read = async ({ key }: ConnectionKey, { connectionId, modRevision, readRevision }: SourcedRevision) => {
@@ -63,7 +63,7 @@ export async function readRevisionDetails(
     const before = after && previous && bytes <= maxBytes ? await read(row, previous) : undefined;
     known = previous && before && { of: previous, value: before };
     if (after) {
-      row.details = detailsOf(row, before, after, tools, etcdPrefixes);
+      row.details = detailsOf(row, before, after, describe, etcdPrefixes);
     }
     if (bytes > maxBytes) {
       return;
@@ -75,7 +75,7 @@ function detailsOf(
   { key, written }: RevisionRow,
   before: ReadValue | undefined,
   after: ReadValue,
-  { decodeValue, describeChange, describeDecryptedChange, writeOrigin }: Awaited<ReturnType<typeof loadKubernetes>>,
+  describe: typeof describeChange,
   etcdPrefixes: EtcdPrefixes,
 ): RevisionDetails {
   const size = after.stored.length;
@@ -85,7 +85,7 @@ function detailsOf(
     return { size, ...(origin && { origin }) };
   }
   const stored = { key, after: after.stored, ...(before && { before: before.stored }) };
-  const change = describeChange(stored, etcdPrefixes, { most: maxFields });
+  const change = describe(stored, etcdPrefixes, { most: maxFields });
   const isDecrypted = [before, after].some(value => value && value.plaintext !== value.stored);
   const decrypted = { key, after: after.plaintext, ...(before && { before: before.plaintext }) };
   return { size, ...(isDecrypted ? describeDecryptedChange(change, decrypted, maxFields, etcdPrefixes) : change) };

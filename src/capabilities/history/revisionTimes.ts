@@ -9,7 +9,6 @@ import { throwIfAborted } from '../../core/base/limiter';
 import { currentRevision } from '../../core/keyspace/countKeys';
 import type { PastRevision, TimeSpan } from '../../core/keyspace/history/revisionClock';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
-import { loadKubernetes } from '../../core/lazy';
 import { hasLeases, leaseSpanOf } from './leaseTimes';
 
 /** Milliseconds. Somebody who has just connected has no use for the times since then. */
@@ -45,8 +44,7 @@ async function readTime(
   if (seen && seen.to - seen.from <= exact) {
     return seen;
   }
-  const { decodeValue } = await loadKubernetes();
-  const renewed = await leaseSpanOf(reader, revision, decodeValue, options).catch((error: unknown) => {
+  const renewed = await leaseSpanOf(reader, revision, options).catch((error: unknown) => {
     if (!hasCode(error, 'revision.compacted', 'revision.future', 'log.valueMissing', 'auth.permissionDenied')) {
       throw error;
     }
@@ -112,9 +110,7 @@ export async function revisionAtTime(
  * Never rejects.
  */
 export async function timesSince(reader: KeyspaceReader, options: CallOptions = {}): Promise<number | undefined> {
-  const areKnown = await loadKubernetes()
-    .then(({ decodeValue }) => hasLeases(reader, decodeValue, options))
-    .catch(() => false);
+  const areKnown = await hasLeases(reader, options);
   const { since } = reader.clock ?? {};
   return areKnown ? 0 : since !== undefined && Date.now() - since >= minKnown ? since : undefined;
 }

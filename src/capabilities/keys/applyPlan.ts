@@ -2,8 +2,9 @@ import { isOutage } from '../../core/base/errors';
 import type { KeyRange } from '../../core/base/keyValue';
 import { keyText } from '../../core/keyspace/keyText';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
-import { loadChanges } from '../../core/lazy';
 import type { AppliedChange, ChangePlan } from '../../core/writes';
+import { journaled } from '../../core/writes/changeJournal';
+import { continueChanges } from '../../core/writes/continueChanges';
 import { keysText, numberText } from '../../report/numberText';
 import type { RunContext } from '../capability';
 import type { ChangeOutcome, ClusterChange } from '../clusterChange';
@@ -31,7 +32,6 @@ export function applyingPlan(
     earlier: readonly AppliedChange[] = [],
   ): Promise<ChangeOutcome> => {
     const store = await cluster.currentStore();
-    const { continueChanges, journaled } = await loadChanges();
     const keys = plan.changes.map(({ key, before }) => ({ key, modRevision: before?.modRevision ?? 0n }));
     const { changes, reason, outcome } = await journaled(store, { connectionId, task, keys }, () =>
       continueChanges(store, plan, earlier, { signal, onProgress: count => progress?.(count / all) }),

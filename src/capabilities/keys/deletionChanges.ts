@@ -6,7 +6,12 @@ import { checkSample, deleteSampled, type KeySample, sampleKeys } from '../../co
 import { keyText } from '../../core/keyspace/keyText';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { registryPrefixes } from '../../core/kubernetes/registryPath';
-import { loadChanges } from '../../core/lazy';
+import { applyChanges } from '../../core/writes/applyChanges';
+import { journaled } from '../../core/writes/changeJournal';
+import { holdsWatchedObjects } from '../../core/writes/distinctRevisions';
+import { knownStatesOf } from '../../core/writes/knownStates';
+import { planDeletion } from '../../core/writes/planDeletion';
+import { sparedKeys } from '../../core/writes/sparedKeys';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { quoted } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
@@ -100,7 +105,6 @@ export async function prefixDeletion(cluster: ChangedCluster, prefix: Uint8Array
     task,
     apply: async context => {
       const current = { ...cluster, store: await cluster.currentStore() };
-      const { holdsWatchedObjects, knownStatesOf } = await loadChanges();
       const registries = await knownRegistries(current.store).catch(() => registryPrefixes);
       const hasObjects = await holdsWatchedObjects(current.store, prefix, { some: keys, registries });
       throwIfAborted(context.signal);
@@ -142,7 +146,6 @@ async function deleteObjects(
   { signal, progress }: RunContext,
 ): Promise<ChangeOutcome> {
   const { configuration, store } = cluster;
-  const { applyChanges, journaled, planDeletion, sparedKeys } = await loadChanges();
   await checkSample(store, prefix, sample);
   const plan = await planDeletion(store, [prefix], { maxKeys: maxObjects, maxValueBytes: 0 }, { signal });
   if (!plan) {

@@ -2,10 +2,13 @@ import * as l10n from '@vscode/l10n';
 import { textFromBytes } from '../../core/base/bytes';
 import { yieldIfDue } from '../../core/base/yieldIfDue';
 import { hostNamesIn } from '../../core/keyspace/compare/hostNames';
+import { decodeContent, isTooLargeToUnpack } from '../../core/kubernetes/layers/decodeContent';
 import type { MessageType, MessageTypeOf } from '../../core/kubernetes/messages/messageType';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { registryOfKey } from '../../core/kubernetes/registryPath';
-import { loadKubernetes, loadKubernetesThread } from '../../core/lazy';
+import { isSecretByName } from '../../core/kubernetes/secrets/secretKeys';
+import { namesSecret } from '../../core/kubernetes/secrets/shownValue';
+import { textOfMessageInThread } from '../../core/kubernetes/thread';
 import type { PlannedChange } from '../../core/writes';
 import { firstNames } from '../../report/firstTexts';
 import { shortened } from '../../report/messageText';
@@ -27,7 +30,6 @@ export async function hostNotes(
   typeOf: MessageTypeOf,
   etcdPrefixes: EtcdPrefixes,
 ): Promise<readonly string[]> {
-  const { isSecretByName, namesSecret } = await loadKubernetes();
   const unread: Uint8Array[] = [];
   const replaced = new Set<string>();
   const added = new Set<string>();
@@ -70,10 +72,6 @@ async function textOf(
   if (!value) {
     return '';
   }
-  const [{ decodeContent, isTooLargeToUnpack }, { textOfMessageInThread }] = await Promise.all([
-    loadKubernetes(),
-    loadKubernetesThread(),
-  ]);
   const decoded = decodeContent(key, value, etcdPrefixes, maxUnpacked);
   const { value: content, format } = decoded;
   if (isTooLargeToUnpack(decoded)) {

@@ -3,8 +3,10 @@ import { concatBytes, emptyBytes } from '../../core/base/bytes';
 import { type CallOptions, prefixRange } from '../../core/base/keyValue';
 import { sampleKeys } from '../../core/keyspace/countKeys';
 import { keyText } from '../../core/keyspace/keyText';
-import { loadChanges } from '../../core/lazy';
 import type { CopyRewrite, LeftKeys, MoveReport, MoveRequest } from '../../core/writes';
+import { journaled } from '../../core/writes/changeJournal';
+import { moveConflicts } from '../../core/writes/moveConflicts';
+import { isRepeatable, moveKeys } from '../../core/writes/moveKeys';
 import { quoted } from '../../report/keyInput';
 import { keysText, numberText } from '../../report/numberText';
 import { type ChangeOutcome, type ClusterChange, noChange, questionOf, refusedChange } from '../clusterChange';
@@ -38,7 +40,7 @@ export async function keyMove(
   if (count === 0) {
     return noChange(l10n.t('There are no keys with the prefix {0}.', quoted(from)));
   }
-  const conflicts = isPrefix ? await (await loadChanges()).moveConflicts(store, request, { signal }) : { count: 0 };
+  const conflicts = isPrefix ? await moveConflicts(store, request, { signal }) : { count: 0 };
   const free = count - conflicts.count;
   if (free <= 0) {
     return refusedChange(l10n.t('Nothing was changed: all of these names are taken in {0}.', quoted(to)));
@@ -77,7 +79,6 @@ export async function keyMove(
     task,
     apply: async ({ signal, progress }) => {
       const current = await cluster.currentStore();
-      const { isRepeatable, journaled, moveKeys } = await loadChanges();
       // A move with changed values is not journaled for resuming, because that would copy the remaining keys with their original values.
       const move = changed || !isRepeatable(request) ? {} : { move: request };
       const places = isPrefix ? { createsBelow: to, ...move } : { keys: [{ key: to, modRevision: 0n }] };

@@ -2,8 +2,11 @@ import * as l10n from '@vscode/l10n';
 import type { CallOptions } from '../../core/base/keyValue';
 import { isEncryptedAtRest } from '../../core/kubernetes/atRest/atRestNames';
 import type { MessageTypeOf } from '../../core/kubernetes/messages/messageType';
-import { loadChanges } from '../../core/lazy';
 import type { DesiredKey, PlannedChange, ReturningChanges } from '../../core/writes';
+import { planChanges } from '../../core/writes/changePlan';
+import { hasApiServer } from '../../core/writes/restoration/apiServers';
+import { withIdentities } from '../../core/writes/restoration/identities';
+import { returningChanges } from '../../core/writes/restoration/returningChanges';
 import { quoted } from '../../report/keyInput';
 import { keysText } from '../../report/numberText';
 import { type ClusterChange, noChange, questionOf, refusedChange } from '../clusterChange';
@@ -50,7 +53,6 @@ export async function keyWrites(
   { signal, typeOf = () => undefined }: CallOptions & { readonly typeOf?: MessageTypeOf },
 ): Promise<KeyWrites> {
   const { configuration, store } = cluster;
-  const { hasApiServer, planChanges, returningChanges, withIdentities } = await loadChanges();
   const exact = await planChanges(store, desired, { signal });
   const codec = valueCodec(cluster, configuration.id);
   const keepsUids = await hasApiServer(store, exact.changes, { signal });

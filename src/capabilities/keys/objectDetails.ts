@@ -1,6 +1,7 @@
-import type { decodeValue, decodeValueMetadata, JsonValue } from '../../core/kubernetes';
+import type { JsonValue } from '../../core/kubernetes';
 import { isReadableAtRest } from '../../core/kubernetes/atRest/atRestLabel';
 import { corruptedObjectAt, looksCutOff } from '../../core/kubernetes/corruption';
+import { decodeValue, decodeValueMetadata } from '../../core/kubernetes/decodeValue';
 import { objectsAt, textAt } from '../../core/kubernetes/json';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { describeRegistryKey } from '../../core/kubernetes/registryPath';
@@ -25,11 +26,6 @@ export interface ObjectDetails {
   readonly isCorrupted?: boolean;
 }
 
-export interface DetailTools {
-  readonly decodeValue: typeof decodeValue;
-  readonly decodeValueMetadata: typeof decodeValueMetadata;
-}
-
 /** Maximum size in bytes. JSON and YAML have to be parsed completely to read their metadata, so larger values are skipped. */
 const maxParsed = 256 * 1024;
 
@@ -39,20 +35,19 @@ const firstOfProtobuf = 0x6b;
 export function detailsOfValue(
   key: Uint8Array,
   value: Uint8Array,
-  tools: DetailTools,
   etcdPrefixes: EtcdPrefixes,
 ): ObjectDetails | undefined {
   // Protobuf envelopes and encrypted values both begin with "k".
   if (value[0] !== firstOfProtobuf && value.length > maxParsed) {
     return undefined;
   }
-  const metadata = looksCutOff(value) ? undefined : tools.decodeValueMetadata(value);
+  const metadata = looksCutOff(value) ? undefined : decodeValueMetadata(value);
   if (metadata === undefined) {
     const described = describeRegistryKey(key, etcdPrefixes);
     if (described?.name === undefined && value[0] !== firstOfProtobuf) {
       return undefined;
     }
-    const decoded = tools.decodeValue(key, value);
+    const decoded = decodeValue(key, value);
     if (decoded.atRest && !isReadableAtRest(value)) {
       return { encryptedBy: decoded.atRest.provider };
     }
@@ -83,15 +78,15 @@ function controllerOf(owners: JsonValue | undefined): string | undefined {
 export async function openDetails(
   target: ConnectionKey,
   value: Uint8Array,
-  { atRest, tools }: { readonly atRest: Pick<AtRestValues, 'open'> | undefined; readonly tools: DetailTools },
+  atRest: Pick<AtRestValues, 'open'> | undefined,
   etcdPrefixes: EtcdPrefixes,
   options: OpenOptions = {},
 ): Promise<ObjectDetails | undefined> {
   const { key } = target;
   if (!atRest || isReadableAtRest(value)) {
-    return detailsOfValue(key, value, tools, etcdPrefixes);
+    return detailsOfValue(key, value, etcdPrefixes);
   }
   const { plaintext, protection } = await atRest.open(target, value, options);
-  const details = detailsOfValue(key, plaintext, tools, etcdPrefixes);
+  const details = detailsOfValue(key, plaintext, etcdPrefixes);
   return protection?.kind === 'opened' ? { ...details, encryptedBy: protection.provider, isDecrypted: true } : details;
 }

@@ -3,7 +3,6 @@ import type { KeyValue } from '../../core/base/keyValue';
 import { yieldIfDue } from '../../core/base/yieldIfDue';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { describeRegistryKey, resourceNameOf } from '../../core/kubernetes/registryPath';
-import { loadKubernetes } from '../../core/lazy';
 import type { AppliedChange } from '../../core/writes';
 import { firstNames } from '../../report/firstTexts';
 import { nameText } from '../../report/messageText';
@@ -31,12 +30,11 @@ export async function recoveryNote(
   if (objects.length === 0) {
     return undefined;
   }
-  const kubernetes = await loadKubernetes();
   const resources = new Set<string>();
   for (const { key, value, resource } of objects) {
     await yieldIfDue();
     // One corrupted object is enough.
-    if (!resources.has(resource) && detailsOfValue(key, value, kubernetes, etcdPrefixes)?.isCorrupted) {
+    if (!resources.has(resource) && detailsOfValue(key, value, etcdPrefixes)?.isCorrupted) {
       resources.add(resource);
     }
   }

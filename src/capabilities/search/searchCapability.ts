@@ -3,12 +3,12 @@ import { EtcdscopeError } from '../../core/base/errors';
 import type { RangeResult } from '../../core/base/keyValue';
 import type { ShapeType } from '../../core/base/shape';
 import type { FoundLine, ValueQuery, ValuesProgress } from '../../core/inspection';
+import { searchValues } from '../../core/inspection/search/searchValues';
 import { currentRevision } from '../../core/keyspace/countKeys';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { keyText } from '../../core/keyspace/keyText';
 import { searchKeys } from '../../core/keyspace/searchKeys';
 import { parseFieldQuery } from '../../core/kubernetes/search/valueQuery';
-import { loadInspection } from '../../core/lazy';
 import { prefixFromInput } from '../../report/keyInput';
 import { keysText, numberText } from '../../report/numberText';
 import type { ReportView } from '../../report/reportView';
@@ -79,7 +79,6 @@ async function* find(
     yield* query.isForKubectl ? kindsFirst(found, query) : found;
     return;
   }
-  const { searchValues } = await loadInspection();
   const options = readOptions(context);
   const found = searchValues(context.conceal ? concealing(reader, context) : reader, queryOf(input), {
     ...options,

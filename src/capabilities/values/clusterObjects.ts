@@ -5,9 +5,9 @@ import { isEtcdscopeError } from '../../core/base/errors';
 import { prefixRange } from '../../core/base/keyValue';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { readKey } from '../../core/keyspace/readKey';
+import { decodeValue } from '../../core/kubernetes/decodeValue';
 import { isJsonObject, type JsonObject } from '../../core/kubernetes/json';
 import { describeRegistryKey, registryOfKey } from '../../core/kubernetes/registryPath';
-import { loadKubernetes } from '../../core/lazy';
 import type { ConnectionKey } from '../../report/connectionConfiguration';
 import type { AtRestValues } from '../encryption/atRest/atRestValues';
 
@@ -42,7 +42,7 @@ export async function readDefinition(
       return known;
     }
     const { plaintext } = await atRest.open({ connectionId: target.connectionId, key }, stored.value);
-    const { object } = (await loadKubernetes()).decodeValue(key, plaintext);
+    const { object } = decodeValue(key, plaintext);
     if (!isJsonObject(object)) {
       return undefined;
     }

@@ -1,56 +1,37 @@
 /** Converts the text of a document to the bytes that a save writes. */
+
 import { randomUUID } from 'node:crypto';
 import { bytesFromText, emptyBytes, textFromBytes } from '../../core/base/bytes';
 import { EtcdscopeError } from '../../core/base/errors';
 import { keyText } from '../../core/keyspace/keyText';
 import type { DecodedValue, LayerKind } from '../../core/kubernetes';
 import { entriesOf, type ShownEntry, withEntry } from '../../core/kubernetes/dataEntries';
+import { decodeValue } from '../../core/kubernetes/decodeValue';
 import type { MergedChanges } from '../../core/kubernetes/diff';
+import { mergeChanges } from '../../core/kubernetes/diff/mergeChanges';
+import { bytesFromNotation } from '../../core/kubernetes/encode/notation';
 import { isJsonObject } from '../../core/kubernetes/json';
-import type { MessageType } from '../../core/kubernetes/messages/messageType';
+import { packValue, unpackValue } from '../../core/kubernetes/layers/unpackValue';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
+import { renderJson } from '../../core/kubernetes/render/renderValue';
 import type { BrokenText } from '../../core/kubernetes/text/findBrokenText';
-import { loadKubernetes, loadKubernetesThread } from '../../core/lazy';
+import {
+  encodeEditInThread,
+  encodeMessageTextInThread,
+  encodeNewInThread,
+  findBrokenTextInThread,
+} from '../../core/kubernetes/thread';
 import type { ConnectionKey } from '../../report/connectionConfiguration';
 import { editModeOf, isObjectKey, type ObjectForm } from './documentFormat';
 import { keepLineEndings } from './lineEndings';
 import { positionOfByte } from './textPosition';
 
-type Kubernetes = typeof import('../../core/kubernetes');
-type InTime<Function extends (...args: never[]) => Uint8Array> = (
-  ...args: Parameters<Function>
-) => Uint8Array | Promise<Uint8Array>;
-
-/** The functions of `core/kubernetes` that a save requires. */
-export interface ValueCodec
-  extends Pick<
-    Kubernetes,
-    'bytesFromNotation' | 'decodeValue' | 'mergeChanges' | 'packValue' | 'renderJson' | 'unpackValue'
-  > {
-  readonly encodeEdit: InTime<Kubernetes['encodeEdit']>;
-  readonly encodeNew: InTime<Kubernetes['encodeNew']>;
-  readonly encodeMessageText: (text: string, type: MessageType, stored?: Uint8Array) => Promise<Uint8Array>;
-  readonly findBrokenText: (before: string, after: string) => Promise<BrokenText | undefined>;
+/** The parts of encoding that a caller can provide. */
+export interface EncodeTools {
+  /** Replaces `decodeValue`, for a caller that has already decoded the stored value. */
+  readonly decode?: typeof decodeValue;
   /** Required for a text that is not UTF-8. Returns undefined if the encoding lacks one of its characters. */
   readonly toEncoding?: (content: Uint8Array, encoding: string) => Promise<Uint8Array | undefined>;
-}
-
-/** Loads the codec, which parses long texts in a separate thread. */
-export async function loadCodec(): Promise<ValueCodec> {
-  const [{ bytesFromNotation, decodeValue, mergeChanges, packValue, renderJson, unpackValue }, thread] =
-    await Promise.all([loadKubernetes(), loadKubernetesThread()]);
-  return {
-    bytesFromNotation,
-    decodeValue,
-    mergeChanges,
-    packValue,
-    renderJson,
-    unpackValue,
-    encodeEdit: thread.encodeEditInThread,
-    encodeNew: thread.encodeNewInThread,
-    encodeMessageText: thread.encodeMessageTextInThread,
-    findBrokenText: thread.findBrokenTextInThread,
-  };
 }
 
 export interface DocumentText {
@@ -94,18 +75,18 @@ export interface DocumentText {
 export async function encodeDocument(
   text: DocumentText,
   stored: Uint8Array | undefined,
-  codec: ValueCodec,
   etcdPrefixes: EtcdPrefixes,
+  tools: EncodeTools = {},
 ): Promise<Uint8Array> {
   const { entry, layers } = text;
   if (entry) {
-    return encodeEntry(text, entry, stored, codec, etcdPrefixes);
+    return encodeEntry(text, entry, stored, etcdPrefixes);
   }
   if (!layers) {
-    return encodeContent(text, stored, codec, etcdPrefixes);
+    return encodeContent(text, stored, etcdPrefixes, tools);
   }
-  const content = await encodeContent(text, stored && codec.unpackValue(stored).content, codec, etcdPrefixes);
-  return codec.packValue(content, layers, stored);
+  const content = await encodeContent(text, stored && unpackValue(stored).content, etcdPrefixes, tools);
+  return packValue(content, layers, stored);
 }
 
 /** Returns the stored object with new bytes in one entry. Everything else keeps its bytes. */
@@ -113,7 +94,6 @@ async function encodeEntry(
   text: DocumentText,
   { name, isBinary }: ShownEntry,
   stored: Uint8Array | undefined,
-  codec: ValueCodec,
   etcdPrefixes: EtcdPrefixes,
 ): Promise<Uint8Array> {
   const { target, content } = text;
@@ -121,45 +101,45 @@ async function encodeEntry(
   if (!stored) {
     throw new EtcdscopeError('key.notFound', { connectionId, key: keyText(key) });
   }
-  const decoded = codec.decodeValue(key, stored);
+  const decoded = decodeValue(key, stored);
   const before = entriesOf(decoded.object).get(name);
   const bytes = isBinary
-    ? codec.bytesFromNotation(textOf(target, content), 'hex')
-    : await encodeText(text, before && codec.decodeValue(emptyBytes, before), codec);
+    ? bytesFromNotation(textOf(target, content), 'hex')
+    : await encodeText(text, before && decodeValue(emptyBytes, before));
   const object =
     editModeOf(key, decoded, etcdPrefixes) === 'object' ? withEntry(decoded.object, name, bytes) : undefined;
   if (!object) {
     throw invalid(target, 'notEditable');
   }
-  return codec.encodeEdit(decoded, codec.renderJson({ ...decoded, object }), 'json', { key, etcdPrefixes });
+  return encodeEditInThread(decoded, renderJson({ ...decoded, object }), 'json', { key, etcdPrefixes });
 }
 
 async function encodeContent(
   document: DocumentText,
   stored: Uint8Array | undefined,
-  codec: ValueCodec,
   etcdPrefixes: EtcdPrefixes,
+  { decode = decodeValue, toEncoding }: EncodeTools,
 ): Promise<Uint8Array> {
   const { target, content, form, isFromEditor = false, isConflict = false } = document;
   const { key } = target;
   if (form?.encoding) {
-    const encoded = await codec.toEncoding?.(content, form.encoding);
+    const encoded = await toEncoding?.(content, form.encoding);
     if (!encoded) {
       throw invalid(target, 'notInEncoding');
     }
     return encoded;
   }
   if (form?.messageType) {
-    return codec.encodeMessageText(textOf(target, content), form.messageType, stored);
+    return encodeMessageTextInThread(textOf(target, content), form.messageType, stored);
   }
   if (form?.notation === 'messagePack') {
     const { messagePackOf } = await import('../../core/kubernetes/encode/messagePack');
     return messagePackOf(textOf(target, content));
   }
   if (form?.notation) {
-    return codec.bytesFromNotation(textOf(target, content), form.notation);
+    return bytesFromNotation(textOf(target, content), form.notation);
   }
-  const decoded = stored && codec.decodeValue(key, stored);
+  const decoded = stored && decode(key, stored);
   const mode = decoded ? editModeOf(key, decoded, etcdPrefixes) : undefined;
   if (decoded && mode === undefined) {
     throw invalid(target, 'notEditable');
@@ -167,7 +147,7 @@ async function encodeContent(
   if (decoded && mode === 'object') {
     const text = textOf(target, content);
     const { language, ...options } = form ?? { language: languageOf(text), hideManagedFields: true };
-    return codec.encodeEdit(decoded, text, language, {
+    return encodeEditInThread(decoded, text, language, {
       ...options,
       key,
       etcdPrefixes,
@@ -178,18 +158,17 @@ async function encodeContent(
   }
   if (form || (!decoded && isObjectKey(key, etcdPrefixes))) {
     const text = textOf(target, content);
-    return codec.encodeNew(key, text, languageOf(text), etcdPrefixes, newCreation());
+    return encodeNewInThread(key, text, languageOf(text), etcdPrefixes, newCreation());
   }
-  return encodeText(document, decoded, codec);
+  return encodeText(document, decoded);
 }
 
 /** Returns the bytes of a text that is stored as it is, unless it breaks the format of the one that it replaces. */
 async function encodeText(
   { target, content, isFromEditor = false, mayBeBroken = false }: DocumentText,
   decoded: DecodedValue | undefined,
-  codec: ValueCodec,
 ): Promise<Uint8Array> {
-  const edited = codec.decodeValue(target.key, content);
+  const edited = decodeValue(target.key, content);
   if (edited.text === undefined) {
     throw invalid(target, 'notText');
   }
@@ -199,7 +178,7 @@ async function encodeText(
   const storedText = decoded ? textFromBytes(decoded.value) : '';
   // JSON was checked above.
   const needsCheck = !mayBeBroken && decoded?.format !== 'json';
-  const broken = storedText && needsCheck ? await codec.findBrokenText(storedText, edited.text) : undefined;
+  const broken = storedText && needsCheck ? await findBrokenTextInThread(storedText, edited.text) : undefined;
   if (broken) {
     throw invalid(target, 'brokenText', { ...broken });
   }
@@ -224,26 +203,25 @@ export interface MergedDocument extends Omit<MergedChanges, 'object'> {
 export async function mergeDocument(
   text: DocumentText,
   { base, current }: { readonly base: Uint8Array; readonly current: Uint8Array },
-  codec: ValueCodec,
   etcdPrefixes: EtcdPrefixes,
 ): Promise<MergedDocument | undefined> {
   const { layers, target } = text;
   const { key } = target;
-  const decode = (value: Uint8Array) => codec.decodeValue(key, layers ? codec.unpackValue(value).content : value);
+  const decode = (value: Uint8Array) => decodeValue(key, layers ? unpackValue(value).content : value);
   const [before, theirs] = [decode(base), decode(current)];
   if (editModeOf(key, before, etcdPrefixes) !== 'object' || editModeOf(key, theirs, etcdPrefixes) !== 'object') {
     return undefined;
   }
-  const mine = decode(await encodeDocument(text, base, codec, etcdPrefixes));
+  const mine = decode(await encodeDocument(text, base, etcdPrefixes));
   if (!isJsonObject(before.object) || !isJsonObject(mine.object) || !isJsonObject(theirs.object)) {
     return undefined;
   }
-  const { object, ...changes } = codec.mergeChanges(before.object, mine.object, theirs.object);
+  const { object, ...changes } = mergeChanges(before.object, mine.object, theirs.object);
   if (changes.conflicts.length > 0 || changes.mine.length === 0) {
     return changes;
   }
-  const value = await codec.encodeEdit(theirs, codec.renderJson({ ...theirs, object }), 'json', { key, etcdPrefixes });
-  return { ...changes, value: layers ? await codec.packValue(value, layers, current) : value };
+  const value = await encodeEditInThread(theirs, renderJson({ ...theirs, object }), 'json', { key, etcdPrefixes });
+  return { ...changes, value: layers ? await packValue(value, layers, current) : value };
 }
 
 /** Returns the language of a text that was typed or pasted, and not rendered from an object. */

@@ -6,9 +6,10 @@ import { readRegularFile } from '../../core/base/regularFile';
 import { type ShapeType, text } from '../../core/base/shape';
 import { readKey } from '../../core/keyspace/readKey';
 import { isEditError } from '../../core/kubernetes/encode/editError';
+import { decodeContent } from '../../core/kubernetes/layers/decodeContent';
 import { layersText } from '../../core/kubernetes/layers/layer';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
-import { loadChanges, loadKubernetes } from '../../core/lazy';
+import { withIdentities } from '../../core/writes/restoration/identities';
 import { plainCodec } from '../../core/writes/restoration/valueCodec';
 import type { ConnectionKey } from '../../report/connectionConfiguration';
 import { keyFromInput, quoted } from '../../report/keyInput';
@@ -27,7 +28,7 @@ import { bypassLine, changeLine, connectionLine, plaintextRefusal } from '../key
 import { brokenSentence } from './brokenSentence';
 import { isObjectKey } from './documentFormat';
 import { editProblemSentence } from './editProblemSentence';
-import { type DocumentText, encodeDocument, loadCodec } from './encodeDocument';
+import { type DocumentText, encodeDocument } from './encodeDocument';
 import { objectionLines, remarkLines, reviewWrite } from './reviewWrite';
 
 const input = inputOf({
@@ -166,7 +167,6 @@ async function encoded(
 ): Promise<{ readonly plaintext: Uint8Array; readonly layers?: DocumentText['layers'] }> {
   const { key } = target;
   if (isExact || textFromBytes(content)?.includes('\0') !== false) {
-    const { withIdentities } = await loadChanges();
     const [change] = before
       ? await withIdentities([{ key, value: content, lease: before.lease, before }], etcdPrefixes, {
           codec: plainCodec,
@@ -175,13 +175,12 @@ async function encoded(
       : [];
     return { plaintext: change?.value ?? before?.value ?? content };
   }
-  const { decodeContent } = await loadKubernetes();
   const layers =
     before && !decodeContent(key, content, etcdPrefixes).layers
       ? decodeContent(key, before.value, etcdPrefixes).layers
       : undefined;
   return {
-    plaintext: await encodeDocument({ target, content, layers }, before?.value, await loadCodec(), etcdPrefixes),
+    plaintext: await encodeDocument({ target, content, layers }, before?.value, etcdPrefixes),
     layers,
   };
 }

@@ -5,14 +5,15 @@ import { removalOf } from '../../core/inspection/versions/releases';
 import { newestRelease } from '../../core/inspection/versions/removedVersions.generated';
 import { corruptedObjectAt } from '../../core/kubernetes/corruption';
 import type { DecodedValue } from '../../core/kubernetes/decodedValue';
+import { decodeValue } from '../../core/kubernetes/decodeValue';
 import { type Omission, omissionsOf } from '../../core/kubernetes/editing/omissions';
 import type { FieldPath } from '../../core/kubernetes/json';
 import { isJsonObject, type JsonObject } from '../../core/kubernetes/json';
 import { pathText } from '../../core/kubernetes/problem';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { describeRegistryKey } from '../../core/kubernetes/registryPath';
+import { validateInThread } from '../../core/kubernetes/thread';
 import type { Validation } from '../../core/kubernetes/validation';
-import { loadKubernetes, loadKubernetesThread } from '../../core/lazy';
 import type { ConnectionKey } from '../../report/connectionConfiguration';
 import { firstTexts } from '../../report/firstTexts';
 import { shortened } from '../../report/messageText';
@@ -50,7 +51,6 @@ export async function reviewWrite(
   etcdPrefixes: EtcdPrefixes,
 ): Promise<WriteReview> {
   const { key } = target;
-  const { decodeValue } = await loadKubernetes();
   const edited = decodeValue(key, values.edited);
   const isObject = isKubernetesObject(edited);
   if (
@@ -102,7 +102,7 @@ async function remarksAbout(
 /** A check that fails must not prevent a save. */
 async function validate(object: JsonObject, stored?: JsonObject, definition?: JsonObject): Promise<Validation> {
   try {
-    return await (await loadKubernetesThread()).validateInThread(object, stored, definition);
+    return await validateInThread(object, stored, definition);
   } catch (error) {
     if (!hasCode(error, 'call.failed')) {
       throw error;

@@ -484,17 +484,17 @@ export class EtcdStore {
 
   /** Returns the keys that were deleted below a prefix since the last compaction, at most in the last 50,000 revisions. */
   async deletions(prefix: Uint8Array, options: DeletionsOptions = {}): Promise<Deletions> {
-    return (await import('./liveDeletions')).liveDeletions(this, prefix, options);
+    return (await import('./historyReads')).liveDeletions(this, prefix, options);
   }
 
   /** See `WriteHistory`. Reads at most 50,000 revisions. */
   async readWrites(span: WriteSpan, take: (write: Write) => void): Promise<ReadWrites> {
-    return (await import('./liveWrites')).liveWrites(this, span, take);
+    return (await import('./historyReads')).liveWrites(this, span, take);
   }
 
   /** Counts the values that are still stored, including those that were replaced or deleted since the last compaction. */
   async countPastValues(options: PastValuesOptions): Promise<PastValues> {
-    return (await import('./livePastValues')).livePastValues(this, options);
+    return (await import('./historyReads')).livePastValues(this, options);
   }
 
   /** Closes all connections. Pending calls reject with `connection.closed`. */

@@ -1,7 +1,7 @@
 import { stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { hasCode } from '../../core/base/errors';
-import { loadSnapshot } from '../../core/lazy';
+import { findDatabase } from '../../core/snapshot/archive/findDatabase';
 import { readFormat } from '../../core/snapshot/archive/unpacking';
 
 /** What to open, and as what. */
@@ -29,7 +29,7 @@ export async function otherKind({ path, isLog }: FileKind, error: unknown): Prom
     if (!hasCode(error, 'file.unreadable') || error.facts.reason !== 'noLog') {
       return undefined;
     }
-    const found = (await isFolder(path)) ? await (await loadSnapshot()).findDatabase(path) : path;
+    const found = (await isFolder(path)) ? await findDatabase(path) : path;
     return found === undefined ? undefined : { path: found, isLog: false };
   }
   const format = hasCode(error, 'snapshot.notDatabase') ? error.facts.format : undefined;

@@ -1,7 +1,7 @@
 import { makeOwnFolder } from '../../core/base/ownNames';
-import { loadSnapshot } from '../../core/lazy';
 import type { IncrementalBackup, JobOptions, WriteAheadLog } from '../../core/snapshot';
 import { readFormat } from '../../core/snapshot/archive/unpacking';
+import { openIncrements } from '../../core/snapshot/increments/openIncrements';
 import { type UnpackedSnapshot, unpackedAt, unpackSnapshot } from './unpackSnapshot';
 
 /** The share of the progress for unpacking the full backup. */
@@ -18,7 +18,6 @@ export async function openBackup(
   parent: string,
   { onProgress, signal }: JobOptions,
 ): Promise<{ readonly store: WriteAheadLog; readonly unpacked: UnpackedSnapshot }> {
-  const { openIncrements } = await loadSnapshot();
   const options = signal ? { signal } : {};
   const isPacked = full !== undefined && (await readFormat(full)).format !== 'database';
   const database = isPacked

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError, isEtcdscopeError } from '../../core/base/errors';
 import { removeLeftFolders } from '../../core/base/ownNames';
-import { loadSnapshot } from '../../core/lazy';
 import type { SnapshotStore } from '../../core/snapshot';
 import { readFormat } from '../../core/snapshot/archive/unpacking';
+import { openSnapshot } from '../../core/snapshot/openSnapshot';
 import { unpackArchivedSnapshot } from './unpackLog';
 import { type UnpackedSnapshot, type UnpackOptions, unpackSnapshot } from './unpackSnapshot';
 
@@ -41,7 +41,6 @@ export async function openSnapshotFile(path: string, opening: FileOpening): Prom
         ? await unpackArchivedSnapshot(path, unpackingDirectory, options)
         : await unpackSnapshot(path, unpackingDirectory, { ...opening, ...options });
     }
-    const { openSnapshot } = await loadSnapshot();
     const onProgress = stepProgress(opening, l10n.t('Reading keys…'), unpacked ? unpackingShare : 0);
     return { store: await openSnapshot(unpacked?.path ?? path, { signal, onProgress }), unpacked };
   } catch (error) {

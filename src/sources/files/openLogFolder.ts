@@ -3,9 +3,10 @@ import { join } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import { removeLeftFolders } from '../../core/base/ownNames';
 import { fullPath } from '../../core/base/regularFile';
-import { loadSnapshot } from '../../core/lazy';
 import type { WriteAheadLog } from '../../core/snapshot';
 import { readFormat } from '../../core/snapshot/archive/unpacking';
+import { findIncrements } from '../../core/snapshot/increments/findIncrements';
+import { openWriteAheadLog } from '../../core/snapshot/wal/openWriteAheadLog';
 import type { LogFile } from '../../report/connectionConfiguration';
 import { openBackup } from './openBackup';
 import { type FileOpening, type OpenedFile, stepProgress, withPath } from './openFile';
@@ -30,7 +31,6 @@ export async function openLogFolder(
   const { unpackingDirectory, signal } = opening;
   let unpacked: UnpackedSnapshot | undefined;
   try {
-    const { findIncrements, openWriteAheadLog } = await loadSnapshot();
     const isFolder = (await snapshotsIn(path)) !== undefined;
     const isIncremental = isFolder || (await readFormat(path)).content === 'increments';
     const backup = isIncremental ? await findIncrements(path) : undefined;

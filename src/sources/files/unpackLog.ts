@@ -2,8 +2,8 @@ import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { EtcdscopeError } from '../../core/base/errors';
 import { makeOwnFolder } from '../../core/base/ownNames';
-import { loadSnapshot } from '../../core/lazy';
 import type { JobOptions } from '../../core/snapshot';
+import { runInThread } from '../../core/snapshot/jobs/runJob';
 import { type UnpackedSnapshot, unpackedAt } from './unpackSnapshot';
 
 /**
@@ -41,7 +41,6 @@ export async function unpackArchivedSnapshot(
  * @throws EtcdscopeError `file.unreadable`, `snapshot.notUnpacked`, `cancelled`.
  */
 export async function unpackLog(path: string, parent: string, options: JobOptions = {}): Promise<UnpackedSnapshot> {
-  const { runInThread } = await loadSnapshot();
   const folder = await makeOwnFolder(parent);
   try {
     await runInThread('unpackedLog', { path, folder }, options);

@@ -7,8 +7,10 @@ import { EtcdscopeError } from '../../core/base/errors';
 import { throwIfAborted } from '../../core/base/limiter';
 import { makeOwnFolder } from '../../core/base/ownNames';
 import { createPrivateFile } from '../../core/base/regularFile';
-import { loadSnapshot } from '../../core/lazy';
 import { maxUnpackedBytes, requireSpace, tooLarge, unpackError } from '../../core/snapshot/archive/unpacking';
+import { digestBytes } from '../../core/snapshot/jobs/digest';
+import { openForReading } from '../../core/snapshot/openSnapshot';
+import { metaPagesEnd, readDatabaseLayout } from '../../core/snapshot/pages/databaseLayout';
 
 export interface UnpackOptions {
   readonly signal?: AbortSignal;
@@ -95,7 +97,6 @@ export async function unpackSnapshot(
  */
 async function unpackInto(target: FileHandle, path: string, directory: string, options: UnpackOptions): Promise<void> {
   const { signal, onProgress, maxBytes = maxUnpackedBytes } = options;
-  const { digestBytes, metaPagesEnd, openForReading, readDatabaseLayout } = await loadSnapshot();
   const { handle, size } = await openForReading(path);
   const packed = handle.createReadStream();
   // Leaving the loop early ends both streams. Their errors are thrown in the loop.

@@ -1,12 +1,14 @@
 /** Finds the one cluster behind a host or a context, for front ends that ask no questions. */
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
-import type { ClusterOpening } from '../openCluster';
 import { listEtcdPods, type Scope } from './kubectl';
 import { type FoundEtcd, findOnHost } from './nodeFinder';
 import { findInNamespace } from './podFinder';
+import type { ProgramTools } from './programs';
 import { type Destination, programError } from './programs';
 
-export interface FindOptions extends Pick<ClusterOpening, 'signal' | 'programs'> {
+export interface FindOptions {
+  readonly signal?: AbortSignal;
+  readonly programs?: ProgramTools;
   /** Fields that replace those that are found. If `tls` has no `source`, the certificates are files of this machine. */
   readonly given?: Partial<Pick<ConnectionConfiguration, 'endpoints' | 'tls' | 'username'>>;
 }

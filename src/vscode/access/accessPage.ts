@@ -1,7 +1,17 @@
 import * as l10n from '@vscode/l10n';
-import { type AccessReport, accessCapability, grantsOf } from '../../capabilities/access/accessCapability';
-import * as changes from '../../capabilities/access/accessChanges';
-import { root } from '../../capabilities/access/permissionTexts';
+import {
+  type AccessReport,
+  accessCapability,
+  addUserCapability,
+  enableCapability,
+  grantCapability,
+  grantRoleCapability,
+  grantsOf,
+  passwordCapability,
+  revokeCapability,
+  revokeRoleCapability,
+  root,
+} from '../../capabilities/access';
 import type { Capability } from '../../capabilities/capability';
 import type { ClusterChange } from '../../capabilities/clusterChange';
 import { EtcdscopeError } from '../../core/base/errors';
@@ -38,8 +48,8 @@ export function accessPage(services: Services): ReportKind<AccessReport> {
         cluster,
         await capability.run(cluster, input, { askNewPassword }),
       );
-      const isEnabled = capability === changes.enableCapability;
-      const isOwn = capability === changes.passwordCapability && input.name === cluster.configuration.username;
+      const isEnabled = capability === enableCapability;
+      const isOwn = capability === passwordCapability && input.name === cluster.configuration.username;
       if (outcome?.level === 'good' && (isEnabled || isOwn)) {
         // The credentials of the connection are no longer valid, so the report cannot be read again.
         await connections.disconnect(connectionId);
@@ -67,18 +77,18 @@ async function askChange(action: string, { access }: AccessReport): Promise<Chos
   const [kind, row] = action.split(' ');
   switch (kind) {
     case 'enable':
-      return chosen(changes.enableCapability, {});
+      return chosen(enableCapability, {});
     case 'addUser': {
-      const { title } = changes.addUserCapability;
+      const { title } = addUserCapability;
       const name = await ask(title, l10n.t('The name of the user'));
       const certificateOnly = await choose(title, [
         [l10n.t('Signs in with a password'), false],
         [l10n.t('Signs in only with a client certificate'), true],
       ]);
-      return chosen(changes.addUserCapability, { name, certificateOnly });
+      return chosen(addUserCapability, { name, certificateOnly });
     }
     case 'grant': {
-      const { title } = changes.grantCapability;
+      const { title } = grantCapability;
       const known = [...access.roles.keys()].filter(role => role !== root);
       const role =
         (await choose(title, [...known.map(each => [shortened(each), each] as const), [l10n.t('New Role…'), '']])) ||
@@ -95,24 +105,21 @@ async function askChange(action: string, { access }: AccessReport): Promise<Chos
         [l10n.t('Read and write'), 'readwrite'],
         [l10n.t('Write'), 'write'],
       ]);
-      return chosen(changes.grantCapability, { role, key, prefix: scope !== 'key', permission });
+      return chosen(grantCapability, { role, key, prefix: scope !== 'key', permission });
     }
     case 'revoke': {
       const { role, key, rangeEnd } = answered(grantsOf(access)[Number(row)]);
-      return chosen(changes.revokeCapability, { role, key: keyText(key), rangeEnd: rangeEnd && keyText(rangeEnd) });
+      return chosen(revokeCapability, { role, key: keyText(key), rangeEnd: rangeEnd && keyText(rangeEnd) });
     }
     default: {
       const [name, own] = answered([...access.users][Number(row)]);
       const roles = [...new Set([...own, ...access.roles.keys(), root])].map(role =>
         own.includes(role)
-          ? ([
-              l10n.t('Revoke Role {0}', shortened(role)),
-              chosen(changes.revokeRoleCapability, { name, role }),
-            ] as const)
-          : ([l10n.t('Grant Role {0}', shortened(role)), chosen(changes.grantRoleCapability, { name, role })] as const),
+          ? ([l10n.t('Revoke Role {0}', shortened(role)), chosen(revokeRoleCapability, { name, role })] as const)
+          : ([l10n.t('Grant Role {0}', shortened(role)), chosen(grantRoleCapability, { name, role })] as const),
       );
       return choose(l10n.t('Change the User {0}', shortened(name)), [
-        [changes.passwordCapability.title, chosen(changes.passwordCapability, { name })],
+        [passwordCapability.title, chosen(passwordCapability, { name })],
         ...roles,
       ]);
     }

@@ -7,7 +7,7 @@ import type { AgentServices } from './agentCommands';
 /** Registers the tools for agents, and the commands that lead to the command line. */
 export function register(services: AgentServices): Disposable {
   const disposables = new DisposableStore();
-  const load = () => import('./agentCommands');
+  const load = () => import('.');
   disposables.add(
     registerCommands(services, ['addToAgents', 'copyAsOwnCommand'], async (name, row) =>
       (await load())[name](services, row),

@@ -1,16 +1,15 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import {
-  examineCluster,
-  isDataDirectory,
-  restoreGuideOf,
-} from '../../capabilities/backups/restoreGuide/restoreGuideCapability';
-import {
   type ClusterRestoreGuide,
   type DamagedCluster,
+  examineCluster,
+  isDataDirectory,
+  type RestoreSystem,
+  restoreGuideOf,
   restoreGuideView,
-} from '../../capabilities/backups/restoreGuide/restoreGuideView';
-import { type RestoreSystem, usualDataDirectory } from '../../capabilities/backups/restoreGuide/restoreSteps';
+  usualDataDirectory,
+} from '../../capabilities/backups';
 import { commands } from '../../manifest/commands';
 import { isCluster } from '../../report/connectionConfiguration';
 import { shortened } from '../../report/messageText';

@@ -2,12 +2,12 @@ import { homedir } from 'node:os';
 import { basename } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { ageText, type SavedResult, savedText } from '../../capabilities/backups/save/savedSnapshotText';
-import { membersToSaveFrom, saveAndAudit } from '../../capabilities/backups/save/saveSnapshotCapability';
+import { ageText, membersToSaveFrom, type SavedResult, saveAndAudit, savedText } from '../../capabilities/backups';
 import { hasCode } from '../../core/base/errors';
 import type { EtcdStore } from '../../core/etcd';
 import type { ClusterFacts } from '../../core/health';
-import { loadHealth, loadOperations } from '../../core/lazy';
+import { conditionOf } from '../../core/health/members/quorum';
+import { snapshotSources } from '../../core/operations/snapshotSources';
 import { commands } from '../../manifest/commands';
 import { isCluster } from '../../report/connectionConfiguration';
 import { errorSentence } from '../../report/errors/errorSentences';
@@ -20,7 +20,7 @@ import { withCancellableProgress } from '../shared/dialogs/progress';
 import { askForFile } from '../shared/dialogs/saveText';
 import type { Services } from '../shared/services';
 
-type Source = ReturnType<Awaited<ReturnType<typeof loadOperations>>['snapshotSources']>[number];
+type Source = ReturnType<typeof snapshotSources>[number];
 
 /** Saves a snapshot of a live cluster to a file that the user chooses, and reports what is in it. */
 export async function save(services: Services, target: unknown): Promise<void> {
@@ -35,7 +35,6 @@ export async function save(services: Services, target: unknown): Promise<void> {
   const { id, name } = connection.configuration;
   const source = await connectedCluster(services.connections, id);
   const facts = await membersOf(source.store, name);
-  const { conditionOf } = await loadHealth();
   const isQuorumLost = conditionOf(facts).outage !== undefined;
   const member = await chooseMember(facts, isQuorumLost, title);
   const path = member && (await choosePath(title, name));
@@ -85,7 +84,7 @@ function membersOf(store: EtcdStore, name: string): Promise<ClusterFacts> {
  * be missing from all of them. Also if their data differs, because the majority is not always right.
  */
 async function chooseMember(facts: ClusterFacts, isQuorumLost: boolean, title: string): Promise<Source | undefined> {
-  const sources = (await loadOperations()).snapshotSources(facts);
+  const sources = snapshotSources(facts);
   if (!isQuorumLost && !facts.revisionGap) {
     return sources[0];
   }

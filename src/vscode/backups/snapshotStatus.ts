@@ -1,8 +1,7 @@
 import { stat } from 'node:fs/promises';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { type Status, snapshotStatusCapability } from '../../capabilities/backups/status/snapshotStatusCapability';
-import { statusActions } from '../../capabilities/backups/status/statusReport';
+import { type Status, snapshotStatusCapability, statusActions } from '../../capabilities/backups';
 import { fileOverview } from '../../capabilities/health/overview/fileOverview';
 import { hasCode } from '../../core/base/errors';
 import { shortened } from '../../report/messageText';

@@ -1,6 +1,7 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { isCluster } from '../../report/connectionConfiguration';
+import type { Connection } from '../shared/connections/connection';
 import { etcdPrefixesOf, isKine } from '../shared/connections/connection';
 import type { Services } from '../shared/services';
 import type { AllClustersRow } from './allClustersItem';
@@ -10,6 +11,8 @@ import type { RowTraits } from './levelItem';
 import { LevelRequests } from './levelRequests';
 import type { PlainKeyspaces } from './plainKeyspaces';
 import { type GroupNode, isParentNode, type TreeNode } from './treeNode';
+
+const load = () => import('./rows');
 
 /** The row above the clusters: a group without a name or rows. */
 const allClusters: GroupNode = { kind: 'group', connectionId: '', group: '' };
@@ -62,7 +65,7 @@ export class KeyspaceTreeProvider implements vscode.TreeDataProvider<TreeNode>, 
     }
     if (node.kind === 'group') {
       if (node.scope) {
-        return (await import('./otherRows')).rowsOfScope(node.scope, this.services.log);
+        return (await load()).rowsOfScope(node.scope, this.services.log);
       }
       return this.model.roots().filter(row => this.getParent(row) === node);
     }
@@ -86,38 +89,35 @@ export class KeyspaceTreeProvider implements vscode.TreeDataProvider<TreeNode>, 
     return item;
   }
 
-  private itemOf(node: TreeNode): vscode.TreeItem | Promise<vscode.TreeItem> {
+  private async itemOf(node: TreeNode): Promise<vscode.TreeItem> {
+    const { connections } = this;
+    const connection = connections.find(node.connectionId);
+    // The rows of a new window appear without waiting for more code.
+    if (node.kind === 'connection' && !connection?.configuration.file && !connection?.condition) {
+      return connection ? connectionItem(node, connection) : new vscode.TreeItem(node.connectionId);
+    }
+    const rows = await load();
     switch (node.kind) {
-      case 'connection': {
-        const connection = this.connections.find(node.connectionId);
-        if (connection?.configuration.file) {
-          return import('./snapshotItem').then(({ snapshotItem }) => snapshotItem(node, connection, this.connections));
-        }
-        if (connection?.condition) {
-          return import('./otherItems').then(({ conditionItem }) => conditionItem(node, connection));
-        }
-        return connection ? connectionItem(node, connection) : new vscode.TreeItem(node.connectionId);
-      }
+      case 'connection':
+        return connection?.configuration.file
+          ? rows.snapshotItem(node, connection, connections)
+          : rows.conditionItem(node, connection as Connection);
       case 'prefix':
-        return import('./levelItem').then(({ prefixItem }) =>
-          prefixItem(node, this.traitsOf(node.connectionId), etcdPrefixesOf(this.connections, node.connectionId)),
-        );
+        return rows.prefixItem(node, this.traitsOf(node.connectionId), etcdPrefixesOf(connections, node.connectionId));
       case 'key':
-        return import('./levelItem').then(({ keyItem }) =>
-          keyItem(node, this.traitsOf(node.connectionId), etcdPrefixesOf(this.connections, node.connectionId)),
-        );
+        return rows.keyItem(node, this.traitsOf(node.connectionId), etcdPrefixesOf(connections, node.connectionId));
       case 'group':
-        if (node === allClusters) {
-          this.allClustersRow ??= Promise.all([import('./allClustersItem'), this.services.clusterStatus()]).then(
-            ([part, status]) => this.disposables.add(new part.AllClustersRow(status, () => this.changes.fire(node))),
-          );
-          return this.allClustersRow.then(row => row.item());
+        if (node !== allClusters) {
+          return rows.groupItem(node);
         }
-        return import('./otherItems').then(({ groupItem }) => groupItem(node));
+        this.allClustersRow ??= this.services
+          .clusterStatus()
+          .then(status => this.disposables.add(new rows.AllClustersRow(status, () => this.changes.fire(node))));
+        return (await this.allClustersRow).item();
       case 'problem':
-        return import('./otherItems').then(({ problemItem }) => problemItem(node, this.connections));
+        return rows.problemItem(node, connections);
       default:
-        return import('./otherItems').then(({ extraItem }) => extraItem(node));
+        return rows.extraItem(node);
     }
   }
 
@@ -125,9 +125,9 @@ export class KeyspaceTreeProvider implements vscode.TreeDataProvider<TreeNode>, 
   async resolveTreeItem(item: vscode.TreeItem, node: TreeNode): Promise<vscode.TreeItem> {
     const connection = node.kind === 'connection' ? this.connections.find(node.connectionId) : undefined;
     if (connection) {
-      item.tooltip = (await import('./connectionTooltip')).connectionTooltip(connection, this.connections);
+      item.tooltip = (await load()).connectionTooltip(connection, this.connections);
     } else if (node.kind === 'key') {
-      const [{ expiryNote }, { keyTooltip }] = await Promise.all([import('./expiryNote'), import('./levelItem')]);
+      const { expiryNote, keyTooltip } = await load();
       const expiry = await expiryNote(this.services, node);
       item.tooltip = keyTooltip(node, etcdPrefixesOf(this.connections, node.connectionId), ...(expiry ? [expiry] : []));
     }

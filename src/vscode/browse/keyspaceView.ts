@@ -37,7 +37,7 @@ function dragAndDrop(services: Services): vscode.TreeDragAndDropController<TreeN
     },
     handleDrop: async (row, dropped) => {
       const own = dropped.get(rowMimeType) ? dragged : [];
-      await (await import('./drop')).drop(services, { dropped, own, onto: row });
+      await (await import('./rows')).drop(services, { dropped, own, onto: row });
     },
   };
 }
@@ -171,7 +171,7 @@ export class KeyspaceView implements Disposable {
       await this.select(node, options);
       return 'found';
     }
-    const { locateRow } = await import('./locateRow');
+    const { locateRow } = await import('./rows');
     const locate = async () => locateRow(await this.model.tree(target.connectionId), row);
     let location = await locate();
     if (location.outcome === 'missing') {
@@ -193,7 +193,7 @@ export class KeyspaceView implements Disposable {
     const outcome = await this.reveal(target, options);
     const row = rowTargetOf(target);
     if (row && outcome !== 'found') {
-      void showInformationMessage((await import('./locateRow')).notFoundText(outcome, row));
+      void showInformationMessage((await import('./rows')).notFoundText(outcome, row));
     }
   }
 

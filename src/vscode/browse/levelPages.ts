@@ -1,4 +1,5 @@
 /** Reads the pages of a level. Loaded when the first level is listed. */
+
 import { emptyBytes } from '../../core/base/bytes';
 import type { CallOptions } from '../../core/base/keyValue';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
@@ -7,7 +8,7 @@ import { type LevelPage, listLevel } from '../../core/keyspace/listLevel';
 import { listPageBefore, type PageBefore, startOfPageBefore } from '../../core/keyspace/pageBefore';
 import type { Span } from '../../core/keyspace/partition';
 import { possibleRegistryOf } from '../../core/kubernetes/registryObjects';
-import { addEtcdPrefixes, registryOfKey } from '../../core/kubernetes/registryPath';
+import { registryOfKey } from '../../core/kubernetes/registryPath';
 import type { AdjacentPage } from './adjacentPages';
 import { listTopLevel } from './topLevel';
 import type { LoadedLevel, TreeLayout } from './treeNode';
@@ -50,9 +51,9 @@ export async function listPage(
   const unknown = page.children.filter(({ key }) => registryOfKey(key, source.reader.etcdPrefixes) === undefined);
   const prefixes = new Set(unknown.flatMap(({ key }) => possibleRegistryOf(key) ?? []));
   if (prefixes.size > 0) {
-    const { registriesAmong } = await import('../../core/health/kubernetes/findRegistries');
-    const found = registriesAmong(source.reader, [...prefixes].slice(0, maxRegistries), source.signal);
-    addEtcdPrefixes(source.reader, await found.catch(() => []));
+    // This loads the schema, which the first rows do not need.
+    const { learnRegistries } = await import('../../capabilities/knownRegistries');
+    await learnRegistries(source.reader, [...prefixes].slice(0, maxRegistries), source.signal);
   }
   return page;
 }

@@ -6,7 +6,6 @@ import { throwIfAborted } from '../../core/base/limiter';
 import { yieldIfDue } from '../../core/base/yieldIfDue';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
-import { loadKubernetes } from '../../core/lazy';
 import { appearanceOfKey } from '../shared/targets/keyAppearance';
 import type { KeyNode, LevelNode } from './treeNode';
 
@@ -42,7 +41,6 @@ export async function readRowDetails(
   changed: (row: KeyNode) => void,
   atRest?: Pick<AtRestValues, 'open'>,
 ): Promise<void> {
-  const means = { atRest, tools: await loadKubernetes() };
   const budget = { pluginCalls: maxPluginCalls };
   const unread = new Map(runs.flat().map(row => [hexFromBytes(row.key), row]));
   const set = (row: KeyNode, details: ObjectDetails | undefined) => {
@@ -70,7 +68,7 @@ export async function readRowDetails(
           unread.delete(id);
           const { connectionId } = row;
           await yieldIfDue();
-          set(row, await openDetails({ connectionId, key }, value, means, reader.etcdPrefixes, { signal, budget }));
+          set(row, await openDetails({ connectionId, key }, value, atRest, reader.etcdPrefixes, { signal, budget }));
         }
       }
       bytes += read;

@@ -16,7 +16,7 @@ import { KeyspaceView } from './keyspaceView';
 import { registerRowDecorations } from './rowDecorations';
 import { isParentNode, isTreeNode } from './treeNode';
 
-const rowKeys = () => import('./rowCommands');
+const load = () => import('.');
 
 /** Registers the keyspace view in the sidebar, and the commands that browse and find keys in it. */
 export function register(services: Services): Disposable {
@@ -36,7 +36,7 @@ export function register(services: Services): Disposable {
   const view = disposables.add(new KeyspaceView(model, services));
   disposables.add(registerRowDecorations());
   services.selection.targets = () => (view.tree.visible ? view.selection : []);
-  services.selection.focused = async () => (await rowKeys()).rowsInFocus(view);
+  services.selection.focused = async () => (await load()).rowsInFocus(view);
   const add = (id: CommandId, handler: (target: unknown, others: unknown) => unknown) =>
     disposables.add(registerCommand(services, id, handler));
 
@@ -44,7 +44,7 @@ export function register(services: Services): Disposable {
     keyChanges.event(change => {
       const { calledOn } = change;
       void (isTreeNode(calledOn)
-        ? rowKeys().then(({ followDeletion }) => followDeletion(view, change, calledOn))
+        ? load().then(({ followDeletion }) => followDeletion(view, change, calledOn))
         : model.followChange(change));
     }),
   );
@@ -65,7 +65,7 @@ export function register(services: Services): Disposable {
   const followWhenWanted = () => {
     if (refreshesItself()) {
       disposables.delete(whenWanted);
-      import('./autoRefresh/followClusters').then(
+      load().then(
         part => disposables.add(part.followClusters(view, services)),
         error => log.error('Auto-refresh', error),
       );
@@ -74,7 +74,7 @@ export function register(services: Services): Disposable {
   const whenWanted = disposables.add(vscode.workspace.onDidChangeConfiguration(followWhenWanted));
   followWhenWanted();
   const followLayout = async () => {
-    const part = groupsByNamespace() ? await import('./byNamespace/namespaceLayout') : undefined;
+    const part = groupsByNamespace() ? await load() : undefined;
     model.setLayout(groupsByNamespace() ? part?.NamespaceLayout : undefined);
   };
   disposables.add(vscode.workspace.onDidChangeConfiguration(followLayout));
@@ -97,15 +97,15 @@ export function register(services: Services): Disposable {
       ? view.revealAndReport(key, { preserveFocus: isRecord(options) && options.preserveFocus === true })
       : void showInformationMessage(l10n.t('Open a key to reveal it in the etcd view.'));
   });
-  add(commands.deleteSelected, async () => (await rowKeys()).deleteFocusedRow(view, services));
-  add(commands.renameSelected, async () => (await rowKeys()).renameFocusedRow(view, services));
+  add(commands.deleteSelected, async () => (await load()).deleteFocusedRow(view, services));
+  add(commands.renameSelected, async () => (await load()).renameFocusedRow(view, services));
   add(commands.copyKey, async (target, selected) => {
-    const { copyKeys, rowsInFocus } = await rowKeys();
+    const { copyKeys, rowsInFocus } = await load();
     // The key binding in package.json passes `focused` to copy the row that has the focus.
     await copyKeys(target === 'focused' ? await rowsInFocus(view) : rowsOf(target, target ? selected : view.selection));
   });
   add(commands.copyName, async (target, selected) =>
-    (await rowKeys()).copyNames(rowsOf(target, target ? selected : view.selection)),
+    (await load()).copyNames(rowsOf(target, target ? selected : view.selection)),
   );
   return disposables;
 }

@@ -1,5 +1,4 @@
 import * as l10n from '@vscode/l10n';
-import { loadEtcd } from '../../core/lazy';
 import { errorSentence } from '../../report/errors/errorSentences';
 import { shortened } from '../../report/messageText';
 import {
@@ -143,7 +142,7 @@ function writtenSchemes(parts: readonly string[]): readonly string[] {
  * unencrypted.
  */
 async function detectedScheme(parts: readonly string[]): Promise<Scheme | undefined> {
-  const { detectTls } = await loadEtcd();
+  const { detectTls } = await import('../../core/etcd');
   const answers = await Promise.all(
     parts.slice(0, maxProbed).map(part => detectTls(part, { timeoutMilliseconds: detectionTimeout })),
   );

@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { hasCode } from '../../core/base/errors';
 import { commands } from '../../manifest/commands';
+import { errorSentence, failureSentence } from '../../report/errors/errorSentences';
 import { showErrorMessage, showWarningMessage } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
 import type { ConnectionTarget } from '../shared/targets/keyTarget';
@@ -20,7 +21,6 @@ export async function connectAndReport(
     return true;
   } catch (error) {
     if (!hasCode(error, 'cancelled')) {
-      const { failureSentence } = await import('../../report/errors/errorSentences');
       const isSnapshot = services.connections.find(connectionId)?.configuration.file !== undefined;
       void showFailure(failureSentence(error, services.connections), { connectionId }, isSnapshot);
     }
@@ -34,7 +34,6 @@ async function warnOfOutage({ connections }: Pick<Services, 'connections'>, targ
   const { outage, alarm } = connections.find(target.connectionId)?.condition ?? {};
   const problem = outage ?? alarm;
   if (problem) {
-    const { errorSentence } = await import('../../report/errors/errorSentences');
     const isFull = problem.code === 'cluster.noSpace';
     const remedy = isFull ? l10n.t('Free Space…') : l10n.t('Show Members');
     if ((await showWarningMessage(errorSentence(problem, connections), remedy)) === remedy) {

@@ -12,21 +12,25 @@ import { isCluster } from '../../report/connectionConfiguration';
 import { andMore } from '../../report/firstTexts';
 import { quoted } from '../../report/keyInput';
 import type { Connection, Connections } from '../shared/connections/connection';
+import { programTools } from '../shared/connections/remotePrompts';
 import { type ConnectionQuestion, connectionOfRow, pickConnection } from '../shared/dialogs/chooseConnection';
 import { confirmDanger } from '../shared/dialogs/confirmation';
 import type { Services } from '../shared/services';
 import { targetFromUri } from '../shared/targets/keyUri';
+import { askNewConnection } from './addConnection';
 import { connectAndReport } from './connectAndReport';
 import { fieldsOf } from './connectionDraft';
+import { askName } from './connectionFields';
+import { editInForm } from './connectionForm';
 import type { ConnectionFeatureServices } from './connectionServices';
 import { acceptedValue } from './stepSequence';
+import { testConnection } from './testConnection';
 
 /** Set in `memory` once the user has added a connection, and has seen its Overview. */
 const hasAddedKey = 'hasAddedConnection';
 
 /** @param given Can have the endpoints and the name of a member that another feature started. */
 export async function addConnection(services: ConnectionFeatureServices, given?: unknown): Promise<void> {
-  const { askNewConnection, programTools, testConnection } = await import('./connectionDialogs');
   const endpoints = isRecord(given) && Array.isArray(given.endpoints) ? given.endpoints.map(String) : [];
   const draft = await askNewConnection({
     endpoints,
@@ -54,11 +58,7 @@ export async function editConnection(services: ConnectionFeatureServices, target
   const title = l10n.t('Edit Connection');
   const connection = await chosenConnection(services.connections, target, { title, applies: isCluster });
   if (connection !== undefined) {
-    await (await import('./connectionDialogs')).editConnection(
-      services,
-      connection,
-      namesOfOthers(services, connection),
-    );
+    await editInForm(services, connection, namesOfOthers(services, connection));
   }
 }
 
@@ -67,7 +67,6 @@ export async function renameConnection(services: ConnectionFeatureServices, targ
   const connection = await chosenConnection(services.connections, target, { title, applies: isCluster });
   if (connection !== undefined) {
     const { id, name } = connection.configuration;
-    const { askName } = await import('./connectionDialogs');
     const newName = acceptedValue(await askName({ title }, name, namesOfOthers(services, connection)));
     if (newName !== undefined && newName !== name) {
       await services.connectionSettings.update(id, { name: newName });

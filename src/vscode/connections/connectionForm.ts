@@ -265,7 +265,7 @@ const emptyDraft = {
 } satisfies Record<keyof Omit<ConnectionDraft, 'name' | 'endpoints'>, undefined>;
 
 /** Shows the form of a connection and saves the changes. Reconnects unless the connection was disconnected. */
-export async function editConnection(
+export async function editInForm(
   services: ConnectionFeatureServices,
   { configuration: { id, ...before } }: Connection,
   otherNames: readonly string[],

@@ -1,8 +1,10 @@
-import { type Disposable, DisposableStore } from '../../core/base/disposable';
-import type { CommandId } from '../../manifest/commands';
+import * as vscode from 'vscode';
+import { type Disposable } from '../../core/base/disposable';
 import { commands } from '../../manifest/commands';
 import { registerCommand, registerCommands } from '../shared/commandRegistry';
 import type { ConnectionFeatureServices } from './connectionServices';
+
+const load = () => import('.');
 
 /** Each runs the function of its name. */
 const connectionCommands = [
@@ -13,28 +15,18 @@ const connectionCommands = [
   'connect',
   'retryConnection',
   'disconnect',
+  'exportConnections',
+  'importConnections',
+  'moveToGroup',
+  'setEncryptionConfiguration',
+  'setKmsPlugin',
+  'openSettings',
 ] as const;
 
 /** Registers the commands that add, change, remove and connect connections. */
 export function register(services: ConnectionFeatureServices): Disposable {
-  const disposables = new DisposableStore();
-  const add = (id: CommandId, handler: (target: unknown) => unknown) =>
-    disposables.add(registerCommand(services, id, handler));
-  const load = () => import('./connectionCommands');
-  disposables.add(
+  return vscode.Disposable.from(
     registerCommands(services, connectionCommands, async (name, target) => (await load())[name](services, target)),
+    registerCommand(services, commands.showLog, () => services.log.show()),
   );
-  disposables.add(
-    registerCommands(services, ['exportConnections', 'importConnections', 'moveToGroup'], async (name, target) =>
-      (await import('./sharingCommands'))[name](services, target),
-    ),
-  );
-  const loadEncryption = () => import('./encryptionCommands');
-  add(commands.setEncryptionConfiguration, async target =>
-    (await loadEncryption()).setEncryptionConfiguration(services, target),
-  );
-  add(commands.setKmsPlugin, async target => (await loadEncryption()).setKmsPlugin(services, target));
-  add(commands.showLog, () => services.log.show());
-  add(commands.openSettings, async () => (await load()).openSettings());
-  return disposables;
 }

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import type { Source } from '../../capabilities/source';
 import { hasCode } from '../../core/base/errors';
 import type { ClusterFacts, MemberFacts } from '../../core/health';
-import { loadHealth } from '../../core/lazy';
+import { collectMembers } from '../../core/health/members/collectMembers';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { errorSentence } from '../../report/errors/errorSentences';
 import { problemText } from '../../report/errors/problemText';
@@ -71,7 +71,6 @@ async function examine(
   if (store.isKine) {
     return { isHealthy: true, lines: [kineSentence(shortened(configuration.name))] };
   }
-  const { collectMembers } = await loadHealth();
   const facts = await collectMembers(store, { isBrief: true, signal });
   const unreachable = facts.members.filter(({ endpoint }) => endpoint === undefined);
   const failed = failures(facts, unreachable, connections);

@@ -1,13 +1,14 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { decrypting } from '../../capabilities/encryption/atRest/decrypting';
-import { unexportedSentences } from '../../capabilities/export/exportCapabilities';
-import { errorAbout } from '../../capabilities/keys/errorAbout';
+import { errorAbout } from '../../capabilities/errorAbout';
+import { unexportedSentences } from '../../capabilities/export';
 import { emptyBytes } from '../../core/base/bytes';
 import { replacePrivateFile } from '../../core/base/partialFiles';
 import type { ExportFormat, ExportOptions } from '../../core/inspection';
+import { exportFolder } from '../../core/inspection/exportFolder';
+import { exportKeys as read } from '../../core/inspection/exportKeys';
 import { keyText } from '../../core/keyspace/keyText';
-import { loadInspection } from '../../core/lazy';
 import { lastSegment } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
 import { notWrittenSentence } from '../../report/notWrittenSentence';
@@ -70,7 +71,6 @@ export async function exportKeys(services: Services, row: unknown, selected: unk
   try {
     const shown = await shownSource(connections, connectionId);
     const { reader, prefixes } = readerOfRows(shown.reader, rows);
-    const { exportFolder, exportKeys: read } = await loadInspection();
     let omitted = 0;
     const { inspected, withoutValue } = await withCancellableProgress(
       l10n.t('Exporting keys'),

@@ -1,5 +1,4 @@
-import { healthCapability } from '../../capabilities/health/checks/healthCapability';
-import { type HealthOutcome, storesKubernetes } from '../../capabilities/health/checks/healthOutcome';
+import { type HealthOutcome, healthCapability, storesKubernetes } from '../../capabilities/health';
 import type { ClusterSource } from '../../capabilities/source';
 import { isOutage } from '../../core/base/errors';
 import type { ThresholdChanges } from '../../core/health';

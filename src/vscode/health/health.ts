@@ -1,16 +1,17 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { healthCapability } from '../../capabilities/health/checks/healthCapability';
 import {
+  type ClusterKnowledge,
+  checkViews,
   type HealthOutcome,
+  healthCapability,
+  healthSummary,
   isAnyMemberDown,
+  parseThresholds,
   takenAtOf,
   verdictOf,
-} from '../../capabilities/health/checks/healthOutcome';
-import { healthSummary } from '../../capabilities/health/checks/healthSummary';
-import { checkViews, type Wording } from '../../capabilities/health/checks/healthView';
-import { parseThresholds } from '../../capabilities/health/checks/thresholdSetting';
-import type { ClusterKnowledge } from '../../capabilities/health/overview/overviewView';
+  type Wording,
+} from '../../capabilities/health';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { Emitter } from '../../core/base/emitter';
 import { hasCode, isOutage } from '../../core/base/errors';

@@ -1,7 +1,12 @@
 import * as l10n from '@vscode/l10n';
-import { type HealthOutcome, takenAtOf, verdictOf } from '../../capabilities/health/checks/healthOutcome';
-import { verdictWord } from '../../capabilities/health/checks/healthVerdict';
-import type { CheckView, Wording } from '../../capabilities/health/checks/healthView';
+import {
+  type CheckView,
+  type HealthOutcome,
+  takenAtOf,
+  verdictOf,
+  verdictWord,
+  type Wording,
+} from '../../capabilities/health';
 import type { EtcdscopeError } from '../../core/base/errors';
 import type { CheckId, CheckStatus } from '../../core/health/healthReport';
 import { commands } from '../../manifest/commands';

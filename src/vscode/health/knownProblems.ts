@@ -1,5 +1,4 @@
-import type { HealthOutcome } from '../../capabilities/health/checks/healthOutcome';
-import { securityChecks, threatsToService } from '../../capabilities/health/checks/healthView';
+import { type HealthOutcome, securityChecks, threatsToService } from '../../capabilities/health';
 import type { CheckId, CheckStatus } from '../../core/health/healthReport';
 
 type Statuses = ReadonlyMap<CheckId, CheckStatus>;

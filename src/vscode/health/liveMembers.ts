@@ -1,7 +1,7 @@
-import type { ClusterKnowledge } from '../../capabilities/health/overview/overviewView';
+import { type ClusterKnowledge } from '../../capabilities/health';
 import type { Disposable } from '../../core/base/disposable';
 import { hasCode } from '../../core/base/errors';
-import { loadHealth } from '../../core/lazy';
+import { collectMembers } from '../../core/health/members/collectMembers';
 import { Poller } from '../shared/connections/poller';
 import type { Services } from '../shared/services';
 
@@ -60,7 +60,6 @@ export class LiveMembers implements Disposable {
             this.readers.changed(id);
           }
         };
-        const { collectMembers } = await loadHealth();
         entry.last = { live: await collectMembers(store, { signal, isLinearizableEnough: true, onAnswer }) };
       }
       // The Overview is updated even without new facts, because its ages have changed.

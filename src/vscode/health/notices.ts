@@ -1,9 +1,15 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { HealthOutcome } from '../../capabilities/health/checks/healthOutcome';
-import { verdictReason, verdictWord } from '../../capabilities/health/checks/healthVerdict';
-import { checkViews, securityChecks, type Wording } from '../../capabilities/health/checks/healthView';
-import { isThresholdName, type ThresholdProblem } from '../../capabilities/health/checks/thresholdSetting';
+import {
+  checkViews,
+  type HealthOutcome,
+  isThresholdName,
+  securityChecks,
+  type ThresholdProblem,
+  verdictReason,
+  verdictWord,
+  type Wording,
+} from '../../capabilities/health';
 import type { CheckId } from '../../core/health/healthReport';
 import { defaultThresholds } from '../../core/health/thresholds';
 import { commands } from '../../manifest/commands';

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { type ClusterKnowledge, overviewView } from '../../capabilities/health/overview/overviewView';
+import { type ClusterKnowledge, overviewView } from '../../capabilities/health';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { isRecord } from '../../core/base/isRecord';
 import { commands } from '../../manifest/commands';

@@ -5,20 +5,22 @@ import { registerTabs } from '../shared/panels/registerTabs';
 import type { Services } from '../shared/services';
 import { healthIntervalMinutes } from '../shared/settings';
 
-/** Registers the Overview of a cluster, and the health check behind it with its optional interval. */
+const load = () => import('.');
+
+/** Registers the Overview of a cluster, the health check with its optional interval, and the dashboard of the members. */
 export function register(services: Services): Disposable {
   const disposables = new DisposableStore();
   let isLoaded = false;
   const create = async () => {
     isLoaded = true;
     const [{ Overviews }, status, writes] = await Promise.all([
-      import('./overviews'),
+      load(),
       services.clusterStatus(),
       services.recentWrites(),
     ]);
     return new Overviews(services, status, writes);
   };
-  const { load } = disposables.add(
+  const tabs = disposables.add(
     registerTabs(services, 'health', create, {
       showOverview: (overviews, target) => overviews.show(target),
       showAllClusters: overviews => overviews.showAll(),
@@ -26,10 +28,16 @@ export function register(services: Services): Disposable {
       exportHealthReport: (overviews, target) => overviews.export(target),
     }),
   );
+  const createDashboards = async () => new (await load()).Dashboards(services);
+  disposables.add(
+    registerTabs(services, 'dashboard', createDashboards, {
+      showDashboard: (dashboards, target) => dashboards.show(target),
+    }),
+  );
   const follow = async () => {
     const minutes = healthIntervalMinutes();
     if (isLoaded || minutes > 0) {
-      (await load()).health.repeatEvery(minutes);
+      (await tabs.load()).health.repeatEvery(minutes);
     }
   };
   const followInBackground = () => {

@@ -1,13 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import {
-  changedFields,
-  isRevisionRow,
-  type RevisionRow,
-  type SourcedRevision,
-} from '../../capabilities/history/revisionRow';
+import { changedFields, isRevisionRow, type RevisionRow, type SourcedRevision } from '../../capabilities/history';
 import { readPast } from '../../core/keyspace/readKey';
-import { loadBlame, loadKubernetesThread } from '../../core/lazy';
+import { lineOfChange } from '../../core/kubernetes/blame/fieldLines';
+import { readNodesInThread } from '../../core/kubernetes/thread';
 import { commands } from '../../manifest/commands';
 import { keyFromInput, lastSegment, prefixProblem } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
@@ -155,7 +151,6 @@ async function placeOfChange(row: RevisionRow): Promise<vscode.Range | undefined
   if (!field || field.what === 'removed' || (row.details?.size ?? 0) > maxSearched) {
     return undefined;
   }
-  const [{ lineOfChange }, { readNodesInThread }] = await Promise.all([loadBlame(), loadKubernetesThread()]);
   const text = (await vscode.workspace.openTextDocument(uriAt(row, row.written))).getText();
   const root = await readNodesInThread(text, text.startsWith('{') ? 'json' : 'yaml');
   const line = root && lineOfChange(text, root, field);

@@ -1,11 +1,14 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { unusedFileNotes } from '../../capabilities/history/joinFiles';
-import { keyHistory } from '../../capabilities/history/keyHistory';
-import { readTimes } from '../../capabilities/history/readTimes';
-import { readRevisionDetails } from '../../capabilities/history/revisionDetails';
-import { type RevisionRow, revisionRows } from '../../capabilities/history/revisionRow';
-import { errorAbout } from '../../capabilities/keys/errorAbout';
+import { errorAbout } from '../../capabilities/errorAbout';
+import {
+  keyHistory,
+  type RevisionRow,
+  readRevisionDetails,
+  readTimes,
+  revisionRows,
+  unusedFileNotes,
+} from '../../capabilities/history';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { hasCode } from '../../core/base/errors';
 import type { KeyHistory } from '../../core/keyspace/history/liveHistory';

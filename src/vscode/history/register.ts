@@ -1,46 +1,43 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { type Disposable, DisposableStore } from '../../core/base/disposable';
-import type { CommandId } from '../../manifest/commands';
+import { type Disposable } from '../../core/base/disposable';
 import { commands } from '../../manifest/commands';
 import { keyScheme } from '../../manifest/ids';
 import { numberText } from '../../report/numberText';
-import { registerCommand, registerCommands } from '../shared/commandRegistry';
+import { onFirstUse, registerCommand, registerCommands } from '../shared/commandRegistry';
+import { registerReport, registerTabs } from '../shared/panels/registerTabs';
 import type { Services } from '../shared/services';
 import { isConnectionTarget } from '../shared/targets/keyTarget';
-import type { HistoryView } from './historyView';
+
+const load = () => import('.');
 
 /** Each runs the function of its name. */
 const historyCommands = ['showHistory', 'openRevision', 'compareWithPrevious', 'compareWithCurrent'] as const;
 
-/** Registers the history of keys, and the commands that show the keyspace at an earlier revision. */
+/** Registers the history of keys, the keyspace at an earlier revision, What Changed and the incident timeline. */
 export function register(services: Services): Disposable {
-  const disposables = new DisposableStore();
-  let view: Promise<HistoryView> | undefined;
-  const load = () => {
-    view ??= import('./historyView').then(({ HistoryView }) => disposables.add(new HistoryView(services)));
-    return view;
-  };
-  const add = (id: CommandId, handler: (target: unknown) => unknown) =>
-    disposables.add(registerCommand(services, id, handler));
-
-  add(commands.refreshHistory, async () => (await load()).refresh());
-  add(commands.closeHistory, async () => (await load()).close());
-  disposables.add(
+  const view = onFirstUse(async () => new (await load()).HistoryView(services));
+  return vscode.Disposable.from(
+    view,
+    registerCommand(services, commands.refreshHistory, async () => (await view.get()).refresh()),
+    registerCommand(services, commands.closeHistory, async () => (await view.get()).close()),
     registerCommands(services, historyCommands, async (name, target) =>
-      (await import('./historyCommands'))[name](services, await load(), target),
+      (await load())[name](services, await view.get(), target),
     ),
+    registerCommand(services, commands.browseAtRevision, async target =>
+      (await load()).browseAtRevision(services, target),
+    ),
+    registerCommand(services, commands.browseNow, async target =>
+      isConnectionTarget(target)
+        ? services.connections.browseAt(target.connectionId, undefined)
+        : (await load()).browseNow(services),
+    ),
+    vscode.window.registerFileDecorationProvider({ provideFileDecoration: decorationOfPast }),
+    registerReport(services, 'whatChanged', 'story', async () => (await load()).whatChangedPage(services)),
+    registerTabs(services, 'incident', async () => (await load()).incidentPage(services), {
+      showIncidentTimeline: (tabs, target) => tabs.run(target),
+    }),
   );
-  add(commands.browseAtRevision, async target =>
-    (await import('./historyCommands')).browseAtRevision(services, target),
-  );
-  add(commands.browseNow, async target =>
-    isConnectionTarget(target)
-      ? services.connections.browseAt(target.connectionId, undefined)
-      : (await import('./historyCommands')).browseNow(services),
-  );
-  disposables.add(vscode.window.registerFileDecorationProvider({ provideFileDecoration: decorationOfPast }));
-  return disposables;
 }
 
 /** Marks the tabs of earlier revisions, also those that VS Code opens and names itself, such as that of a definition. */

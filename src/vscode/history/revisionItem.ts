@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { timeSpanText } from '../../capabilities/history/historyStart';
-import { isStatusRow, type RevisionRow, recordedTime } from '../../capabilities/history/revisionRow';
+import { isStatusRow, type RevisionRow, recordedTime } from '../../capabilities/history';
+import { timeSpanText } from '../../capabilities/history/timeSpanTexts';
 import { leaseText } from '../../core/base/keyValue';
 import type { KeyRevision } from '../../core/keyspace/history/liveHistory';
 import type { TimeSpan } from '../../core/keyspace/history/revisionClock';

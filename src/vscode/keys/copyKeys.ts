@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import { errorAbout } from '../../capabilities/keys/errorAbout';
-import { maxWrittenBytes, type WritingTexts } from '../../capabilities/keys/keyWrites';
+import { errorAbout } from '../../capabilities/errorAbout';
+import { maxWrittenBytes, type WritingTexts } from '../../capabilities/keys';
 import { areDifferentClusters } from '../../capabilities/sameCluster';
 import { equalBytes } from '../../core/base/bytes';
 import { type BatchLimits, batchesOf } from '../../core/base/collections';
@@ -8,7 +8,7 @@ import { type KeyValue, prefixRange } from '../../core/base/keyValue';
 import { type KeyspaceReader, maxKeyBytesTogether, readerAtRevision } from '../../core/keyspace/keyspaceReader';
 import { walkValues } from '../../core/keyspace/walkValues';
 import { registryOfKey } from '../../core/kubernetes/registryPath';
-import { loadChanges } from '../../core/lazy';
+import { renamedCopies } from '../../core/writes/renamedCopies';
 import { quoted } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
 import { namesOf } from '../../report/namesOf';
@@ -58,7 +58,6 @@ async function readAndCopy(services: Services, target: CopyTarget): Promise<void
   }
   const found = all.filter(({ isValueMissing }) => !isValueMissing);
   const withoutValue = all.length - found.length;
-  const { renamedCopies } = await loadChanges();
   const { copies, encrypted, kubernetes, unnamed } = renamedCopies(found, mapping, reader.etcdPrefixes);
   const omitted = [
     withoutValue > 0 && l10n.t('Not copied, because no file has their values: {0}.', keysText(withoutValue)),

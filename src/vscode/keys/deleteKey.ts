@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { errorAbout } from '../../capabilities/keys/errorAbout';
+import { errorAbout } from '../../capabilities/errorAbout';
 import { readKey } from '../../core/keyspace/readKey';
 import { quoted } from '../../report/keyInput';
 import { numberText } from '../../report/numberText';

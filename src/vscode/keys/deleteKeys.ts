@@ -1,14 +1,14 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type ClusterChange, noChange, questionOf, refusedChange } from '../../capabilities/clusterChange';
-import { applyingPlan } from '../../capabilities/keys/applyPlan';
+import { errorAbout } from '../../capabilities/errorAbout';
+import { applyingPlan } from '../../capabilities/keys';
 import { type ChangedCluster, undoLine } from '../../capabilities/keys/changedCluster';
 import { connectionLine, deletedList, deleteLabel, kubernetesLine } from '../../capabilities/keys/changeLines';
 import { tooManyText } from '../../capabilities/keys/deletionChanges';
-import { errorAbout } from '../../capabilities/keys/errorAbout';
 import { canUndo, maxUndoBytes } from '../../capabilities/keys/undoableWrite';
-import { loadChanges } from '../../core/lazy';
 import type { ChangePlan } from '../../core/writes';
+import { planDeletion } from '../../core/writes/planDeletion';
 import { commands } from '../../manifest/commands';
 import { quoted } from '../../report/keyInput';
 import { keysText } from '../../report/numberText';
@@ -42,7 +42,6 @@ export async function deleteKeys(services: Services, row: unknown, selected: unk
     // Fails before anything is read.
     const cluster = await clusterToChange(services, connectionId, rows.map(rangeOfRow), 'any');
     const { reader, prefixes } = readerOfRows(cluster.store, rows);
-    const { planDeletion } = await loadChanges();
     const plan = await withCancellableProgress(l10n.t('Reading keys'), undefined, (_report, signal) =>
       planDeletion(reader, prefixes, { maxKeys, maxValueBytes: maxUndoBytes }, { signal }),
     );

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { exportedKeys, importTexts } from '../../capabilities/keys/importCapability';
+import { exportedKeys, importTexts } from '../../capabilities/keys';
 import { emptyBytes } from '../../core/base/bytes';
 import { prefixRange } from '../../core/base/keyValue';
 import { writerOf } from '../shared/connections/writePermissions';

@@ -4,8 +4,8 @@ import type { Note } from '../../core/base/workNotes';
 import type { EtcdStore } from '../../core/etcd';
 import { countKeys } from '../../core/keyspace/countKeys';
 import { keyText } from '../../core/keyspace/keyText';
-import { loadChanges } from '../../core/lazy';
 import type { InterruptedChange } from '../../core/writes';
+import { interruptedChanges, writtenKeys } from '../../core/writes/changeJournal';
 import { firstTexts } from '../../report/firstTexts';
 import { shortened } from '../../report/messageText';
 import { keysText, numberText, textLanguage } from '../../report/numberText';
@@ -27,7 +27,6 @@ export async function reportInterruptedChanges(
   store: EtcdStore,
 ): Promise<void> {
   const { connections, log } = services;
-  const { interruptedChanges } = await loadChanges();
   const isConcerned = (id: string) => id === connectionId || !connections.find(id);
   for await (const change of interruptedChanges(store, isConcerned)) {
     const progress = await progressOf(store, change);
@@ -53,7 +52,6 @@ async function progressOf(store: EtcdStore, change: InterruptedChange): Promise<
   if (!keys) {
     return '';
   }
-  const { writtenKeys } = await loadChanges();
   const { length } = (await writtenKeys(store, change)).written;
   if (length === count) {
     return undefined;
@@ -97,7 +95,6 @@ async function offer(services: Services, connectionId: string, { change, progres
 }
 
 async function keyLines(store: EtcdStore, change: InterruptedChange): Promise<readonly string[]> {
-  const { writtenKeys } = await loadChanges();
   const { written, isComplete } = await writtenKeys(store, change);
   const names = new Set(written.map(hexFromBytes));
   const others = (change.keys ?? []).map(({ key }) => key).filter(key => !names.has(hexFromBytes(key)));

@@ -1,26 +1,24 @@
 import { bytesFromText, textFromBytes } from '../../core/base/bytes';
 import { prefixRange } from '../../core/base/keyValue';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
+import { definedType, newObjectText } from '../../core/kubernetes/create/newObjectText';
+import { decodeValue } from '../../core/kubernetes/decodeValue';
 import { objectOfKey } from '../../core/kubernetes/registryObjects';
 import { registryOfKey, resourceNameOf } from '../../core/kubernetes/registryPath';
-import { loadKubernetes } from '../../core/lazy';
 import { objectSettings } from '../shared/values/objectSettings';
-
-type Kubernetes = typeof import('../../core/kubernetes');
 
 /** Returns the text with which the document of a new key begins: the smallest object where an API server stores one, or nothing. */
 export async function newKeyText(reader: KeyspaceReader, key: Uint8Array): Promise<string> {
   if (!objectOfKey(key, reader.etcdPrefixes)) {
     return '';
   }
-  const kubernetes = await loadKubernetes();
   // The user may have no permission for these keys.
-  const type = await typeOfResource(reader, key, kubernetes).catch(() => undefined);
-  return kubernetes.newObjectText(key, type, objectSettings().language, reader.etcdPrefixes) ?? '';
+  const type = await typeOfResource(reader, key).catch(() => undefined);
+  return newObjectText(key, type, objectSettings().language, reader.etcdPrefixes) ?? '';
 }
 
 /** Returns the type in which the objects of a resource are stored, from the definition of a custom resource or from another object. */
-async function typeOfResource(reader: KeyspaceReader, key: Uint8Array, { decodeValue, definedType }: Kubernetes) {
+async function typeOfResource(reader: KeyspaceReader, key: Uint8Array) {
   const object = objectOfKey(key, reader.etcdPrefixes);
   const path = textFromBytes(key) ?? '';
   const prefix = registryOfKey(key, reader.etcdPrefixes);

@@ -1,30 +1,39 @@
-import type { Disposable } from '../../core/base/disposable';
-import { registerCommands } from '../shared/commandRegistry';
+import * as vscode from 'vscode';
+import { type Disposable } from '../../core/base/disposable';
+import { onFirstUse, registerCommands } from '../shared/commandRegistry';
 import type { Services } from '../shared/services';
 
-/** Registers the commands that find, open, create, rename and delete keys. */
+const load = () => import('.');
+
+/** Each runs the function of its name. */
+const keyCommands = [
+  'openKey',
+  'newKey',
+  'renameKey',
+  'duplicateKey',
+  'deleteKey',
+  'deletePrefix',
+  'deleteKeys',
+  'undoLastChange',
+  'copyValue',
+  'copyAsCommand',
+  'saveValue',
+  'loadValue',
+  'importKeys',
+  'copyToConnection',
+  'showLeases',
+  'setTimeToLive',
+  'showLocks',
+] as const;
+
+/** Registers the commands that open, create, rename and delete keys, and those for leases and locks. */
 export function register(services: Services): Disposable {
-  return registerCommands(
-    services,
-    [
-      'goToKey',
-      'searchKeys',
-      'openKey',
-      'newKey',
-      'renameKey',
-      'duplicateKey',
-      'deleteKey',
-      'deletePrefix',
-      'deleteKeys',
-      'undoLastChange',
-      'copyValue',
-      'copyAsCommand',
-      'saveValue',
-      'loadValue',
-      'importKeys',
-      'exportKeys',
-      'copyToConnection',
-    ],
-    async (name, target, options) => (await import('./keyCommands'))[name](services, target, options),
+  const unfinished = onFirstUse(async () => (await import('./unfinishedChanges')).followUnfinishedChanges(services));
+  void unfinished.get();
+  return vscode.Disposable.from(
+    unfinished,
+    registerCommands(services, keyCommands, async (name, target, options) =>
+      (await load())[name](services, target, options),
+    ),
   );
 }

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { errorAbout } from '../../capabilities/errorAbout';
 import { kubernetesLine } from '../../capabilities/keys/changeLines';
-import { errorAbout } from '../../capabilities/keys/errorAbout';
 import type { ChangedCopies } from '../../capabilities/keys/keyMoves';
 import { concatBytes, emptyBytes, equalBytes, startsWithBytes } from '../../core/base/bytes';
 import { EtcdscopeError } from '../../core/base/errors';
@@ -9,8 +9,8 @@ import { prefixRange } from '../../core/base/keyValue';
 import { delimiterAtEnd, delimitersFrom, parentOf } from '../../core/keyspace/delimiters';
 import { keyText } from '../../core/keyspace/keyText';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
-import { loadChanges } from '../../core/lazy';
 import type { MoveRequest } from '../../core/writes';
+import { obstacleTo } from '../../core/writes/moveKeys';
 import { commands } from '../../manifest/commands';
 import { keyFromInput, quoted } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
@@ -26,6 +26,7 @@ import { rangeOfRow } from '../shared/targets/selectedRows';
 import { askToMove } from '../shared/writes/askToMove';
 import { clusterToChange } from '../shared/writes/clusterChanges';
 import { unsavedKey } from '../shared/writes/unsavedKey';
+import { duplicateDirectory } from './duplicateDirectory';
 import { followKeys } from './followEditors';
 import { keyNameValidation, type NameProblem, nameError } from './keyNameInput';
 
@@ -81,7 +82,6 @@ async function move(
     const mustAsk = isPrefix || isProduction || given !== undefined;
     const options = { mustAsk, preserveFocus: row === undefined };
     if (isCopy && isPrefix && !kubernetesLine(from, etcdPrefixesOf(services.connections, connectionId))) {
-      const { duplicateDirectory } = await import('./duplicateDirectory');
       await duplicateDirectory(services, connectionId, request, changed =>
         askAndMove(services, connectionId, request, { ...options, ...(changed && { changed }) }),
       );
@@ -188,7 +188,6 @@ async function problemOf(services: Services, connectionId: string, request: Move
   if (!isPrefix && taken > 0) {
     return nameError(l10n.t('{0} already exists.', quoted(to)));
   }
-  const { obstacleTo } = await loadChanges();
   switch (first && obstacleTo(first, concatBytes(to, first.key.subarray(from.length)), reader.etcdPrefixes)) {
     case 'unnamed':
       return nameError(l10n.t('A key has at least one byte.'));

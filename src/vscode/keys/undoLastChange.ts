@@ -1,14 +1,17 @@
 import * as l10n from '@vscode/l10n';
 import { questionOf } from '../../capabilities/clusterChange';
 import { valueCodec } from '../../capabilities/encryption/atRest/connectionCodec';
+import { recoveryNote } from '../../capabilities/keys';
 import { connectionLine } from '../../capabilities/keys/changeLines';
 import { emptiedText, withoutOwnerText } from '../../capabilities/keys/omittedObjects';
-import { recoveryNote } from '../../capabilities/keys/recoveryNote';
 import { hasCode } from '../../core/base/errors';
 import { prefixRange } from '../../core/base/keyValue';
 import type { EtcdStore } from '../../core/etcd';
-import { loadChanges } from '../../core/lazy';
 import type { JournaledChange, UndoOptions, UndoResult } from '../../core/writes';
+import { journaled } from '../../core/writes/changeJournal';
+import { undoMove } from '../../core/writes/moveKeys';
+import { undoRewrite } from '../../core/writes/rewriteValues';
+import { undoChanges, undoDeletion } from '../../core/writes/undo';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { errorSentence } from '../../report/errors/errorSentences';
 import { quoted } from '../../report/keyInput';
@@ -77,7 +80,6 @@ export async function undoLastChange(services: Services, given: unknown): Promis
     requireGeneration(connections, connectionId, generation);
     const title = l10n.t('Undoing the last change');
     const states = recentWrites.statesOf(connectionId);
-    const { journaled } = await loadChanges();
     await untilSettled(connectionId, store);
     result = await withCancellableProgress(title, undefined, (_report, signal) =>
       journaled(store, journalOf(write, title), () =>
@@ -195,7 +197,6 @@ async function takeBackRewrite(
   { connectionId, rewrite }: RecentWrite,
   options: UndoOptions,
 ): Promise<UndoResult> {
-  const { undoRewrite } = await loadChanges();
   const reader = await readableReader(connections, connectionId);
   const { request, report } = rewrite as NonNullable<RecentWrite['rewrite']>;
   return undoRewrite({ reader, store }, request, report, options);
@@ -214,7 +215,6 @@ async function takeBack(
   }: RecentWrite,
   options: UndoOptions,
 ): Promise<UndoResult> {
-  const { undoChanges, undoDeletion, undoMove } = await loadChanges();
   if (move) {
     const { from, to } = move.request;
     const back = { ...move.request, from: to, to: from };

@@ -23,7 +23,7 @@ export function followUnfinishedChanges(services: Services): Disposable {
 async function reportChanges(services: Services, { configuration, source }: Connection): Promise<void> {
   const store = source?.store;
   if (store && (await leftIn(sharedFolder('changes'))).length > 0) {
-    const { reportInterruptedChanges } = await import('./interruptedChanges');
+    const { reportInterruptedChanges } = await import('.');
     await reportInterruptedChanges(services, configuration.id, store);
   }
 }

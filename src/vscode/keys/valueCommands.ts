@@ -2,10 +2,10 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { questionOf } from '../../capabilities/clusterChange';
 import { valueCodec } from '../../capabilities/encryption/atRest/connectionCodec';
+import { errorAbout } from '../../capabilities/errorAbout';
+import { recoveryNote } from '../../capabilities/keys';
 import { maxValueFileBytes } from '../../capabilities/keys/changedCluster';
 import { bypassLine, connectionLine, plaintextRefusal } from '../../capabilities/keys/changeLines';
-import { errorAbout } from '../../capabilities/keys/errorAbout';
-import { recoveryNote } from '../../capabilities/keys/recoveryNote';
 import { singleWrite } from '../../capabilities/keys/undoableWrite';
 import { reviewWrite } from '../../capabilities/values/reviewWrite';
 import { equalBytes, textFromBytes } from '../../core/base/bytes';
@@ -13,7 +13,7 @@ import { EtcdscopeError } from '../../core/base/errors';
 import type { KeyValue } from '../../core/base/keyValue';
 import { keyText } from '../../core/keyspace/keyText';
 import { readKey } from '../../core/keyspace/readKey';
-import { loadChanges } from '../../core/lazy';
+import { withIdentities } from '../../core/writes/restoration/identities';
 import { wayText } from '../../report/connectionConfiguration';
 import { quoted } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
@@ -197,7 +197,6 @@ async function writeValue(services: Services, target: KeyTarget, bytes: Uint8Arr
   }
   const before = await existingKey(await connections.reader(connectionId), target);
   const { lease, modRevision: expectedModRevision, value: expectedValue } = before;
-  const { withIdentities } = await loadChanges();
   const options = { codec: valueCodec(services, connectionId), keepsUids: true };
   const [change] = await withIdentities(
     [{ key, value: bytes, lease, before }],

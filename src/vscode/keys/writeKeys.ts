@@ -1,7 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import { errorAbout } from '../../capabilities/keys/errorAbout';
-import { type KeyWrites, keyWrites, type WritingTexts } from '../../capabilities/keys/keyWrites';
-import { type LeaseTimes, leaseWords } from '../../capabilities/keys/leaseNotes';
+import { errorAbout } from '../../capabilities/errorAbout';
+import { type KeyWrites, keyWrites, type LeaseTimes, leaseWords, type WritingTexts } from '../../capabilities/keys';
 import { emptyBytes, equalBytes } from '../../core/base/bytes';
 import { yieldIfDue } from '../../core/base/yieldIfDue';
 import { keyText } from '../../core/keyspace/keyText';

@@ -5,14 +5,16 @@ import {
   type Check,
   checked,
   checkMembers,
+  etcdUpgradeActions,
   etcdUpgradeCapability,
-} from '../../capabilities/maintenance/etcdUpgrade/etcdUpgradeCapability';
-import { etcdUpgradeActions } from '../../capabilities/maintenance/etcdUpgrade/etcdUpgradeView';
+} from '../../capabilities/maintenance';
 import { EtcdscopeError, hasCode } from '../../core/base/errors';
 import { readRegularFile } from '../../core/base/regularFile';
 import type { ClusterFacts } from '../../core/health';
-import { loadHealth, loadOperations } from '../../core/lazy';
+import { collectMembers } from '../../core/health/members/collectMembers';
 import type { MemberConfiguration, MemberRecords } from '../../core/operations';
+import { clusterRelease, upgradeTargets } from '../../core/operations/etcdUpgrade/checkEtcdUpgrade';
+import { readMemberRecords } from '../../core/operations/etcdUpgrade/memberRecords';
 import { commandOfAction } from '../../manifest/commands';
 import { shortened } from '../../report/messageText';
 import { temporaryFolder } from '../../sources/files/temporaryFolder';
@@ -44,10 +46,10 @@ export function etcdUpgradePage(services: Services): ReportKind<Check> {
       if (action === etcdUpgradeActions.flags) {
         const files = await chosenFiles();
         if (files.length > 0) {
-          change(await checked({ ...known, configurations: [...configurations, ...files] }));
+          change(checked({ ...known, configurations: [...configurations, ...files] }));
         }
       } else if (action === etcdUpgradeActions.records) {
-        change(await checked({ ...known, records: await recordsOf(services, configuration.id, configuration.name) }));
+        change(checked({ ...known, records: await recordsOf(services, configuration.id, configuration.name) }));
       } else {
         await vscode.commands.executeCommand(commandOfAction(action), { connectionId: configuration.id });
       }
@@ -59,14 +61,12 @@ async function membersOf({ connections }: Services, connectionId: string, name: 
   const store = await liveStore(connections, connectionId);
   const title = l10n.t("Checking the members of '{0}'", shortened(name));
   return withCancellableProgress(title, undefined, async (_report, signal) => {
-    const { collectMembers } = await loadHealth();
     return collectMembers(store, { isBrief: true, signal });
   });
 }
 
 /** Asks for the release. Returns undefined, with a message, if none is possible. */
 async function chooseTarget(title: string, facts: ClusterFacts): Promise<string | undefined> {
-  const { clusterRelease, upgradeTargets } = await loadOperations();
   const from = clusterRelease(facts);
   if (from === undefined) {
     void showInformationMessage(l10n.t('No member reported its release. Run a health check to find out why.'));
@@ -124,7 +124,6 @@ async function recordsOf(
   const store = await liveStore(connections, connectionId);
   const title = l10n.t("Reading the databases of '{0}'", shortened(name));
   return withCancellableProgress(title, undefined, async (report, signal) => {
-    const { readMemberRecords } = await loadOperations();
     const folder = await temporaryFolder();
     try {
       return await readMemberRecords(store, join(folder.path, 'snapshot.db'), {

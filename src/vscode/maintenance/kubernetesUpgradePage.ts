@@ -1,9 +1,7 @@
 import * as l10n from '@vscode/l10n';
-import { kubernetesUpgradeCapability } from '../../capabilities/maintenance/kubernetesUpgrade/kubernetesUpgradeCapability';
-import { nodeRelease } from '../../capabilities/maintenance/kubernetesUpgrade/nodeRelease';
-import { objectsOf, type UpgradeCheck } from '../../capabilities/maintenance/kubernetesUpgrade/upgradeConcerns';
+import { kubernetesUpgradeCapability, nodeRelease, objectsOf, type UpgradeCheck } from '../../capabilities/maintenance';
 import { findRegistries } from '../../core/health/kubernetes/findRegistries';
-import { loadInspection } from '../../core/lazy';
+import { knownReleases, minorRelease } from '../../core/inspection/versions/releases';
 import { shortened } from '../../report/messageText';
 import { showQuickPick } from '../shared/dialogs/dialogs';
 import { capabilityReport, runWithProgress } from '../shared/panels/capabilityReport';
@@ -36,7 +34,6 @@ export function kubernetesUpgradePage(services: Services): ReportKind<UpgradeChe
 
 /** Asks for the target release. The first one is that after the release of the nodes. */
 async function chooseRelease(title: string, current: string | undefined): Promise<string | undefined> {
-  const { knownReleases, minorRelease } = await loadInspection();
   const next = current === undefined ? undefined : `1.${Number(current.split('.')[1]) + 1}`;
   // Objects in versions that are too new for an older release are not in the table.
   const possible = knownReleases.filter(release => minorRelease(release) >= minorRelease(current ?? '1.0'));

@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { leftoversCapability } from '../../capabilities/maintenance/leftovers/leftoversCapability';
 import {
   isCorrupted,
   type LeftoverCheck,
   leftoverActions,
+  leftoversCapability,
   shownEntries,
-} from '../../capabilities/maintenance/leftovers/leftoverView';
+} from '../../capabilities/maintenance';
 import type { Source } from '../../capabilities/source';
 import { commands } from '../../manifest/commands';
 import { shortened } from '../../report/messageText';

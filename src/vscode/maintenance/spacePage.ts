@@ -4,9 +4,10 @@ import {
   type EarlierAnalysis,
   minInterval,
   type SpaceAnalysis,
-} from '../../capabilities/maintenance/space/spaceAnalysis';
-import { spaceCapability } from '../../capabilities/maintenance/space/spaceCapability';
-import { spaceActions, targetOf } from '../../capabilities/maintenance/space/spaceView';
+  spaceActions,
+  spaceCapability,
+  targetOf,
+} from '../../capabilities/maintenance';
 import type { Source } from '../../capabilities/source';
 import { RecentMap } from '../../core/base/collections';
 import type { Totals } from '../../core/inspection';

@@ -6,6 +6,7 @@ import type { CommandId, CommandName } from '../../manifest/commands';
 import { commands } from '../../manifest/commands';
 import type { ContextKey } from '../../manifest/ids';
 import { showErrorMessage } from './dialogs/dialogs';
+import { withoutLinks } from './dialogs/inertText';
 import type { Services } from './services';
 
 /**
@@ -68,10 +69,7 @@ export function setContext(key: ContextKey, value: boolean | readonly string[]):
 
 /** Shows an error as one sentence, with a button that opens the log. Resolves when the user closes the message. */
 export async function showError(services: Pick<Services, 'connections'>, error: unknown): Promise<void> {
-  const [{ errorSentence }, { withoutLinks }] = await Promise.all([
-    import('../../report/errors/errorSentences'),
-    import('./dialogs/inertText'),
-  ]);
+  const { errorSentence } = await import('../../report/errors/errorSentences');
   const showLog = l10n.t('Show Log');
   // Its message is one of ours, or of VS Code.
   const sentence =
@@ -81,4 +79,17 @@ export async function showError(services: Pick<Services, 'connections'>, error: 
   if ((await showErrorMessage(sentence, showLog)) === showLog) {
     await vscode.commands.executeCommand(commands.showLog);
   }
+}
+
+/** Returns an owner that calls `create` when its object is first needed, and disposes the object. */
+export function onFirstUse<T extends Disposable>(create: () => Promise<T>): Disposable & { get(): Promise<T> } {
+  const disposables = new DisposableStore();
+  let created: Promise<T> | undefined;
+  return {
+    get: () => {
+      created ??= create().then(each => disposables.add(each));
+      return created;
+    },
+    dispose: () => disposables.dispose(),
+  };
 }

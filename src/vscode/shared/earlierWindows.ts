@@ -2,6 +2,7 @@ import { join, sep } from 'node:path';
 import { removeLeftFolders } from '../../core/base/ownNames';
 import { removeLeftFiles } from '../../core/base/partialFiles';
 import { temporaryParent } from '../../sources/files/temporaryFolder';
+import { reportUnwritten } from './dialogs/reportUnwritten';
 import { writeLauncher } from './launcher';
 import type { Log } from './log';
 
@@ -20,6 +21,6 @@ export async function cleanUp(log: Log, storage: string, extension: string): Pro
   }
   if (unwritten.length > 0) {
     log.info(`Not completed by an earlier window: ${unwritten.join(', ')}`);
-    (await import('./dialogs/reportUnwritten')).reportUnwritten(unwritten);
+    reportUnwritten(unwritten);
   }
 }

@@ -1,3 +1,4 @@
+import type * as vscode from 'vscode';
 import type { AtRestValues } from '../../capabilities/encryption/atRest/atRestValues';
 import type { PlaintextSecrets } from './atRest/plaintextSecrets';
 import type { ClusterStatus } from './connections/clusterStatus';
@@ -11,7 +12,7 @@ import type { RecentWrites } from './writes/recentWrites';
 
 /** The services that every feature receives. `activate` creates them once, in order, without a framework. */
 export interface Services {
-  readonly extensionUri: import('vscode').Uri;
+  readonly extensionUri: vscode.Uri;
   readonly log: Log;
   readonly connections: Connections;
   /** What checks have found out about the clusters, with its status bar entry. Loaded with the first result. */

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import type { CapabilityName } from '../../capabilities';
 import { commandList } from '../../manifest/commandList';
 import type { CommandName } from '../../manifest/commands';
 import { commands } from '../../manifest/commands';
@@ -8,6 +9,7 @@ import type { CommandEntry } from '../../manifest/menuPlaces';
 export interface DeclaredCommand {
   readonly command: string;
   readonly title: string | { readonly value: string };
+  readonly capability?: CapabilityName;
 }
 
 export interface TaskGroup {

@@ -5,11 +5,13 @@ import type { KeyValue } from '../../core/base/keyValue';
 import { keyScheme, settings } from '../../manifest/ids';
 import type { DocumentOptions } from '../shared/targets/keyUri';
 import type { Blame } from './blame/createBlame';
+import { createBlame } from './blame/createBlame';
 import type { DocumentServices } from './documentServices';
 import { DocumentStates } from './documentStates';
 import { assistEditing } from './editing/assistEditing';
 import { KeyFileSystem } from './fileSystem/keyFileSystem';
 import { PairedReads } from './fileSystem/pairedReads';
+import { certificateHover } from './marks/certificateHover';
 import { explainChat } from './marks/chatNotice';
 import { keepDocumentContexts } from './marks/documentContexts';
 import { followKeys } from './marks/documentFollower';
@@ -19,16 +21,19 @@ import { followMessageTypes } from './marks/followMessageTypes';
 import { showLeaseStatus } from './marks/leaseStatus';
 import { markProtection } from './marks/protectionMarks';
 import { OnceNotice } from './onceNotice';
-import { followDocuments, onDidCloseEditors, openDocuments, trackDocumentStates } from './openDocuments';
-import { setDocumentLanguages } from './opening/documentLanguage';
+import { onDidCloseEditors, openDocuments, trackDocumentStates } from './openDocuments';
+import { documentSymbols, setDocumentLanguages } from './opening/documentLanguage';
 import { loadDocument, renderKey } from './opening/loadDocument';
 import { ObjectForms } from './opening/objectForms';
 import { connectOpenedFolder } from './opening/openedFolder';
 import { EditProblems } from './problems/editProblems';
 import { checkEdits, showStoredProblems } from './problems/showProblems';
+import { warnAboutMissingObjects } from './references/missingReferences';
+import { provideReferences } from './references/referenceProviders';
+import { showUsers } from './references/showUsers';
 import { type EditingParts, explainBackups } from './saving/backupNotice';
 import { completeNewObjects } from './saving/completeNewObjects';
-import type { DocumentSaver } from './saving/documentSaver';
+import { createSaver } from './saving/createSaver';
 import { EditPermissions } from './saving/editPermissions';
 import { explainMissingPermission } from './saving/missingPermission';
 
@@ -37,7 +42,7 @@ export interface Documents extends Disposable {
   readonly fileSystem: KeyFileSystem;
   readonly forms: ObjectForms;
   readonly editing: EditingParts;
-  readonly blame: () => Promise<Blame>;
+  readonly blame: Blame;
 }
 
 /** @param changes Notifies VS Code of changed files. */
@@ -57,11 +62,6 @@ export function createDocuments(
       loadDocument(vscode.Uri.parse(uri, true), { connections, atRest, heldValues, pendingKeys, forms }),
     ),
   );
-  let saver: Promise<DocumentSaver> | undefined;
-  const loadSaver = () => {
-    saver ??= import('./saving/createSaver').then(({ createSaver }) => createSaver(services, memory));
-    return saver;
-  };
   const render = (connectionId: string, keyValue: KeyValue, form: ObjectForm, options?: DocumentOptions) =>
     renderKey(connectionId, keyValue, form, services, options);
   const fileSystem = disposables.add(
@@ -73,7 +73,7 @@ export function createDocuments(
       permissions,
       problems,
       reads,
-      loadSaver,
+      saver: createSaver(services, memory),
       render,
     }),
   );
@@ -111,7 +111,8 @@ export function createDocuments(
   disposables.add(
     explainChat(new OnceNotice(memory, 'knowsChat'), error => log.error('Turning off the context of the chat', error)),
   );
-  disposables.add(showStoredProblems(bases, error => log.error('Comparing an object with its key', error)));
+  disposables.add(showStoredProblems(bases));
+  disposables.add(provideReferences(services));
   disposables.add(assistEditing(services, bases));
   disposables.add(checkEdits({ atRest, connections, log, bases, problems }));
   disposables.add(
@@ -119,8 +120,7 @@ export function createDocuments(
       // VS Code has its own outline for JSON.
       ['yaml', 'etcd-secret-yaml', 'etcd-secret-json'].map(language => ({ scheme: keyScheme, language })),
       {
-        provideDocumentSymbols: async document =>
-          (await import('./opening/documentLanguage')).documentSymbols(document),
+        provideDocumentSymbols: documentSymbols,
       },
     ),
   );
@@ -128,18 +128,13 @@ export function createDocuments(
     vscode.languages.registerHoverProvider(
       { scheme: keyScheme },
       {
-        provideHover: async (document, position) =>
-          (await import('./marks/certificateHover')).certificateHover(document, position),
+        provideHover: certificateHover,
       },
     ),
   );
-  let loadedBlame: Promise<Blame> | undefined;
-  const blame = () => {
-    loadedBlame ??= import('./blame/createBlame').then(part => disposables.add(part.createBlame(services, bases)));
-    return loadedBlame;
-  };
-  // After the first text is there, so that opening it takes no longer.
-  disposables.add(followDocuments(bases, () => void blame().catch(error => log.error('Loading blame', error))));
+  disposables.add(showUsers(services));
+  disposables.add(warnAboutMissingObjects(services));
+  const blame = disposables.add(createBlame(services, bases));
   const editing = { bases, fileSystem, notice, entryNotice: new OnceNotice(memory, 'knowsEntries'), permissions };
   return { fileSystem, forms, editing, blame, dispose: () => disposables.dispose() };
 }

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { errorAbout } from '../../capabilities/keys/errorAbout';
+import { errorAbout } from '../../capabilities/errorAbout';
 import { emptyBytes } from '../../core/base/bytes';
 import { EtcdscopeError, hasCode } from '../../core/base/errors';
 import type { KeyRange } from '../../core/base/keyValue';

@@ -1,4 +1,4 @@
-import { shortTimeSpan } from '../../capabilities/history/historyStart';
+import { shortTimeSpan } from '../../capabilities/history/timeSpanTexts';
 import type { TimeSpan } from '../../core/keyspace/history/revisionClock';
 import { textLanguage } from '../../report/numberText';
 

@@ -19,7 +19,7 @@ const eventCommands = [
 /** Registers the commands that watch a key, a prefix or a whole store. */
 export function register(services: Services): Disposable {
   const disposables = new DisposableStore();
-  const create = async () => new (await import('./watches')).Watches(services);
+  const create = async () => new (await import('.')).Watches(services);
   const { load } = disposables.add(
     registerTabs(services, 'watch', create, { watch: (watches, target, selected) => watches.ask(target, selected) }),
   );

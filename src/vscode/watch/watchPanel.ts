@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import { timeOfRevision } from '../../capabilities/history/revisionTimes';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { EtcdscopeError, hasCode } from '../../core/base/errors';
-import { loadKubernetes } from '../../core/lazy';
+import { describeDecryptedChange } from '../../core/kubernetes/diff/describeChange';
 import { commands } from '../../manifest/commands';
 import { maxRows, type WatchStart as StartData, watch } from '../../protocol/watch';
 import { textLanguage } from '../../report/numberText';
@@ -142,10 +142,7 @@ export class WatchPanel implements Disposable {
   }
 
   private async loadTools(): Promise<void> {
-    const [{ describeDecryptedChange }, describeChange] = await Promise.all([
-      loadKubernetes(),
-      loadDescribeChange(this.model.etcdPrefixes),
-    ]);
+    const describeChange = await loadDescribeChange(this.model.etcdPrefixes);
     if (this.disposables.isDisposed) {
       return;
     }

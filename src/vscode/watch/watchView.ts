@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { errorAbout } from '../../capabilities/keys/errorAbout';
+import { errorAbout } from '../../capabilities/errorAbout';
 import type { PinView, WatchView } from '../../protocol/watch';
 import { errorSentence, errorSummary } from '../../report/errors/errorSentences';
 import { shortened } from '../../report/messageText';

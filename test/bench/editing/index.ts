@@ -8,7 +8,7 @@
 import assert from 'node:assert/strict';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { encodeDocument, loadCodec } from '../../../src/capabilities/values/encodeDocument';
+import { encodeDocument } from '../../../src/capabilities/values/encodeDocument';
 import { reviewWrite } from '../../../src/capabilities/values/reviewWrite';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { decodeValue, encodeNew, renderYaml } from '../../../src/core/kubernetes';
@@ -54,12 +54,7 @@ export async function run([size = '5000']: readonly string[] = []): Promise<void
   await measure('problems', lines.length, 300, async round => {
     const typed = text.replace('app: large', `app: not a label ${round}`);
     const form = { language: 'yaml', hideManagedFields: true } as const;
-    const edited = await encodeDocument(
-      { target, content: bytesFromText(typed), form },
-      stored,
-      await loadCodec(),
-      registryPrefixes,
-    );
+    const edited = await encodeDocument({ target, content: bytesFromText(typed), form }, stored, registryPrefixes);
     const [remark] = (await reviewWrite(source, target, { edited, stored }, registryPrefixes)).remarks;
     assert.ok(remark?.level === 'refused' && new ObjectText(typed).placeOf(remark.path).line > 0);
   });

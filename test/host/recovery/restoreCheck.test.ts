@@ -63,7 +63,7 @@ describe('what happens to restored keys afterwards', function () {
     return {
       connectionId: 'shop',
       generation: undefined,
-      sentence: await writtenText(changes, keys.length, registryPrefixes),
+      sentence: writtenText(changes, keys.length, registryPrefixes),
       range: { key: bytes('/') },
       revision,
       applied: changes,

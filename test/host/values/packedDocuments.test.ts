@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { encode } from '@msgpack/msgpack';
 import * as vscode from 'vscode';
-import { loadCodec } from '../../../src/capabilities/values/encodeDocument';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { commands } from '../../../src/manifest/commands';
 import { settings, views } from '../../../src/manifest/ids';
@@ -74,7 +73,6 @@ describe('documents of packed and encoded values', function () {
   it('are saved in their form also if their text is from an earlier window', async () => {
     const saver = new DocumentSaver({
       askToReplace: async () => 'overwrite',
-      loadCodec,
       presumeForm,
       atRest: { open: async (_, value) => ({ plaintext: value }), seal: async (_, value) => ({ value }) },
       chooseEncryption: () => assert.fail(),

@@ -151,24 +151,25 @@ describe('listing a real keyspace @anyEtcd', function () {
   });
 
   it('searches and walks across a compaction, every lasting key once', async () => {
-    await putAll(numbered('/s/', 2_600));
+    // The second page is read ahead, before the compaction.
+    await putAll(numbered('/s/', 5_600));
     const keys: string[] = [];
     const revisions = new Set<bigint>();
     for await (const page of walkKeys(store, bytesFromText('/s/'))) {
       keys.push(...page.keys.map(keyText));
       revisions.add(page.revision);
       if (revisions.size === 1) {
-        const { revision } = await store.put(bytesFromText('/s/2599a'), nothing);
+        const { revision } = await store.put(bytesFromText('/s/5599a'), nothing);
         await etcd.etcdctl(['compact', String(revision)]);
       }
     }
     assert.equal(revisions.size, 2);
-    assert.deepEqual(keys, [...numbered('/s/', 2_600).map(keyText), '/s/2599a']);
+    assert.deepEqual(keys, [...numbered('/s/', 5_600).map(keyText), '/s/5599a']);
     const found: string[] = [];
-    for await (const { key } of searchKeys(store, 'S/25?9')) {
+    for await (const { key } of searchKeys(store, 'S/55?9')) {
       found.push(keyText(key));
     }
-    assert.deepEqual(found, [...'0123456789'].map(digit => `/s/25${digit}9`).concat('/s/2599a'));
+    assert.deepEqual(found, [...'0123456789'].map(digit => `/s/55${digit}9`).concat('/s/5599a'));
   });
 
   it('counts and samples what a deletion would take', async () => {

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import type { ObjectForm } from '../../../src/capabilities/values/documentFormat';
-import { loadCodec } from '../../../src/capabilities/values/encodeDocument';
 import { bytesFromText, concatBytes } from '../../../src/core/base/bytes';
 import { EtcdscopeError, hasCode } from '../../../src/core/base/errors';
 import type { KeyValue } from '../../../src/core/base/keyValue';
@@ -59,7 +58,6 @@ describe('saving a document @anyEtcd', function () {
         const chosen = await answer(conflict);
         return chosen === true ? 'overwrite' : chosen || undefined;
       },
-      loadCodec,
       confirmBrokenText: async (_, error) => confirmBroken(error),
       // Nothing here is encrypted: see savingEncrypted.test.ts.
       atRest: { open: async (_, value) => ({ plaintext: value }), seal: async (_, value) => ({ value }) },

@@ -7,7 +7,6 @@ import { gunzipSync } from 'node:zlib';
 import { parse } from 'yaml';
 import type { Protection } from '../../../src/capabilities/encryption/atRest/atRestValues';
 import { ConnectionVaults } from '../../../src/capabilities/encryption/atRest/connectionVaults';
-import { loadCodec } from '../../../src/capabilities/values/encodeDocument';
 import { bytesFromText, textFromBytes } from '../../../src/core/base/bytes';
 import { Emitter } from '../../../src/core/base/emitter';
 import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../../src/core/base/errors';
@@ -133,7 +132,6 @@ describe('documents of encrypted values @anyEtcd', function () {
     const saver = new DocumentSaver({
       presumeForm: async () => ({}),
       askToReplace: () => assert.fail('nothing was to be asked'),
-      loadCodec,
       confirmBrokenText: () => assert.fail('nothing was to be asked'),
       atRest: vaults,
       chooseEncryption: async (_target, { next }) => {

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { detailsOfValue } from '../../../src/capabilities/keys/objectDetails';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import * as kubernetes from '../../../src/core/kubernetes';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { storedKeys } from '../../support/kubernetesA';
 
@@ -12,7 +11,6 @@ function details(value: Uint8Array | string | undefined) {
   return detailsOfValue(
     bytesFromText('/registry/any'),
     typeof value === 'string' ? bytesFromText(value) : value,
-    kubernetes,
     registryPrefixes,
   );
 }

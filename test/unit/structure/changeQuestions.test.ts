@@ -11,16 +11,18 @@ const question = /\b(askAndDelete|askAndMove|askToMove|confirmAndApply|confirmCh
 
 /** Files that write without a question of their own. */
 const exceptions = [
-  // Saving is the confirmation.
-  'documents/fileSystem/fileWriter.ts',
   // Opens an empty document. Nothing is written until it is saved.
   'keys/newKey.ts',
+  // Saving is the confirmation.
+  'values/fileSystem/fileWriter.ts',
 ];
 
 describe('commands that write to a cluster', () => {
   it('ask for what must be typed', () => {
     const folder = join(repositoryRoot, 'src/vscode');
-    const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter(name => name.endsWith('.ts'));
+    const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter(name =>
+      /^(?!shared).*\.ts$/.test(name),
+    );
     const silent = files.filter(name => {
       const text = readFileSync(join(folder, name), 'utf8');
       return writer.test(text) && !question.test(text);

@@ -6,7 +6,7 @@ import { repositoryRoot } from '../../support/repositoryRoot';
 const base = ['src/core/base'];
 const sources = [...base, 'src/core/keyspace', 'src/core/kubernetes'];
 const judges = [...sources, 'src/core/etcd', 'src/core/snapshot'];
-const belowHost = ['src/core', 'src/report', 'src/capabilities', 'src/sources', 'src/protocol', 'src/manifest'];
+const belowVsCode = ['src/core', 'src/report', 'src/capabilities', 'src/sources', 'src/protocol', 'src/manifest'];
 /** A page has neither Node nor the translations of `@vscode/l10n`. */
 const forPages = [
   'src/protocol',
@@ -23,12 +23,12 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   'src/core/kubernetes': base,
   'src/core/etcd': sources,
   'src/core/snapshot': sources,
-  'src/core/changes': judges,
+  'src/core/writes': judges,
   'src/core/encryption': judges,
   'src/core/health': judges,
   'src/core/inspection': [...judges, 'src/core/encryption', 'src/core/health'],
   'src/core/operations': [...judges, 'src/core/encryption', 'src/core/health'],
-  // Only index.ts, the public API, and lazy.ts are here.
+  // Only index.ts, the public API, is here.
   'src/core': ['src/core'],
   'src/report': ['src/core'],
   'src/capabilities': ['src/core', 'src/report'],
@@ -36,10 +36,10 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   'src/protocol': ['src/core', 'src/report'],
   'src/agents': ['src/core', 'src/report', 'src/capabilities', 'src/sources'],
   'src/cli': ['src/core', 'src/report', 'src/capabilities', 'src/sources', 'src/agents', 'package.json'],
-  'src/host': belowHost,
-  'src/manifest': ['src/agents/toolList'],
-  // Features do not import each other; they share through host.
-  'src/features/*': [...belowHost, 'src/host', 'src/agents'],
+  'src/manifest': ['src/agents/toolList', 'src/capabilities'],
+  'src/vscode/shared': belowVsCode,
+  // Subjects do not import each other. They share through `shared`, and run each other's commands.
+  'src/vscode/*': [...belowVsCode, 'src/vscode/shared', 'src/agents'],
   src: ['src'],
   'media/ui': forPages,
   'media/*': [...forPages, 'media/ui'],
@@ -47,12 +47,92 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
 
 /** Packages that have one place in the code, so that one folder changes when they do. */
 const importersOfPackage: Readonly<Record<string, readonly string[]>> = {
-  vscode: ['src/extension.ts', 'src/host/', 'src/features/'],
+  vscode: ['src/extension.ts', 'src/vscode/'],
   etcd3: ['src/core/etcd/'],
   '@grpc/grpc-js': ['src/core/etcd/'],
   commander: ['src/cli/'],
   '@modelcontextprotocol/server': ['src/cli/'],
   '@vscode/webview-ui-toolkit': ['media/ui/'],
+};
+
+/** The subjects have the same name in every layer. `shared` is none. */
+const subjects = readdirSync(join(repositoryRoot, 'src/vscode')).filter(name => name !== 'shared');
+
+/**
+ * What VS Code may import from a subject of `src/capabilities`. Only the subject of the same name imports its `index.ts`. These files are
+ * for all, as are those at the top of `src/capabilities`.
+ */
+const entryFiles: Readonly<Record<string, readonly string[]>> = {
+  encryption: [
+    'atRest',
+    'atRest/atRestValues',
+    'atRest/connectionCodec',
+    'atRest/decrypting',
+    'atRest/encryptionInUse',
+    'atRest/readConfiguration',
+  ],
+  health: ['overview/clusterSummary', 'overview/fileOverview', 'overview/overviewTasks', 'overview/savedResults'],
+  history: [
+    'blame/blameTexts',
+    'blame/keyStates',
+    'historyStart',
+    'resolveRevision',
+    'revisionTimes',
+    'timeSpanTexts',
+    'whatChanged/incidentTimeline',
+  ],
+  keys: [
+    'changeLines',
+    'changedCluster',
+    'deletionChanges',
+    'keyMoves',
+    'objectDetailTexts',
+    'objectDetails',
+    'omittedObjects',
+    'outcomeSentences',
+    'undoableWrite',
+  ],
+  recovery: ['logActivity/logProblems'],
+  search: ['keyQuery'],
+  values: ['documentFormat', 'encodeDocument', 'reviewWrite'],
+};
+
+/** The targets of `import()` besides the `index.ts` of each subject, by the reason for them. Each becomes a file of the package. */
+const loadedOnFirstUse = {
+  gRPC: [
+    'src/core/etcd',
+    'src/core/etcd/historyReads',
+    'src/core/etcd/typedClients',
+    'src/vscode/shared/connections/openClusterConnection',
+  ],
+  'the schema': [
+    'src/capabilities/knownRegistries',
+    'src/vscode/browse/readRowDetails',
+    'src/vscode/shared/connections/firstChange',
+  ],
+  'other large packages': [
+    'src/capabilities/encryption/atRest',
+    'src/cli/serveMcp',
+    'src/core/kubernetes/encode/messagePack',
+    'src/core/kubernetes/messages/messageDocument',
+    'src/core/kubernetes/messages/protoDescriptors',
+    'src/core/kubernetes/text/findBrokenText',
+    'src/core/kubernetes/validation',
+    'src/core/kubernetes/validation/cel',
+  ],
+  'kinds of source': [
+    'src/sources/openFileSource',
+    'src/sources/tunnels',
+    'src/vscode/shared/connections/snapshot/openFileConnection',
+  ],
+  'the size of activation': [
+    'src/report/errors/errorSentences',
+    'src/vscode/browse/levelPages',
+    'src/vscode/browse/rows',
+    'src/vscode/keys/unfinishedChanges',
+    'src/vscode/shared/afterActivation',
+    'src/vscode/shared/panels/reportTabs',
+  ],
 };
 
 interface Import {
@@ -62,6 +142,7 @@ interface Import {
   readonly to?: string;
   /** Gone once the code is compiled. */
   readonly isType: boolean;
+  readonly isDynamic: boolean;
 }
 
 const importStatement = /^(import|export) (type )?[^;'"]*?from '([^']+)';|^import '([^']+)';|\bimport\('([^']+)'\)/gm;
@@ -77,7 +158,13 @@ function importsOf(from: string): readonly Import[] {
   return [...text.matchAll(importStatement)].map(([, , type, statement, bare, dynamic]) => {
     const specifier = statement ?? bare ?? dynamic ?? '';
     const to = specifier.startsWith('.') ? normalize(join(dirname(from), specifier)).replaceAll(sep, '/') : undefined;
-    return { from, specifier, ...(to && { to }), isType: type !== undefined || dynamic !== undefined };
+    return {
+      from,
+      specifier,
+      ...(to && { to }),
+      isType: type !== undefined || dynamic !== undefined,
+      isDynamic: dynamic !== undefined,
+    };
   });
 }
 
@@ -106,9 +193,42 @@ describe('the imports', () => {
     assert.deepEqual(wrong.map(described), []);
   });
 
-  it('reach features only from extension.ts', () => {
-    const importers = imports.filter(({ from, to = '' }) => isIn(to, 'src/features') && !isIn(from, 'src/features'));
-    assert.deepEqual([...new Set(importers.map(({ from }) => from))], ['src/extension.ts']);
+  it('reach a subject of VS Code only from extension.ts, through its register.ts', () => {
+    const wrong = imports.filter(
+      ({ from, to = '' }) =>
+        isIn(to, 'src/vscode') &&
+        !isIn(from, 'src/vscode') &&
+        !(from === 'src/extension.ts' && /\/shared\/|\/register$/.test(to)),
+    );
+    assert.deepEqual(wrong.map(described), []);
+  });
+
+  it('take only the entry files of capabilities into VS Code', () => {
+    const used = new Set<string>();
+    const wrong = imports.filter(({ from, to = '' }) => {
+      const [, subject = '', path] = /^src\/capabilities\/([^/]+)(?:\/(.*))?$/.exec(to) ?? [];
+      if (!isIn(from, 'src/vscode') || (path === undefined && !subjects.includes(subject))) {
+        return false;
+      }
+      used.add(`${subject}/${path}`);
+      return path === undefined ? !isIn(from, `src/vscode/${subject}`) : !entryFiles[subject]?.includes(path);
+    });
+    assert.deepEqual(wrong.map(described), []);
+    const listed = Object.entries(entryFiles).flatMap(([subject, paths]) => paths.map(path => `${subject}/${path}`));
+    assert.deepEqual(
+      listed.filter(path => !used.has(path)),
+      [],
+      'These are no longer needed.',
+    );
+  });
+
+  it('are dynamic only at the edges, not in the logic', () => {
+    const targets = new Set(
+      imports.flatMap(({ from, to, isDynamic }) => (isDynamic && to && isIn(from, 'src') ? to : [])),
+    );
+    const isEntry = (to: string) =>
+      subjects.some(name => [`src/capabilities/${name}`, `src/vscode/${name}`].includes(to));
+    assert.deepEqual([...targets].filter(to => !isEntry(to)).sort(), Object.values(loadedOnFirstUse).flat().sort());
   });
 
   it('take only types from the list of commands, so that only All Tasks… loads it', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { encodeDocument, loadCodec } from '../../../src/capabilities/values/encodeDocument';
+import { encodeDocument } from '../../../src/capabilities/values/encodeDocument';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { decodeValue, encodeNew, type JsonObject, textOfBytes } from '../../../src/core/kubernetes';
+import { decodeValue, encodeNew, type JsonObject } from '../../../src/core/kubernetes';
 import { entriesOf, type ShownEntry } from '../../../src/core/kubernetes/dataEntries';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { renderDataEntry, shownEntry } from '../../../src/vscode/values/opening/renderDataEntry';
@@ -18,13 +18,7 @@ function stored(kind: string, fields: object, isJson = false): Uint8Array {
 
 /** Returns what an editor shows: no byte order mark, and one kind of line ending. */
 function opened(value: Uint8Array, entry: ShownEntry): string {
-  const { content, isEditable } = renderDataEntry(
-    key,
-    decodeValue(key, value),
-    entry,
-    { decodeValue, textOfBytes },
-    registryPrefixes,
-  );
+  const { content, isEditable } = renderDataEntry(key, decodeValue(key, value), entry, registryPrefixes);
   assert.ok(isEditable);
   const text = new TextDecoder().decode(content);
   return text.replaceAll(/\r\n|\r|\n/g, text.includes('\r\n') ? '\r\n' : '\n');
@@ -32,12 +26,7 @@ function opened(value: Uint8Array, entry: ShownEntry): string {
 
 async function saved(value: Uint8Array | undefined, entry: ShownEntry, text: string): Promise<Uint8Array> {
   const target = { connectionId: 'a', key };
-  return encodeDocument(
-    { target, entry, content: bytesFromText(text), isFromEditor: true },
-    value,
-    await loadCodec(),
-    registryPrefixes,
-  );
+  return encodeDocument({ target, entry, content: bytesFromText(text), isFromEditor: true }, value, registryPrefixes);
 }
 
 const objectOf = (value: Uint8Array) => decodeValue(key, value).object as JsonObject;

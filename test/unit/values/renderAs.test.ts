@@ -1,13 +1,11 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { decodeValue, encodeNew, renderHex, renderYaml, textOfBytes } from '../../../src/core/kubernetes';
+import { decodeValue, encodeNew } from '../../../src/core/kubernetes';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import { renderInThread } from '../../../src/core/kubernetes/thread';
 import type { DocumentFormat } from '../../../src/vscode/shared/targets/keyUri';
 import { formatsOf, renderAs } from '../../../src/vscode/values/opening/renderAs';
 import { storedKeys } from '../../support/kubernetesA';
 
-const tools = { renderYaml, renderHex, textOfBytes, renderInThread };
 const documentFormats: readonly DocumentFormat[] = ['yaml', 'json', 'hex', 'structure'];
 const form = { language: 'yaml', hideManagedFields: true } as const;
 const key = bytesFromText('/registry/secrets/a/b');
@@ -37,7 +35,7 @@ describe('renderAs', () => {
     for (const stored of storedKeys()) {
       const decoded = decodeValue(stored.key, stored.value);
       for (const format of documentFormats) {
-        const { content, isEditable, form: editable } = await renderAs(decoded, format, form, tools);
+        const { content, isEditable, form: editable } = await renderAs(decoded, format, form);
         assert.ok(content.length > 0, `${Buffer.from(stored.key)} as ${format}`);
         assert.deepEqual([isEditable, editable], [false, undefined]);
         assert.ok(!Buffer.from(content).includes(0));

@@ -1,18 +1,16 @@
 import assert from 'node:assert/strict';
 import { maxShown, type ObjectForm } from '../../../src/capabilities/values/documentFormat';
 import { bytesFromText, concatBytes } from '../../../src/core/base/bytes';
-import { decodeValue, encodeEdit, renderHex, renderYaml, textOfBytes } from '../../../src/core/kubernetes';
+import { decodeValue, encodeEdit } from '../../../src/core/kubernetes';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import { renderInThread } from '../../../src/core/kubernetes/thread';
 import { renderValue, withoutManyBrackets } from '../../../src/vscode/values/opening/renderDocument';
 import { storedKeys } from '../../support/kubernetesA';
 
-const tools = { renderYaml, renderHex, textOfBytes, renderInThread };
 const form: ObjectForm = { language: 'yaml', hideManagedFields: true };
 
 async function render(value: Uint8Array | string, inForm: Partial<ObjectForm> = {}, key = bytesFromText('/key')) {
   const bytes = typeof value === 'string' ? bytesFromText(value) : value;
-  const rendered = await renderValue(key, decodeValue(key, bytes), { ...form, ...inForm }, tools, registryPrefixes);
+  const rendered = await renderValue(key, decodeValue(key, bytes), { ...form, ...inForm }, registryPrefixes);
   return { ...rendered, text: Buffer.from(rendered.content).toString() };
 }
 
@@ -31,7 +29,7 @@ describe('renderValue', () => {
     const shown = async (text: string) => {
       const value = bytesFromText(text);
       const decoded = decodeValue(value, value);
-      return withoutManyBrackets(await renderValue(value, decoded, form, tools, registryPrefixes), decoded, tools);
+      return withoutManyBrackets(await renderValue(value, decoded, form, registryPrefixes), decoded);
     };
     const pairs = '[],'.repeat(1000);
     // Harmless: VS Code shows so many within a second.
@@ -129,7 +127,7 @@ describe('renderValue', () => {
       );
     const decoded = decodeValue(bytesFromText('/a'), bytesFromText('k8s:enc:kms:v2:vault:\u0001'));
     const lines = Buffer.from(
-      (await renderValue(bytesFromText('/a'), decoded, form, tools, registryPrefixes, why.trim())).content,
+      (await renderValue(bytesFromText('/a'), decoded, form, registryPrefixes, why.trim())).content,
     )
       .toString()
       .split('\n');
@@ -150,12 +148,7 @@ describe('renderValue', () => {
     const formats = new Map<string, number>();
     for (const { key, value } of storedKeys()) {
       const decoded = decodeValue(key, value);
-      const {
-        language,
-        content,
-        isEditable,
-        form: used,
-      } = await renderValue(key, decoded, form, tools, registryPrefixes);
+      const { language, content, isEditable, form: used } = await renderValue(key, decoded, form, registryPrefixes);
       const name = language ?? 'text';
       formats.set(name, (formats.get(name) ?? 0) + 1);
       if (used) {

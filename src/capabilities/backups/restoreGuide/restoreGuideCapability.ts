@@ -4,9 +4,10 @@ import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../../../core/base/errors';
 import { fullPath } from '../../../core/base/regularFile';
 import type { Shape, ShapeType } from '../../../core/base/shape';
+import { collectMembers } from '../../../core/health/members/collectMembers';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { loadHealth, loadSnapshot } from '../../../core/lazy';
 import { readFormat } from '../../../core/snapshot/archive/unpacking';
+import { describeSnapshot, openSnapshot } from '../../../core/snapshot/openSnapshot';
 import type { Capability, SnapshotFile } from '../../capability';
 import { field, inputOf, required } from '../../inputFields';
 import { storesKubernetes } from '../../knownRegistries';
@@ -52,7 +53,6 @@ export const restoreGuideCapability: Capability<
     if (given.cluster !== undefined && !live?.store) {
       throw new EtcdscopeError('operation.badInput', { reason: 'notCluster' });
     }
-    const { describeSnapshot, openSnapshot } = await loadSnapshot();
     const description = await describeSnapshot(source.databasePath, { signal, onProgress: progress });
     const reader = await openSnapshot(source.databasePath, { signal });
     try {
@@ -94,7 +94,7 @@ export async function examineCluster(
   signal: AbortSignal | undefined,
 ): Promise<DamagedCluster> {
   const { configuration, store } = cluster;
-  const facts = await (await loadHealth()).collectMembers(store, { signal, isBrief: true });
+  const facts = await collectMembers(store, { signal, isBrief: true });
   const revisions = facts.members.map(({ status }) => status.value?.header.revision ?? 0n);
   return {
     name: configuration.name,

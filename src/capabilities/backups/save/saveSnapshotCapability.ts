@@ -2,11 +2,16 @@ import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../../../core/base/errors';
 import type { ShapeType } from '../../../core/base/shape';
 import type { AuditReport } from '../../../core/encryption';
+import { auditEncryption } from '../../../core/encryption/audit/auditEncryption';
 import type { EtcdStore } from '../../../core/etcd';
 import type { ClusterFacts } from '../../../core/health';
 import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
-import { loadEncryption, loadHealth, loadOperations, loadSnapshot } from '../../../core/lazy';
+import { collectMembers } from '../../../core/health/members/collectMembers';
+import { conditionOf } from '../../../core/health/members/quorum';
 import type { SaveProgress } from '../../../core/operations';
+import { saveSnapshot } from '../../../core/operations/saveSnapshot';
+import { snapshotSources } from '../../../core/operations/snapshotSources';
+import { openSnapshot } from '../../../core/snapshot/openSnapshot';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import { nameText } from '../../../report/messageText';
 import { textLanguage } from '../../../report/numberText';
@@ -39,7 +44,7 @@ export const saveSnapshotCapability: Capability<'cluster', ShapeType<typeof inpu
   input,
   run: async (source, { file, member: named, overwrite }, { signal, progress }) => {
     const facts = await membersToSaveFrom(source.store, signal);
-    const sources = (await loadOperations()).snapshotSources(facts);
+    const sources = snapshotSources(facts);
     const member = named === undefined ? sources[0] : sources.find(each => each === memberNamed(facts.members, named));
     if (!member) {
       throw new EtcdscopeError('operation.badInput', { reason: 'silentMember', member: nameText(named ?? '') });
@@ -71,7 +76,7 @@ export const saveSnapshotCapability: Capability<'cluster', ShapeType<typeof inpu
 };
 
 export async function membersToSaveFrom(store: EtcdStore, signal: AbortSignal | undefined): Promise<ClusterFacts> {
-  return (await loadHealth()).collectMembers(store, { isBrief: true, isCompared: true, signal });
+  return collectMembers(store, { isBrief: true, isCompared: true, signal });
 }
 
 interface SaveOptions {
@@ -91,7 +96,6 @@ export async function saveAndAudit(
   options: SaveOptions,
 ): Promise<SavedResult> {
   const { facts, member, keepsExisting, signal, onProgress } = options;
-  const [{ saveSnapshot }, { conditionOf }] = await Promise.all([loadOperations(), loadHealth()]);
   let audit: AuditReport | undefined;
   const saved = await saveSnapshot(store, path, {
     member: member.endpoint,
@@ -139,7 +143,6 @@ async function auditSecrets(
     const { encryptionConfigurationFile: file } = configuration;
     // The audit continues without the configuration, because it needs no keys to recognize plaintext.
     const keys = file === undefined ? undefined : await readConfiguration(file).catch(logProblem);
-    const [{ auditEncryption }, { openSnapshot }] = await Promise.all([loadEncryption(), loadSnapshot()]);
     const database = await openSnapshot(databasePath, { signal });
     try {
       const registries = await findRegistries(database, { signal });

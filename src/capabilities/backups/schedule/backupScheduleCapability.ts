@@ -7,8 +7,8 @@ import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { readTogether } from '../../../core/keyspace/limitedReader';
 import type { DecodedValue } from '../../../core/kubernetes';
+import { decodeValue } from '../../../core/kubernetes/decodeValue';
 import { type JsonValue, objectsAt, textAt } from '../../../core/kubernetes/json';
-import { loadKubernetes } from '../../../core/lazy';
 import { numberText } from '../../../report/numberText';
 import { jsonText } from '../../../report/writers/dataFormats';
 import type { Capability } from '../../capability';
@@ -74,7 +74,6 @@ export async function imageOfEtcd(
   reader: KeyspaceReader,
   signal: AbortSignal | undefined,
 ): Promise<string | undefined> {
-  const { decodeValue } = await loadKubernetes();
   const ranges = (await findRegistries(reader, { signal })).found.map(registry => ({
     ...prefixRange(bytesFromText(`${registry}/pods/kube-system/etcd-`)),
     limit: maxPods,

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import { loadSnapshot } from '../../../core/lazy';
 import type { SnapshotDescription } from '../../../core/snapshot';
+import { describeSnapshot } from '../../../core/snapshot/openSnapshot';
 import type { Capability } from '../../capability';
 import { inputOf } from '../../inputFields';
 import { type StatusSubject, statusReport } from './statusReport';
@@ -17,7 +17,6 @@ export const snapshotStatusCapability: Capability<'snapshot', object, Status> = 
   effect: 'reads',
   input: inputOf({}),
   run: async ({ configuration: { name, file }, databasePath, isChanged = false }, _input, { signal, progress }) => {
-    const { describeSnapshot } = await loadSnapshot();
     const description = await describeSnapshot(databasePath, { signal, onProgress: progress });
     return { subject: { name, path: file?.path ?? databasePath, isChanged }, description };
   },

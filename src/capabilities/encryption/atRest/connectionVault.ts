@@ -3,7 +3,6 @@ import { EtcdscopeError } from '../../../core/base/errors';
 import { fullPath } from '../../../core/base/regularFile';
 import type { EncryptionConfiguration, KmsDecrypt, KmsEncrypt, KmsKeyId, KmsProvider } from '../../../core/encryption';
 import type { KmsPlugin } from '../../../core/etcd';
-import { loadEtcd } from '../../../core/lazy';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import type { OpenOptions } from './atRestValues';
 import { type FileVersion, fileVersion, readConfiguration } from './readConfiguration';
@@ -142,7 +141,7 @@ export class ConnectionVault implements Disposable {
     }
     let plugin = this.plugins.get(name);
     if (!plugin) {
-      plugin = loadEtcd().then(({ openKmsPlugin }) =>
+      plugin = import('../../../core/etcd').then(({ openKmsPlugin }) =>
         openKmsPlugin({
           name,
           socket: fullPath(socket.replace(/^unix:\/\//, '')),

@@ -2,10 +2,15 @@ import { type Disposable, DisposableStore } from '../../../core/base/disposable'
 import type { Event } from '../../../core/base/emitter';
 import { EtcdscopeError, hasCode } from '../../../core/base/errors';
 import type { EncryptionConfiguration, GroupResource, KmsDecrypt, KmsKeyId } from '../../../core/encryption';
+import { withFirstKey } from '../../../core/encryption/configuration/createEncryptionConfiguration';
+import { providersOf } from '../../../core/encryption/configuration/encryptionConfiguration';
+import { decryptAtRest } from '../../../core/encryption/decryptAtRest';
+import { parseAtRest } from '../../../core/encryption/envelope/parseAtRest';
+import { sealAtRest } from '../../../core/encryption/sealAtRest';
+import { isEncryptedAtRest } from '../../../core/kubernetes/atRest/atRestNames';
 import { describeStoredKey } from '../../../core/kubernetes/registryObjects';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { describeRegistryKey, type RegistryKey } from '../../../core/kubernetes/registryPath';
-import { loadEncryption } from '../../../core/lazy';
 import type { ConnectionConfiguration, ConnectionKey } from '../../../report/connectionConfiguration';
 import type { KnownConnection } from '../../../report/errors/knownConnections';
 import type { AtRestValues, Encryption, OpenedValue, OpenOptions, SealedValue, SealOptions } from './atRestValues';
@@ -63,7 +68,6 @@ export class ConnectionVaults implements Omit<AtRestValues, 'onDidChange'>, Disp
     value: Uint8Array,
     { signal, budget }: OpenOptions = {},
   ): Promise<OpenedValue> {
-    const { decryptAtRest, isEncryptedAtRest, parseAtRest } = await loadEncryption();
     if (!isEncryptedAtRest(value)) {
       return { plaintext: value };
     }
@@ -88,8 +92,7 @@ export class ConnectionVaults implements Omit<AtRestValues, 'onDidChange'>, Disp
         // With AES-CBC, a wrong key occasionally appears to be correct, but the result is not an object.
         throw new EtcdscopeError('encryption.decryptionFailed', { ...used, reason: 'noObject' });
       }
-      const canSeal =
-        found.isFromFile && (await resourceToSeal(key, found.configuration, used, etcdPrefixes)) !== undefined;
+      const canSeal = found.isFromFile && resourceToSeal(key, found.configuration, used, etcdPrefixes) !== undefined;
       return {
         plaintext,
         protection: { kind: 'opened', ...used, isAuthenticated: authenticated, isStale, writesPlain, canSeal },
@@ -112,11 +115,10 @@ export class ConnectionVaults implements Omit<AtRestValues, 'onDidChange'>, Disp
     const isOfObject = replaces !== undefined || resourceOf(key, etcdPrefixes) !== undefined;
     const vault = this.vaultOf(connectionId);
     const found = isOfObject ? await vault?.configuration() : undefined;
-    const resource = found && (await resourceToSeal(key, found.configuration, replaces, etcdPrefixes));
+    const resource = found && resourceToSeal(key, found.configuration, replaces, etcdPrefixes);
     if (!resource || !vault || !found.isFromFile) {
       return { value: plaintext };
     }
-    const { sealAtRest, withFirstKey } = await loadEncryption();
     const configuration = keepsKey && replaces ? withFirstKey(found.configuration, replaces) : found.configuration;
     const sealed = await sealAtRest(key, plaintext, configuration, {
       resource,
@@ -193,18 +195,17 @@ function groupResourceOf(described: RegistryKey | undefined): GroupResource | un
  * proves nothing: the configuration must contain, for the same resource, the provider and key that the stored value is
  * encrypted with.
  */
-async function resourceToSeal(
+function resourceToSeal(
   key: Uint8Array,
   configuration: EncryptionConfiguration,
   replaces: Encryption | undefined,
   etcdPrefixes: EtcdPrefixes,
-): Promise<GroupResource | undefined> {
+): GroupResource | undefined {
   const own = resourceOf(key, etcdPrefixes);
   const stored = own || !replaces ? undefined : storedResourceOf(key, etcdPrefixes);
   if (!stored || !replaces) {
     return own;
   }
-  const { providersOf } = await loadEncryption();
   const isRead = providersOf(configuration, stored)?.providers.some(provider => {
     const names =
       'keys' in provider ? provider.keys.map(({ name }) => name) : 'name' in provider ? [provider.name] : [];

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { EtcdscopeError, hasCode } from '../../../core/base/errors';
 import { readRegularFile, statRegularFile } from '../../../core/base/regularFile';
 import type { EncryptionConfiguration } from '../../../core/encryption';
-import { loadEncryption } from '../../../core/lazy';
+import { parseEncryptionConfiguration } from '../../../core/encryption/configuration/parseEncryptionConfiguration';
 
 /** Maximum size in bytes. A real file has a few thousand. */
 const maxBytes = 1024 * 1024;
@@ -31,7 +31,6 @@ export async function readHashedConfiguration(
   path: string,
 ): Promise<{ readonly configuration: EncryptionConfiguration; readonly hash: string }> {
   const bytes = await reading(() => readRegularFile(path, maxBytes));
-  const { parseEncryptionConfiguration } = await loadEncryption();
   return {
     configuration: parseEncryptionConfiguration(bytes.toString('utf8')),
     hash: createHash('sha256').update(bytes).digest('hex'),

@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
+import { type AuditedObject } from '../../../core/encryption/audit/auditReport';
 import {
-  type AuditedObject,
   type EncryptionConfiguration,
   groupResourceFrom,
   providersOf,
-} from '../../../core/encryption';
+} from '../../../core/encryption/configuration/encryptionConfiguration';
 import { nameText, shortened } from '../../../report/messageText';
 import { numberText } from '../../../report/numberText';
 import type { AtRestState } from './auditView';

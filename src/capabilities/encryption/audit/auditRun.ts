@@ -7,6 +7,8 @@ import type {
   AuditReport,
   EncryptionConfiguration,
 } from '../../../core/encryption';
+import { auditEncryption } from '../../../core/encryption/audit/auditEncryption';
+import { configurationDigest } from '../../../core/encryption/configuration/encryptionConfiguration';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
@@ -93,7 +95,6 @@ export class AuditRun {
     try {
       inputs = await this.openInputs(signal);
       const { reader, configuration, options } = inputs;
-      const { auditEncryption, configurationDigest } = await import('../../../core/encryption');
       const isExpected = expectationOf(configuration);
       let plaintextSecrets = prefixes.some(prefix => isOfSecrets(prefix, reader.etcdPrefixes)) ? 0 : undefined;
       const report = await auditEncryption(reader, {

@@ -4,7 +4,7 @@ import {
   type ProviderCount,
   type UnreadableReason,
   unreadableEvidence,
-} from '../../../core/encryption';
+} from '../../../core/encryption/audit/auditReport';
 import { numberText, numberTexts } from '../../../report/numberText';
 import type { ReportView } from '../../../report/reportView';
 import { goodIfSeen } from '../../../report/verdict';

@@ -6,7 +6,7 @@ import {
   type UnreadableEvidence,
   type UnreadableReason,
   unreadableEvidence,
-} from '../../../core/encryption';
+} from '../../../core/encryption/audit/auditReport';
 import { keyText } from '../../../core/keyspace/keyText';
 import { objectCommands } from '../../../core/kubernetes/kubectlCommands';
 import { patient } from '../../../report/etcdctlCommand';

@@ -1,7 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import type { Shape } from '../../../core/base/shape';
 import type { ThresholdChanges } from '../../../core/health';
-import { loadHealth } from '../../../core/lazy';
+import { collectFacts } from '../../../core/health/collectFacts';
+import { evaluateHealth } from '../../../core/health/evaluateHealth';
 import type { Capability } from '../../capability';
 import { field, inputOf } from '../../inputFields';
 import { type HealthOutcome, healthExport } from './healthOutcome';
@@ -26,7 +27,6 @@ export const healthCapability: Capability<
   effect: 'reads',
   input: thresholdsInput,
   run: async ({ configuration, store }, input, { signal }) => {
-    const { collectFacts, evaluateHealth } = await loadHealth();
     const facts = await collectFacts(store, { signal, isLight: input.isLight === true });
     return { kind: 'examined', configuration, facts, report: evaluateHealth(facts, input.thresholds) };
   },

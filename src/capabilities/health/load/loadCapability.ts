@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import * as l10n from '@vscode/l10n';
 import { throwIfAborted } from '../../../core/base/limiter';
 import { count, type Shape, type ShapeType } from '../../../core/base/shape';
-import { loadHealth } from '../../../core/lazy';
+import { beginLoad } from '../../../core/health/members/measureLoad';
 import { numberTexts } from '../../../report/numberText';
 import { jsonText } from '../../../report/writers/dataFormats';
 import type { Capability } from '../../capability';
@@ -32,7 +32,7 @@ export const loadCapability: Capability<'cluster', ShapeType<typeof input>, Load
   input,
   run: async ({ configuration, store }, { seconds = defaultSeconds }, { signal, progress }) => {
     throwIfAborted(signal);
-    const finish = await (await loadHealth()).beginLoad(store, signal);
+    const finish = await beginLoad(store, signal);
     for (let second = 1; second <= seconds; second++) {
       await sleep(1000, undefined, { signal }).catch(() => throwIfAborted(signal));
       progress?.(second / seconds);

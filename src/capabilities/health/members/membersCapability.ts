@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import type { ShapeType } from '../../../core/base/shape';
 import type { ClusterFacts } from '../../../core/health';
+import { collectMembers } from '../../../core/health/members/collectMembers';
 import { thresholdsWith } from '../../../core/health/thresholds';
-import { loadHealth } from '../../../core/lazy';
 import type { NoteView } from '../../../report/membersView';
 import type { ReportFinding, ReportView } from '../../../report/reportView';
 import { withoutPeriod } from '../../../report/sentences';
@@ -27,7 +27,6 @@ export const membersCapability: Capability<'cluster', ShapeType<typeof threshold
   effect: 'reads',
   input: thresholdsInput,
   run: async ({ configuration, store }, { thresholds = {} }, { signal }) => {
-    const { collectMembers } = await loadHealth();
     const answered = await collectMembers(store, { signal, isLinearizableEnough: true, isCompared: true });
     const facts = { ...answered, members: inOrderOfNames(answered.members) };
     const connections = { all: [{ configuration }] };

@@ -4,7 +4,8 @@ import type { ShapeType } from '../../../core/base/shape';
 import { yieldIfDue } from '../../../core/base/yieldIfDue';
 import { currentRevision } from '../../../core/keyspace/countKeys';
 import { keyText } from '../../../core/keyspace/keyText';
-import { loadBlame } from '../../../core/lazy';
+import { fieldHistory, fieldName } from '../../../core/kubernetes/blame/fieldHistory';
+import { leafPaths } from '../../../core/kubernetes/blame/fieldPaths';
 import { keyFromInput } from '../../../report/keyInput';
 import { shortened } from '../../../report/messageText';
 import { numberText } from '../../../report/numberText';
@@ -14,8 +15,8 @@ import type { Capability } from '../../capability';
 import { argument, field, inputOf, required } from '../../inputFields';
 import { type Listed, pageFields, pageOf, pageText } from '../../listed';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../../sourceFacts';
-import { utcSpanText } from '../historyStart';
 import { unusedFileText } from '../joinFiles';
+import { utcSpanText } from '../timeSpanTexts';
 import { type FieldWrite, fieldNotes, fieldWrites, historyNotes, valueText, whenText, whoText } from './blameTexts';
 import { type KeyStates, readKeyStates } from './keyStates';
 
@@ -79,7 +80,6 @@ export const blameCapability: Capability<'keyspace', ShapeType<typeof input>, Bl
 };
 
 async function* chosenPaths([newest]: KeyStates['states'], part: string, signal: AbortSignal | undefined) {
-  const { fieldName, leafPaths } = await loadBlame();
   for (const path of newest ? leafPaths(newest.fields ?? null) : []) {
     await yieldIfDue();
     throwIfAborted(signal);
@@ -98,7 +98,6 @@ async function blamedFields(
   asked: ShapeType<typeof input>,
   signal: AbortSignal | undefined,
 ): Promise<Listed<BlamedField>> {
-  const { fieldHistory } = await loadBlame();
   const page = await pageOf(chosenPaths(states, asked.field ?? '', signal), asked);
   const items: BlamedField[] = [];
   for (const path of page.items) {

@@ -8,7 +8,7 @@ import { readKey, readPast } from '../../../core/keyspace/readKey';
 import type { FieldManager } from '../../../core/kubernetes';
 import { isEncryptedAtRest } from '../../../core/kubernetes/atRest/atRestNames';
 import type { ObjectState } from '../../../core/kubernetes/blame';
-import { loadBlame } from '../../../core/lazy';
+import { objectState, recordedWrite } from '../../../core/kubernetes/blame/objectState';
 import type { Source } from '../../source';
 import type { RecordedWrite, UnusedFiles } from '../joinFiles';
 import { joinFiles } from '../joinFiles';
@@ -147,7 +147,6 @@ async function statesOf(
   values: readonly FoundValue[],
   { signal, isBrief, earlier = [], decrypt }: StateOptions,
 ): Promise<readonly WrittenState[]> {
-  const { objectState, recordedWrite } = await loadBlame();
   const objects: ObjectState[] = [];
   for (const { source, keyValue } of values) {
     await yieldIfDue();

@@ -12,7 +12,7 @@ import type { ReportView } from '../../../report/reportView';
 import { lineText } from '../../../report/whatChangedTexts';
 import { visible } from '../../../report/writers/markdownText';
 import { doneText, stepView } from '../../maintenance/operations/stepTexts';
-import { utcSpanText } from '../historyStart';
+import { utcSpanText } from '../timeSpanTexts';
 
 /** The maximum number of entries, for all connections together. */
 export const maxEntries = 1000;

@@ -1,9 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError, hasCode } from '../../../core/base/errors';
 import type { ShapeType } from '../../../core/base/shape';
+import { differenceHistory } from '../../../core/inspection/whatChanged/differenceHistory';
+import { whatChanged } from '../../../core/inspection/whatChanged/whatChanged';
 import { hasWriteHistory } from '../../../core/keyspace/history/writeHistory';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { loadInspection } from '../../../core/lazy';
 import { prefixFromInput } from '../../../report/keyInput';
 import { jsonText } from '../../../report/writers/dataFormats';
 import type { Capability } from '../../capability';
@@ -41,7 +42,6 @@ export const whatChangedCapability: Capability<'keyspace', StoryInput, Story> = 
   effect: 'reads',
   input,
   run: async (source, { from, prefix = '', limit = 10, ...asked }, { signal, progress, conceal, openSource }) => {
-    const { whatChanged, differenceHistory } = await loadInspection();
     const earlier = from === undefined ? undefined : await openSource?.(from);
     const own = source.store ?? source.reader;
     const history = earlier ? differenceHistory(earlier.reader, source.reader) : own;

@@ -6,7 +6,7 @@ import type { ReportAction, ReportFinding, ReportView } from '../../../report/re
 import type { Level } from '../../../report/verdict';
 import { causeText, effectTexts, isHarm, routineTexts } from '../../../report/whatChangedTexts';
 import { type SourceFacts, sourceHeader } from '../../sourceFacts';
-import { utcSpanText } from '../historyStart';
+import { utcSpanText } from '../timeSpanTexts';
 
 export interface Story extends ChangeStory {
   readonly source: SourceFacts;

@@ -1,10 +1,13 @@
 import * as l10n from '@vscode/l10n';
 import type { Shape } from '../../../core/base/shape';
 import type { ClusterFacts } from '../../../core/health';
+import { advisoriesCheckedOn } from '../../../core/health/checks/advisories';
 import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
+import { collectMembers } from '../../../core/health/members/collectMembers';
+import { conditionOf } from '../../../core/health/members/quorum';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { loadHealth, loadOperations } from '../../../core/lazy';
 import type { MemberConfiguration, MemberRecords } from '../../../core/operations';
+import { checkEtcdUpgrade } from '../../../core/operations/etcdUpgrade/checkEtcdUpgrade';
 import { textLanguage } from '../../../report/numberText';
 import { dateTimeText } from '../../../report/timeText';
 import type { Capability } from '../../capability';
@@ -33,7 +36,7 @@ export const etcdUpgradeCapability: Capability<'cluster', { readonly release: st
     ),
   }),
   run: async ({ configuration, store }, { release }, { signal }) => {
-    const facts = await (await loadHealth()).collectMembers(store, { isBrief: true, signal });
+    const facts = await collectMembers(store, { isBrief: true, signal });
     return checkMembers(store, { configuration, facts, to: release });
   },
   report: etcdUpgradeView,
@@ -44,7 +47,6 @@ export async function checkMembers(
   reader: KeyspaceReader,
   known: Pick<Known, 'configuration' | 'facts' | 'to'>,
 ): Promise<Check> {
-  const { conditionOf } = await loadHealth();
   // Without a quorum, the keys cannot be read.
   const configurations = conditionOf(known.facts).outage
     ? []
@@ -55,8 +57,7 @@ export async function checkMembers(
 type Known = Pick<Check, 'configuration' | 'facts' | 'configurations' | 'records'> & { readonly to: string };
 
 /** Evaluates what is known, also after the user has added files or databases. */
-export async function checked({ to, ...known }: Known): Promise<Check> {
-  const [{ checkEtcdUpgrade }, { advisoriesCheckedOn }] = await Promise.all([loadOperations(), loadHealth()]);
+export function checked({ to, ...known }: Known): Check {
   const { facts, configurations, records } = known;
   return {
     ...known,

@@ -2,8 +2,9 @@ import { bytesFromText } from '../../../core/base/bytes';
 import { prefixRange } from '../../../core/base/keyValue';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { readTogether } from '../../../core/keyspace/limitedReader';
+import { decodeValue } from '../../../core/kubernetes/decodeValue';
 import type { JsonValue } from '../../../core/kubernetes/json';
-import { loadKubernetes } from '../../../core/lazy';
+import { isJsonObject } from '../../../core/kubernetes/json';
 import type { MemberConfiguration } from '../../../core/operations';
 
 /** Where kubeadm and OpenShift run etcd. */
@@ -24,7 +25,6 @@ export async function memberPods(
     places.map(place => ({ ...prefixRange(bytesFromText(`${registry}/${place}`)), limit: maxPods })),
   );
   const pods = (await readTogether(reader, requests)).flatMap(({ keyValues }) => keyValues);
-  const { decodeValue, isJsonObject } = await loadKubernetes();
   const member = (value: JsonValue | undefined) => (isJsonObject(value) ? value : {});
   return pods.flatMap(({ key, value }) => {
     const { metadata, spec } = member(decodeValue(key, value).object);

@@ -2,7 +2,8 @@ import * as l10n from '@vscode/l10n';
 import { bytesFromText } from '../../../core/base/bytes';
 import type { Shape } from '../../../core/base/shape';
 import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
-import { loadInspection } from '../../../core/lazy';
+import { checkedOn } from '../../../core/inspection/versions/removedVersions.generated';
+import { storedVersions } from '../../../core/inspection/versions/storedVersions';
 import { textLanguage } from '../../../report/numberText';
 import { dateTimeText } from '../../../report/timeText';
 import { csvFromRows, jsonText } from '../../../report/writers/dataFormats';
@@ -33,7 +34,6 @@ export const kubernetesUpgradeCapability: Capability<'keyspace', { readonly rele
     const store = currentStore(source);
     const { found: registries, isComplete } = await findRegistries(reader);
     const current = await nodeRelease(reader, registries);
-    const { checkedOn, storedVersions } = await loadInspection();
     const prefixes = registries.map(registry => bytesFromText(`${registry}/`));
     return {
       name,

@@ -2,8 +2,8 @@ import { bytesFromText } from '../../../core/base/bytes';
 import { prefixRange } from '../../../core/base/keyValue';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { readTogether } from '../../../core/keyspace/limitedReader';
+import { decodeValue } from '../../../core/kubernetes/decodeValue';
 import { textAt } from '../../../core/kubernetes/json';
-import { loadKubernetes } from '../../../core/lazy';
 
 /**
  * Returns the Kubernetes release of a cluster, such as `1.36`, as its first node reports it. The API server may already be newer by
@@ -17,7 +17,6 @@ export async function nodeRelease(reader: KeyspaceReader, registries: readonly s
   if (node === undefined) {
     return undefined;
   }
-  const { decodeValue } = await loadKubernetes();
   const { object } = decodeValue(node.key, node.value);
   return /^v(1\.\d{1,3})\./.exec(textAt(object, 'status', 'nodeInfo', 'kubeletVersion') ?? '')?.[1];
 }

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
+import { findLeftovers } from '../../../core/inspection/leftovers/findLeftovers';
 import { keyText } from '../../../core/keyspace/keyText';
-import { loadInspection } from '../../../core/lazy';
 import { textLanguage } from '../../../report/numberText';
 import { dateTimeText } from '../../../report/timeText';
 import { csvFromRows, jsonText } from '../../../report/writers/dataFormats';
@@ -22,7 +22,6 @@ export const leftoversCapability: Capability<'keyspace', object, LeftoverCheck> 
     const { name } = configuration;
     const store = currentStore(source);
     const { found: registries, isComplete } = await findRegistries(reader);
-    const { findLeftovers } = await loadInspection();
     const options = { ...readOptions(context), registries, kept, ...(store && { time: Date.now() }) };
     return {
       name,

@@ -1,8 +1,9 @@
 /** Turns a plan of `core/operations` into a `ClusterChange`. */
 import * as l10n from '@vscode/l10n';
-import { loadOperations } from '../../../core/lazy';
 import type { Plan } from '../../../core/operations';
+import { interruptedRun } from '../../../core/operations/runJournal';
 import type { PlanEvent } from '../../../core/operations/runPlan';
+import { runPlan } from '../../../core/operations/runPlan';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import { shortened } from '../../../report/messageText';
 import type { ReportView } from '../../../report/reportView';
@@ -45,7 +46,6 @@ export async function changeOfPlan<P extends Plan>(
 ): Promise<PlanChange> {
   const { plan, takenAt } = made;
   const { name } = configuration;
-  const { interruptedRun, runPlan } = await loadOperations();
   const interrupted = await interruptedRun(plan.clusterId);
   const state = { ...made, isReadOnly: store.isReadOnly, steps: [], ...(interrupted && { interrupted }) };
   const view = texts.view({ ...state, phase: 'planned' }, { name });

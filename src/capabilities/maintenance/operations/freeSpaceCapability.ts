@@ -1,7 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import type { EtcdStore } from '../../../core/etcd';
-import { loadHealth, loadOperations } from '../../../core/lazy';
+import { collectFacts } from '../../../core/health/collectFacts';
 import type { FreeSpaceOptions, FreeSpacePlan } from '../../../core/operations';
+import { planFreeSpace } from '../../../core/operations/planFreeSpace';
 import { field, inputOf } from '../../inputFields';
 import { changeOfPlan, type MadePlan, type OperationTexts, planCapability } from './changeOfPlan';
 import { freeSpaceView, isAlarmOnly } from './freeSpaceView';
@@ -43,7 +44,6 @@ export async function makeFreeSpacePlan(
   { kept, quota }: FreeSpaceChoices,
   signal: AbortSignal | undefined,
 ): Promise<MadePlan<FreeSpacePlan>> {
-  const [{ collectFacts }, { planFreeSpace }] = await Promise.all([loadHealth(), loadOperations()]);
   const facts = await collectFacts(store, { signal });
   const plan = planFreeSpace(facts, { quota, compactRevision: kept?.revision, keptHistory: kept?.age });
   return { plan, takenAt: facts.takenAt };

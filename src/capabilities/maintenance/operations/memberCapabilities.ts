@@ -1,8 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import type { EtcdStore } from '../../../core/etcd';
 import type { ClusterFacts, HealthFacts } from '../../../core/health';
-import { loadHealth, loadOperations } from '../../../core/lazy';
+import { factOf } from '../../../core/health/healthFacts';
+import { membersWithoutNode } from '../../../core/health/kubernetes/memberNodes';
+import { collectMembers } from '../../../core/health/members/collectMembers';
 import type { MemberPlan } from '../../../core/operations';
+import { planMemberChange } from '../../../core/operations/planMembers';
 import { memberNamed } from '../../health/members/memberFacts';
 import { argument, field, inputOf, required } from '../../inputFields';
 import { changeOfPlan, type OperationTexts, planCapability } from './changeOfPlan';
@@ -21,7 +24,6 @@ export const memberChangeTexts: OperationTexts<MemberPlan> = {
 export type ChangeFacts = ClusterFacts & Pick<HealthFacts, 'membersWithoutNode'>;
 
 export async function collectChangeFacts(store: EtcdStore, signal: AbortSignal | undefined): Promise<ChangeFacts> {
-  const { collectMembers, factOf, membersWithoutNode } = await loadHealth();
   const facts = await collectMembers(store, { signal });
   // Without a quorum or the permission to read Nodes, this fact is omitted.
   const { value } = await factOf(membersWithoutNode(store, facts.members, { signal }));
@@ -40,7 +42,7 @@ function memberCapability(kind: 'remove' | 'promote', description: string) {
     run: async (source, { member }, { signal }) => {
       const facts = await collectChangeFacts(source.store, signal);
       const change = { kind, member: memberNamed(facts.members, member).id };
-      const plan = (await loadOperations()).planMemberChange(facts, change);
+      const plan = planMemberChange(facts, change);
       return changeOfPlan(source, { plan, takenAt: facts.takenAt }, memberChangeTexts);
     },
   });

@@ -3,9 +3,12 @@ import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../../../core/base/errors';
 import type { EtcdStore } from '../../../core/etcd';
 import type { ClusterFacts, MemberFacts } from '../../../core/health';
+import { collectMembers } from '../../../core/health/members/collectMembers';
 import { spaceOf } from '../../../core/health/members/memberSpace';
-import { loadHealth, loadOperations } from '../../../core/lazy';
+import { conditionOf } from '../../../core/health/members/quorum';
 import type { Plan, PlanReport, PlanStep } from '../../../core/operations';
+import { checkPlan } from '../../../core/operations/awaitCluster';
+import { defragmentations, dispensableMembers, maintenancePlanOf } from '../../../core/operations/planFreeSpace';
 import { goodIfSeen } from '../../../report/verdict';
 import { memberNamed } from '../../health/members/memberFacts';
 import { argument, field, inputOf } from '../../inputFields';
@@ -23,7 +26,6 @@ export type ChosenSteps = readonly PlanStep[] | string;
  * @throws EtcdscopeError if the cluster has an outage. Otherwise, a cluster that is down would seem to have no alarm.
  */
 export async function factsForSteps(store: EtcdStore, signal: AbortSignal | undefined): Promise<ClusterFacts> {
-  const { collectMembers, conditionOf } = await loadHealth();
   // The quotas of older members are only in their metrics, which a brief collection omits.
   const facts = await collectMembers(store, { isCompared: true, signal });
   const { outage } = conditionOf(facts);
@@ -43,7 +45,6 @@ async function planOfSteps(
   steps: readonly PlanStep[],
   signal: AbortSignal | undefined,
 ): Promise<StepWords['plan']> {
-  const { checkPlan, maintenancePlanOf } = await loadOperations();
   const space = facts.members.flatMap(member => {
     const { size, inUse = size } = spaceOf(member);
     return size === undefined || inUse === undefined ? [] : [{ member: member.id, size, inUse, sizeAfter: inUse }];
@@ -96,8 +97,7 @@ export function leaderSteps({ leader }: ClusterFacts, to: MemberFacts | undefine
     : [{ kind: 'moveLeader', member: leader, to: to.id }];
 }
 
-export async function defragmentSteps(facts: ClusterFacts, members: readonly MemberFacts[]): Promise<ChosenSteps> {
-  const { defragmentations, dispensableMembers } = await loadOperations();
+export function defragmentSteps(facts: ClusterFacts, members: readonly MemberFacts[]): ChosenSteps {
   // Members that are down are skipped only if several were chosen. For a single member, the check of the plan reports that it is down.
   const skipped = members.length > 1 ? dispensableMembers(facts) : [];
   const ids = members.map(({ id }) => id).filter(id => !skipped.includes(id));

@@ -1,11 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import { text } from '../../../core/base/shape';
 import type { EtcdStore } from '../../../core/etcd';
+import { collectMembers } from '../../../core/health/members/collectMembers';
 import { spaceOf } from '../../../core/health/members/memberSpace';
 import type { Area, Totals } from '../../../core/inspection';
+import { measureSpace } from '../../../core/inspection/space/measureSpace';
 import { keyText } from '../../../core/keyspace/keyText';
 import { prefixesOfBoth } from '../../../core/kubernetes/registryObjects';
-import { loadHealth, loadInspection } from '../../../core/lazy';
 import { textLanguage } from '../../../report/numberText';
 import { dateTimeText } from '../../../report/timeText';
 import { csvFromRows, jsonText } from '../../../report/writers/dataFormats';
@@ -26,7 +27,6 @@ export const spaceCapability: Capability<'keyspace', { readonly delimiter?: stri
     const { configuration, reader, kept } = source;
     const { name } = configuration;
     const store = currentStore(source);
-    const { measureSpace } = await loadInspection();
     const report = await measureSpace(reader, { ...readOptions(context), kept, delimiter });
     const takenAt = Date.now();
     const database = store && !store.isKine && (await databaseSpace(store, context.signal));
@@ -55,7 +55,7 @@ export const spaceCapability: Capability<'keyspace', { readonly delimiter?: stri
 
 /** Returns the space of the member whose database is closest to its quota. Undefined if no member reports it. */
 async function databaseSpace(store: EtcdStore, signal: AbortSignal | undefined): Promise<DatabaseSpace | undefined> {
-  const { members } = await (await loadHealth()).collectMembers(store, { signal });
+  const { members } = await collectMembers(store, { signal });
   const isCertain = members.every(member => {
     const { size, quotaSource } = spaceOf(member);
     return size !== undefined && quotaSource !== 'assumed' && member.alarms.length === 0;

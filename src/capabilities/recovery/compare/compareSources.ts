@@ -13,8 +13,8 @@ import { isIncompleteAt } from '../../../core/keyspace/keyspaceReader';
 import { limitedReader } from '../../../core/keyspace/limitedReader';
 import type { Span } from '../../../core/keyspace/partition';
 import { commonParts } from '../../../core/keyspace/readableKeyspace';
-import { loadChanges } from '../../../core/lazy';
 import type { ValueCodec } from '../../../core/writes';
+import { areSameExceptUids, sameExceptUids } from '../../../core/writes/restoration/sameExceptUids';
 import { areSameClusters } from '../../sameCluster';
 import type { Source } from '../../source';
 import type { Side } from './comparisonRequest';
@@ -168,7 +168,6 @@ async function markRestored(
   if (!first) {
     return differences;
   }
-  const { sameExceptUids } = await loadChanges();
   const states = [
     { ...left, revision: first.leftRevision },
     { ...right, revision: first.rightRevision },
@@ -204,7 +203,6 @@ export async function compareKey(
   if (!difference) {
     return undefined;
   }
-  const { areSameExceptUids } = await loadChanges();
   const isRestored =
     before &&
     after &&

@@ -1,7 +1,7 @@
 import type { CallOptions } from '../../../core/base/keyValue';
 import { readPast } from '../../../core/keyspace/readKey';
+import { decodeValue } from '../../../core/kubernetes/decodeValue';
 import { timeAt } from '../../../core/kubernetes/json';
-import { loadKubernetes } from '../../../core/lazy';
 import type { FileSource } from '../../source';
 
 /**
@@ -29,7 +29,7 @@ export async function deletionRequest(
   let request: DeletionRequest | undefined;
   for (const { readRevision, modRevision: revision } of writes) {
     const stored = await readPast(file, key, { ...options, revision: readRevision });
-    const time = typeof stored === 'object' ? await deletionTime(key, stored.value) : undefined;
+    const time = typeof stored === 'object' ? deletionTime(key, stored.value) : undefined;
     if (time === undefined) {
       break;
     }
@@ -39,7 +39,7 @@ export async function deletionRequest(
 }
 
 /** Returns the `deletionTimestamp` of an object, in milliseconds since 1970; undefined if it is not being deleted. */
-export async function deletionTime(key: Uint8Array, value: Uint8Array): Promise<number | undefined> {
-  const { object } = (await loadKubernetes()).decodeValue(key, value);
+export function deletionTime(key: Uint8Array, value: Uint8Array): number | undefined {
+  const { object } = decodeValue(key, value);
   return timeAt(object, 'metadata', 'deletionTimestamp');
 }

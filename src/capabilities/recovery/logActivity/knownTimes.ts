@@ -3,7 +3,6 @@ import { hasCode } from '../../../core/base/errors';
 import { type CallOptions, prefixRange } from '../../../core/base/keyValue';
 import type { KeyRevision } from '../../../core/keyspace/history/liveHistory';
 import { registryPrefixes } from '../../../core/kubernetes/registryPath';
-import { loadKubernetes } from '../../../core/lazy';
 import type { SnapshotStore, WriteAheadLog } from '../../../core/snapshot';
 import { renewTime } from '../../history/leaseTimes';
 import { knownRegistries } from '../../knownRegistries';
@@ -70,7 +69,6 @@ async function readRenewals(file: SnapshotStore | WriteAheadLog, options: CallOp
     return [];
   }
   const leaseKey = key;
-  const { decodeValue } = await loadKubernetes();
   const read = async (at: number): Promise<Renewal | undefined> => {
     const { modRevision, readRevision } = revisions[at] as KeyRevision;
     const found = await file.range({ key: leaseKey, revision: readRevision }, options).catch((error: unknown) => {
@@ -80,7 +78,7 @@ async function readRenewals(file: SnapshotStore | WriteAheadLog, options: CallOp
       throw error;
     });
     const [keyValue] = found?.keyValues ?? [];
-    const time = keyValue && renewTime(keyValue, decodeValue);
+    const time = keyValue && renewTime(keyValue);
     return time === undefined ? undefined : { at, revision: modRevision, time };
   };
   const step = Math.max(1, (revisions.length - 1) / maxRenewals);

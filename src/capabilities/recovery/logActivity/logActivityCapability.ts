@@ -10,7 +10,7 @@ import { revisionText } from '../../../report/revisionText';
 import { jsonText } from '../../../report/writers/dataFormats';
 import type { Capability } from '../../capability';
 import { keyWord } from '../../commandText';
-import { utcSpanText } from '../../history/historyStart';
+import { utcSpanText } from '../../history/timeSpanTexts';
 import { inputOf } from '../../inputFields';
 import type { FileSource } from '../../source';
 import { deletionRequest } from './deletionRequest';

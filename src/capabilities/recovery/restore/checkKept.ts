@@ -4,8 +4,8 @@ import * as l10n from '@vscode/l10n';
 import type { CallOptions } from '../../../core/base/keyValue';
 import type { EtcdStore } from '../../../core/etcd/etcdStore';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { loadChanges } from '../../../core/lazy';
 import type { AppliedChange, RestorationCheck, RestoredKey } from '../../../core/writes';
+import { checkRestored, restoredKeys } from '../../../core/writes/restoration/checkRestored';
 import { durationText } from '../../../report/durationText';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import type { KnownConnections } from '../../../report/errors/knownConnections';
@@ -40,7 +40,6 @@ export async function restoredObjects(
   etcdPrefixes: EtcdPrefixes,
 ): Promise<RestoredObjects | undefined> {
   const writtenAt = Date.now();
-  const { restoredKeys } = await loadChanges();
   const restored = await restoredKeys(
     applied,
     etcdPrefixes,
@@ -56,7 +55,6 @@ export async function checkKept(
   { connectionId, restored, newUids }: RestoredObjects,
   signal: AbortSignal | undefined,
 ): Promise<RestorationCheck> {
-  const { checkRestored } = await loadChanges();
   const { plaintextOf } = valueCodec({ atRest }, connectionId, maxPluginCalls);
   return checkRestored(store, restored, { signal, newUids, plaintextOf });
 }

@@ -4,16 +4,20 @@ import { EtcdscopeError } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';
 import { keyText } from '../../../core/keyspace/keyText';
 import { readKey } from '../../../core/keyspace/readKey';
+import { decodeValue } from '../../../core/kubernetes/decodeValue';
 import { registryOfKey } from '../../../core/kubernetes/registryPath';
-import { loadChanges, loadKubernetes } from '../../../core/lazy';
+import { beforeDeletion } from '../../../core/writes/beforeDeletion';
+import { findObstacles } from '../../../core/writes/restoration/obstacles';
+import { planRestoration } from '../../../core/writes/restoration/restoration';
+import { valueToWrite } from '../../../core/writes/restoration/valueToWrite';
 import { quoted } from '../../../report/keyInput';
 import { shortened } from '../../../report/messageText';
 import { numberText } from '../../../report/numberText';
 import { type ClusterChange, noChange, questionOf } from '../../clusterChange';
+import { errorAbout } from '../../errorAbout';
 import { singleOutcome } from '../../keys/applyPlan';
 import type { ChangedCluster } from '../../keys/changedCluster';
 import { connectionLine } from '../../keys/changeLines';
-import { errorAbout } from '../../keys/errorAbout';
 import type { Source } from '../../source';
 import type { ListedDifference } from '../compare/differenceList';
 import type { RestorationOutcome } from './keysRestoration';
@@ -48,7 +52,6 @@ export async function readFormerState(
     if (!found) {
       throw new EtcdscopeError('key.notFound');
     }
-    const { beforeDeletion } = await loadChanges();
     const { keyValue = found, revision = leftRevision } = (await beforeDeletion(reader, found, leftRevision)) ?? {};
     return { keyValue, difference: { ...listed, leftRevision: revision } };
   } catch (error) {
@@ -73,10 +76,6 @@ export async function keyRestoration(
 ): Promise<ClusterChange<RestorationOutcome>> {
   const { atRest, configuration, store } = cluster;
   const { key, leftRevision } = difference;
-  const [{ findObstacles, planRestoration, valueToWrite }, { decodeValue }] = await Promise.all([
-    loadChanges(),
-    loadKubernetes(),
-  ]);
   const { from, to } = sidesOf(cluster, source);
   const expectedModRevision = current?.modRevision ?? 0n;
   const plan = await planRestoration(from, store, [{ key, revision: leftRevision, expectedModRevision }]);

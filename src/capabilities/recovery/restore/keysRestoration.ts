@@ -4,8 +4,13 @@ import { type CallOptions, prefixRange } from '../../../core/base/keyValue';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { describeRegistryKey } from '../../../core/kubernetes/registryPath';
-import { loadChanges } from '../../../core/lazy';
 import type { AppliedChange, FormerKey, Obstacles, RestorationPlan } from '../../../core/writes';
+import { journaled } from '../../../core/writes/changeJournal';
+import { hasApiServer } from '../../../core/writes/restoration/apiServers';
+import { mustStay } from '../../../core/writes/restoration/checkRestored';
+import { findObstacles } from '../../../core/writes/restoration/obstacles';
+import { carryOutRestoration, planRestoration } from '../../../core/writes/restoration/restoration';
+import { settleChanges } from '../../../core/writes/settleChanges';
 import { quoted } from '../../../report/keyInput';
 import { namesOf } from '../../../report/namesOf';
 import { keysText, numberText } from '../../../report/numberText';
@@ -73,7 +78,6 @@ export async function keysRestoration(
   const { differences, notes, uids = [] } = compared;
   const formerLeases = differences.flatMap(({ kind, left }) => (kind === 'deleted' && left ? [left.lease] : []));
   const all = planOf(differences, await existingLeases(cluster, source, formerLeases), cluster.etcdPrefixes);
-  const { findObstacles, planRestoration } = await loadChanges();
   const { from, to } = sidesOf(cluster, source);
   const found = await planRestoration(from, cluster.store, [...all.deleted, ...all.changed].map(formerKeyOf), {
     signal,
@@ -122,7 +126,7 @@ async function changeOf(planned: Planned, obstacles: Obstacles, isAskedAgain = f
     apply: async context => {
       const { from, to } = sidesOf(cluster, source);
       // A volume can be deleted while the question is open.
-      const now = await (await loadChanges()).findObstacles(from, to, restoration, { signal: context.signal });
+      const now = await findObstacles(from, to, restoration, { signal: context.signal });
       return isDeepStrictEqual(restoreObstacleTexts(now, to.reader.etcdPrefixes).lines, obstacleLines)
         ? withCorruption(await restore(planned, chosen, now, context), corruption)
         : {
@@ -161,7 +165,6 @@ async function planLines(
   const likely = wanted.filter(({ isLikely }) => isLikely).map(({ key }) => key);
   const remnants = wanted.filter(({ isRemnant }) => isRemnant).map(({ key }) => key);
   const isKubernetes = wanted.some(({ key }) => kubernetesLine(key, cluster.etcdPrefixes) !== undefined);
-  const { hasApiServer } = await loadChanges();
   // `kubectl apply` is not recommended for volume claims: only a direct write keeps the uids that volumes refer to.
   const isApplySafer =
     isKubernetes &&
@@ -207,7 +210,6 @@ async function restore(
   { signal, progress }: RunContext,
 ): Promise<RestorationOutcome> {
   const { configuration, store } = cluster;
-  const { carryOutRestoration, journaled } = await loadChanges();
   const wanted = new Set(chosen.map(({ key }) => keyText(key)));
   const parts = restoration.parts.map(part => part.filter(({ key }) => wanted.has(keyText(key))));
   const keys = parts.flat().map(({ key, expectedModRevision: modRevision }) => ({ key, modRevision }));
@@ -230,7 +232,7 @@ async function restore(
     ...outcomeSentences(
       applied.filter(({ outcome }) => outcome !== 'conflict'),
       wanted.size,
-      await writtenText(applied, wanted.size, store.etcdPrefixes, cluster.isFollowed),
+      writtenText(applied, wanted.size, store.etcdPrefixes, cluster.isFollowed),
     ),
     conflicts.length > 0 &&
       l10n.t('Not restored, because another client has written them in the meantime: {0}.', namesOf(conflicts)),
@@ -257,13 +259,12 @@ async function restore(
  * Returns the sentence that reports written keys. For Kubernetes objects it says "wrote" and not "restored", because a controller can still
  * delete them.
  */
-export async function writtenText(
+export function writtenText(
   applied: readonly AppliedChange[],
   all: number,
   etcdPrefixes: EtcdPrefixes,
   isFollowed = true,
-): Promise<string> {
-  const { mustStay } = await loadChanges();
+): string {
   const done = applied.filter(({ outcome }) => outcome === 'done');
   const counts = [numberText(done.length), keysText(all)] as const;
   if (!done.some(({ change }) => mustStay(change, etcdPrefixes))) {
@@ -280,7 +281,6 @@ async function restOf(
   differences: readonly ListedDifference[],
   written: readonly AppliedChange[],
 ): Promise<readonly ListedDifference[]> {
-  const { settleChanges } = await loadChanges();
   const settled = await settleChanges(await cluster.currentStore(), written);
   const states = new Map(
     written.map(({ change: { key, lease }, lacksOwner }, index) => [

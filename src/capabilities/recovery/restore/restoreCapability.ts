@@ -113,7 +113,7 @@ export const restoreCapability: Capability<'cluster', ShapeType<typeof input>, C
       return withCheck(cluster, await keysRestoration(cluster, source, keys, context), wait * 1000);
     }
     const current = await readKey(cluster.store, key);
-    const describe = await describing(context);
+    const describe = describing(context);
     const change = await keyRestoration(cluster, source, await readFormerState(source, first), current, {
       valueLine: after => current && changeLine(describe({ key, before: current.value, after }, etcdPrefixes)),
     });

@@ -1,7 +1,9 @@
 /** The keyspace facts of a health check: the Kubernetes objects, the sizes of values, and the age of the oldest revision. */
+
 import { bytesFromText, equalBytes } from '../../base/bytes';
 import { prefixRange } from '../../base/keyValue';
 import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
+import { decodeValue } from '../../kubernetes/decodeValue';
 import {
   type Fact,
   factOf,
@@ -139,7 +141,6 @@ async function revisionWrittenAt(
   if (leases.length === 0) {
     return undefined;
   }
-  const { decodeValue } = await import('../../kubernetes/index');
   const times = leases
     .map(({ key, value }) => renewedAt(decodeValue(key, value).object))
     .filter(time => Number.isFinite(time));

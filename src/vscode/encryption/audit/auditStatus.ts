@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { SavedVerdict } from '../../../capabilities/encryption/audit/savedVerdict';
+import { type SavedVerdict } from '../../../capabilities/encryption';
 import { commands } from '../../../manifest/commands';
 import type { Level } from '../../../report/verdict';
 import type { ClusterVerdict } from '../../shared/connections/clusterStatus';

@@ -1,10 +1,16 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { auditFormats } from '../../../capabilities/encryption/audit/auditCapability';
-import { type AuditedCluster, auditDocument, figuresOf } from '../../../capabilities/encryption/audit/auditDocument';
-import { type AuditRequest, AuditRun, type AuditState } from '../../../capabilities/encryption/audit/auditRun';
-import type { AuditAction } from '../../../capabilities/encryption/audit/auditTabView';
-import type { SavedVerdict } from '../../../capabilities/encryption/audit/savedVerdict';
+import {
+  type AuditAction,
+  type AuditedCluster,
+  type AuditRequest,
+  AuditRun,
+  type AuditState,
+  auditDocument,
+  auditFormats,
+  figuresOf,
+  type SavedVerdict,
+} from '../../../capabilities/encryption';
 import type { Disposable } from '../../../core/base/disposable';
 import { isRecord } from '../../../core/base/isRecord';
 import { secretsPrefixes } from '../../../core/encryption/audit/storedResources';

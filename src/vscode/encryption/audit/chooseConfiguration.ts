@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { type AuditInputs, type AuditRequest } from '../../../capabilities/encryption';
 import { readConfiguration } from '../../../capabilities/encryption/atRest/readConfiguration';
-import type { AuditInputs, AuditRequest } from '../../../capabilities/encryption/audit/auditRun';
 import { type KeyspaceReader, readerAtRevision } from '../../../core/keyspace/keyspaceReader';
 import { askConfigurationFile } from '../../shared/atRest/askConfigurationFile';
 import type { Connections } from '../../shared/connections/connection';

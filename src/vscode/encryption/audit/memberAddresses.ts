@@ -1,4 +1,4 @@
-import { loadHealth } from '../../../core/lazy';
+import { collectMembers } from '../../../core/health/members/collectMembers';
 import type { Connections } from '../../shared/connections/connection';
 
 /**
@@ -14,7 +14,6 @@ export async function memberAddresses(
   if (!store || store.isKine) {
     return [];
   }
-  const { collectMembers } = await loadHealth();
   const { members, leader } = await collectMembers(store, { isBrief: true, signal });
   return members
     .filter(({ isLearner }) => !isLearner)

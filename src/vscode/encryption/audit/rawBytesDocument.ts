@@ -3,10 +3,10 @@ import * as vscode from 'vscode';
 import { RecentMap } from '../../../core/base/collections';
 import type { DisposableStore } from '../../../core/base/disposable';
 import { EtcdscopeError } from '../../../core/base/errors';
-import { parseAtRest } from '../../../core/encryption';
+import { parseAtRest } from '../../../core/encryption/envelope/parseAtRest';
 import { keyText } from '../../../core/keyspace/keyText';
 import { isReadableAtRest } from '../../../core/kubernetes/atRest/atRestLabel';
-import { loadKubernetes } from '../../../core/lazy';
+import { decodeValue } from '../../../core/kubernetes/decodeValue';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import { shortened } from '../../../report/messageText';
 import { numberText } from '../../../report/numberText';
@@ -53,7 +53,7 @@ export async function provideRawBytes(
         size: bytesText(keyValue.value.length),
       }),
     ];
-    const { text, ranges } = await describe(target.key, keyValue.value, head);
+    const { text, ranges } = describe(target.key, keyValue.value, head);
     rangesByUri.set(uri.toString(), ranges);
     return text;
   } catch (error) {
@@ -62,7 +62,7 @@ export async function provideRawBytes(
   }
 }
 
-async function describe(key: Uint8Array, value: Uint8Array, head: readonly string[]): Promise<RawBytesText> {
+function describe(key: Uint8Array, value: Uint8Array, head: readonly string[]): RawBytesText {
   const envelope = parseAtRest(value);
   if (envelope && isReadableAtRest(value)) {
     const { bodyStart } = envelope;
@@ -78,7 +78,6 @@ async function describe(key: Uint8Array, value: Uint8Array, head: readonly strin
   if (envelope) {
     return rawBytesText(value, labelledEnvelope(envelope), [...head, ...envelopeFacts(envelope)]);
   }
-  const { decodeValue } = await loadKubernetes();
   const decoded = decodeValue(key, value);
   const runs = labelledPlaintext(value, decoded);
   const isReadable = runs.some(({ tone }) => tone === 'readable');

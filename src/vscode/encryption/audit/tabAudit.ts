@@ -1,10 +1,15 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { AuditedCluster } from '../../../capabilities/encryption/audit/auditDocument';
-import type { AuditRequest, AuditRun } from '../../../capabilities/encryption/audit/auditRun';
-import { finishedView, runningView, unfinishedView } from '../../../capabilities/encryption/audit/auditTabView';
-import type { SavedVerdict } from '../../../capabilities/encryption/audit/savedVerdict';
-import { viewOfReport } from '../../../capabilities/encryption/audit/viewOfReport';
+import {
+  type AuditedCluster,
+  type AuditRequest,
+  type AuditRun,
+  finishedView,
+  runningView,
+  type SavedVerdict,
+  unfinishedView,
+  viewOfReport,
+} from '../../../capabilities/encryption';
 import { extensionId } from '../../../manifest/ids';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import { etcdctlCommand } from '../../../report/etcdctlCommand';

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
-import type { AuditInputs } from '../../../capabilities/encryption/audit/auditRun';
-import { loadOperations, loadSnapshot } from '../../../core/lazy';
+import { type AuditInputs } from '../../../capabilities/encryption';
+import { saveSnapshot } from '../../../core/operations/saveSnapshot';
+import { openSnapshot } from '../../../core/snapshot/openSnapshot';
 import { temporaryFolder } from '../../../sources/files/temporaryFolder';
 import { liveStore } from '../../shared/connections/connectedSource';
 import type { Connections } from '../../shared/connections/connection';
@@ -17,7 +18,6 @@ export async function temporarySnapshot(
   const store = await liveStore(connections, connectionId);
   const folder = await temporaryFolder();
   try {
-    const [{ saveSnapshot }, { openSnapshot }] = await Promise.all([loadOperations(), loadSnapshot()]);
     const { path } = await saveSnapshot(store, join(folder.path, 'snapshot.db'), { signal });
     const reader = await openSnapshot(path, { signal });
     return {

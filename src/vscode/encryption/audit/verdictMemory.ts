@@ -1,5 +1,5 @@
 import type * as vscode from 'vscode';
-import type { SavedVerdict } from '../../../capabilities/encryption/audit/savedVerdict';
+import { type SavedVerdict } from '../../../capabilities/encryption';
 import { memoryKeys } from '../../../manifest/ids';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import type { Level } from '../../../report/verdict';

@@ -1,26 +1,21 @@
 import { homedir } from 'node:os';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { rolloutView, runningServers } from '../../../capabilities/encryption';
 import { readConfiguration } from '../../../capabilities/encryption/atRest/readConfiguration';
-import { rolloutView } from '../../../capabilities/encryption/keyRollout/rolloutView';
-import { runningServers } from '../../../capabilities/encryption/keyRollout/runningServers';
 import { EtcdscopeError } from '../../../core/base/errors';
 import {
   type CreatedConfiguration,
-  configuredPrefixes,
-  countKeyUse,
   createEncryptionConfiguration,
-  type EncryptionConfiguration,
   type KmsPlugin,
   keyNamesOf,
-  type LocalProviderKind,
-  localProviderKinds,
-  localProviders,
-  newestUse,
-  nextRolloutFile,
-  parseEncryptionConfiguration,
-  rolloutStage,
-} from '../../../core/encryption';
+} from '../../../core/encryption/configuration/createEncryptionConfiguration';
+import { type EncryptionConfiguration } from '../../../core/encryption/configuration/encryptionConfiguration';
+import { parseEncryptionConfiguration } from '../../../core/encryption/configuration/parseEncryptionConfiguration';
+import { type LocalProviderKind, localProviderKinds, localProviders } from '../../../core/encryption/localProviders';
+import { configuredPrefixes } from '../../../core/encryption/rollout/configuredPrefixes';
+import { countKeyUse, newestUse } from '../../../core/encryption/rollout/followKeyUse';
+import { nextRolloutFile, rolloutStage } from '../../../core/encryption/rollout/rolloutStage';
 import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
 import { shortened } from '../../../report/messageText';
 import { numberText } from '../../../report/numberText';

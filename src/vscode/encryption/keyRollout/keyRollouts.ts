@@ -1,15 +1,18 @@
 import { basename, dirname } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { readConfiguration, readHashedConfiguration } from '../../../capabilities/encryption/atRest/readConfiguration';
 import {
+  canCreateNextFile,
+  isComplete,
   isWrittenByAll,
   type RolloutFacts,
   rolloutActions,
-} from '../../../capabilities/encryption/keyRollout/rolloutSteps';
-import { canCreateNextFile, isComplete, rolloutView } from '../../../capabilities/encryption/keyRollout/rolloutView';
+  rolloutView,
+} from '../../../capabilities/encryption';
+import { readConfiguration, readHashedConfiguration } from '../../../capabilities/encryption/atRest/readConfiguration';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
-import { loadEncryption } from '../../../core/lazy';
+import { keyNamesOf } from '../../../core/encryption/configuration/createEncryptionConfiguration';
+import { nextRolloutFile, rolloutStage } from '../../../core/encryption/rollout/rolloutStage';
 import { commands } from '../../../manifest/commands';
 import { type ConnectionConfiguration, isCluster } from '../../../report/connectionConfiguration';
 import { errorSentence } from '../../../report/errors/errorSentences';
@@ -271,7 +274,6 @@ export class KeyRollouts implements Disposable {
       this.start(connectionId);
       return undefined;
     }
-    const { nextRolloutFile } = await loadEncryption();
     const text = nextRolloutFile(configuration, rollout.keyName);
     const unreadable = await withCancellableProgress(
       l10n.t('Checking that API servers can read all objects with the next file'),
@@ -301,7 +303,6 @@ async function askForRollout(memory: RolloutMemory): Promise<Rollout | undefined
   if (known !== undefined) {
     return { path: answer.file, keyName: known };
   }
-  const { keyNamesOf, rolloutStage } = await loadEncryption();
   const configuration = await readConfiguration(answer.file);
   const names = configuration.entries.flatMap(({ providers }) => providers.flatMap(keyNamesOf));
   const choices = [...new Set(names)].map(label => ({

@@ -1,8 +1,9 @@
+import { type RolloutFile } from '../../../capabilities/encryption';
 import { readHashedConfiguration } from '../../../capabilities/encryption/atRest/readConfiguration';
-import type { RolloutFile } from '../../../capabilities/encryption/keyRollout/rolloutSteps';
 import { EtcdscopeError } from '../../../core/base/errors';
 import type { EncryptionConfiguration, EncryptionProvider } from '../../../core/encryption';
-import { loadEncryption } from '../../../core/lazy';
+import { hasKey, keyNamesOf } from '../../../core/encryption/configuration/createEncryptionConfiguration';
+import { namesOfKey, rolloutStage } from '../../../core/encryption/rollout/rolloutStage';
 import type { Rollout } from './rolloutMemory';
 
 /**
@@ -15,7 +16,6 @@ export async function readRolloutFile({
   keyName,
 }: Rollout): Promise<{ readonly file: RolloutFile; readonly configuration: EncryptionConfiguration }> {
   const { configuration, hash } = await readHashedConfiguration(path);
-  const { hasKey, keyNamesOf, namesOfKey, rolloutStage } = await loadEncryption();
   const stage = rolloutStage(configuration, keyName);
   if (stage === undefined) {
     throw new EtcdscopeError('encryption.keyMissing', { keyName, reason: 'notInFile' });

@@ -1,16 +1,21 @@
-import { fileVersion } from '../../../capabilities/encryption/atRest/readConfiguration';
 import {
   checkSecretName,
+  maxServers,
   type RolloutFacts,
   type RolloutFile,
-} from '../../../capabilities/encryption/keyRollout/rolloutSteps';
-import { maxServers, runningServers } from '../../../capabilities/encryption/keyRollout/runningServers';
+  runningServers,
+} from '../../../capabilities/encryption';
+import { fileVersion } from '../../../capabilities/encryption/atRest/readConfiguration';
 import { isOutage } from '../../../core/base/errors';
 import type { EncryptionConfiguration, KeyUseReport } from '../../../core/encryption';
+import { auditEncryption } from '../../../core/encryption/audit/auditEncryption';
+import { currentKeyIds } from '../../../core/encryption/audit/pluginSample';
+import { parseEncryptionConfiguration } from '../../../core/encryption/configuration/parseEncryptionConfiguration';
+import { configuredPrefixes } from '../../../core/encryption/rollout/configuredPrefixes';
+import { followKeyUse } from '../../../core/encryption/rollout/followKeyUse';
 import type { EtcdStore } from '../../../core/etcd';
 import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
 import { oldestRevision } from '../../../core/keyspace/history/oldestRevision';
-import { loadEncryption } from '../../../core/lazy';
 import { liveStore } from '../../shared/connections/connectedSource';
 import { Poller } from '../../shared/connections/poller';
 import type { Services } from '../../shared/services';
@@ -85,7 +90,6 @@ export class RolloutRun {
       this.file = file;
       this.changed();
       const store = await liveStore(this.services.connections, this.connectionId);
-      const { configuredPrefixes } = await loadEncryption();
       const { prefixes, registries } = await configuredPrefixes(
         store,
         configuration,
@@ -116,7 +120,6 @@ export class RolloutRun {
    */
   async unreadableWith(text: string, signal: AbortSignal): Promise<number> {
     const { atRest, connections } = this.services;
-    const { auditEncryption, parseEncryptionConfiguration } = await loadEncryption();
     const { unreadable = 0 } = await auditEncryption(await liveStore(connections, this.connectionId), {
       configuration: parseEncryptionConfiguration(text),
       prefixes: this.prefixes,
@@ -166,7 +169,6 @@ export class RolloutRun {
     registries: readonly string[],
   ): Promise<void> {
     const { signal } = this.controller;
-    const { followKeyUse, currentKeyIds } = await loadEncryption();
     const keyIds = await currentKeyIds(configuration, this.services.atRest.kmsKeyId(this.connectionId), signal);
     await followKeyUse(store, {
       configuration,

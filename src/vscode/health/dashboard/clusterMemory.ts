@@ -1,5 +1,4 @@
-import type { KnownMember } from '../../../capabilities/health/members/dashboardView';
-import { memberKey } from '../../../capabilities/health/members/memberFacts';
+import { type KnownMember, memberKey } from '../../../capabilities/health';
 import { RecentMap } from '../../../core/base/collections';
 import type { ClusterFacts, MemberFacts } from '../../../core/health';
 import { SampleHistory } from '../../../protocol/sampleHistory';

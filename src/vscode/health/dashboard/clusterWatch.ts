@@ -1,4 +1,4 @@
-import { inOrderOfNames, memberKey } from '../../../capabilities/health/members/memberFacts';
+import { inOrderOfNames, memberKey } from '../../../capabilities/health';
 import type { Disposable } from '../../../core/base/disposable';
 import { Emitter } from '../../../core/base/emitter';
 import type { ClusterFacts, MemberFacts } from '../../../core/health';

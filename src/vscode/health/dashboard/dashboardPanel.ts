@@ -1,14 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { parseThresholds } from '../../../capabilities/health/checks/thresholdSetting';
-import { type ClusterView, clusterView } from '../../../capabilities/health/members/dashboardView';
-import { memberText, statusJson } from '../../../capabilities/health/members/statusJson';
+import { type ClusterView, clusterView, memberText, parseThresholds, statusJson } from '../../../capabilities/health';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { EtcdscopeError, hasCode } from '../../../core/base/errors';
 import type { EtcdStore } from '../../../core/etcd';
 import type { ClusterFacts } from '../../../core/health';
+import { collectMembers } from '../../../core/health/members/collectMembers';
 import { thresholdsWith } from '../../../core/health/thresholds';
-import { loadHealth } from '../../../core/lazy';
 import type { CommandId } from '../../../manifest/commands';
 import { commands } from '../../../manifest/commands';
 import type { StartData } from '../../../protocol/contract';
@@ -132,7 +130,7 @@ export class DashboardPanel implements Disposable {
   }
 
   private async collect(sample: Sample): Promise<ClusterFacts> {
-    const [{ collectMembers }, store] = await Promise.all([loadHealth(), this.store()]);
+    const store = await this.store();
     return collectMembers(store, { ...sample, isLinearizableEnough: true, isCompared: true, deadlineMilliseconds });
   }
 

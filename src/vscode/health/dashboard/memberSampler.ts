@@ -1,13 +1,8 @@
-import { memberKey, memberName } from '../../../capabilities/health/members/memberFacts';
-import {
-  type ClusterFacts,
-  difference,
-  type Histogram,
-  type MemberFacts,
-  type MemberMetrics,
-  quantile,
-} from '../../../core/health';
+import { memberKey, memberName } from '../../../capabilities/health';
+import { type ClusterFacts, type MemberFacts } from '../../../core/health/healthFacts';
 import { spaceOf } from '../../../core/health/members/memberSpace';
+import { difference, quantile } from '../../../core/health/metrics/histogram';
+import { type Histogram, type MemberMetrics } from '../../../core/health/metrics/memberMetrics';
 import { maxMembers, type SampleValues, type SampleView } from '../../../report/membersView';
 
 /**

@@ -1,10 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import {
-  type StoryInput,
-  whatChangedCapability,
-} from '../../../capabilities/history/whatChanged/whatChangedCapability';
-import { type Story, whatChangedView } from '../../../capabilities/history/whatChanged/whatChangedView';
+import { type Story, type StoryInput, whatChangedCapability, whatChangedView } from '../../../capabilities/history';
 import { emptyBytes } from '../../../core/base/bytes';
 import { EtcdscopeError } from '../../../core/base/errors';
 import { prefixRange } from '../../../core/base/keyValue';

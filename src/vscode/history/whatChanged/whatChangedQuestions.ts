@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
+import { type StoryInput } from '../../../capabilities/history';
 import { parseRevision, parseTime } from '../../../capabilities/history/resolveRevision';
-import type { StoryInput } from '../../../capabilities/history/whatChanged/whatChangedCapability';
 import { isCluster, isFile } from '../../../report/connectionConfiguration';
 import { shortened } from '../../../report/messageText';
 import type { Connection } from '../../shared/connections/connection';

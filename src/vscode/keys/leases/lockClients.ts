@@ -6,7 +6,7 @@ import { Limiter } from '../../../core/base/limiter';
 import type { Lease } from '../../../core/etcd/leases';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { keyText } from '../../../core/keyspace/keyText';
-import { loadKubernetes } from '../../../core/lazy';
+import { isSecretByName } from '../../../core/kubernetes/secrets/secretKeys';
 import { shortened } from '../../../report/messageText';
 import type { LiveCluster } from './liveCluster';
 
@@ -35,7 +35,6 @@ export async function readClients(
   keys: readonly KeyValue[],
   options: CallOptions,
 ): Promise<readonly LockClient[]> {
-  const { isSecretByName } = await loadKubernetes();
   const limiter = new Limiter(maxReadsTogether);
   const read = async (keyValue: KeyValue): Promise<LockClient> => {
     const [{ keyValues }, lease] = await Promise.all([

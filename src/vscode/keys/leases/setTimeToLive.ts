@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { type ClusterChange, questionOf } from '../../../capabilities/clusterChange';
+import { errorAbout } from '../../../capabilities/errorAbout';
 import type { ChangedCluster } from '../../../capabilities/keys/changedCluster';
 import { connectionLine, kubernetesLine } from '../../../capabilities/keys/changeLines';
-import { errorAbout } from '../../../capabilities/keys/errorAbout';
 import { singleWrite } from '../../../capabilities/keys/undoableWrite';
 import { EtcdscopeError } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';

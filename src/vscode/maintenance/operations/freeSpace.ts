@@ -2,10 +2,10 @@ import * as l10n from '@vscode/l10n';
 import type * as vscode from 'vscode';
 import {
   type FreeSpaceChoices,
+  freeSpaceActions,
   freeSpaceTexts,
   makeFreeSpacePlan,
-} from '../../../capabilities/maintenance/operations/freeSpaceCapability';
-import { freeSpaceActions } from '../../../capabilities/maintenance/operations/freeSpaceView';
+} from '../../../capabilities/maintenance';
 import type { Disposable } from '../../../core/base/disposable';
 import type { FreeSpacePlan } from '../../../core/operations';
 import { isCluster } from '../../../report/connectionConfiguration';

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { parseRevision } from '../../../capabilities/history/resolveRevision';
-import { historyBounds, type Retention, revisionToKeep } from '../../../capabilities/maintenance/operations/retention';
+import { historyBounds, type Retention, revisionToKeep } from '../../../capabilities/maintenance';
 import type { EtcdStore } from '../../../core/etcd';
 import { numberText } from '../../../report/numberText';
 import { showInputBox, showQuickPick } from '../../shared/dialogs/dialogs';

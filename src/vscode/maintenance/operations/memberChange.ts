@@ -2,15 +2,15 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import {
   type ChangeFacts,
+  changeLabel,
   collectChangeFacts,
+  memberActions,
   memberChangeTexts,
-} from '../../../capabilities/maintenance/operations/memberCapabilities';
-import { memberActions } from '../../../capabilities/maintenance/operations/memberChangeView';
-import { changeLabel } from '../../../capabilities/maintenance/operations/memberTexts';
-import type { OperationState } from '../../../capabilities/maintenance/operations/operationView';
+  type OperationState,
+} from '../../../capabilities/maintenance';
 import type { Disposable } from '../../../core/base/disposable';
-import { loadOperations } from '../../../core/lazy';
 import type { MemberChange, MemberPlan } from '../../../core/operations';
+import { planMemberChange } from '../../../core/operations/planMembers';
 import { commands } from '../../../manifest/commands';
 import { isCluster } from '../../../report/connectionConfiguration';
 import { shortened } from '../../../report/messageText';
@@ -91,7 +91,6 @@ export class MemberChanges implements Disposable {
   private plan(id: string, name: string, change: MemberChange): Promise<void> {
     const progress = l10n.t("Checking the members of '{0}'", shortened(name));
     return this.tabs.plan({ id, name }, progress, async (store, signal) => {
-      const { planMemberChange } = await loadOperations();
       const facts = await collectChangeFacts(store, signal);
       return { plan: planMemberChange(facts, change), takenAt: facts.takenAt };
     });

@@ -1,6 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { ChangeFacts } from '../../../capabilities/maintenance/operations/memberCapabilities';
-import { changeLabel } from '../../../capabilities/maintenance/operations/memberTexts';
+import { type ChangeFacts, changeLabel } from '../../../capabilities/maintenance';
 import type { MemberFacts } from '../../../core/health';
 import type { MemberChange } from '../../../core/operations';
 import { nameText } from '../../../report/messageText';

@@ -3,15 +3,17 @@ import * as vscode from 'vscode';
 import {
   type MadePlan,
   maxPlanAge,
+  type OperationState,
   type OperationTexts,
-} from '../../../capabilities/maintenance/operations/changeOfPlan';
-import { type OperationState, operationActions } from '../../../capabilities/maintenance/operations/operationView';
-import { stepView } from '../../../capabilities/maintenance/operations/stepTexts';
+  operationActions,
+  stepView,
+} from '../../../capabilities/maintenance';
 import type { Disposable } from '../../../core/base/disposable';
 import { EtcdscopeError } from '../../../core/base/errors';
 import type { EtcdStore } from '../../../core/etcd';
-import { loadOperations } from '../../../core/lazy';
 import type { Plan, StepReport } from '../../../core/operations';
+import { interruptedRun } from '../../../core/operations/runJournal';
+import { runPlan } from '../../../core/operations/runPlan';
 import { commands } from '../../../manifest/commands';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import { errorSentence } from '../../../report/errors/errorSentences';
@@ -104,7 +106,6 @@ export class OperationTabs<P extends Plan> implements Disposable {
     const { connections } = this.services;
     const store = await liveStore(connections, connectionId);
     const made = await withCancellableProgress(progress, undefined, (_report, signal) => make(store, signal));
-    const { interruptedRun } = await loadOperations();
     const interrupted = await interruptedRun(made.plan.clusterId);
     if (this.isRunning(connectionId)) {
       // It was started in the meantime, and its progress must stay visible.
@@ -176,7 +177,6 @@ export class OperationTabs<P extends Plan> implements Disposable {
     const steps: StepReport[] = [];
     this.change(connectionId, { phase: 'running', steps });
     try {
-      const { runPlan } = await loadOperations();
       const report = await runPlan(store, plan, {
         signal: stop.signal,
         onEvent: event => {

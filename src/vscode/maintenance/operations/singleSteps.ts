@@ -7,9 +7,11 @@ import {
   disarmSteps,
   factsForSteps,
   leaderSteps,
+  planWarnings,
   possibleLeaders,
-} from '../../../capabilities/maintenance/operations/stepCapabilities';
-import { planWarnings, type StepWords, stepView } from '../../../capabilities/maintenance/operations/stepTexts';
+  type StepWords,
+  stepView,
+} from '../../../capabilities/maintenance';
 import type { EtcdStore } from '../../../core/etcd';
 import type { ClusterFacts, MemberFacts } from '../../../core/health';
 import { spaceOf } from '../../../core/health/members/memberSpace';

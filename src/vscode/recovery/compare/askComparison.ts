@@ -1,11 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type {
-  ComparedConnection,
-  ComparisonRequest,
-  Side,
-} from '../../../capabilities/recovery/compare/comparisonRequest';
-import { type DifferenceList, differenceKinds } from '../../../capabilities/recovery/compare/differenceList';
+import {
+  type ComparedConnection,
+  type ComparisonRequest,
+  type DifferenceList,
+  differenceKinds,
+  type Side,
+} from '../../../capabilities/recovery';
 import { emptyBytes, equalBytes } from '../../../core/base/bytes';
 import type { DifferenceKind } from '../../../core/keyspace/compare/compareKeyspaces';
 import { delimitersFrom, endingLike } from '../../../core/keyspace/delimiters';

@@ -1,5 +1,4 @@
-import type { ComparisonRequest, Side } from '../../../capabilities/recovery/compare/comparisonRequest';
-import { hasTwoPrefixes } from '../../../capabilities/recovery/compare/comparisonRequest';
+import { type ComparisonRequest, hasTwoPrefixes, type Side } from '../../../capabilities/recovery';
 import { quoted } from '../../../report/keyInput';
 import type { Connections } from '../../shared/connections/connection';
 import { nameOf } from './openDifference';

@@ -1,12 +1,19 @@
 import { prefixesOfSources } from '../../../capabilities/knownRegistries';
-import type { ComparedSource, CompareSourcesOptions } from '../../../capabilities/recovery/compare/compareSources';
-import { compareKey, compareSources } from '../../../capabilities/recovery/compare/compareSources';
-import type { ComparisonRequest, Side } from '../../../capabilities/recovery/compare/comparisonRequest';
-import { isSelected, mappingFrom } from '../../../capabilities/recovery/compare/comparisonRequest';
-import type { ListedDifference } from '../../../capabilities/recovery/compare/differenceList';
-import { DifferenceList, maxListed } from '../../../capabilities/recovery/compare/differenceList';
-import type { SearchedHistory } from '../../../capabilities/recovery/deleted/findDeleted';
-import { findDeleted } from '../../../capabilities/recovery/deleted/findDeleted';
+import {
+  type ComparedSource,
+  type CompareSourcesOptions,
+  type ComparisonRequest,
+  compareKey,
+  compareSources,
+  DifferenceList,
+  findDeleted,
+  isSelected,
+  type ListedDifference,
+  mappingFrom,
+  maxListed,
+  type SearchedHistory,
+  type Side,
+} from '../../../capabilities/recovery';
 import type { Source } from '../../../capabilities/source';
 import { sourceAt } from '../../../capabilities/source';
 import { RecentMap } from '../../../core/base/collections';

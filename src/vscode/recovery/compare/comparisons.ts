@@ -1,19 +1,18 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { valueCodec } from '../../../capabilities/encryption/atRest/connectionCodec';
-import type {
-  ComparedConnection,
-  ComparisonRequest,
-  Side,
-} from '../../../capabilities/recovery/compare/comparisonRequest';
-import { mappingFrom } from '../../../capabilities/recovery/compare/comparisonRequest';
 import {
+  type ComparedConnection,
+  type ComparisonRequest,
   type DifferenceList,
   differenceLines,
   type ListedDifference,
+  limitedText,
+  mappingFrom,
   noFilter,
-} from '../../../capabilities/recovery/compare/differenceList';
-import { limitedText, unlistedText } from '../../../capabilities/recovery/restore/keysRestoration';
+  type Side,
+  unlistedText,
+} from '../../../capabilities/recovery';
 import { hexFromBytes } from '../../../core/base/bytes';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { hasCode } from '../../../core/base/errors';

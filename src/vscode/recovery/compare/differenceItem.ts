@@ -1,7 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { Side } from '../../../capabilities/recovery/compare/comparisonRequest';
-import { differenceKinds, type ListedDifference } from '../../../capabilities/recovery/compare/differenceList';
+import { differenceKinds, type ListedDifference, type Side } from '../../../capabilities/recovery';
 import { hexFromBytes } from '../../../core/base/bytes';
 import type { DifferenceKind } from '../../../core/keyspace/compare/compareKeyspaces';
 import { pathFromKey } from '../../../core/keyspace/keyPath';

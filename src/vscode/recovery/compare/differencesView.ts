@@ -1,9 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { revisionAndTime } from '../../../capabilities/history/historyStart';
-import type { Side } from '../../../capabilities/recovery/compare/comparisonRequest';
-import { hasTwoPrefixes } from '../../../capabilities/recovery/compare/comparisonRequest';
-import { type ListedDifference, maxListed } from '../../../capabilities/recovery/compare/differenceList';
+import { revisionAndTime } from '../../../capabilities/history/timeSpanTexts';
+import { hasTwoPrefixes, type ListedDifference, maxListed, type Side } from '../../../capabilities/recovery';
 import { hasGap } from '../../../capabilities/sourceGaps';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { keyText } from '../../../core/keyspace/keyText';

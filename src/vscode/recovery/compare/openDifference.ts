@@ -1,7 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { ComparisonRequest, Side } from '../../../capabilities/recovery/compare/comparisonRequest';
-import type { ListedDifference } from '../../../capabilities/recovery/compare/differenceList';
+import { type ComparisonRequest, type ListedDifference, type Side } from '../../../capabilities/recovery';
 import { hasCode } from '../../../core/base/errors';
 import { keyText } from '../../../core/keyspace/keyText';
 import { lastSegment } from '../../../report/keyInput';

@@ -3,14 +3,14 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { RestoredObjects } from '../../../capabilities/recovery/restore/checkKept';
 import {
   checkKept,
+  detailLines,
   keptVerdict,
+  type RestoredObjects,
   restoredObjects,
   settlingTime,
-} from '../../../capabilities/recovery/restore/checkKept';
-import { detailLines } from '../../../capabilities/recovery/restore/restoreCheckTexts';
+} from '../../../capabilities/recovery';
 import { DisposableStore } from '../../../core/base/disposable';
 import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../../core/base/errors';
 import type { AppliedChange, RestorationCheck } from '../../../core/writes';

@@ -1,10 +1,13 @@
 import * as vscode from 'vscode';
+import { errorAbout } from '../../../capabilities/errorAbout';
 import { changeLine } from '../../../capabilities/keys/changeLines';
-import { errorAbout } from '../../../capabilities/keys/errorAbout';
-import type { ComparisonRequest } from '../../../capabilities/recovery/compare/comparisonRequest';
-import type { ListedDifference } from '../../../capabilities/recovery/compare/differenceList';
-import { keyRestoration, readFormerState } from '../../../capabilities/recovery/restore/keyRestoration';
-import { adoptPrefixes } from '../../../capabilities/recovery/restore/restoreSource';
+import {
+  adoptPrefixes,
+  type ComparisonRequest,
+  keyRestoration,
+  type ListedDifference,
+  readFormerState,
+} from '../../../capabilities/recovery';
 import { emptyBytes } from '../../../core/base/bytes';
 import { differenceOf } from '../../../core/keyspace/compare/compareKeyspaces';
 import { commands } from '../../../manifest/commands';

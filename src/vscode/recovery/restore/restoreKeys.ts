@@ -1,8 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import { withoutOwnerText } from '../../../capabilities/keys/omittedObjects';
-import type { ComparisonRequest } from '../../../capabilities/recovery/compare/comparisonRequest';
-import { type ComparedKeys, keysRestoration } from '../../../capabilities/recovery/restore/keysRestoration';
-import { adoptPrefixes } from '../../../capabilities/recovery/restore/restoreSource';
+import {
+  adoptPrefixes,
+  type ComparedKeys,
+  type ComparisonRequest,
+  keysRestoration,
+} from '../../../capabilities/recovery';
 import { isOutage } from '../../../core/base/errors';
 import { prefixRange } from '../../../core/base/keyValue';
 import { keysText } from '../../../report/numberText';

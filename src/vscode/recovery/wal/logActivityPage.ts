@@ -1,15 +1,15 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { lostIn } from '../../../capabilities/recovery/logActivity/logActivity';
-import { logActivityCapability } from '../../../capabilities/recovery/logActivity/logActivityCapability';
 import {
   browsedRevision,
   groupsOf,
   type LogActivityContent,
   logActivityActions,
+  logActivityCapability,
   logActivityView,
+  lostIn,
   selectedSpan,
-} from '../../../capabilities/recovery/logActivity/logActivityView';
+} from '../../../capabilities/recovery';
 import { areSameClusters } from '../../../capabilities/sameCluster';
 import type { Source } from '../../../capabilities/source';
 import { emptyBytes } from '../../../core/base/bytes';

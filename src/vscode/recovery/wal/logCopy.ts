@@ -2,7 +2,7 @@
 import { bytesFromText } from '../../../core/base/bytes';
 import { type CallOptions, prefixRange } from '../../../core/base/keyValue';
 import type { EtcdStore } from '../../../core/etcd';
-import { loadHealth } from '../../../core/lazy';
+import { collectMembers } from '../../../core/health/members/collectMembers';
 
 /** What etcd runs in. Each has its own data directory. */
 export type EtcdHome = 'kubeadm' | 'openShift' | 'k3s' | 'rke2' | 'other';
@@ -41,7 +41,6 @@ export async function describeLogCopy(store: EtcdStore, options: CallOptions = {
   const ranges = traces.map(([, prefix]) => ({ ...prefixRange(bytesFromText(prefix)), countOnly: true }));
   const counts = await store.ranges(ranges, options).catch(() => []);
   const home = traces[counts.findIndex(({ count }) => count > 0)]?.[0] ?? 'other';
-  const { collectMembers } = await loadHealth();
   const { members } = await collectMembers(store, options);
   const rates = members.flatMap(({ metrics: { value } }) =>
     value?.walWritten !== undefined &&

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { findExisting, locateDeleted } from '../../../capabilities/recovery/deleted/locateDeleted';
+import { findExisting, locateDeleted } from '../../../capabilities/recovery';
 import { emptyBytes } from '../../../core/base/bytes';
 import { commands } from '../../../manifest/commands';
 import { isCluster } from '../../../report/connectionConfiguration';

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { errorAbout } from '../../../capabilities/keys/errorAbout';
+import { errorAbout } from '../../../capabilities/errorAbout';
 import { hasCode } from '../../../core/base/errors';
 import { prefixRange } from '../../../core/base/keyValue';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { DisposableStore } from '../../../core/base/disposable';
 import type { ValueQuery } from '../../../core/inspection';
-import { loadInspection } from '../../../core/lazy';
+import { parseFieldQuery } from '../../../core/kubernetes/search/valueQuery';
 import { keysText } from '../../../report/numberText';
 import { createQuickPick } from '../../shared/dialogs/dialogs';
 
@@ -33,7 +33,6 @@ export async function askQuery(
   title: string,
   { before, count, isKubernetes }: QueryOptions,
 ): Promise<AskedQuery | undefined> {
-  const { parseFieldQuery } = await loadInspection();
   const disposables = new DisposableStore();
   const pick = disposables.add(createQuickPick<QueryItem>());
   pick.title = title;

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { allSearched, unsearchedSentences } from '../../../capabilities/search/unsearchedTexts';
+import { allSearched, unsearchedSentences } from '../../../capabilities/search';
 import { isPartlyReadable } from '../../../capabilities/sourceGaps';
 import { equalBytes, hexFromBytes } from '../../../core/base/bytes';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';

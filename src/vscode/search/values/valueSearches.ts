@@ -4,9 +4,9 @@ import { decrypting } from '../../../capabilities/encryption/atRest/decrypting';
 import { storesKubernetes } from '../../../capabilities/knownRegistries';
 import { emptyBytes, equalBytes } from '../../../core/base/bytes';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
+import { searchValues } from '../../../core/inspection/search/searchValues';
 import { countKeys } from '../../../core/keyspace/countKeys';
 import { keyText } from '../../../core/keyspace/keyText';
-import { loadInspection } from '../../../core/lazy';
 import { shortened } from '../../../report/messageText';
 import { shownSource } from '../../shared/connections/connectedSource';
 import { chooseConnection } from '../../shared/dialogs/chooseConnection';
@@ -16,6 +16,7 @@ import { isConnectionTarget, isKeyTarget, isPrefixTarget, rowsOf } from '../../s
 import { directoryFromUri } from '../../shared/targets/keyUri';
 import { loadMessageTypes } from '../../shared/values/messageTypes';
 import { askQuery } from './askQuery';
+import { replaceValues } from './replaceValues';
 import { ResultsView } from './resultsView';
 import { type SearchRequest, ValueSearch } from './valueSearch';
 
@@ -63,7 +64,7 @@ export class ValueSearches implements Disposable {
   /** Replaces what the last search has found. */
   async replaceValues(): Promise<void> {
     if (this.current) {
-      if (await (await import('./replaceValues')).replaceValues(this.services, this.current)) {
+      if (await replaceValues(this.services, this.current)) {
         await this.start(this.current.request, this.current.dismissed);
       }
     }
@@ -107,7 +108,6 @@ export class ValueSearches implements Disposable {
   private async start(request: SearchRequest, dismissed = new Set<string>()): Promise<void> {
     const { services, view } = this;
     const { reader, revision } = await shownSource(services.connections, request.connectionId);
-    const { searchValues } = await loadInspection();
     const messageTypeOf = await loadMessageTypes(reader.etcdPrefixes);
     this.current?.dispose();
     const search = new ValueSearch(request, revision, dismissed);

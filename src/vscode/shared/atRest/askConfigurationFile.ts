@@ -2,7 +2,7 @@ import { homedir } from 'node:os';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { readConfiguration } from '../../../capabilities/encryption/atRest/readConfiguration';
-import { isConfigurationError } from '../../../core/encryption';
+import { isConfigurationError } from '../../../core/encryption/configuration/configurationError';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import { showErrorMessage, showQuickPick } from '../dialogs/dialogs';
 import { findConfigurations } from './foundConfigurations';

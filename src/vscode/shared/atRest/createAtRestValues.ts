@@ -11,8 +11,8 @@ export function createAtRestValues(services: { readonly connections: Connections
   let loading: Promise<Omit<AtRestValues, 'onDidChange'>> | undefined;
   const create = async () => {
     const [{ ConnectionVaults }, { watchFile }] = await Promise.all([
-      import('../../../capabilities/encryption/atRest/connectionVaults'),
-      import('../watchFile'),
+      import('../../../capabilities/encryption/atRest'),
+      import('../afterActivation'),
     ]);
     return disposables.add(new ConnectionVaults({ ...services, watchFile }, id => changes.fire(id)));
   };

@@ -1,14 +1,12 @@
 import { hostname } from 'node:os';
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
-import { loadEtcd } from '../../../core/lazy';
 import { contextKeys } from '../../../manifest/ids';
 import { isCluster } from '../../../report/connectionConfiguration';
 import type { OpenConnection } from '../../../sources/openedConnection';
 import type { ParsedConnections } from '../../../sources/settings/parseConnections';
 import { setContext, showError } from '../commandRegistry';
 import type { Log } from '../log';
-import { callTimeoutSeconds } from '../settings';
 import type { ConfigurationProblemNotice } from './configurationProblemNotice';
 import type { Connections } from './connection';
 import { storedIntents, storeIntents } from './connectionIntents';
@@ -58,7 +56,7 @@ export function createConnections(log: Log, context: ConnectionStorages): Connec
     const isFree = ({ id }: { readonly id: string }) => !parsed.positions.has(id);
     connections.setConfigurations([...parsed.connections, ...openSnapshots.configurations.filter(isFree)]);
     if (parsed.problems.length > 0) {
-      notice ??= import('./configurationProblemNotice').then(part => new part.ConfigurationProblemNotice());
+      notice ??= import('../afterActivation').then(part => new part.ConfigurationProblemNotice());
     }
     void notice?.then(shown => shown.update(parsed));
   };
@@ -104,21 +102,7 @@ function opening(
       const unpackingDirectory = vscode.Uri.joinPath(globalStorageUri, 'unpacked').fsPath;
       return openFileConnection(configuration, configuration.file, { ...options, unpackingDirectory, log });
     }
-    const { createOpenConnection } = await import('../../../sources/openConnection');
-    const { askSecret, confirmUnencrypted, offerToStore } = await import('./secretPrompts');
-    const { openEtcd } = await loadEtcd();
-    const store: ConnectionSecrets['store'] = (owner, kind, secret) =>
-      secrets.store(owner, kind, secret).catch(error => log.error(`Storing the ${kind} of ${owner.id}`, error));
-    const open = createOpenConnection({
-      openEtcd,
-      secrets,
-      askSecret,
-      maySendPassword: (checked, mayAsk) => confirmUnencrypted(secrets, store, checked, mayAsk),
-      onSecretProved: (proved, kind, secret) => void offerToStore(secrets, store, proved, kind, secret),
-      callTimeoutSeconds,
-      remoteTools: async remote => (await import('./remotePrompts')).remoteTools(remote, log, secrets, store),
-    });
-    const { keepClock } = await import('./savedClock');
-    return keepClock(globalState, configuration.id, await open(configuration, options));
+    const { openClusterConnection } = await import('./openClusterConnection');
+    return openClusterConnection({ log, secrets, globalState }, configuration, options);
   };
 }

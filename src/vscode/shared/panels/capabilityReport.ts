@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { Capability } from '../../../capabilities/capability';
+import type { Capability, Sources } from '../../../capabilities/capability';
 import { decrypting } from '../../../capabilities/encryption/atRest/decrypting';
 import type { SavedSubject } from '../../../capabilities/health/overview/savedResults';
 import type { Source } from '../../../capabilities/source';
@@ -65,10 +65,10 @@ export async function inspectedKeyspace(
 }
 
 /** Runs a capability with progress and a button that cancels it. Values are decrypted as the connection permits. */
-export async function runWithProgress<Input, Result>(
+export async function runWithProgress<Needs extends 'keyspace' | 'cluster', Input, Result>(
   services: Services,
-  capability: Capability<'keyspace', Input, Result>,
-  source: Source,
+  capability: Capability<Needs, Input, Result>,
+  source: Sources[Needs],
   { input, title }: { readonly input: Input; readonly title: string },
 ): Promise<Result> {
   return withCancellableProgress(title, undefined, (report, signal) =>

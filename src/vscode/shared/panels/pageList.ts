@@ -1,5 +1,6 @@
 /** The pages about a connection, and the kinds of tab that they share. */
 import * as l10n from '@vscode/l10n';
+import type { CapabilityName } from '../../../capabilities';
 import type { CommandName } from '../../../manifest/commands';
 import type { Navigation } from '../../../protocol/navigation';
 import { isCluster, isFile, sourceKind } from '../../../report/connectionConfiguration';
@@ -84,5 +85,8 @@ export function navigationOf(
   };
 }
 
-/** Also the names of the panels' bundles in dist/media, except for reports, which share one. */
-export type PanelName = PageName | 'secretData' | 'watch';
+/**
+ * Also the names of the panels' bundles in dist/media, except for reports, which share one. The report of a capability that is not
+ * listed as a page gets a separate tab.
+ */
+export type PanelName = PageName | CapabilityName | 'secretData' | 'watch';

@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { type Disposable, DisposableStore } from '../../../core/base/disposable';
+import { type Disposable } from '../../../core/base/disposable';
 import { isRecord } from '../../../core/base/isRecord';
 import type { CommandName } from '../../../manifest/commands';
 import { panels } from '../../../manifest/ids';
 import { shortened } from '../../../report/messageText';
-import { registerCommands } from '../commandRegistry';
+import { onFirstUse, registerCommands } from '../commandRegistry';
 import { showInformationMessage } from '../dialogs/dialogs';
 import type { Services } from '../services';
 import type { PanelName } from './pageList';
@@ -46,18 +46,13 @@ export function registerTabs<Owner extends TabOwner>(
   create: () => Promise<Owner>,
   handlers: { readonly [Name in CommandName]?: (owner: Owner, ...args: readonly unknown[]) => unknown },
 ): Disposable & { load(): Promise<Owner> } {
-  const disposables = new DisposableStore();
-  let owner: Promise<Owner> | undefined;
-  const load = () => {
-    owner ??= create().then(created => disposables.add(created));
-    return owner;
-  };
+  const owner = onFirstUse(create);
   const names = Object.keys(handlers) as CommandName[];
-  disposables.add(
-    registerCommands(services, names, async (command, ...args) => handlers[command]?.(await load(), ...args)),
+  const registered = registerCommands(services, names, async (command, ...args) =>
+    handlers[command]?.(await owner.get(), ...args),
   );
-  owners.set(name, load);
-  return { load, dispose: () => disposables.dispose() };
+  owners.set(name, owner.get);
+  return Object.assign(vscode.Disposable.from(registered, owner), { load: owner.get });
 }
 
 /** Restores the tabs of an earlier window, each with the page that it showed last. */

@@ -69,7 +69,7 @@ export class Tab {
       tabs.find(({ pages }) => pages.some(page => kindOf(page.name) === kindOf(name))) ??
       tabs.find(tab => tab.invitations > 0);
     shared?.webviewPanel.reveal();
-    const type = panels[isPageName(name) ? 'pages' : name];
+    const type = panels[name === 'secretData' || name === 'watch' ? name : 'pages'];
     const create = () =>
       vscode.window.createWebviewPanel(
         type,

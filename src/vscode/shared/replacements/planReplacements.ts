@@ -2,11 +2,12 @@ import { hexFromBytes } from '../../../core/base/bytes';
 import type { CallOptions, KeyValue } from '../../../core/base/keyValue';
 import { prefixRange } from '../../../core/base/keyValue';
 import { yieldIfDue } from '../../../core/base/yieldIfDue';
+import { RawFilter } from '../../../core/inspection/search/rawFilter';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import type { MessageTypeOf } from '../../../core/kubernetes/messages/messageType';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { loadChanges, loadInspection } from '../../../core/lazy';
 import type { CopyRewrite, RewriteRequest } from '../../../core/writes';
+import { pagesBelow, pagesOf } from '../../../core/writes/changePages';
 import { type Excerpt, excerptsOf } from './excerpts';
 import { type SkipReason, type TextChange, type ValueReplacer, valueReplacer } from './replaceInValue';
 
@@ -67,7 +68,6 @@ export async function planReplacements(
   request: ReplacementRequest,
   { signal, onProgress }: PlanOptions = {},
 ): Promise<PlannedReplacements> {
-  const { pagesBelow, pagesOf } = await loadChanges();
   const { source, isConcerned = () => true, canWrite = () => true } = request;
   const replacer = await replacerOf(request, reader.etcdPrefixes);
   const prefix = 'prefix' in source ? source.prefix : undefined;
@@ -119,8 +119,7 @@ export async function replacerOf(
   { connectionId, changes, messageTypeOf }: Pick<ReplacementRequest, 'connectionId' | 'changes' | 'messageTypeOf'>,
   etcdPrefixes: EtcdPrefixes,
 ): Promise<ValueReplacer> {
-  const replacer = await valueReplacer(connectionId, changes, etcdPrefixes, messageTypeOf);
-  const { RawFilter } = await loadInspection();
+  const replacer = valueReplacer(connectionId, changes, etcdPrefixes, messageTypeOf);
   const filters = changes.map(({ query }) => new RawFilter(query));
   return {
     replace: async (keyValue, isWanted) => {
@@ -178,7 +177,6 @@ export async function withoutInvalid(
   { planned, replacer }: { readonly planned: PlannedReplacements; readonly replacer: ValueReplacer },
   chosen: LeftOut,
 ): Promise<{ readonly leftOut: LeftOut; readonly kept: PlannedReplacements['kept'] }> {
-  const { pagesOf } = await loadChanges();
   const partly = planned.keys.filter(({ key }) => typeof chosen.get(hexFromBytes(key)) === 'object');
   const leftOut = new Map(chosen);
   const invalid: Uint8Array[] = [];

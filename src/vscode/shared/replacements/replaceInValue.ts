@@ -1,21 +1,25 @@
 /** The only place where a text is replaced in a value: turns the value into the text that its document shows, and back. */
 
 import { editModeOf, isKubernetesObject, type ObjectForm } from '../../../capabilities/values/documentFormat';
-import { encodeDocument, type ValueCodec } from '../../../capabilities/values/encodeDocument';
+import { encodeDocument } from '../../../capabilities/values/encodeDocument';
 import { bytesFromText, equalBytes, textFromBytes } from '../../../core/base/bytes';
 import { hasCode } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';
 import { startsOfLines } from '../../../core/base/lines';
 import type { TextQuery } from '../../../core/inspection';
 import { isEncryptedAtRest } from '../../../core/kubernetes/atRest/atRestNames';
+import type { DecodedValue } from '../../../core/kubernetes/decodedValue';
+import { decodeValue } from '../../../core/kubernetes/decodeValue';
 import { isEditError } from '../../../core/kubernetes/encode/editError';
 import type { LayerKind } from '../../../core/kubernetes/layers/layer';
+import { unpackValue } from '../../../core/kubernetes/layers/unpackValue';
 import type { MessageTypeOf } from '../../../core/kubernetes/messages/messageType';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
+import { copiedNames } from '../../../core/kubernetes/search/copiedNames';
 import type { Replacement } from '../../../core/kubernetes/search/replaceText';
 import { isSecretObject } from '../../../core/kubernetes/secrets/secretContent';
-import { loadKubernetes, loadKubernetesThread } from '../../../core/lazy';
-import { loadRememberingCodec as loadCodec } from './rememberingCodec';
+import { containsSecretObject, isSecretByName } from '../../../core/kubernetes/secrets/secretKeys';
+import { renderInThread, replacementsInThread, textOfMessageInThread } from '../../../core/kubernetes/thread';
 
 const yamlForm: ObjectForm = { language: 'yaml', hideManagedFields: true };
 
@@ -55,15 +59,12 @@ export interface ValueReplacer {
 }
 
 /** @throws {EtcdscopeError} `search.badPattern` with the first value. */
-export async function valueReplacer(
+export function valueReplacer(
   connectionId: string,
   changes: readonly TextChange[],
   etcdPrefixes: EtcdPrefixes,
   messageTypeOf?: MessageTypeOf,
-): Promise<ValueReplacer> {
-  const codec = await loadCodec();
-  const { containsSecretObject, isSecretByName } = await loadKubernetes();
-  const { copiedNames, renderInThread, replacementsInThread, textOfMessageInThread } = await loadKubernetesThread();
+): ValueReplacer {
   const matchesOf = (text: string, { query, replacement }: TextChange) =>
     replacementsInThread(text, query, replacement);
   return {
@@ -72,8 +73,8 @@ export async function valueReplacer(
       if (isEncryptedAtRest(value)) {
         return undefined;
       }
-      const { content, layers } = codec.unpackValue(value);
-      const decoded = codec.decodeValue(key, content);
+      const { content, layers } = unpackValue(value);
+      const decoded = decodeValue(key, content);
       const mode = editModeOf(key, decoded, etcdPrefixes);
       // Also finds the text in an object that cannot be edited, to report it.
       const isObject = mode ? mode === 'object' : isKubernetesObject(decoded) && decoded.object !== undefined;
@@ -106,7 +107,7 @@ export async function valueReplacer(
       const encode = (replacements: readonly Replacement[]) =>
         encodeReplaced(
           { connectionId, keyValue, content, layers, text, replacements, ...(form && { form }) },
-          codec,
+          decoded,
           etcdPrefixes,
         );
       const all = await encode(found);
@@ -159,7 +160,7 @@ interface PlannedText {
 /** Returns the bytes to store; none if they would be invalid, and then the replacements that change the name or namespace of the object. */
 async function encodeReplaced(
   planned: PlannedText,
-  codec: ValueCodec,
+  decoded: DecodedValue,
   etcdPrefixes: EtcdPrefixes,
 ): Promise<{ readonly value?: Uint8Array; readonly names: readonly Replacement[] }> {
   const { connectionId, keyValue, layers, form } = planned;
@@ -172,7 +173,9 @@ async function encodeReplaced(
       ...{ target: { connectionId, key }, content, ...(form && { form }) },
       ...(layers.length > 0 && { layers }),
     };
-    return { value: await encodeDocument(document, value, codec, etcdPrefixes), names: [] };
+    // Decoding the stored value again would take much of the time for many small values.
+    const decode: typeof decodeValue = (key, bytes) => (bytes === decoded.value ? decoded : decodeValue(key, bytes));
+    return { value: await encodeDocument(document, value, etcdPrefixes, { decode }), names: [] };
   } catch (error) {
     if (!hasCode(error, 'edit.invalid')) {
       throw error;

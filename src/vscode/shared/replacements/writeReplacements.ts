@@ -7,8 +7,9 @@ import { groupSentences, type OutcomeGroup } from '../../../capabilities/keys/ou
 import { maxUndoBytes, rangeAround } from '../../../capabilities/keys/undoableWrite';
 import { prefixRange } from '../../../core/base/keyValue';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { loadChanges } from '../../../core/lazy';
 import type { AppliedChange, Rewrite, RewriteReport, RewriteRequest } from '../../../core/writes';
+import { journaled } from '../../../core/writes/changeJournal';
+import { rewriteValues } from '../../../core/writes/rewriteValues';
 import { keysText, numberText } from '../../../report/numberText';
 import { skippedSentences } from './skippedSentences';
 
@@ -52,7 +53,6 @@ export function replacementChange(
   });
   const apply = async ({ signal, progress }: RunContext): Promise<ChangeOutcome> => {
     const sides = { store: await cluster.currentStore(), reader: await reader() };
-    const { journaled, rewriteValues } = await loadChanges();
     const report = await journaled(sides.store, { connectionId: configuration.id, task, keys, count }, () =>
       rewriteValues(sides, request, rewrite, {
         signal,

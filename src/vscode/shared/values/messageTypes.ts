@@ -5,13 +5,14 @@ import { RecentMap } from '../../../core/base/collections';
 import { EtcdscopeError, isEtcdscopeError } from '../../../core/base/errors';
 import { isRecord } from '../../../core/base/isRecord';
 import { fileVersion } from '../../../core/base/regularFile';
-import type * as kubernetes from '../../../core/kubernetes';
+import { describeChange } from '../../../core/kubernetes/diff/describeChange';
 import { type MessageType, type MessageTypeOf, matchesPrefix } from '../../../core/kubernetes/messages/messageType';
 import type { SchemaFile } from '../../../core/kubernetes/messages/readSchemaFile';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { describeRegistryKey } from '../../../core/kubernetes/registryPath';
-import { loadKubernetes, loadKubernetesThread } from '../../../core/lazy';
+import { readSchemaFileInThread } from '../../../core/kubernetes/thread';
 import { settings } from '../../../manifest/ids';
+import { errorSentence } from '../../../report/errors/errorSentences';
 import { showWarningMessage } from '../dialogs/dialogs';
 
 export interface MessageTypeEntry {
@@ -84,8 +85,8 @@ export async function loadMessageTypes(
 }
 
 /** Returns `describeChange`, which then also names the changed fields of protobuf messages. */
-export async function loadDescribeChange(ofConnection: EtcdPrefixes): Promise<typeof kubernetes.describeChange> {
-  const [{ describeChange }, typeOf] = await Promise.all([loadKubernetes(), loadMessageTypes(ofConnection)]);
+export async function loadDescribeChange(ofConnection: EtcdPrefixes): Promise<typeof describeChange> {
+  const typeOf = await loadMessageTypes(ofConnection);
   if (messageTypeEntries().length === 0) {
     return describeChange;
   }
@@ -102,7 +103,7 @@ export async function loadSchemaFile(path: string): Promise<SchemaFile> {
   if (kept && kept.versions.join() === (await Promise.all(kept.paths.map(fileVersion))).join()) {
     return kept;
   }
-  const file = await (await loadKubernetesThread()).readSchemaFileInThread(path);
+  const file = await readSchemaFileInThread(path);
   schemaFiles.set(path, file);
   return file;
 }
@@ -122,7 +123,6 @@ async function typeOfEntry({ file, message }: MessageTypeEntry): Promise<Message
 }
 
 async function warn(error: EtcdscopeError): Promise<void> {
-  const { errorSentence } = await import('../../../report/errors/errorSentences');
   const open = l10n.t('Open Settings');
   const sentence = l10n.t('Protobuf values are read without their type. {0}', errorSentence(error, { all: [] }));
   if ((await showWarningMessage(sentence, open)) === open) {

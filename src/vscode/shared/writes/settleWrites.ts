@@ -13,7 +13,7 @@ import { type KeyRange, prefixRange } from '../../../core/base/keyValue';
 import type { EtcdStore, GuardedWrite, LostWrite } from '../../../core/etcd';
 import { sampleKeys } from '../../../core/keyspace/countKeys';
 import { readPast } from '../../../core/keyspace/readKey';
-import { loadChanges } from '../../../core/lazy';
+import { knownStatesOf } from '../../../core/writes/knownStates';
 import { quoted } from '../../../report/keyInput';
 import { keysText } from '../../../report/numberText';
 import type { Connection } from '../connections/connection';
@@ -183,7 +183,6 @@ async function undoOf(
   }
   const options = { withValues: true, revision: revision - 1n };
   const sample = await sampleKeys(store, deletedPrefix, sampleSize, options).catch(() => undefined);
-  const { knownStatesOf } = await loadChanges();
   return sample && { range, revision, deletedPrefix, deletedSample: knownStatesOf(sample) };
 }
 

@@ -10,8 +10,9 @@ import {
   whenText,
   whoText,
 } from '../../../capabilities/history/blame/blameTexts';
-import { utcSpanText } from '../../../capabilities/history/historyStart';
-import { loadBlame } from '../../../core/lazy';
+import { utcSpanText } from '../../../capabilities/history/timeSpanTexts';
+import { fieldEdit } from '../../../core/kubernetes/blame/fieldLines';
+import { fieldAt } from '../../../core/kubernetes/json';
 import { commands } from '../../../manifest/commands';
 import { nameText } from '../../../report/messageText';
 import { numberText } from '../../../report/numberText';
@@ -41,7 +42,7 @@ export async function blameHover(
   const fields =
     character >= end.character || (hasColumn && character === 0) ? await documents.fields(document) : undefined;
   const found = fields?.lines.has(line) ? await documents.history(uri) : undefined;
-  const { story, isSaved } = (found && fields && (await blameLine(found, fields, line))) ?? {};
+  const { story, isSaved } = (found && fields && blameLine(found, fields, line)) ?? {};
   if (!found || !story) {
     return undefined;
   }
@@ -86,7 +87,7 @@ async function linked(documents: BlamedDocuments, [uri, version, line, revision]
   const [found, fields] = document
     ? await Promise.all([documents.history(document.uri), documents.fields(document)])
     : [];
-  const blamed = found && fields && typeof line === 'number' ? await blameLine(found, fields, line) : undefined;
+  const blamed = found && fields && typeof line === 'number' ? blameLine(found, fields, line) : undefined;
   const period = blamed?.story?.periods.find(({ first }) => String(first.keyValue.modRevision) === revision);
   if (document && document.version === version && fields && blamed && period) {
     return { document, language: fields.language, field: blamed.field, ...period };
@@ -112,7 +113,6 @@ export async function compareField(documents: BlamedDocuments, link: readonly un
 
 /** Puts a former value into the text. Nothing is written until the user saves. */
 export async function restoreField(documents: BlamedDocuments, link: readonly unknown[]): Promise<void> {
-  const { fieldAt, fieldEdit } = await loadBlame();
   const found = await linked(documents, link);
   const value = found?.path && fieldAt(found.first.fields, found.path);
   if (found && value !== undefined) {

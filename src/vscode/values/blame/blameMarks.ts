@@ -156,7 +156,7 @@ async function endOf(
   fields: ParsedFields,
   line: number,
 ): Promise<vscode.DecorationOptions[]> {
-  const blamed = await blameLine(found, fields, line);
+  const blamed = blameLine(found, fields, line);
   const text = blamed && endText(blamed);
   if (text === undefined || line >= document.lineCount) {
     return [];
@@ -183,7 +183,7 @@ async function columnOf(
   const cells: vscode.DecorationOptions[] = [];
   for (let line = 0; line < Math.min(document.lineCount, maxLines); line++) {
     await yieldIfDue();
-    const { story, isSaved = true } = (await blameLine(found, fields, line)) ?? {};
+    const { story, isSaved = true } = blameLine(found, fields, line) ?? {};
     const [write] = isSaved && story?.isLeaf ? fieldWrites(story) : [];
     // A write that is only known as "or earlier" gets no color, because it can have any age.
     const age = write?.isExact && write.time ? Date.now() - write.time.from : Number.POSITIVE_INFINITY;

@@ -15,8 +15,11 @@ import { hasCode } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';
 import type { JsonValue } from '../../../core/kubernetes';
 import type { FieldLine } from '../../../core/kubernetes/blame';
+import { fieldHistory, isCurrentField, storedPathOf } from '../../../core/kubernetes/blame/fieldHistory';
+import { fieldLines } from '../../../core/kubernetes/blame/fieldLines';
 import { valueOfNode } from '../../../core/kubernetes/encode/textNode';
-import { loadBlame, loadKubernetesThread } from '../../../core/lazy';
+import { fieldAt } from '../../../core/kubernetes/json';
+import { readNodesInThread } from '../../../core/kubernetes/thread';
 import { otherFiles } from '../../shared/connections/connectedSource';
 import type { Services } from '../../shared/services';
 import { targetFromUri } from '../../shared/targets/keyUri';
@@ -209,17 +212,15 @@ async function readStatesOfUri(
 }
 
 async function parse(text: string, language: 'yaml' | 'json'): Promise<ParsedFields | undefined> {
-  const [{ fieldLines }, { readNodesInThread }] = await Promise.all([loadBlame(), loadKubernetesThread()]);
   const root = await readNodesInThread(text, language);
   return root && { language, object: valueOfNode(root), lines: fieldLines(text, root) };
 }
 
-export async function blameLine(
+export function blameLine(
   { states }: KeyStates,
   { object, lines }: ParsedFields,
   line: number,
-): Promise<BlamedLine | undefined> {
-  const { fieldAt, fieldHistory, isCurrentField, storedPathOf } = await loadBlame();
+): BlamedLine | undefined {
   const [newest] = states;
   const field = lines.get(line);
   if (newest?.fields === undefined || !field || isManagedFields(field)) {

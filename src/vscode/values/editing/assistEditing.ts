@@ -7,8 +7,9 @@ import type { Services } from '../../shared/services';
 import type { DocumentStates } from '../documentStates';
 import { findTarget } from '../fileSystem/fileOfKey';
 import type { ObjectDocument } from './fieldProviders';
+import { provideCompletion, provideFieldHover, provideQuickFixes } from './fieldProviders';
 
-/** Registers completion, hovers and quick fixes for the documents of objects. Their code loads on first use. */
+/** Registers completion, hovers and quick fixes for the documents of objects. */
 export function assistEditing(services: Services, bases: DocumentStates): Disposable {
   const objectOf = (document: vscode.TextDocument): ObjectDocument | undefined => {
     const target = findTarget(document.uri);
@@ -20,28 +21,27 @@ export function assistEditing(services: Services, bases: DocumentStates): Dispos
       ? { services, document, target }
       : undefined;
   };
-  const load = () => import('./fieldProviders');
   const selector = { scheme: keyScheme };
   return vscode.Disposable.from(
     vscode.languages.registerCompletionItemProvider(selector, {
-      provideCompletionItems: async (document, position) => {
+      provideCompletionItems: (document, position) => {
         const shown = objectOf(document);
-        return shown && (await load()).provideCompletion(shown, position);
+        return shown && provideCompletion(shown, position);
       },
     }),
     vscode.languages.registerHoverProvider(selector, {
-      provideHover: async (document, position) => {
+      provideHover: (document, position) => {
         const shown = objectOf(document);
-        return shown && (await load()).provideFieldHover(shown, position);
+        return shown && provideFieldHover(shown, position);
       },
     }),
     vscode.languages.registerCodeActionsProvider(
       selector,
       {
-        provideCodeActions: async (document, _range, { diagnostics }) => {
+        provideCodeActions: (document, _range, { diagnostics }) => {
           const own = diagnostics.filter(({ source }) => source === keyScheme || source === kubernetesSource);
           const shown = own.length > 0 ? objectOf(document) : undefined;
-          return shown && (await load()).provideQuickFixes(shown, own);
+          return shown && provideQuickFixes(shown, own);
         },
       },
       { providedCodeActionKinds: [vscode.CodeActionKind.QuickFix] },

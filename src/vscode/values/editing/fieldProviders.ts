@@ -1,7 +1,7 @@
 /** Completion, hovers and quick fixes for the fields of an object. None of them connects. */
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { readDefinition, readNames } from '../../../capabilities/values/clusterObjects';
+import { readDefinition, readNames } from '../../../capabilities/values';
 import { successorOf } from '../../../capabilities/values/reviewWrite';
 import { type FieldShape, shapeOfKind } from '../../../core/kubernetes/editing/fieldShapes';
 import { type LinePart, ObjectText } from '../../../core/kubernetes/editing/objectText';

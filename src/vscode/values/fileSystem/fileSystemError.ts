@@ -1,7 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { brokenSentence } from '../../../capabilities/values/brokenSentence';
-import { editProblemSentence } from '../../../capabilities/values/editProblemSentence';
+import { brokenSentence, editProblemSentence } from '../../../capabilities/values';
 import { type EtcdscopeError, hasCode } from '../../../core/base/errors';
 import { keyText } from '../../../core/keyspace/keyText';
 import { type EditError, isEditError } from '../../../core/kubernetes/encode/editError';

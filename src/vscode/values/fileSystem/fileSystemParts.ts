@@ -19,7 +19,7 @@ export interface KeyFileSystemParts {
   readonly permissions: EditPermissions;
   readonly reads: PairedReads<LoadedDocument | undefined>;
   readonly problems: EditProblems;
-  loadSaver(): Promise<DocumentSaver>;
+  readonly saver: DocumentSaver;
   readonly forms: ObjectForms;
   render(
     connectionId: string,

@@ -13,9 +13,11 @@ import type { Services } from '../../shared/services';
 import type { DocumentTarget } from '../../shared/targets/keyUri';
 import type { TextOrigin } from '../documentStates';
 import { findOpenDocument, openDocuments } from '../openDocuments';
+import { editDiagnostics } from '../problems/editCheck';
 import { AutomaticSaves } from '../saving/automaticSaves';
 import type { SaveRequest, SaveResult } from '../saving/documentSaver';
 import { digestOfContent, digestOfText, editionOf } from '../saving/edition';
+import { explainUnfinishedDeletion } from '../saving/unfinishedDeletion';
 import { presentTarget, statOf } from './fileOfKey';
 import type { KeyFileSystemParts } from './fileSystemParts';
 
@@ -83,9 +85,8 @@ export class FileWriter implements Disposable {
       this.automaticSaves.refuse(document);
     }
     const request = { target, content, entry, origin, mayCreate: create, mayReplace: overwrite || !create };
-    const { result, generation } = await this.save(request).catch(async error => {
+    const { result, generation } = await this.save(request).catch(error => {
       if (origin && isEditError(error)) {
-        const { editDiagnostics } = await import('../problems/editCheck');
         this.parts.problems.show(uri, editDiagnostics(error.problems));
       }
       if (origin && hasCode(error, 'cancelled')) {
@@ -110,7 +111,7 @@ export class FileWriter implements Disposable {
   private async save(request: SaveRequest): Promise<Pick<SavedText, 'result' | 'generation'>> {
     const { connections } = this.services;
     const { connectionId } = request.target;
-    const saver = await this.parts.loadSaver();
+    const { saver } = this.parts;
     for (let attempt = 1; ; attempt++) {
       const writer = await connections.writer(connectionId);
       const reader = await connections.reader(connectionId);
@@ -204,7 +205,6 @@ export class FileWriter implements Disposable {
         void this.services.incidents().then(journal => journal.did(target.connectionId, write.sentence));
       }
       if (isFromDocument && result.before) {
-        const { explainUnfinishedDeletion } = await import('../saving/unfinishedDeletion');
         // The save is complete before the user answers.
         void explainUnfinishedDeletion(this.services, { before: result.before, saved: result.keyValue, write });
       }

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { errorAbout } from '../../../capabilities/keys/errorAbout';
+import { errorAbout } from '../../../capabilities/errorAbout';
 import { RecentMap } from '../../../core/base/collections';
 import type { Disposable } from '../../../core/base/disposable';
 import { hasCode, isOutage } from '../../../core/base/errors';
@@ -11,7 +11,7 @@ import { digestOfText, editionOf } from '../saving/edition';
 import { fileContentOf, findTarget, isCopiedWhole, isReadByEditor, statOf } from './fileOfKey';
 import { copyFile, createFolder, deleteFile, renameFile, restoreFile } from './fileOperations';
 import { fileReader, requireConsent } from './fileReader';
-import { explainUnreadable } from './fileSystemError';
+import { explainUnreadable, fileSystemError } from './fileSystemError';
 import type { KeyFileSystemParts } from './fileSystemParts';
 import { FileWriter, type WriteOptions } from './fileWriter';
 import { isDirectory, readDirectory } from './keyDirectory';
@@ -164,7 +164,7 @@ export class KeyFileSystem implements LoadedFileSystem, Disposable {
   copy(from: vscode.Uri, to: vscode.Uri, options: { readonly overwrite: boolean }): Promise<void> {
     return this.answer(to, async () => {
       requireConsent(this.services.connections, from);
-      await copyFile(this.services, await this.parts.loadSaver(), { from, to, ...options });
+      await copyFile(this.services, this.parts.saver, { from, to, ...options });
       this.parts.reads.forget(to.toString());
     });
   }
@@ -248,7 +248,6 @@ export class KeyFileSystem implements LoadedFileSystem, Disposable {
         await writable?.readAgain().catch(() => undefined);
       }
       const target = findTarget(uri);
-      const { fileSystemError } = await import('./fileSystemError');
       const isComplete = !target || isEditError(error);
       const failure = fileSystemError(isComplete ? error : errorAbout(error, target), uri, this.services.connections);
       if (!hasCode(error, 'cancelled')) {

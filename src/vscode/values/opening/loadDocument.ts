@@ -6,9 +6,11 @@ import { bytesFromText, emptyBytes } from '../../../core/base/bytes';
 import { hasCode } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';
 import { readKey } from '../../../core/keyspace/readKey';
+import { decodeValue } from '../../../core/kubernetes/decodeValue';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { describeRegistryKey } from '../../../core/kubernetes/registryPath';
-import { loadKubernetes, loadKubernetesThread } from '../../../core/lazy';
+import { decodeContentInThread, renderInThread, textOfMessageInThread } from '../../../core/kubernetes/thread';
+import { errorSentence } from '../../../report/errors/errorSentences';
 import { shortened } from '../../../report/messageText';
 import type { Connections } from '../../shared/connections/connection';
 import { etcdPrefixesOf } from '../../shared/connections/connection';
@@ -20,6 +22,9 @@ import { fileReader } from '../fileSystem/fileReader';
 import { findOpenDocument, hasEditor } from '../openDocuments';
 import type { LoadedDocument, RenderedValue } from './loadedDocument';
 import type { ObjectForms } from './objectForms';
+import { renderAs } from './renderAs';
+import { renderDataEntry } from './renderDataEntry';
+import { renderValue, withoutManyBrackets } from './renderDocument';
 import { renderMessage } from './renderMessage';
 
 /**
@@ -36,25 +41,17 @@ export async function renderKey(
   const { key, value } = keyValue;
   const etcdPrefixes = etcdPrefixesOf(connections, connectionId);
   const { plaintext, protection } = await atRest.open({ connectionId, key }, value);
-  const [
-    { decodeValue, renderYaml, renderHex, textOfBytes },
-    { decodeContentInThread, renderInThread, textOfMessageInThread },
-  ] = await Promise.all([loadKubernetes(), loadKubernetesThread()]);
-  const tools = { renderYaml, renderHex, textOfBytes, renderInThread };
   const decoded =
     form.isStored || entry || format === 'hex'
       ? decodeValue(key, plaintext)
       : await decodeContentInThread(key, plaintext, etcdPrefixes);
-  const locked = protection?.kind === 'locked' ? await whyLocked(protection.error, connections) : undefined;
-  const { renderValue, withoutManyBrackets } = await import('./renderDocument');
+  const locked = protection?.kind === 'locked' ? whyLocked(protection.error, connections) : undefined;
   const render = async () => {
     if (entry) {
-      const { renderDataEntry } = await import('./renderDataEntry');
-      return renderDataEntry(key, decoded, entry, { decodeValue, textOfBytes }, etcdPrefixes);
+      return renderDataEntry(key, decoded, entry, etcdPrefixes);
     }
     if (format !== undefined) {
-      const { renderAs } = await import('./renderAs');
-      return renderAs(decoded, format, form, tools);
+      return renderAs(decoded, format, form);
     }
     const isChosen = form.isStored || form.notation || form.encoding;
     const type = isChosen || locked ? undefined : await loadMessageType(key, etcdPrefixes);
@@ -72,19 +69,18 @@ export async function renderKey(
       };
     }
     const otherType = type && l10n.t('It cannot be read as {0}, the type of its prefix.', shortened(type.name));
-    return renderValue(key, decoded, form, tools, etcdPrefixes, locked ?? otherType);
+    return renderValue(key, decoded, form, etcdPrefixes, locked ?? otherType);
   };
-  const rendered = await withoutManyBrackets(await render(), decoded, tools);
+  const rendered = await withoutManyBrackets(await render(), decoded);
   const isEditable = rendered.isEditable && (protection?.kind !== 'opened' || protection.canSeal);
   return { keyValue, plaintext, rendered: { ...rendered, isEditable, ...(protection && { protection }) } };
 }
 
 /** Returns why a value is not decrypted, in a sentence that does not repeat the name of its document. */
-async function whyLocked(error: unknown, connections: Connections): Promise<string> {
+function whyLocked(error: unknown, connections: Connections): string {
   if (error === undefined) {
     return l10n.t('To decrypt it, set the EncryptionConfiguration of the API server for this connection.');
   }
-  const { errorSentence } = await import('../../../report/errors/errorSentences');
   return errorSentence(error, connections);
 }
 
@@ -159,7 +155,7 @@ async function newDocument(
   const type = await loadMessageType(key, etcdPrefixes);
   if (type) {
     // A message with required fields cannot be empty.
-    const empty = await (await loadKubernetesThread()).textOfMessageInThread(emptyBytes, type);
+    const empty = await textOfMessageInThread(emptyBytes, type);
     return renderMessage(empty ?? { text: '\n' }, type, form);
   }
   return {

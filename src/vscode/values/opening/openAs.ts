@@ -1,10 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { errorAbout } from '../../../capabilities/keys/errorAbout';
+import { errorAbout } from '../../../capabilities/errorAbout';
 import { editModeOf, hasEncodedData, isEditableAsBytes } from '../../../capabilities/values/documentFormat';
+import { decodeValue } from '../../../core/kubernetes/decodeValue';
 import { layersText } from '../../../core/kubernetes/layers/layer';
 import { describeRegistryKey } from '../../../core/kubernetes/registryPath';
-import { loadKubernetes, loadKubernetesThread } from '../../../core/lazy';
+import { textOfMessageInThread } from '../../../core/kubernetes/thread';
 import { commands } from '../../../manifest/commands';
 import { etcdPrefixesOf } from '../../shared/connections/connection';
 import { showInformationMessage, showQuickPick } from '../../shared/dialogs/dialogs';
@@ -16,6 +17,7 @@ import { loadMessageType } from '../../shared/values/messageTypes';
 import type { KeyFileSystem } from '../fileSystem/keyFileSystem';
 import { type ChosenForm, chooseForm, type ObjectForms } from './objectForms';
 import { pickEncoding } from './pickEncoding';
+import { pickMessageType } from './pickMessageType';
 import { readDecoded } from './readDecoded';
 import { formatsOf } from './renderAs';
 
@@ -50,11 +52,11 @@ export async function openAs({ services, forms, fileSystem }: OpenAsParts, given
     const { decoded: content, plaintext } = await readDecoded(services, target);
     const uri = uriFromKey(target);
     const { language, isStored } = forms.formOf(uri);
-    const decoded = isStored ? (await loadKubernetes()).decodeValue(key, plaintext) : content;
+    const decoded = isStored ? decodeValue(key, plaintext) : content;
     const etcdPrefixes = etcdPrefixesOf(services.connections, uri.authority);
     const mode = editModeOf(key, decoded, etcdPrefixes);
     const type = isStored ? undefined : await loadMessageType(key, etcdPrefixes);
-    const message = type && (await (await loadKubernetesThread()).textOfMessageInThread(plaintext, type));
+    const message = type && (await textOfMessageInThread(plaintext, type));
     const own = message ? undefined : mode === 'text' ? 'text' : decoded.object === undefined ? 'hex' : language;
     const isBinary = revision === undefined && isEditableAsBytes(decoded);
     const items = [
@@ -73,10 +75,7 @@ export async function openAs({ services, forms, fileSystem }: OpenAsParts, given
       await vscode.commands.executeCommand(commands.showDecodedData, target);
       return;
     }
-    if (
-      picked?.needsType &&
-      !(await (await import('./pickMessageType')).pickMessageType(key, decoded.value, etcdPrefixes))
-    ) {
+    if (picked?.needsType && !(await pickMessageType(key, decoded.value, etcdPrefixes))) {
       return;
     }
     const form = picked?.needsEncoding ? await pickEncoding(decoded.value) : picked?.form;

@@ -2,7 +2,7 @@ import { EtcdscopeError } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';
 import { readKey } from '../../../core/keyspace/readKey';
 import type { DecodedValue } from '../../../core/kubernetes';
-import { loadKubernetesThread } from '../../../core/lazy';
+import { decodeContentInThread } from '../../../core/kubernetes/thread';
 import { etcdPrefixesOf } from '../../shared/connections/connection';
 import type { Services } from '../../shared/services';
 import type { KeyTarget } from '../../shared/targets/keyTarget';
@@ -33,10 +33,6 @@ export async function readDecoded(
   return {
     keyValue,
     plaintext,
-    decoded: await (await loadKubernetesThread()).decodeContentInThread(
-      key,
-      plaintext,
-      etcdPrefixesOf(connections, connectionId),
-    ),
+    decoded: await decodeContentInThread(key, plaintext, etcdPrefixesOf(connections, connectionId)),
   };
 }

@@ -1,14 +1,15 @@
 /** Renders a value in a format that is not its default. These documents are read-only. */
+
 import * as l10n from '@vscode/l10n';
 import { maxShown, type ObjectForm } from '../../../capabilities/values/documentFormat';
 import { bytesFromText } from '../../../core/base/bytes';
 import type { DecodedValue } from '../../../core/kubernetes';
 import { readStructure } from '../../../core/kubernetes/protobuf/structure';
-import { structureLines } from '../../../core/kubernetes/render/renderStructure';
+import { renderHex, structureLines } from '../../../core/kubernetes/render/renderStructure';
 import { binaryLanguage } from '../../../manifest/ids';
 import type { DocumentFormat } from '../../shared/targets/keyUri';
 import type { RenderedValue } from './loadedDocument';
-import { aboutValue, type RenderTools, renderObject } from './renderDocument';
+import { aboutValue, renderObject } from './renderDocument';
 
 /** Maximum number of bytes in a hex dump, whose text is five times as long. */
 const maxDumped = 1024 * 1024;
@@ -31,21 +32,20 @@ export async function renderAs(
   decoded: DecodedValue,
   format: DocumentFormat,
   form: ObjectForm,
-  tools: RenderTools,
 ): Promise<RenderedValue> {
   const about = aboutValue(decoded, false);
   switch (formatsOf(decoded).includes(format) ? format : 'hex') {
     case 'yaml':
     case 'json':
-      return { ...about, ...(await renderObject(decoded, { ...form, language: format as 'yaml' | 'json' }, tools)) };
+      return { ...about, ...(await renderObject(decoded, { ...form, language: format as 'yaml' | 'json' })) };
     case 'structure':
       return { ...about, content: bytesFromText(structureText(decoded)), language: binaryLanguage };
     case 'hex':
-      return { ...about, content: bytesFromText(hexText(decoded, tools)), language: binaryLanguage };
+      return { ...about, content: bytesFromText(hexText(decoded)), language: binaryLanguage };
   }
 }
 
-function hexText({ value }: DecodedValue, { renderHex }: RenderTools): string {
+function hexText({ value }: DecodedValue): string {
   return renderHex(value, { limit: maxDumped });
 }
 

@@ -3,6 +3,8 @@ import { editModeOf } from '../../../capabilities/values/documentFormat';
 import { bytesFromText, emptyBytes } from '../../../core/base/bytes';
 import type { DecodedValue } from '../../../core/kubernetes';
 import { entriesOf, isEditableAsText, type ShownEntry } from '../../../core/kubernetes/dataEntries';
+import { decodeValue } from '../../../core/kubernetes/decodeValue';
+import { textOfBytes } from '../../../core/kubernetes/encode/notation';
 import { invalidJsonAt } from '../../../core/kubernetes/invalidJson';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { guessLanguage } from '../../../core/kubernetes/text/guessLanguage';
@@ -10,8 +12,6 @@ import { binaryLanguage } from '../../../manifest/ids';
 import type { RenderedValue } from './loadedDocument';
 import { hasTooManyBrackets } from './manyBrackets';
 import { aboutValue } from './renderDocument';
-
-type EntryTools = Pick<typeof import('../../../core/kubernetes'), 'decodeValue' | 'textOfBytes'>;
 
 /** Decides how an entry opens: as text only if an editor can show it without losing a byte. */
 export function shownEntry(name: string, bytes: Uint8Array): ShownEntry {
@@ -23,7 +23,6 @@ export function renderDataEntry(
   key: Uint8Array,
   decoded: DecodedValue,
   entry: ShownEntry,
-  { decodeValue, textOfBytes }: EntryTools,
   etcdPrefixes: EtcdPrefixes,
 ): RenderedValue {
   const { name, isBinary } = entry;

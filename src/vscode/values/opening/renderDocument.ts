@@ -9,16 +9,20 @@ import {
 import { bytesFromText } from '../../../core/base/bytes';
 import type { DecodedValue } from '../../../core/kubernetes';
 import { corruptedObjectAt } from '../../../core/kubernetes/corruption';
+import { textOfBytes } from '../../../core/kubernetes/encode/notation';
 import { invalidJsonAt } from '../../../core/kubernetes/invalidJson';
 import { isJsonObject } from '../../../core/kubernetes/json';
 import { layersText } from '../../../core/kubernetes/layers/layer';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { describeRegistryKey } from '../../../core/kubernetes/registryPath';
+import { renderHex } from '../../../core/kubernetes/render/renderStructure';
 import { isHelmConfigMap, isSecretObject } from '../../../core/kubernetes/secrets/secretContent';
 import { mayBeEncodedText } from '../../../core/kubernetes/text/encodedText';
+import { renderInThread } from '../../../core/kubernetes/thread';
 import { binaryLanguage } from '../../../manifest/ids';
 import { nameText, shortened } from '../../../report/messageText';
 import { numberTexts } from '../../../report/numberText';
+import { fromEncoding } from '../../shared/values/textEncoding';
 import { identityMismatches } from '../problems/identityMismatches';
 import type { RenderedValue } from './loadedDocument';
 import { hasTooManyBrackets } from './manyBrackets';
@@ -27,10 +31,6 @@ import { hasTooManyBrackets } from './manyBrackets';
 const maxDumped = 1024 * 1024;
 /** Maximum number of bytes in the hex dump of a value that is too large for a document: enough to identify it. */
 const maxDumpedOfLarge = 256 * 1024;
-
-/** The functions of `core/kubernetes` that rendering requires. */
-export type RenderTools = Pick<typeof import('../../../core/kubernetes'), 'renderYaml' | 'renderHex' | 'textOfBytes'> &
-  Pick<typeof import('../../../core/kubernetes/thread'), 'renderInThread'> & {};
 
 /**
  * Renders a value as a document: text and JSON exactly as they are stored, a Kubernetes object in the given form, and everything
@@ -42,7 +42,6 @@ export async function renderValue(
   key: Uint8Array,
   decoded: DecodedValue,
   form: ObjectForm,
-  tools: RenderTools,
   etcdPrefixes: EtcdPrefixes,
   notice?: string,
 ): Promise<RenderedValue> {
@@ -61,24 +60,23 @@ export async function renderValue(
     };
   }
   if (value.length > maxShown) {
-    return { ...about, content: bytesFromText(await dump(decoded, tools, maxDumpedOfLarge)), language: binaryLanguage };
+    return { ...about, content: bytesFromText(await dump(decoded, maxDumpedOfLarge)), language: binaryLanguage };
   }
   if (decoded.object !== undefined && isKubernetesObject(decoded)) {
     // Only YAML has comments, which explain what is wrong with a value.
     const language = decoded.problem ? 'yaml' : form.language;
     return {
       ...about,
-      ...(await renderObject(decoded, { ...form, language }, tools, corruption)),
+      ...(await renderObject(decoded, { ...form, language }, corruption)),
       ...(mode === 'object' && { form }),
       mismatches,
     };
   }
-  const asChosen =
-    notice || corruption || !isEditableAsBytes(decoded) ? undefined : await renderChosen(value, form, tools);
+  const asChosen = notice || corruption || !isEditableAsBytes(decoded) ? undefined : await renderChosen(value, form);
   if (asChosen) {
     return { ...about, ...asChosen, form };
   }
-  const text = await dump(decoded, tools, maxDumped, corruption ?? notice ?? encodingNotice(decoded));
+  const text = await dump(decoded, maxDumped, corruption ?? notice ?? encodingNotice(decoded));
   return { ...about, content: bytesFromText(text), language: binaryLanguage };
 }
 
@@ -86,10 +84,8 @@ export async function renderValue(
 async function renderChosen(
   value: Uint8Array,
   { notation, encoding }: ObjectForm,
-  { textOfBytes }: RenderTools,
 ): Promise<Pick<RenderedValue, 'content' | 'isEditable' | 'language'> | undefined> {
   if (encoding) {
-    const { fromEncoding } = await import('../../shared/values/textEncoding');
     const { content, isExact } = await fromEncoding(value, encoding);
     return { content, isEditable: isExact };
   }
@@ -113,18 +109,14 @@ function encodingNotice({ format, value, layers }: DecodedValue): string | undef
 }
 
 /** Returns a rendered value; as a read-only hex dump if VS Code would freeze when it shows the text. */
-export async function withoutManyBrackets(
-  rendered: RenderedValue,
-  decoded: DecodedValue,
-  tools: RenderTools,
-): Promise<RenderedValue> {
+export async function withoutManyBrackets(rendered: RenderedValue, decoded: DecodedValue): Promise<RenderedValue> {
   if (!hasTooManyBrackets(rendered.content)) {
     return rendered;
   }
   const title = l10n.t('VS Code freezes when it shows this many brackets, so this is a hex dump.');
   const notice = l10n.t('To read the value as text, save it to a file.');
   // Without its fields, which can have the brackets.
-  const text = await dump({ format: 'text', value: decoded.value }, tools, maxDumped, notice, title);
+  const text = await dump({ format: 'text', value: decoded.value }, maxDumped, notice, title);
   return { ...aboutValue(decoded, false), content: bytesFromText(text), language: binaryLanguage };
 }
 
@@ -149,7 +141,6 @@ export function aboutValue(
 export async function renderObject(
   decoded: DecodedValue,
   form: ObjectForm,
-  { renderInThread }: RenderTools,
   corruption?: string,
 ): Promise<Pick<RenderedValue, 'content' | 'language' | 'managedFields'>> {
   const { language } = form;
@@ -167,13 +158,7 @@ function hasManagedFields({ object }: DecodedValue): boolean {
   return isJsonObject(object) && isJsonObject(object.metadata) && object.metadata.managedFields !== undefined;
 }
 
-async function dump(
-  decoded: DecodedValue,
-  { renderHex, renderInThread }: RenderTools,
-  limit: number,
-  notice?: string,
-  title = titleOf(decoded),
-): Promise<string> {
+async function dump(decoded: DecodedValue, limit: number, notice?: string, title = titleOf(decoded)): Promise<string> {
   const { value, structure, layers, problem } = decoded;
   const parts = [title];
   if (layers) {

@@ -1,10 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { AtRestValues } from '../../../capabilities/encryption/atRest/atRestValues';
-import { brokenSentence } from '../../../capabilities/values/brokenSentence';
+import { brokenSentence, editProblemSentence } from '../../../capabilities/values';
 import { isObjectKey } from '../../../capabilities/values/documentFormat';
-import { editProblemSentence } from '../../../capabilities/values/editProblemSentence';
-import { encodeDocument, loadCodec } from '../../../capabilities/values/encodeDocument';
+import { encodeDocument } from '../../../capabilities/values/encodeDocument';
 import { reviewWrite } from '../../../capabilities/values/reviewWrite';
 import { bytesFromText } from '../../../core/base/bytes';
 import { RecentMap } from '../../../core/base/collections';
@@ -109,7 +108,6 @@ export class EditCheck implements Disposable {
     this.running.add(id);
     try {
       const stored = await this.storedValue(id, target.connectionId, target.key, base.revision);
-      const codec = { ...(await loadCodec()), toEncoding };
       const isCurrent = () => document.version === version && document.isDirty && !document.isClosed;
       if (stored && isCurrent()) {
         const { isConflict } = stored;
@@ -130,7 +128,7 @@ export class EditCheck implements Disposable {
             : [];
           return remarkDiagnostics(remarks, target.entry ? undefined : text);
         };
-        const found = await encodeDocument(edited, stored.value, codec, etcdPrefixes).then(review, problemsOf);
+        const found = await encodeDocument(edited, stored.value, etcdPrefixes, { toEncoding }).then(review, problemsOf);
         if (isCurrent()) {
           problems.show(uri, found);
         }

@@ -1,8 +1,9 @@
 import type * as vscode from 'vscode';
 import { hasCode } from '../../../core/base/errors';
 import type { FieldPlace, LocatedReferences, Reference } from '../../../core/kubernetes/references';
+import { maxLocated, placeAt, referencesAt } from '../../../core/kubernetes/references';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { loadKubernetesThread } from '../../../core/lazy';
+import { findReferencesInThread } from '../../../core/kubernetes/thread';
 import { etcdPrefixesOf } from '../../shared/connections/connection';
 import type { Services } from '../../shared/services';
 import { type DocumentTarget, targetFromUri } from '../../shared/targets/keyUri';
@@ -23,9 +24,6 @@ interface ParsedDocument {
 /** Returns true for languages that can contain references. Other documents show bytes or plain text, and are not parsed. */
 const isReadable = (languageId: string) => /yaml|json|compose|workflow/.test(languageId);
 
-/** Loads the YAML parser, which the documents of other values than objects do not require. */
-const loadReferences = () => import('../../../core/kubernetes/references');
-
 /** The latest parsed version of each document, kept for as long as VS Code keeps the document. */
 const parsed = new WeakMap<vscode.TextDocument, ParsedDocument>();
 
@@ -40,10 +38,7 @@ export async function referencesAtPosition(
     return undefined;
   }
   const offset = document.offsetAt(position);
-  const [located, { placeAt, referencesAt }] = await Promise.all([
-    parse(document, target, etcdPrefixesOf(connections, target.connectionId)),
-    loadReferences(),
-  ]);
+  const located = await parse(document, target, etcdPrefixesOf(connections, target.connectionId));
   const place = located && placeAt(located, offset);
   const meant = place ? referencesAt(located.references, place) : [];
   return place && meant.length > 0 ? { target, place, references: meant } : undefined;
@@ -61,9 +56,8 @@ export function parse(
     return known.located;
   }
   const text = document.getText();
-  const located = Promise.all([loadReferences(), loadKubernetesThread()]).then(([{ maxLocated }, thread]) =>
-    text.length > maxLocated ? undefined : thread.findReferencesInThread(text, key, etcdPrefixes),
-  );
+  const located =
+    text.length > maxLocated ? Promise.resolve(undefined) : findReferencesInThread(text, key, etcdPrefixes);
   parsed.set(document, { version, located });
   return located;
 }

@@ -3,8 +3,10 @@ import * as vscode from 'vscode';
 import { isPartlyReadable } from '../../../capabilities/sourceGaps';
 import { yieldIfDue } from '../../../core/base/yieldIfDue';
 import type { ObjectUser } from '../../../core/inspection';
+import { objectUsers } from '../../../core/inspection/objectUsers';
+import { decodeValue } from '../../../core/kubernetes/decodeValue';
 import { ObjectText } from '../../../core/kubernetes/editing/objectText';
-import { loadInspection, loadKubernetes, loadKubernetesThread } from '../../../core/lazy';
+import { renderInThread } from '../../../core/kubernetes/thread';
 import { quoted } from '../../../report/keyInput';
 import { withCancellableProgress } from '../../shared/dialogs/progress';
 import type { Services } from '../../shared/services';
@@ -27,7 +29,7 @@ const maxPlaces = 20;
 /** Reads all objects of a cluster, with progress, and returns the fields that refer to one. */
 export async function findUsers(services: Services, target: KeyTarget, signal?: AbortSignal): Promise<FoundUsers> {
   const { connectionId, revision } = target;
-  const [reader, { objectUsers }] = await Promise.all([services.connections.reader(connectionId), loadInspection()]);
+  const reader = await services.connections.reader(connectionId);
   const budget = { pluginCalls: maxPluginCalls };
   const title = l10n.t('Searching for references to {0}', quoted(target.key));
   const found = await withCancellableProgress(title, signal, (report, signal) =>
@@ -52,7 +54,6 @@ export async function findUsers(services: Services, target: KeyTarget, signal?: 
 
 /** Finds the fields in the text in which the object opens. */
 async function locationsIn({ key, value, paths }: ObjectUser, { connectionId, revision }: KeyTarget) {
-  const [{ decodeValue }, { renderInThread }] = await Promise.all([loadKubernetes(), loadKubernetesThread()]);
   const { language, hideManagedFields } = objectSettings();
   const text = new ObjectText(await renderInThread(decodeValue(key, value), language, { hideManagedFields }));
   const uri = uriFromKey({ connectionId, key }, { revision });

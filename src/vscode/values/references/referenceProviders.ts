@@ -2,12 +2,13 @@
  * Provides "Go to Definition" and hovers for fields. Neither connects, because moving the mouse must not cause network
  * connections.
  */
+
 import * as vscode from 'vscode';
 import { openDetails } from '../../../capabilities/keys/objectDetails';
 import { hasCode } from '../../../core/base/errors';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { readKey } from '../../../core/keyspace/readKey';
-import { loadKubernetes } from '../../../core/lazy';
+import { keyScheme } from '../../../manifest/ids';
 import { errorSummary } from '../../../report/errors/errorSentences';
 import { signalOf } from '../../shared/dialogs/progress';
 import type { Services } from '../../shared/services';
@@ -20,7 +21,7 @@ import { type ReferenceState, referenceHover } from './referenceHover';
 const maxRead = 3;
 
 /** Returns links to the documents of the keys that exist. */
-export async function provideDefinition(
+async function provideDefinition(
   services: Services,
   document: vscode.TextDocument,
   position: vscode.Position,
@@ -50,7 +51,7 @@ export async function provideDefinition(
 }
 
 /** Returns a hover with the keys that a field refers to, whether they exist, and details from the metadata of their objects. */
-export async function provideHover(
+async function provideHover(
   services: Services,
   document: vscode.TextDocument,
   position: vscode.Position,
@@ -109,14 +110,7 @@ function describeAll(
       }
       const keyValue = read.includes(item) ? await readKey(reader, key, options) : undefined;
       const details =
-        keyValue &&
-        (await openDetails(
-          { connectionId, key },
-          keyValue.value,
-          { atRest, tools: await loadKubernetes() },
-          reader.etcdPrefixes,
-          options,
-        ));
+        keyValue && (await openDetails({ connectionId, key }, keyValue.value, atRest, reader.etcdPrefixes, options));
       return { reference, state: { kind: 'exists', key, ...(details && { details }) } };
     }),
   );
@@ -152,4 +146,15 @@ function connectedReader({ connections }: Services, { target }: PointedReference
 
 function rangeOf(document: vscode.TextDocument, { place }: PointedReferences): vscode.Range {
   return new vscode.Range(document.positionAt(place.start), document.positionAt(place.end));
+}
+
+/** Registers Go to Definition and the hovers for the references between objects. */
+export function provideReferences(services: Services): vscode.Disposable {
+  const selector = { scheme: keyScheme };
+  return vscode.Disposable.from(
+    vscode.languages.registerDefinitionProvider(selector, {
+      provideDefinition: (...args) => provideDefinition(services, ...args),
+    }),
+    vscode.languages.registerHoverProvider(selector, { provideHover: (...args) => provideHover(services, ...args) }),
+  );
 }

@@ -1,4 +1,5 @@
 /** "Who Uses This?": a code lens and Find All References. Both read all objects, so they run only on request. */
+
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { isObjectKey } from '../../../capabilities/values/documentFormat';
@@ -18,6 +19,7 @@ import type { KeyTarget } from '../../shared/targets/keyTarget';
 import { uriFromKey } from '../../shared/targets/keyUri';
 import { referencesAtPosition, targetOf } from './documentReferences';
 import type { FoundUsers } from './findUsers';
+import { findUsers } from './findUsers';
 
 /** Maximum number of objects whose last result is kept. */
 const maxKept = 50;
@@ -26,7 +28,7 @@ export function showUsers(services: Services): Disposable {
   const results = new RecentMap<string, Omit<FoundUsers, 'locations'>>(maxKept);
   const changes = new vscode.EventEmitter<void>();
   const search = async (target: KeyTarget, signal?: AbortSignal) => {
-    const { locations, ...result } = await (await import('./findUsers')).findUsers(services, target, signal);
+    const { locations, ...result } = await findUsers(services, target, signal);
     results.set(uriFromKey(target, { revision: target.revision }).toString(), result);
     changes.fire();
     return locations;

@@ -1,11 +1,12 @@
 import * as vscode from 'vscode';
 import { isObjectKey, type ObjectForm } from '../../../capabilities/values/documentFormat';
-import { encodeDocument, loadCodec } from '../../../capabilities/values/encodeDocument';
+import { encodeDocument } from '../../../capabilities/values/encodeDocument';
 import { bytesFromText } from '../../../core/base/bytes';
 import type { Disposable } from '../../../core/base/disposable';
 import { hasCode } from '../../../core/base/errors';
+import { decodeValue } from '../../../core/kubernetes/decodeValue';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { loadKubernetesThread } from '../../../core/lazy';
+import { renderInThread } from '../../../core/kubernetes/thread';
 import type { Connections } from '../../shared/connections/connection';
 import { etcdPrefixesOf } from '../../shared/connections/connection';
 import type { KeyTarget } from '../../shared/targets/keyTarget';
@@ -50,9 +51,8 @@ async function completion(
     return [];
   }
   try {
-    const [codec, { renderInThread }] = await Promise.all([loadCodec(), loadKubernetesThread()]);
-    const value = await encodeDocument({ target, content: bytesFromText(text) }, undefined, codec, etcdPrefixes);
-    const completed = await renderInThread(codec.decodeValue(target.key, value), form.language, form);
+    const value = await encodeDocument({ target, content: bytesFromText(text) }, undefined, etcdPrefixes);
+    const completed = await renderInThread(decodeValue(target.key, value), form.language, form);
     const range = new vscode.Range(document.positionAt(0), document.positionAt(text.length));
     return completed === text ? [] : [vscode.TextEdit.replace(range, completed)];
   } catch (error) {

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { brokenSentence } from '../../../capabilities/values/brokenSentence';
+import { brokenSentence } from '../../../capabilities/values';
 import type { EtcdscopeError } from '../../../core/base/errors';
 import { keyText } from '../../../core/keyspace/keyText';
 import { shortened } from '../../../report/messageText';

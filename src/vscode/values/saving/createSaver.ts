@@ -1,4 +1,3 @@
-import { loadCodec } from '../../../capabilities/values/encodeDocument';
 import { reviewWrite } from '../../../capabilities/values/reviewWrite';
 import { connectedSource } from '../../shared/connections/connectedSource';
 import type { Services } from '../../shared/services';
@@ -11,13 +10,13 @@ import { DocumentSaver } from './documentSaver';
 import { presumeForm } from './presumeForm';
 import { type Memory, SaveWarning } from './saveWarning';
 
-/** Creates the saver of this window with its questions to the user. Loaded with the first save. */
+/** Creates the saver of this window with its questions to the user. */
 export function createSaver({ atRest, connections, log }: Services, memory: Memory | undefined): DocumentSaver {
   const warning = new SaveWarning(connections, memory);
   const chooser = new EncryptionChooser(connections);
   return new DocumentSaver({
     askToReplace: createAskToReplace(connections, error => log.error('Reloading a document', error)),
-    loadCodec: async () => ({ ...(await loadCodec()), toEncoding }),
+    toEncoding,
     atRest,
     presumeForm,
     chooseEncryption: (target, change) => chooser.choose(target, change),

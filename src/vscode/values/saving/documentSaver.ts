@@ -6,10 +6,10 @@ import type { AtRestValues, OpenedValue, Protection } from '../../../capabilitie
 import { decrypted } from '../../../capabilities/encryption/atRest/connectionCodec';
 import {
   type DocumentText,
+  type EncodeTools,
   encodeDocument,
   type MergedDocument,
   mergeDocument,
-  type ValueCodec,
 } from '../../../capabilities/values/encodeDocument';
 import { equalBytes } from '../../../core/base/bytes';
 import { EtcdscopeError, hasCode } from '../../../core/base/errors';
@@ -68,7 +68,7 @@ const maxAttempts = 5;
 
 export interface DocumentSaverOptions {
   readonly askToReplace: AskToReplace;
-  loadCodec(): Promise<ValueCodec>;
+  readonly toEncoding?: EncodeTools['toEncoding'];
   readonly atRest: Pick<AtRestValues, 'open' | 'seal'>;
   /** Returns the form of a document's text whose base is unknown. */
   presumeForm(
@@ -191,15 +191,15 @@ export class DocumentSaver {
     stored: Uint8Array | undefined,
     etcdPrefixes: EtcdPrefixes,
   ): Promise<Uint8Array> {
-    const { confirmBrokenText, loadCodec } = this.options;
+    const { confirmBrokenText } = this.options;
     try {
-      return await encodeDocument(text, stored, await loadCodec(), etcdPrefixes);
+      return await encodeDocument(text, stored, etcdPrefixes, this.options);
     } catch (error) {
       if (!hasCode(error, 'edit.invalid') || error.facts.reason !== 'brokenText') {
         throw error;
       }
       await confirmBrokenText(text.target, error);
-      return encodeDocument({ ...text, mayBeBroken: true }, stored, await loadCodec(), etcdPrefixes);
+      return encodeDocument({ ...text, mayBeBroken: true }, stored, etcdPrefixes, this.options);
     }
   }
 
@@ -210,7 +210,7 @@ export class DocumentSaver {
     current: Uint8Array,
     reader: KeyspaceReader,
   ): Promise<MergedDocument | undefined> {
-    const { atRest, loadCodec } = this.options;
+    const { atRest } = this.options;
     const { revision } = base;
     const past = base.value || revision === 0n ? undefined : await readPast(reader, text.target.key, { revision });
     const value = base.value ?? (past === 'compacted' ? undefined : past?.value);
@@ -219,7 +219,7 @@ export class DocumentSaver {
       return undefined;
     }
     try {
-      return await mergeDocument(text, { base: opened.plaintext, current }, await loadCodec(), reader.etcdPrefixes);
+      return await mergeDocument(text, { base: opened.plaintext, current }, reader.etcdPrefixes);
     } catch (error) {
       // The text is valid for the current value, but not for the one that the user edited, for example of a different version.
       if (isEditError(error)) {

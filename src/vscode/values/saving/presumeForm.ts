@@ -1,6 +1,7 @@
 import type { DocumentText } from '../../../capabilities/values/encodeDocument';
+import { decodeContent } from '../../../core/kubernetes/layers/decodeContent';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { loadKubernetes, loadKubernetesThread } from '../../../core/lazy';
+import { textOfMessageInThread } from '../../../core/kubernetes/thread';
 import { loadMessageType } from '../../shared/values/messageTypes';
 
 /**
@@ -13,7 +14,6 @@ export async function presumeForm(
   stored: Uint8Array | undefined,
   etcdPrefixes: EtcdPrefixes,
 ): Promise<Pick<DocumentText, 'form' | 'layers'>> {
-  const [{ decodeContent }, { textOfMessageInThread }] = await Promise.all([loadKubernetes(), loadKubernetesThread()]);
   // The user can have chosen to edit the value as it is stored.
   if (decodeContent(key, content, etcdPrefixes).layers) {
     return {};

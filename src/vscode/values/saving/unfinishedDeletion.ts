@@ -2,16 +2,18 @@
 
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { errorAbout } from '../../../capabilities/keys/errorAbout';
+import { errorAbout } from '../../../capabilities/errorAbout';
 import { isPartlyReadable } from '../../../capabilities/sourceGaps';
 import { bytesFromText, textFromBytes } from '../../../core/base/bytes';
 import { hasCode } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';
 import type { NamespaceContent } from '../../../core/inspection';
+import { namespaceContent } from '../../../core/inspection/namespaceContent';
 import { countKeys } from '../../../core/keyspace/countKeys';
+import { decodeValue } from '../../../core/kubernetes/decodeValue';
+import { hasLostLastFinalizer, hasLostNamespaceFinalizer } from '../../../core/kubernetes/finalizers';
 import { finalizeCommand, objectCommands } from '../../../core/kubernetes/kubectlCommands';
 import { describeStoredKey } from '../../../core/kubernetes/registryObjects';
-import { loadInspection, loadKubernetes } from '../../../core/lazy';
 import { commands } from '../../../manifest/commands';
 import { quoted } from '../../../report/keyInput';
 import { nameText } from '../../../report/messageText';
@@ -55,7 +57,6 @@ async function explain(services: Services, object: SavedObject): Promise<void> {
   if (!described) {
     return;
   }
-  const { decodeValue, hasLostLastFinalizer, hasLostNamespaceFinalizer } = await loadKubernetes();
   const decoded = async ({ key, value }: KeyValue) => {
     const { plaintext } = await services.atRest.open({ connectionId: write.connectionId, key }, value);
     return decodeValue(key, plaintext).object;
@@ -170,7 +171,6 @@ async function contentOf(services: Services, { saved, write }: SavedObject): Pro
   const { connectionId } = write;
   try {
     const reader = await services.connections.reader(connectionId);
-    const { namespaceContent } = await loadInspection();
     const title = l10n.t('Counting the objects in {0}', quoted(saved.key));
     const content = await withCancellableProgress(title, undefined, (_report, signal) =>
       namespaceContent(reader, saved.key, { signal }),

@@ -2,7 +2,7 @@ import { hasEncodedData } from '../../../capabilities/values/documentFormat';
 import { textFromBytes } from '../../../core/base/bytes';
 import type { DecodedValue } from '../../../core/kubernetes';
 import { secretDataOf } from '../../../core/kubernetes/secrets/secretContent';
-import { loadKubernetesThread } from '../../../core/lazy';
+import { packedTextsInThread } from '../../../core/kubernetes/thread';
 
 /** A value in the data of a Secret. */
 export interface SecretEntry {
@@ -24,7 +24,6 @@ export async function secretEntries(decoded: DecodedValue): Promise<readonly Sec
     return undefined;
   }
   const values = secretDataOf(decoded);
-  const { packedTextsInThread } = await loadKubernetesThread();
   const packed = await packedTextsInThread(values.map(([, bytes]) => bytes));
   return values.flatMap(([name, bytes], index) => [
     entryOf(name, bytes),

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { errorAbout } from '../../../capabilities/keys/errorAbout';
+import { errorAbout } from '../../../capabilities/errorAbout';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import type { EtcdStore } from '../../../core/etcd';
 import { keyText } from '../../../core/keyspace/keyText';

@@ -1,16 +1,22 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { type BackupFile, cronFiles, systemdFiles } from '../../../capabilities/backups/schedule/backupFiles';
-import { imageOfEtcd } from '../../../capabilities/backups/schedule/backupScheduleCapability';
-import { type BackupPlan, schedules } from '../../../capabilities/backups/schedule/backupScript';
-import { type ClusterEtcd, cronJobFiles } from '../../../capabilities/backups/schedule/cronJob';
-import { isCluster } from '../../../report/connectionConfiguration';
-import { numberText } from '../../../report/numberText';
-import { readableReader } from '../../shared/connections/connectedSource';
-import { chooseConnection } from '../../shared/dialogs/chooseConnection';
-import { showQuickPick } from '../../shared/dialogs/dialogs';
-import { withCancellableProgress } from '../../shared/dialogs/progress';
-import type { Services } from '../../shared/services';
+import {
+  type BackupFile,
+  type BackupPlan,
+  type ClusterEtcd,
+  cronFiles,
+  cronJobFiles,
+  imageOfEtcd,
+  schedules,
+  systemdFiles,
+} from '../../capabilities/backups';
+import { isCluster } from '../../report/connectionConfiguration';
+import { numberText } from '../../report/numberText';
+import { readableReader } from '../shared/connections/connectedSource';
+import { chooseConnection } from '../shared/dialogs/chooseConnection';
+import { showQuickPick } from '../shared/dialogs/dialogs';
+import { withCancellableProgress } from '../shared/dialogs/progress';
+import type { Services } from '../shared/services';
 
 /** Asks how and when to back up a cluster, and opens the files for it as unsaved documents. */
 export async function scheduleBackups(services: Services, target: unknown): Promise<void> {

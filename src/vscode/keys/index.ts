@@ -1,13 +1,13 @@
-/** Each command runs the function of its name. They load together, with the first of them. */
-
-export { exportKeys } from '../export/exportToFile';
-export { goToKey } from '../search/keys/goToKey';
-export { searchKeys } from '../search/keys/keySearch';
+/** What `register.ts` loads on first use. */
 export { copyToConnection } from './copyToConnection';
 export { deleteKey } from './deleteKey';
 export { deleteKeys } from './deleteKeys';
 export { deletePrefix } from './deletePrefix';
 export { importKeys } from './importKeys';
+export { reportInterruptedChanges } from './interruptedChanges';
+export { setTimeToLive } from './leases/setTimeToLive';
+export { showLeases } from './leases/showLeases';
+export { showLocks } from './leases/showLocks';
 export { newKey } from './newKey';
 export { openKey } from './openKey';
 export { duplicateKey, renameKey } from './renameKey';

@@ -1,0 +1,12 @@
+/** The capabilities of this subject, and what `src/vscode/access` uses of their parts. */
+export { type AccessReport, accessCapability, grantsOf } from './accessCapability';
+export {
+  addUserCapability,
+  enableCapability,
+  grantCapability,
+  grantRoleCapability,
+  passwordCapability,
+  revokeCapability,
+  revokeRoleCapability,
+} from './accessChanges';
+export { root } from './permissionTexts';

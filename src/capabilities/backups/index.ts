@@ -1,0 +1,17 @@
+/** The capabilities of this subject, and what `src/vscode/backups` uses of their parts. */
+export {
+  examineCluster,
+  isDataDirectory,
+  restoreGuideCapability,
+  restoreGuideOf,
+} from './restoreGuide/restoreGuideCapability';
+export { type ClusterRestoreGuide, type DamagedCluster, restoreGuideView } from './restoreGuide/restoreGuideView';
+export { type RestoreSystem, usualDataDirectory } from './restoreGuide/restoreSteps';
+export { ageText, type SavedResult, savedText } from './save/savedSnapshotText';
+export { membersToSaveFrom, saveAndAudit, saveSnapshotCapability } from './save/saveSnapshotCapability';
+export { type BackupFile, cronFiles, systemdFiles } from './schedule/backupFiles';
+export { backupScheduleCapability, imageOfEtcd } from './schedule/backupScheduleCapability';
+export { type BackupPlan, schedules } from './schedule/backupScript';
+export { type ClusterEtcd, cronJobFiles } from './schedule/cronJob';
+export { type Status, snapshotStatusCapability } from './status/snapshotStatusCapability';
+export { statusActions } from './status/statusReport';

@@ -1,0 +1,3 @@
+/** The capabilities of this subject. */
+export { getCapability } from './getCapability';
+export { listCapability } from './listCapability';

@@ -1,0 +1,4 @@
+/** What the front ends load to decrypt and encrypt values. */
+export { ConnectionVaults } from './connectionVaults';
+export { openAtRest } from './openAtRest';
+export { readConfiguration } from './readConfiguration';

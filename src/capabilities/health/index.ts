@@ -1,0 +1,20 @@
+/** The capabilities of this subject, and what `src/vscode/health` uses of their parts. */
+export { healthCapability } from './checks/healthCapability';
+export {
+  type HealthOutcome,
+  isAnyMemberDown,
+  type OutdatedReason,
+  storesKubernetes,
+  takenAtOf,
+  verdictOf,
+} from './checks/healthOutcome';
+export { healthSummary } from './checks/healthSummary';
+export { verdictReason, verdictWord } from './checks/healthVerdict';
+export { type CheckView, checkViews, securityChecks, threatsToService, type Wording } from './checks/healthView';
+export { isThresholdName, parseThresholds, type ThresholdProblem } from './checks/thresholdSetting';
+export { loadCapability } from './load/loadCapability';
+export { type ClusterView, clusterView, type KnownMember } from './members/dashboardView';
+export { inOrderOfNames, memberKey, memberName } from './members/memberFacts';
+export { membersCapability } from './members/membersCapability';
+export { memberText, statusJson } from './members/statusJson';
+export { type ClusterKnowledge, overviewView } from './overview/overviewView';

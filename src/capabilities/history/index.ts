@@ -1,0 +1,18 @@
+/** The capabilities of this subject, and what `src/vscode/history` uses of their parts. */
+export { blameCapability } from './blame/blameCapability';
+export { historyCapability } from './historyCapability';
+export { unusedFileNotes } from './joinFiles';
+export { keyHistory } from './keyHistory';
+export { readTimes } from './readTimes';
+export { readRevisionDetails } from './revisionDetails';
+export {
+  changedFields,
+  isRevisionRow,
+  isStatusRow,
+  type RevisionRow,
+  recordedTime,
+  revisionRows,
+  type SourcedRevision,
+} from './revisionRow';
+export { type StoryInput, whatChangedCapability } from './whatChanged/whatChangedCapability';
+export { type Story, whatChangedView } from './whatChanged/whatChangedView';

@@ -1,0 +1,7 @@
+/** The capabilities of this subject, and what `src/vscode/keys` uses of their parts. */
+export { applyingPlan } from './applyPlan';
+export { deleteCapability } from './deleteCapability';
+export { exportedKeys, importCapability, importTexts } from './importCapability';
+export { type KeyWrites, keyWrites, maxWrittenBytes, type WritingTexts } from './keyWrites';
+export { type LeaseTimes, leaseWords } from './leaseNotes';
+export { recoveryNote } from './recoveryNote';

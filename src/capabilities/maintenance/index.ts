@@ -1,0 +1,44 @@
+/** The capabilities of this subject, and what `src/vscode/maintenance` uses of their parts. */
+export { type Check, checked, checkMembers, etcdUpgradeCapability } from './etcdUpgrade/etcdUpgradeCapability';
+export { etcdUpgradeActions } from './etcdUpgrade/etcdUpgradeView';
+export { kubernetesUpgradeCapability } from './kubernetesUpgrade/kubernetesUpgradeCapability';
+export { nodeRelease } from './kubernetesUpgrade/nodeRelease';
+export { objectsOf, type UpgradeCheck } from './kubernetesUpgrade/upgradeConcerns';
+export { leftoversCapability } from './leftovers/leftoversCapability';
+export { isCorrupted, type LeftoverCheck, leftoverActions, shownEntries } from './leftovers/leftoverView';
+export { type MadePlan, maxPlanAge, type OperationTexts } from './operations/changeOfPlan';
+export {
+  type FreeSpaceChoices,
+  freeSpaceCapability,
+  freeSpaceTexts,
+  makeFreeSpacePlan,
+} from './operations/freeSpaceCapability';
+export { freeSpaceActions } from './operations/freeSpaceView';
+export {
+  type ChangeFacts,
+  collectChangeFacts,
+  memberChangeTexts,
+  promoteMemberCapability,
+  removeMemberCapability,
+} from './operations/memberCapabilities';
+export { memberActions } from './operations/memberChangeView';
+export { changeLabel } from './operations/memberTexts';
+export { type OperationState, operationActions } from './operations/operationView';
+export { historyBounds, type Retention, revisionToKeep } from './operations/retention';
+export {
+  type ChosenSteps,
+  changeOfSteps,
+  compactCapability,
+  defragmentCapability,
+  defragmentSteps,
+  disarmCapability,
+  disarmSteps,
+  factsForSteps,
+  leaderSteps,
+  moveLeaderCapability,
+  possibleLeaders,
+} from './operations/stepCapabilities';
+export { planWarnings, type StepWords, stepView } from './operations/stepTexts';
+export { type EarlierAnalysis, minInterval, type SpaceAnalysis } from './space/spaceAnalysis';
+export { spaceCapability } from './space/spaceCapability';
+export { spaceActions, targetOf } from './space/spaceView';

@@ -1,0 +1,39 @@
+/** The capabilities of this subject, and what `src/vscode/recovery` uses of their parts. */
+export { type ComparedSource, type CompareSourcesOptions, compareKey, compareSources } from './compare/compareSources';
+export {
+  type ComparedConnection,
+  type ComparedPart,
+  type ComparisonRequest,
+  hasTwoPrefixes,
+  isSelected,
+  mappingFrom,
+  type Side,
+} from './compare/comparisonRequest';
+export { diffCapability } from './compare/diffCapability';
+export {
+  DifferenceList,
+  differenceKinds,
+  differenceLines,
+  type ListedDifference,
+  maxListed,
+  noFilter,
+} from './compare/differenceList';
+export { deletedCapability } from './deleted/deletedCapability';
+export { findDeleted, type SearchedHistory } from './deleted/findDeleted';
+export { type ExistingKeys, findExisting, locateDeleted, type SearchedSource } from './deleted/locateDeleted';
+export { lostIn } from './logActivity/logActivity';
+export { logActivityCapability } from './logActivity/logActivityCapability';
+export {
+  browsedRevision,
+  groupsOf,
+  type LogActivityContent,
+  logActivityActions,
+  logActivityView,
+  selectedSpan,
+} from './logActivity/logActivityView';
+export { checkKept, keptVerdict, type RestoredObjects, restoredObjects, settlingTime } from './restore/checkKept';
+export { keyRestoration, readFormerState } from './restore/keyRestoration';
+export { type ComparedKeys, keysRestoration, limitedText, unlistedText } from './restore/keysRestoration';
+export { restoreCapability } from './restore/restoreCapability';
+export { detailLines } from './restore/restoreCheckTexts';
+export { adoptPrefixes } from './restore/restoreSource';

@@ -1,0 +1,4 @@
+/** The capabilities of this subject, and what `src/vscode/search` uses of their parts. */
+export { maxRankedKeys, RankedKeys } from './rankedKeys';
+export { searchCapability } from './searchCapability';
+export { allSearched, unsearchedSentences } from './unsearchedTexts';

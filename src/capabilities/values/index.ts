@@ -1,0 +1,5 @@
+/** The capabilities of this subject, and what `src/vscode/values` uses of their parts. */
+export { brokenSentence } from './brokenSentence';
+export { readDefinition, readNames } from './clusterObjects';
+export { editProblemSentence } from './editProblemSentence';
+export { putCapability } from './putCapability';

@@ -1,0 +1,2 @@
+/** The capabilities of this subject. */
+export { watchCapability } from './watchCapability';

@@ -1,0 +1,3 @@
+/** What loads for a connection through ssh, kubectl or talosctl. */
+export { connectionThroughKubectl, connectionThroughSsh } from './foundConnection';
+export { openRemote } from './openRemote';

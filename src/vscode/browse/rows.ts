@@ -1,0 +1,10 @@
+/** What the tree loads for its first rows. It needs neither the Kubernetes schema nor the commands. */
+export { AllClustersRow } from './allClustersItem';
+export { connectionTooltip } from './connectionTooltip';
+export { drop } from './drop';
+export { expiryNote } from './expiryNote';
+export { keyItem, keyTooltip, prefixItem } from './levelItem';
+export { locateRow, notFoundText } from './locateRow';
+export { conditionItem, extraItem, groupItem, problemItem } from './otherItems';
+export { otherRows, rowsOfScope } from './otherRows';
+export { snapshotItem } from './snapshotItem';

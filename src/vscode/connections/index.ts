@@ -1,0 +1,13 @@
+/** What `register.ts` loads on first use. */
+export {
+  addConnection,
+  connect,
+  disconnect,
+  editConnection,
+  openSettings,
+  removeConnection,
+  renameConnection,
+  retryConnection,
+} from './connectionCommands';
+export { setEncryptionConfiguration, setKmsPlugin } from './encryptionCommands';
+export { exportConnections, importConnections, moveToGroup } from './sharingCommands';

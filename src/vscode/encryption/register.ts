@@ -1,0 +1,57 @@
+import * as vscode from 'vscode';
+import { type Disposable } from '../../core/base/disposable';
+import { commands } from '../../manifest/commands';
+import { memoryKeys, rawBytesScheme, rolloutScheme } from '../../manifest/ids';
+import { onFirstUse, registerCommand } from '../shared/commandRegistry';
+import { registerTabs } from '../shared/panels/registerTabs';
+import type { Services } from '../shared/services';
+
+const load = () => import('.');
+
+/**
+ * Registers the audit of encryption at rest, the raw bytes of a key, and the creation and rollout of EncryptionConfigurations.
+ * @param memory Stores the results of audits and the rollouts for the next window.
+ */
+export function register(services: Services, memory: vscode.Memento): Disposable {
+  const createAudits = async () => {
+    const [{ Audits, VerdictMemory }, status] = await Promise.all([load(), services.clusterStatus()]);
+    return new Audits(services, status, new VerdictMemory(memory));
+  };
+  const createRollouts = async () => {
+    const { KeyRollouts, RolloutMemory } = await load();
+    return new KeyRollouts(services, new RolloutMemory(memory));
+  };
+  const audits = registerTabs(services, 'encryptionAudit', createAudits, {
+    auditEncryption: (tabs, target) => tabs.audit(target),
+    showEncryptionAudit: (tabs, target) => tabs.show(target),
+  });
+  const rawBytesChanges = new vscode.EventEmitter<vscode.Uri>();
+  const rawBytes = onFirstUse(async () => new (await load()).RawBytes(services, uri => rawBytesChanges.fire(uri)));
+  return vscode.Disposable.from(
+    audits,
+    services.connections.onDidChangeState(({ configuration, state }) => {
+      if (state.kind === 'connected' && memory.get(memoryKeys.encryptionVerdicts) !== undefined) {
+        audits.load().then(
+          tabs => tabs.showSaved(configuration),
+          error => services.log.error('Showing the verdict of an earlier audit', error),
+        );
+      }
+    }),
+    rawBytes,
+    rawBytesChanges,
+    vscode.workspace.registerTextDocumentContentProvider(rawBytesScheme, {
+      onDidChange: rawBytesChanges.event,
+      provideTextDocumentContent: async (uri, token) => (await rawBytes.get()).provide(uri, token),
+    }),
+    registerCommand(services, commands.showRawBytes, async target => (await rawBytes.get()).show(target)),
+    registerTabs(services, 'keyRollout', createRollouts, {
+      rotateEncryptionKey: (tabs, target) => tabs.rotate(target),
+    }),
+    registerCommand(services, commands.createEncryptionConfiguration, async () => {
+      await (await load()).createConfiguration(services);
+    }),
+    vscode.workspace.registerTextDocumentContentProvider(rolloutScheme, {
+      provideTextDocumentContent: async uri => (await load()).textOfRollout(uri),
+    }),
+  );
+}

@@ -1,0 +1,3 @@
+/** What `register.ts` loads on first use. */
+export { exportManifests } from './exportManifests';
+export { exportKeys } from './exportToFile';

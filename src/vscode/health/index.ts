@@ -1,0 +1,4 @@
+/** What `register.ts` loads on first use. */
+
+export { Dashboards } from './dashboard/dashboards';
+export { Overviews } from './overviews';

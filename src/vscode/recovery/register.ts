@@ -1,0 +1,44 @@
+import * as vscode from 'vscode';
+import { type Disposable } from '../../core/base/disposable';
+import { commands } from '../../manifest/commands';
+import { onFirstUse, registerCommand, registerCommands } from '../shared/commandRegistry';
+import { registerReport } from '../shared/panels/registerTabs';
+import type { Services } from '../shared/services';
+
+const load = () => import('.');
+
+/** Each runs the method of its name. */
+const comparisonCommands = [
+  'compareWith',
+  'compareSelected',
+  'openDifference',
+  'restoreKey',
+  'restoreKeys',
+  'copyToLeft',
+  'copyToRight',
+  'restoreFrom',
+  'showDeletedKeys',
+  'exportDifferenceManifests',
+  'restoreRevision',
+  'refreshComparison',
+  'swapComparison',
+  'filterDifferences',
+  'filterDifferenceKinds',
+  'clearDifferenceFilter',
+  'exportDifferences',
+  'clearComparison',
+] as const;
+
+/** Registers the commands that compare two states, find deleted keys, read a write-ahead log and restore keys. */
+export function register(services: Services): Disposable {
+  const comparisons = onFirstUse(async () => new (await load()).Comparisons(services));
+  return vscode.Disposable.from(
+    comparisons,
+    registerCommands(services, comparisonCommands, async (name, target, selected) =>
+      (await comparisons.get())[name](target, selected),
+    ),
+    registerCommand(services, commands.openLog, async file => (await load()).openLog(services, file)),
+    registerReport(services, 'showTimeline', 'timeline', async () => (await load()).logActivityPage(services)),
+    registerReport(services, 'recoverDeletedKeys', 'recovery', async () => (await load()).recoveryKind(services)),
+  );
+}

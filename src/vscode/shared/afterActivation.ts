@@ -1,0 +1,7 @@
+/** What every window needs soon, but activation does not wait for. */
+export { ClusterStatus } from './connections/clusterStatus';
+export { ConfigurationProblemNotice } from './connections/configurationProblemNotice';
+export { cleanUp } from './earlierWindows';
+export { IncidentJournal } from './incidentJournal';
+export { watchFile } from './watchFile';
+export { RecentWrites } from './writes/recentWrites';

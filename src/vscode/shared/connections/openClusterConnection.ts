@@ -1,0 +1,35 @@
+import type * as vscode from 'vscode';
+import { openEtcd } from '../../../core/etcd';
+import { createOpenConnection } from '../../../sources/openConnection';
+import type { OpenConnection } from '../../../sources/openedConnection';
+import type { Log } from '../log';
+import { callTimeoutSeconds } from '../settings';
+import type { ConnectionSecrets } from './connectionSecrets';
+import { remoteTools } from './remotePrompts';
+import { keepClock } from './savedClock';
+import { askSecret, confirmUnencrypted, offerToStore } from './secretPrompts';
+
+interface WindowParts {
+  readonly log: Log;
+  readonly secrets: ConnectionSecrets;
+  readonly globalState: vscode.Memento;
+}
+
+/** Connects to a live cluster, with the questions and the storages of this window. Loading this file loads gRPC. */
+export async function openClusterConnection(
+  { log, secrets, globalState }: WindowParts,
+  ...[configuration, options]: Parameters<OpenConnection>
+): ReturnType<OpenConnection> {
+  const store: ConnectionSecrets['store'] = (owner, kind, secret) =>
+    secrets.store(owner, kind, secret).catch(error => log.error(`Storing the ${kind} of ${owner.id}`, error));
+  const open = createOpenConnection({
+    openEtcd,
+    secrets,
+    askSecret,
+    maySendPassword: (checked, mayAsk) => confirmUnencrypted(secrets, store, checked, mayAsk),
+    onSecretProved: (proved, kind, secret) => void offerToStore(secrets, store, proved, kind, secret),
+    callTimeoutSeconds,
+    remoteTools: async remote => remoteTools(remote, log, secrets, store),
+  });
+  return keepClock(globalState, configuration.id, await open(configuration, options));
+}
