@@ -7,7 +7,8 @@
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { context } from 'esbuild';
+import { build as buildOnce, context } from 'esbuild';
+import { mergeChunks } from './mergeChunks.mjs';
 import { thirdPartyNotices } from './thirdPartyNotices.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -68,6 +69,9 @@ const bundle = {
   alias: { 'jsonc-parser': 'jsonc-parser/lib/esm/main.js' },
 };
 
+/** With the threads and the panels, the package must have at most 100 JavaScript files. The first connection waits for gRPC. */
+const chunkLimits = { maxFiles: 88, lean: ['src/core/etcd/index.ts'] };
+
 const commonJsNames =
   "import{createRequire as requireFrom}from'node:module';const require=requireFrom(import.meta.url),__dirname=import.meta.dirname,__filename=import.meta.filename;";
 
@@ -103,7 +107,7 @@ const core = {
 };
 
 /**
- * What a thread of core/snapshot runs, wherever the rest of that room was bundled to: it is looked for by this name, and
+ * The code of the threads of core/snapshot. It is found by this name, wherever the rest of that folder was bundled to, and
  * loads nothing else. @type {import('esbuild').BuildOptions}
  */
 const snapshotThread = {
@@ -166,7 +170,7 @@ function tests() {
   ];
 }
 
-/** Removes the banner from files that do not use it. Activation reads more than 30 files. @param {string[]} names */
+/** Removes the banner from files that do not use it. @param {string[]} names */
 function removeUnusedBanners(names) {
   for (const name of names.filter(output => output.endsWith('.mjs'))) {
     const code = readFileSync(join(root, name), 'utf8').slice(commonJsNames.length);
@@ -232,6 +236,11 @@ cpSync(join(root, 'node_modules/etcd3/proto'), join(root, 'proto'), { recursive:
 // What Explore a Sample Cluster opens.
 cpSync(join(root, 'test/fixtures/kubernetes-a/snapshot.db.gz'), join(root, 'dist/sample-cluster.db.gz'));
 cpSync(join(root, 'test/fixtures/incidents/bad-rollout.tar.gz'), join(root, 'dist/sample-incident.tar.gz'));
+
+if (production) {
+  const { metafile } = await buildOnce({ ...extension, write: false });
+  extension.plugins = [mergeChunks(metafile, extension, chunkLimits), ...extension.plugins];
+}
 
 const bundled = new Set();
 for (const options of [

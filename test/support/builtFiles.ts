@@ -1,4 +1,5 @@
 /** Which files of a production build load which, from what scripts/build.mjs records. */
+import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { repositoryRoot } from './repositoryRoot';
@@ -31,11 +32,18 @@ export function loadedWith(outputs: Outputs, entry: string): readonly string[] {
   return [...loaded];
 }
 
+/** Returns the source files that are loaded with a file of the extension. */
+export function inputsLoadedWith(outputs: Outputs, entry: string): readonly string[] {
+  return loadedWith(outputs, entry).flatMap(name => Object.keys(outputs[name]?.inputs ?? {}));
+}
+
 export function readOutputs(build = repositoryRoot): Outputs {
   return JSON.parse(readFileSync(join(build, 'dist/extension.meta.json'), 'utf8'));
 }
 
 /** Returns the file that an `import()` of this name became. */
 export function fileOfPart(outputs: Outputs, part: string): string {
-  return Object.keys(outputs).find(name => name.startsWith(`dist/${part}-`)) ?? '';
+  const file = Object.keys(outputs).find(name => name.startsWith(`dist/${part}-`));
+  assert.ok(file, `The build has no part '${part}'.`);
+  return file;
 }

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { fileOfPart, loadedWith, readOutputs } from '../../support/builtFiles';
+import { fileOfPart, inputsLoadedWith, loadedWith, readOutputs } from '../../support/builtFiles';
 import { repositoryRoot } from '../../support/repositoryRoot';
 import { skip } from '../../support/skip';
 import { readZipDirectory, type ZipEntry } from './zipDirectory';
@@ -136,21 +136,28 @@ describe('the package that users install', () => {
     assert.ok(size < 100 * kilobyte, `${size} bytes in ${loaded.join(', ')}`);
   });
 
-  it('keeps gRPC and the Kubernetes schema for first use', () => {
-    const names = files.map(file => file.name);
-    for (const part of ['etcd', 'kubernetes']) {
-      assert.ok(
-        names.some(name => name.startsWith(`dist/${part}-`)),
-        part,
+  it('has at most 100 JavaScript files', () => {
+    const count = files.filter(({ name }) => /\.[cm]?js$/.test(name)).length;
+    assert.ok(count <= 100, `${count} files`);
+  });
+
+  it('keeps gRPC and the Kubernetes schema for first use, and draws the first rows without the schema', () => {
+    const outputs = readOutputs();
+    const heavyParts = (file: string) =>
+      ['grpc-js', 'schema.generated'].filter(part =>
+        inputsLoadedWith(outputs, file).some(input => input.includes(part)),
       );
+    assert.deepEqual(heavyParts('dist/extension.mjs'), []);
+    assert.deepEqual(heavyParts('dist/etcdscope.mjs'), []);
+    for (const part of ['afterActivation', 'levelPages', 'rows']) {
+      assert.deepEqual(heavyParts(fileOfPart(outputs, part)), [], part);
     }
+    assert.deepEqual(heavyParts(fileOfPart(outputs, 'openClusterConnection')), ['grpc-js']);
   });
 
   it('loads what reads the history and walks over values with the first call that needs it', () => {
     const outputs = readOutputs();
-    const inputs = loadedWith(outputs, fileOfPart(outputs, 'etcd')).flatMap(name =>
-      Object.keys(outputs[name]?.inputs ?? {}),
-    );
+    const inputs = inputsLoadedWith(outputs, fileOfPart(outputs, 'etcd'));
     assert.deepEqual(
       inputs.filter(input => /\/(etcdStore|pastEvents|walkValues)\.ts$/.test(input)),
       ['src/core/etcd/etcdStore.ts'],
@@ -160,9 +167,7 @@ describe('the package that users install', () => {
   it('loads etcd3 with the first call that needs it, not with the first connection', () => {
     const outputs = readOutputs();
     const packagesOf = (part: string) => {
-      const inputs = loadedWith(outputs, fileOfPart(outputs, part)).flatMap(name =>
-        Object.keys(outputs[name]?.inputs ?? {}),
-      );
+      const inputs = inputsLoadedWith(outputs, fileOfPart(outputs, part));
       return ['@grpc/grpc-js', 'etcd3', 'protobufjs'].filter(name =>
         inputs.some(input => input.includes(`node_modules/${name}/`)),
       );
