@@ -16,15 +16,36 @@ describe('the documentation', () => {
     const size = (path: string) => statSync(join(repositoryRoot, path)).size;
     assert.ok(inDocs('').reduce((sum, name) => sum + size(`docs/${name}`), 0) <= 4_000_000);
     assert.ok(size('CHANGELOG.md') <= 5000);
+    assert.ok(size('CONTRIBUTING.md') <= 6000);
+    assert.ok(size('docs/architecture.md') <= 12_000);
   });
 
   it('links only to files that exist', () => {
-    const broken = ['README.md', ...inDocs('.md').map(name => `docs/${name}`)].flatMap(page =>
+    const broken = ['README.md', 'CONTRIBUTING.md', ...inDocs('.md').map(name => `docs/${name}`)].flatMap(page =>
       [...read(page).matchAll(/\]\(([\w./-]+)[#)]/g)]
         .filter(([, link = '']) => !existsSync(join(repositoryRoot, dirname(page), link)))
         .map(([, link]) => `${page}: ${link}`),
     );
     assert.deepEqual(broken, []);
+  });
+
+  it('names only sources that exist', () => {
+    const missing = ['CONTRIBUTING.md', 'docs/architecture.md'].flatMap(page =>
+      [...read(page).matchAll(/`([\w/.]+\/(?:[\w.]+\.ts)?)`/g)]
+        .map(([, path = '']) => path)
+        .filter(path => !['', 'src'].some(top => existsSync(join(repositoryRoot, top, path)))),
+    );
+    assert.deepEqual(missing, []);
+  });
+
+  it('has a page for each subject', () => {
+    const subjects = readdirSync(join(repositoryRoot, 'src/vscode')).filter(
+      name => !['shared', 'tasks'].includes(name),
+    );
+    assert.deepEqual(
+      subjects.filter(name => !inDocs('.md').includes(`${name}.md`)),
+      [],
+    );
   });
 
   it('begins with a README of at most 80 lines, which has one picture', () => {
