@@ -1,8 +1,7 @@
 /** Runs a tool for an agent. Nothing here can write to a cluster, and every value passes `concealValue`. */
 import { createHmac, randomBytes } from 'node:crypto';
 import { capabilities } from '../capabilities';
-import type { Capability, RunContext } from '../capabilities/capability';
-import { neededSource } from '../capabilities/capability';
+import { type Capability, neededSource, type RunContext } from '../capabilities/capability';
 import type { ClusterChange } from '../capabilities/clusterChange';
 import { inputWords } from '../capabilities/commandText';
 import type { AtRest } from '../capabilities/encryption/atRest/atRestValues';

@@ -1,8 +1,7 @@
 /** What capabilities read: an open cluster, snapshot or write-ahead log. `src/sources` opens them for all front ends. */
 import type { EtcdStore } from '../core/etcd';
 import type { KeyCache } from '../core/keyspace/cache/keyCache';
-import type { KeyspaceReader } from '../core/keyspace/keyspaceReader';
-import { readerAtRevision } from '../core/keyspace/keyspaceReader';
+import { type KeyspaceReader, readerAtRevision } from '../core/keyspace/keyspaceReader';
 import { ReadableKeyspace, WritableKeys } from '../core/keyspace/readableKeyspace';
 import type { SnapshotStore, WriteAheadLog } from '../core/snapshot';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';

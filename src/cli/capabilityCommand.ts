@@ -3,8 +3,7 @@
 import { access, constants } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { type Command, Option } from 'commander';
-import type { Capability, RunContext } from '../capabilities/capability';
-import { neededSource } from '../capabilities/capability';
+import { type Capability, neededSource, type RunContext } from '../capabilities/capability';
 import type { ClusterChange } from '../capabilities/clusterChange';
 import { optionName } from '../capabilities/commandText';
 import type { InputField } from '../capabilities/inputFields';

@@ -3,8 +3,7 @@
 import { Command, CommanderError } from 'commander';
 import { version } from '../../package.json';
 import { capabilities, capabilityNames } from '../capabilities';
-import type { Definitions } from './capabilityCommand';
-import { collect, defineCommand } from './capabilityCommand';
+import { collect, type Definitions, defineCommand } from './capabilityCommand';
 import { complete, completionScript } from './completion';
 import { listConnections } from './listConnections';
 import { exitCodes, type Session } from './session';

@@ -6,8 +6,7 @@ import { parseEndpoints } from '../core/etcd/endpoint';
 import { type ConnectionConfiguration, wayText } from '../report/connectionConfiguration';
 import { shortened } from '../report/messageText';
 import { connectionNamed } from '../sources/settings/connectionNamed';
-import type { UserSettings } from '../sources/settings/userSettings';
-import { readUserSettings } from '../sources/settings/userSettings';
+import { readUserSettings, type UserSettings } from '../sources/settings/userSettings';
 import { UsageError } from './terminal';
 
 export interface SourceOptions {

@@ -1,8 +1,7 @@
 /** The helpers with which commandList.ts says where a command appears. */
 
 import type { CapabilityName } from '../capabilities';
-import type { ContextKey } from './ids';
-import { panels, views } from './ids';
+import { type ContextKey, panels, views } from './ids';
 
 export interface CommandEntry {
   readonly title: string;

@@ -1,7 +1,6 @@
 /** Opens files with the code that VS Code uses, for front ends that ask no questions. */
 
-import type { FileSource } from '../capabilities/source';
-import { snapshotSource, walSource } from '../capabilities/source';
+import { type FileSource, snapshotSource, walSource } from '../capabilities/source';
 import type { LogSources } from '../report/connectionConfiguration';
 import { type FileKind, looksLikeLog, otherKind } from './files/fileKind';
 import { closeFile, type FileOpening, openSnapshotFile } from './files/openFile';

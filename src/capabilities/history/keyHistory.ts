@@ -1,10 +1,8 @@
 import type { CallOptions } from '../../core/base/keyValue';
-import type { KeyHistory } from '../../core/keyspace/history/liveHistory';
-import { liveHistory } from '../../core/keyspace/history/liveHistory';
+import { type KeyHistory, liveHistory } from '../../core/keyspace/history/liveHistory';
 import { readPast } from '../../core/keyspace/readKey';
 import type { Source } from '../source';
-import type { UnusedFiles } from './joinFiles';
-import { joinFiles } from './joinFiles';
+import { joinFiles, type UnusedFiles } from './joinFiles';
 import type { SourcedRevision } from './revisionRow';
 
 export interface JoinedHistory extends KeyHistory, UnusedFiles {

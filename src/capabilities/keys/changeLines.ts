@@ -2,8 +2,7 @@
 
 import * as l10n from '@vscode/l10n';
 import type { DescribedChange } from '../../core/kubernetes/diff/describeChange';
-import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
-import { registryOfKey } from '../../core/kubernetes/registryPath';
+import { type EtcdPrefixes, registryOfKey } from '../../core/kubernetes/registryPath';
 import { changeWords } from '../../report/changeWords';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { quoted } from '../../report/keyInput';

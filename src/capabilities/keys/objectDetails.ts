@@ -3,8 +3,7 @@ import { isReadableAtRest } from '../../core/kubernetes/atRest/atRestLabel';
 import { corruptedObjectAt, looksCutOff } from '../../core/kubernetes/corruption';
 import { decodeValue, decodeValueMetadata } from '../../core/kubernetes/decodeValue';
 import { objectsAt, textAt } from '../../core/kubernetes/json';
-import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
-import { describeRegistryKey } from '../../core/kubernetes/registryPath';
+import { describeRegistryKey, type EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import type { ConnectionKey } from '../../report/connectionConfiguration';
 import type { AtRestValues, OpenOptions } from '../encryption/atRest/atRestValues';
 

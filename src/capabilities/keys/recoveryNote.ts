@@ -1,8 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { KeyValue } from '../../core/base/keyValue';
 import { yieldIfDue } from '../../core/base/yieldIfDue';
-import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
-import { describeRegistryKey, resourceNameOf } from '../../core/kubernetes/registryPath';
+import { describeRegistryKey, type EtcdPrefixes, resourceNameOf } from '../../core/kubernetes/registryPath';
 import type { AppliedChange } from '../../core/writes';
 import { firstNames } from '../../report/firstTexts';
 import { nameText } from '../../report/messageText';

@@ -3,8 +3,7 @@ import { bytesFromText, concatBytes } from '../../core/base/bytes';
 import { type Clues, clueOf } from '../../core/keyspace/cache/cachedPage';
 import { keyPattern, literalParts } from '../../core/keyspace/keyPattern';
 import { keyText } from '../../core/keyspace/keyText';
-import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
-import { describeRegistryKey, type RegistryKey } from '../../core/kubernetes/registryPath';
+import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '../../core/kubernetes/registryPath';
 import { type ObjectQuery, parseObjectQuery } from '../../core/kubernetes/search/objectQuery';
 
 /** How well a key matches: by the kind and the whole name of its object, by its kind and parts of its name, or by parts of its text. */

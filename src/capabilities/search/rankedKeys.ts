@@ -3,8 +3,7 @@ import { yieldIfDue } from '../../core/base/yieldIfDue';
 import type { CachedPage } from '../../core/keyspace/cache/cachedPage';
 import type { CachedReading } from '../../core/keyspace/cache/keyCache';
 import { clipped } from '../../core/keyspace/cache/readCached';
-import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
-import { describeRegistryKey } from '../../core/kubernetes/registryPath';
+import { describeRegistryKey, type EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { type KeyMatch, type KeyQuery, keyQuery } from './keyQuery';
 
 /** The maximum number of keys that are listed for a query. To find others, users enter a longer query. */

@@ -20,8 +20,7 @@ import { type Listed, pageFields, pageOf, pageText } from '../listed';
 import type { Source } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
 import { type KeyQuery, keyQuery } from './keyQuery';
-import type { Unsearched } from './unsearchedTexts';
-import { allSearched, unsearchedSentences } from './unsearchedTexts';
+import { allSearched, type Unsearched, unsearchedSentences } from './unsearchedTexts';
 
 const input = inputOf({
   text: argument(

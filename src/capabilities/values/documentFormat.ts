@@ -1,7 +1,6 @@
 import type { DecodedValue, Notation } from '../../core/kubernetes';
 import type { MessageType } from '../../core/kubernetes/messages/messageType';
-import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
-import { describeRegistryKey } from '../../core/kubernetes/registryPath';
+import { describeRegistryKey, type EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { isHelmConfigMap } from '../../core/kubernetes/secrets/secretContent';
 
 /**

@@ -3,6 +3,7 @@
 import { randomUUID } from 'node:crypto';
 import { bytesFromText, emptyBytes, textFromBytes } from '../../core/base/bytes';
 import { EtcdscopeError } from '../../core/base/errors';
+import { lineEndAt } from '../../core/base/lines';
 import { keyText } from '../../core/keyspace/keyText';
 import type { DecodedValue, LayerKind } from '../../core/kubernetes';
 import { entriesOf, type ShownEntry, withEntry } from '../../core/kubernetes/dataEntries';
@@ -24,7 +25,6 @@ import {
 import type { ConnectionKey } from '../../report/connectionConfiguration';
 import { editModeOf, isObjectKey, type ObjectForm } from './documentFormat';
 import { keepLineEndings } from './lineEndings';
-import { positionOfByte } from './textPosition';
 
 /** The parts of encoding that a caller can provide. */
 export interface EncodeTools {
@@ -244,4 +244,28 @@ function invalid(
   place: Partial<BrokenText> = {},
 ): EtcdscopeError {
   return new EtcdscopeError('edit.invalid', { connectionId, key: keyText(key), reason, ...place });
+}
+
+interface TextPosition {
+  /** One-based. */
+  readonly line: number;
+  /** One-based, in characters as an editor counts them. */
+  readonly column: number;
+}
+
+/** Returns the position of a byte in a UTF-8 text, as an editor counts it: a line ends with `\n`, `\r\n` or a lone `\r`. */
+export function positionOfByte(content: Uint8Array, offset: number): TextPosition {
+  const before = new TextDecoder('utf-8', { ignoreBOM: true }).decode(content.subarray(0, offset));
+  const text = before.replace(/^\ufeff/, '');
+  let line = 1;
+  let start = 0;
+  for (let index = 0; index < text.length; index++) {
+    const length = lineEndAt(text, index);
+    if (length > 0) {
+      index += length - 1;
+      start = index + 1;
+      line++;
+    }
+  }
+  return { line, column: text.length - start + 1 };
 }

@@ -10,8 +10,7 @@ import { connect as connectTls, type DetailedPeerCertificate, type TLSSocket } f
 import { type ErrorFacts, EtcdscopeError } from '../base/errors';
 import { throwIfAborted } from '../base/limiter';
 import { onAbort } from './abort';
-import type { ReachOptions } from './apiServer';
-import { isApiServer } from './apiServer';
+import { isApiServer, type ReachOptions } from './apiServer';
 import type { TlsMaterial } from './tlsMaterial';
 import { addressOf, type Target } from './transport';
 

@@ -1,7 +1,12 @@
 import { throwIfAborted } from '../base/limiter';
 import type { EtcdStore } from '../etcd';
-import type { MemberStanding } from './clusterFacts';
-import { authenticationFacts, compactionFacts, findRevisionGap, hashMembers } from './clusterFacts';
+import {
+  authenticationFacts,
+  compactionFacts,
+  findRevisionGap,
+  hashMembers,
+  type MemberStanding,
+} from './clusterFacts';
 import {
   type AlarmFacts,
   type ClusterFacts,

@@ -1,8 +1,8 @@
 /** What keys and names of resources say about objects, for everything but the tree: `registryPath.ts` loads when VS Code starts. */
 import { textFromBytes } from '../base/bytes';
-import type { EtcdPrefixes } from './registryPath';
 import {
   describeRegistryKey,
+  type EtcdPrefixes,
   knownResources,
   partsOf,
   type RegistryKey,

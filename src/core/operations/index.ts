@@ -13,7 +13,7 @@ export {
 export type { RefusedFlag } from './etcdUpgrade/etcdFlags';
 export { type MemberRecords, readMemberRecords } from './etcdUpgrade/memberRecords';
 export type { MemberChange, MemberStart } from './memberStart';
-export { type Plan, type PlanMember, type PlanStep, type PlanStepKind, votesOf } from './plan';
+export { type Plan, type PlanMember, type PlanStep, votesOf } from './plan';
 export {
   defragmentations,
   dispensableMembers,

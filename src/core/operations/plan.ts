@@ -29,8 +29,6 @@ export type PlanStep =
   | { readonly kind: 'removeMember'; readonly member: bigint }
   | { readonly kind: 'updateMember'; readonly member: bigint; readonly peerUrls: readonly string[] };
 
-export type PlanStepKind = PlanStep['kind'];
-
 export interface PlanMember {
   readonly id: bigint;
   readonly name: string;

@@ -1,8 +1,7 @@
 import type { ClusterFacts, HealthFacts, MemberFacts } from '../health';
 import { wasNotAsked } from '../health/members/quorum';
 import { isSilent } from './conditions';
-import type { MemberChange } from './memberStart';
-import { type MemberStart, startOf } from './memberStart';
+import { type MemberChange, type MemberStart, startOf } from './memberStart';
 import { membersAfter, type Plan, type PlanMember, type PlanStep, votesOf } from './plan';
 
 /** Why a change is not possible. `member` is the one concerned. */

@@ -12,8 +12,7 @@ import { type JobOptions, runJob } from './jobs/runJob';
 import type { KeyIndex } from './keyIndex/keyIndex';
 import type { DamageReport } from './pages/damage';
 import { type DatabaseLayout, hasNewTransaction } from './pages/databaseLayout';
-import type { JobFile } from './pages/fileReads';
-import { loadExactly } from './pages/fileReads';
+import { type JobFile, loadExactly } from './pages/fileReads';
 import { RecordReader } from './recordReader';
 import type { Remnant, RemnantValue } from './survey/remnants';
 

@@ -3,8 +3,7 @@ import { RecentMap } from '../base/collections';
 import type { KeyValue } from '../base/keyValue';
 import type { EtcdStore } from '../etcd';
 import { readAtRestNames } from '../kubernetes/atRest/atRestNames';
-import type { EtcdPrefixes } from '../kubernetes/registryPath';
-import { describeRegistryKey } from '../kubernetes/registryPath';
+import { describeRegistryKey, type EtcdPrefixes } from '../kubernetes/registryPath';
 import {
   changePages,
   type LeftReason,

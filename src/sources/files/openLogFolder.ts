@@ -1,22 +1,22 @@
 import { access, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as l10n from '@vscode/l10n';
-import { removeLeftFolders } from '../../core/base/ownNames';
+import { makeOwnFolder, removeLeftFolders } from '../../core/base/ownNames';
 import { fullPath } from '../../core/base/regularFile';
-import type { WriteAheadLog } from '../../core/snapshot';
+import type { IncrementalBackup, JobOptions, WriteAheadLog } from '../../core/snapshot';
 import { readFormat } from '../../core/snapshot/archive/unpacking';
 import { findIncrements } from '../../core/snapshot/increments/findIncrements';
+import { openIncrements } from '../../core/snapshot/increments/openIncrements';
 import { openWriteAheadLog } from '../../core/snapshot/wal/openWriteAheadLog';
 import type { LogFile } from '../../report/connectionConfiguration';
-import { openBackup } from './openBackup';
 import { type FileOpening, type OpenedFile, stepProgress, withPath } from './openFile';
 import { unpackLog } from './unpackLog';
-import type { UnpackedSnapshot } from './unpackSnapshot';
+import { type UnpackedSnapshot, unpackedAt, unpackSnapshot } from './unpackSnapshot';
 
 /** The maximum number of snapshots in the folder of a log that are read with it. */
 const maxDatabases = 10;
 
-/** The share of the progress bar for unpacking an archive. The rest is for replaying the log. */
+/** The share of the progress bar for unpacking an archive or a full backup. The rest is for replaying the log. */
 const unpackingShare = 0.5;
 
 /**
@@ -78,4 +78,48 @@ async function snapshotsIn(folder: string): Promise<readonly string[] | undefine
     ?.filter(name => name.endsWith('.db'))
     .slice(0, maxDatabases)
     .map(name => join(folder, name));
+}
+
+/**
+ * Opens incremental backups together with the full one before them. What they contain is unpacked below `parent`, and must be removed after
+ * the store is closed.
+ * @throws EtcdscopeError the errors of `unpackSnapshot` and `openIncrements`.
+ */
+export async function openBackup(
+  path: string,
+  { increments, full }: IncrementalBackup,
+  parent: string,
+  { onProgress, signal }: JobOptions,
+): Promise<{ readonly store: WriteAheadLog; readonly unpacked: UnpackedSnapshot }> {
+  const options = signal ? { signal } : {};
+  const isPacked = full !== undefined && (await readFormat(full)).format !== 'database';
+  const database = isPacked
+    ? await unpackSnapshot(full, parent, { ...options, onProgress: share => onProgress?.(share * unpackingShare) })
+    : undefined;
+  const folder = await makeOwnFolder(parent);
+  const values = unpackedAt(folder, folder);
+  const unpacked: UnpackedSnapshot = {
+    path,
+    removeNow: () => {
+      database?.removeNow();
+      values.removeNow();
+    },
+    remove: async () => {
+      await database?.remove();
+      await values.remove();
+    },
+  };
+  try {
+    const file = database?.path ?? full;
+    const backup = { increments, ...(file !== undefined && { full: file }) };
+    const store = await openIncrements(path, backup, {
+      ...options,
+      folder,
+      onProgress: share => onProgress?.(unpackingShare + share * (1 - unpackingShare)),
+    });
+    return { store, unpacked };
+  } catch (error) {
+    await unpacked.remove();
+    throw error;
+  }
 }

@@ -7,8 +7,7 @@ import {
   connectionColors,
   type EtcdPods,
 } from '../../report/connectionConfiguration';
-import type { EndpointProblem } from './endpointInput';
-import { parseEndpoint, type Scheme, schemeOf } from './endpointInput';
+import { type EndpointProblem, parseEndpoint, type Scheme, schemeOf } from './endpointInput';
 
 /** A problem at one place of the setting. Never repeats a value that the user wrote, except the name: it could be a password. */
 export interface ConfigurationProblem {

@@ -1,8 +1,7 @@
 /** Exports and imports connections as a file, for a colleague or a different machine. An imported file is untrusted. */
 import { isRecord } from '../../core/base/isRecord';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
-import type { ConfigurationProblem } from './connectionEntry';
-import { parseEntry } from './connectionEntry';
+import { type ConfigurationProblem, parseEntry } from './connectionEntry';
 
 export type SharedConnection = Omit<ConnectionConfiguration, 'id' | 'connectOnStart'>;
 

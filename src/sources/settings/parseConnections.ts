@@ -1,7 +1,6 @@
 import { isRecord } from '../../core/base/isRecord';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
-import type { ConfigurationProblem } from './connectionEntry';
-import { parseEntry } from './connectionEntry';
+import { type ConfigurationProblem, parseEntry } from './connectionEntry';
 
 export interface ParsedConnections {
   /** In the order of the setting, with unique ids. */

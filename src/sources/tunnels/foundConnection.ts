@@ -3,8 +3,7 @@ import type { ConnectionConfiguration } from '../../report/connectionConfigurati
 import { listEtcdPods, type Scope } from './kubectl';
 import { type FoundEtcd, findOnHost } from './nodeFinder';
 import { findInNamespace } from './podFinder';
-import type { ProgramTools } from './programs';
-import { type Destination, programError } from './programs';
+import { type Destination, type ProgramTools, programError } from './programs';
 
 export interface FindOptions {
   readonly signal?: AbortSignal;

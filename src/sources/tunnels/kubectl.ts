@@ -1,7 +1,6 @@
 /** Pods, Secrets and port forwards through the kubectl program, with the user's own kubeconfig and its plugins. */
 import { EtcdscopeError } from '../../core/base/errors';
-import type { JsonValue } from '../../core/kubernetes/json';
-import { listAt } from '../../core/kubernetes/json';
+import { type JsonValue, listAt } from '../../core/kubernetes/json';
 import type { EtcdPods } from '../../report/connectionConfiguration';
 import {
   checkedName,

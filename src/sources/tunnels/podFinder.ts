@@ -1,7 +1,6 @@
 /** Finds the etcd clusters that run in Kubernetes, and the Secrets with their certificates. Reads no Secret. */
 
-import type { JsonValue } from '../../core/kubernetes/json';
-import { fieldAt, listAt, objectAt } from '../../core/kubernetes/json';
+import { fieldAt, type JsonValue, listAt, objectAt } from '../../core/kubernetes/json';
 import { advertisedUrlOf, getObjects, nameGrammar } from './kubectl';
 import type { FoundEtcd, Reach } from './nodeFinder';
 import { type ProgramTools, textOrEmpty } from './programs';

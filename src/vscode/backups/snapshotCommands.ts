@@ -1,9 +1,11 @@
 import { constants } from 'node:fs';
 import { access } from 'node:fs/promises';
+import { basename, dirname } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { FileSource } from '../../capabilities/source';
 import { EtcdscopeError, hasCode } from '../../core/base/errors';
+import { findIncrements } from '../../core/snapshot/increments/findIncrements';
 import { commands } from '../../manifest/commands';
 import { views } from '../../manifest/ids';
 import { isFile, type LogSources, sourceKind } from '../../report/connectionConfiguration';
@@ -12,11 +14,10 @@ import { shortened } from '../../report/messageText';
 import { type FileKind, looksLikeLog, otherKind } from '../../sources/files/fileKind';
 import type { Connection } from '../shared/connections/connection';
 import { pickConnection } from '../shared/dialogs/chooseConnection';
-import { showErrorMessage, showWarningMessage } from '../shared/dialogs/dialogs';
+import { showErrorMessage, showInformationMessage, showWarningMessage } from '../shared/dialogs/dialogs';
 import { connectionOfActiveTab } from '../shared/panels/openTabs';
 import { isConnectionTarget } from '../shared/targets/keyTarget';
 import { chooseFile, rememberSnapshot } from './chooseFile';
-import { offerLaterChanges } from './laterChanges';
 import { type SnapshotServices, snapshotEntry } from './snapshotEntry';
 
 /** The maximum number of files that one command opens, from a selection in the Explorer or a drop. */
@@ -192,4 +193,18 @@ export async function chooseSnapshot(
       remedies: [[l10n.t('Open Snapshot File…'), commands.openSnapshot]],
     })
   );
+}
+
+/** Says that a full backup is not the newest state if there are incremental ones after it, and offers to open them together. */
+async function offerLaterChanges(path: string): Promise<void> {
+  const backup = /^Full-/.test(basename(path)) ? await findIncrements(dirname(path)) : undefined;
+  const last = backup?.increments.at(-1);
+  if (backup?.full !== path || last === undefined) {
+    return;
+  }
+  const open = l10n.t('Open With Later Changes');
+  const sentence = l10n.t('The incremental backups beside {0} have later changes.', shortened(path));
+  if ((await showInformationMessage(sentence, open)) === open) {
+    await vscode.commands.executeCommand(commands.openSnapshot, vscode.Uri.file(last));
+  }
 }

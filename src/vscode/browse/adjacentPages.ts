@@ -1,6 +1,5 @@
 import { compareBytes } from '../../core/base/bytes';
-import type { LoadedLevel } from './treeNode';
-import { bytesOfNode } from './treeNode';
+import { bytesOfNode, type LoadedLevel } from './treeNode';
 
 export type AdjacentPage = 'previous' | 'next';
 

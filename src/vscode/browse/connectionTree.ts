@@ -15,8 +15,15 @@ import type { LevelChild, LevelCursor } from '../../core/keyspace/level';
 import { isInRange } from '../../core/keyspace/partition';
 import { type AdjacentPage, hasPage } from './adjacentPages';
 import type { PageSource } from './levelPages';
-import type { LoadedLevel, TreeLayout } from './treeNode';
-import { type ConnectionNode, type LevelNode, nodeId, type ParentNode, type PrefixNode } from './treeNode';
+import {
+  type ConnectionNode,
+  type LevelNode,
+  type LoadedLevel,
+  nodeId,
+  type ParentNode,
+  type PrefixNode,
+  type TreeLayout,
+} from './treeNode';
 
 export interface ConnectionTreeOptions extends Pick<PageSource, 'delimiter' | 'readableParts'> {
   /** The revision to show; absent for the current revision. */

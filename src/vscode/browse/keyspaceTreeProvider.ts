@@ -1,8 +1,7 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { isCluster } from '../../report/connectionConfiguration';
-import type { Connection } from '../shared/connections/connection';
-import { etcdPrefixesOf, isKine } from '../shared/connections/connection';
+import { type Connection, etcdPrefixesOf, isKine } from '../shared/connections/connection';
 import type { Services } from '../shared/services';
 import type { AllClustersRow } from './allClustersItem';
 import { connectionItem, isWritable } from './connectionItem';

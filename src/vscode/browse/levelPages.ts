@@ -11,8 +11,7 @@ import { possibleRegistryOf } from '../../core/kubernetes/registryObjects';
 import { registryOfKey } from '../../core/kubernetes/registryPath';
 import type { AdjacentPage } from './adjacentPages';
 import { listTopLevel } from './topLevel';
-import type { LoadedLevel, TreeLayout } from './treeNode';
-import { bytesOfNode, type LevelNode, type ParentNode } from './treeNode';
+import { bytesOfNode, type LevelNode, type LoadedLevel, type ParentNode, type TreeLayout } from './treeNode';
 
 export { rowsOfChildren } from './levelRows';
 

@@ -4,8 +4,7 @@ import { keyText } from '../../core/keyspace/keyText';
 import { shortened } from '../../report/messageText';
 import { pageTowards } from './adjacentPages';
 import type { ConnectionTree } from './connectionTree';
-import type { LoadedLevel } from './treeNode';
-import { bytesOfNode, type LevelNode, type ParentNode } from './treeNode';
+import { bytesOfNode, type LevelNode, type LoadedLevel, type ParentNode } from './treeNode';
 
 /** The position of a key or directory in the tree, or where it would be. */
 export interface RowLocation {

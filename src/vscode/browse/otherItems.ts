@@ -8,14 +8,15 @@ import { nameText, shortened } from '../../report/messageText';
 import { numberText } from '../../report/numberText';
 import type { Connection, Connections } from '../shared/connections/connection';
 import { connectionItem } from './connectionItem';
-import type { GroupNode, Scope } from './treeNode';
 import {
   type ActionNode,
   type ConnectionNode,
+  type GroupNode,
   type LoadMoreNode,
   type NoticeNode,
   nodeId,
   type ProblemNode,
+  type Scope,
 } from './treeNode';
 
 /** Returns the row that shows an error. Loaded on first use, because it includes the messages for all errors. */

@@ -9,8 +9,10 @@ import {
   revisionRows,
   unusedFileNotes,
 } from '../../capabilities/history';
+import { equalBytes } from '../../core/base/bytes';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { hasCode } from '../../core/base/errors';
+import type { EtcdStore } from '../../core/etcd';
 import type { KeyHistory } from '../../core/keyspace/history/liveHistory';
 import { keyText } from '../../core/keyspace/keyText';
 import { isInRange } from '../../core/keyspace/partition';
@@ -23,9 +25,9 @@ import { connectedSource, otherFiles, readableReader } from '../shared/connectio
 import { etcdPrefixesOf } from '../shared/connections/connection';
 import { withCancellableProgress } from '../shared/dialogs/progress';
 import type { Services } from '../shared/services';
+import { followKey } from '../shared/targets/followKey';
 import type { KeyTarget } from '../shared/targets/keyTarget';
 import { loadDescribeChange } from '../shared/values/messageTypes';
-import { HistoryFollower } from './historyFollower';
 import { revisionItem } from './revisionItem';
 
 /** The view below the keyspace that lists the revisions of a single key, newest first. Showing a different key replaces them. */
@@ -235,5 +237,42 @@ function messageOf({ revisions, end }: KeyHistory): string | undefined {
       return revisions[0]?.version === 1n ? undefined : l10n.t('Older revisions were compacted.');
     case 'limit':
       return l10n.t('Older revisions were not searched.');
+  }
+}
+
+interface Watched extends KeyTarget {
+  readonly store: EtcdStore;
+}
+
+/** Watches the key whose history is shown, because other clients write it too. */
+class HistoryFollower implements Disposable {
+  private watched: Watched | undefined;
+  private controller = new AbortController();
+
+  /** @param didChange Called after a change, and whenever there may have been one. */
+  constructor(
+    private readonly services: Pick<Services, 'connections' | 'log'>,
+    private readonly didChange: () => void,
+  ) {}
+
+  /** Watches this key, and no other. Call it again when the connection has a new state. */
+  follow(target: KeyTarget | undefined): void {
+    const store = target && this.services.connections.find(target.connectionId)?.source?.store;
+    const { watched } = this;
+    if (watched && target && watched.store === store && equalBytes(watched.key, target.key)) {
+      return;
+    }
+    this.controller.abort();
+    this.watched = target && store && { ...target, store };
+    if (this.watched) {
+      this.controller = new AbortController();
+      followKey(this.watched, this.controller.signal, this.didChange).catch(error =>
+        this.services.log.error('Watching the key of a history', error),
+      );
+    }
+  }
+
+  dispose(): void {
+    this.follow(undefined);
   }
 }

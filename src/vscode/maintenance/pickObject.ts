@@ -1,7 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { CommandId } from '../../manifest/commands';
-import { commands } from '../../manifest/commands';
+import { type CommandId, commands } from '../../manifest/commands';
 import type { FoundObjects } from '../../report/foundObjects';
 import { shortened } from '../../report/messageText';
 import { numberText } from '../../report/numberText';

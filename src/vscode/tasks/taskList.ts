@@ -1,8 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { CapabilityName } from '../../capabilities';
 import { commandList } from '../../manifest/commandList';
-import type { CommandName } from '../../manifest/commands';
-import { commands } from '../../manifest/commands';
+import { type CommandName, commands } from '../../manifest/commands';
 import type { CommandEntry } from '../../manifest/menuPlaces';
 
 /** A command of package.json as VS Code returns it. A translated title comes with its original. */

@@ -2,8 +2,7 @@ import { bytesFromText } from '../../core/base/bytes';
 import type { WatchEvent } from '../../core/etcd';
 import { keyText } from '../../core/keyspace/keyText';
 import { isLeaseRenewal } from '../../core/kubernetes/diff/leaseRenewal';
-import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
-import { describeRegistryKey } from '../../core/kubernetes/registryPath';
+import { describeRegistryKey, type EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import type { ChangeKind } from '../../protocol/watch';
 
 /** The name of a key in the list. */

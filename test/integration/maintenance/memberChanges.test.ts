@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { dirname, join } from 'node:path';
-import { startCommand } from '../../../src/capabilities/maintenance/operations/startCommand';
+import { startCommand } from '../../../src/capabilities/maintenance/operations/memberChangeView';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { collectMembers } from '../../../src/core/health';
 import {

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { memberChangeView } from '../../../src/capabilities/maintenance/operations/memberChangeView';
-import { startCommand } from '../../../src/capabilities/maintenance/operations/startCommand';
+import { memberChangeView, startCommand } from '../../../src/capabilities/maintenance/operations/memberChangeView';
 import { type MemberChange, planMemberChange } from '../../../src/core/operations';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
 import { healthFacts, memberFacts, metricsFacts, unreachable } from '../../support/healthFacts';

@@ -12,8 +12,7 @@ import type { Capability, SnapshotFile } from '../../capability';
 import { field, inputOf, required } from '../../inputFields';
 import { storesKubernetes } from '../../knownRegistries';
 import { areDifferentClusters } from '../../sameCluster';
-import type { ClusterSource, Source } from '../../source';
-import { snapshotSource } from '../../source';
+import { type ClusterSource, type Source, snapshotSource } from '../../source';
 import { type ClusterRestoreGuide, type DamagedCluster, restoreGuideView } from './restoreGuideView';
 import { restoreSystems, usualDataDirectory } from './restoreSteps';
 

@@ -8,7 +8,9 @@ import type { AuditReport, EncryptionPolicy } from '../../../core/encryption';
 import { policyRuleFor } from '../../../core/encryption/audit/policy';
 import { policyPrefixes } from '../../../core/encryption/audit/policyPrefixes';
 import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
+import { keyText } from '../../../core/keyspace/keyText';
 import type { Registries } from '../../../core/kubernetes/registryPath';
+import { csvFromRows, jsonText } from '../../../report/writers/dataFormats';
 import { authorOfReport } from '../../../report/writers/reportAuthor';
 import type { Capability, DataFormat } from '../../capability';
 import { field, inputOf } from '../../inputFields';
@@ -17,7 +19,6 @@ import { isCorruptedSnapshot } from '../../sourceGaps';
 import { readConfiguration } from '../atRest/readConfiguration';
 import { type AuditedCluster, auditDocument } from './auditDocument';
 import { AuditRun } from './auditRun';
-import { csvOfExport, jsonOfExport } from './exportFormats';
 import { viewOfReport } from './viewOfReport';
 
 /** The resources that must be encrypted, each with the permitted providers: `{ "secrets": ["kms v2"] }`. */
@@ -140,4 +141,25 @@ function registriesFrom(prefixes: readonly string[]): Registries {
   const found = prefixes.map(prefix => posix.join('/', prefix).replace(/\/$/, ''));
   // A key belongs to the first prefix that it has, and one prefix can be inside a different one.
   return { found: found.sort((a, b) => b.length - a.length), isComplete: true };
+}
+
+const csvColumns = ['key', 'resource', 'namespace', 'name', 'state', 'atRest', 'type'] as const;
+
+/** Returns the audit as CSV, one line per object. */
+export function csvOfExport({ rows }: AuditedCluster): string {
+  const lines = rows.map(row => csvColumns.map(column => (column === 'key' ? keyText(row.key) : row[column])));
+  return csvFromRows([csvColumns, ...lines]);
+}
+
+/** Returns the audit as JSON: the report from `core` with keys as text, and the listed objects. */
+export function jsonOfExport({ record, view, report, rows, omitted }: AuditedCluster): string {
+  const audit = {
+    name: record.connection,
+    ...record,
+    verdict: view.verdict,
+    report,
+    objects: rows,
+    omittedObjects: omitted,
+  };
+  return jsonText(audit);
 }

@@ -11,8 +11,7 @@ import { auditEncryption } from '../../../core/encryption/audit/auditEncryption'
 import { configurationDigest } from '../../../core/encryption/configuration/encryptionConfiguration';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { keyText } from '../../../core/keyspace/keyText';
-import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { describeRegistryKey, type Registries } from '../../../core/kubernetes/registryPath';
+import { describeRegistryKey, type EtcdPrefixes, type Registries } from '../../../core/kubernetes/registryPath';
 import { atRestText, expectationOf, type IsExpected, stateOf } from './atRestState';
 import { AuditRows } from './auditRows';
 

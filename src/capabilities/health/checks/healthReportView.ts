@@ -11,8 +11,13 @@ import { type Prose, prose, type ReportFinding, type ReportSection, type ReportV
 import { sentencesOf, withoutPeriod } from '../../../report/sentences';
 import { dateTimeText } from '../../../report/timeText';
 import { goodIfSeen } from '../../../report/verdict';
-import type { OutdatedReason } from './healthOutcome';
-import { type HealthOutcome, type HealthResult, storesKubernetes, type Unreached } from './healthOutcome';
+import {
+  type HealthOutcome,
+  type HealthResult,
+  type OutdatedReason,
+  storesKubernetes,
+  type Unreached,
+} from './healthOutcome';
 import { clusterText, countsText, outdatedText, verdictReasons, verdictWord } from './healthVerdict';
 import { type CheckView, checkViews, type MemberView, type Wording } from './healthView';
 import { absentMembers, codes, memberSection } from './memberTable';

@@ -1,15 +1,16 @@
 import * as l10n from '@vscode/l10n';
 import type { ClusterFacts, MemberFacts, QuorumFacts } from '../../../core/health';
 import { gravestStatus, memberCountStatus, quorumStatus } from '../../../core/health/checks/checkTools';
+import { isLeaderSlow } from '../../../core/health/members/slowLeader';
 import { unreachedPeers } from '../../../core/health/members/unreachedPeers';
 import { levelOfStatus } from '../../../report/levels';
 import { type HistoryView, maxMembers, type NoteView, type QuorumView } from '../../../report/membersView';
 import { numberText, numberTexts, textLanguage } from '../../../report/numberText';
+import { quantityText } from '../../../report/quantityText';
 import { onlyEndpointAdvice, quorumText } from '../../../report/quorumText';
 import { certificateHeadline } from './certificateHeadline';
 import { highestIndexOf, memberKey, memberName, readProblemOf } from './memberFacts';
 import { reachOf, roleOf, roleText } from './memberView';
-import { slowLeaderHeadline } from './slowLeaderHeadline';
 import { levelOf, type ViewContext } from './viewContext';
 
 /**
@@ -271,5 +272,42 @@ function seatOf(member: MemberFacts, context: ViewContext): QuorumView['voters']
     isUp,
     isReachable: member.endpoint !== undefined,
     stateText: isUp ? roleText(role) : reachOf(member, context).reachText,
+  };
+}
+
+/** Milliseconds. A leader that stops for moments delays only some of the reads. */
+const period = 60_000;
+
+/** Returns the headline if the leader delays the reads of all other members, as far as the last minute shows. */
+function slowLeaderHeadline(
+  { members, leader: leaderId, takenAt }: ClusterFacts,
+  history: HistoryView | undefined,
+  { thresholds }: ViewContext,
+): Pick<QuorumView, 'level' | 'sentence' | 'detail' | 'remedy'> | undefined {
+  const leader = members.find(({ id }) => id === leaderId);
+  if (!leader || !history) {
+    return undefined;
+  }
+  const start = history.times.findIndex(time => time > takenAt - period);
+  const readsOf = (member: typeof leader) =>
+    (history.members.find(({ key }) => key === memberKey(member))?.series.readLatency.slice(start) ?? []).filter(
+      latency => latency !== null,
+    );
+  const followers = members
+    .filter(({ id, isLearner, endpoint }) => id !== leaderId && !isLearner && endpoint !== undefined)
+    .map(readsOf);
+  if (start < 0 || !isLeaderSlow(readsOf(leader), followers, thresholds.readLatency)) {
+    return undefined;
+  }
+  return {
+    level: 'warning',
+    sentence: l10n.t('The leader {member} is probably slow: reads at all other members take up to {time}.', {
+      member: memberName(leader),
+      time: quantityText(Math.max(...followers.flat()), 'milliseconds', textLanguage),
+    }),
+    detail: l10n.t(
+      'Followers ask the leader for each linearizable read. Move the leadership to a different member, then check the machine that led before.',
+    ),
+    remedy: 'moveLeader',
   };
 }

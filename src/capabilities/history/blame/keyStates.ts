@@ -10,8 +10,7 @@ import { isEncryptedAtRest } from '../../../core/kubernetes/atRest/atRestNames';
 import type { ObjectState } from '../../../core/kubernetes/blame';
 import { objectState, recordedWrite } from '../../../core/kubernetes/blame/objectState';
 import type { Source } from '../../source';
-import type { RecordedWrite, UnusedFiles } from '../joinFiles';
-import { joinFiles } from '../joinFiles';
+import { joinFiles, type RecordedWrite, type UnusedFiles } from '../joinFiles';
 import { timeOfRevision } from '../revisionTimes';
 
 interface FoundValue {

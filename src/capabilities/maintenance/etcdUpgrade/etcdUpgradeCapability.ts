@@ -1,4 +1,6 @@
 import * as l10n from '@vscode/l10n';
+import { bytesFromText } from '../../../core/base/bytes';
+import { prefixRange } from '../../../core/base/keyValue';
 import type { Shape } from '../../../core/base/shape';
 import type { ClusterFacts } from '../../../core/health';
 import { advisoriesCheckedOn } from '../../../core/health/checks/advisories';
@@ -6,6 +8,9 @@ import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
 import { collectMembers } from '../../../core/health/members/collectMembers';
 import { conditionOf } from '../../../core/health/members/quorum';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
+import { readTogether } from '../../../core/keyspace/limitedReader';
+import { decodeValue } from '../../../core/kubernetes/decodeValue';
+import { isJsonObject, type JsonValue } from '../../../core/kubernetes/json';
 import type { MemberConfiguration, MemberRecords } from '../../../core/operations';
 import { checkEtcdUpgrade } from '../../../core/operations/etcdUpgrade/checkEtcdUpgrade';
 import { textLanguage } from '../../../report/numberText';
@@ -13,7 +18,6 @@ import { dateTimeText } from '../../../report/timeText';
 import type { Capability } from '../../capability';
 import { argument, field, inputOf, required } from '../../inputFields';
 import { type EtcdUpgradeCheck, etcdUpgradeView } from './etcdUpgradeView';
-import { memberPods } from './memberPods';
 
 /** A check with everything that it was made from, so that more can be added. */
 export interface Check extends EtcdUpgradeCheck {
@@ -65,4 +69,35 @@ export function checked({ to, ...known }: Known): Check {
     time: dateTimeText(Date.now(), textLanguage),
     checkedOn: advisoriesCheckedOn,
   };
+}
+
+/** Where kubeadm and OpenShift run etcd. */
+const places = ['pods/kube-system/etcd-', 'pods/openshift-etcd/etcd-'];
+const maxPods = 20;
+
+/**
+ * Returns how the members are started, from the static Pods in which they run: the kubelet copies their manifests to the API server, and
+ * so into etcd itself. Empty if etcd does not run in Pods of the cluster that it serves.
+ * @param registries The prefixes of the API servers, without a trailing slash.
+ * @throws any error of the reader.
+ */
+async function memberPods(
+  reader: KeyspaceReader,
+  registries: readonly string[],
+): Promise<readonly MemberConfiguration[]> {
+  const requests = registries.flatMap(registry =>
+    places.map(place => ({ ...prefixRange(bytesFromText(`${registry}/${place}`)), limit: maxPods })),
+  );
+  const pods = (await readTogether(reader, requests)).flatMap(({ keyValues }) => keyValues);
+  const member = (value: JsonValue | undefined) => (isJsonObject(value) ? value : {});
+  return pods.flatMap(({ key, value }) => {
+    const { metadata, spec } = member(decodeValue(key, value).object);
+    const { name, annotations } = member(metadata);
+    const { containers } = member(spec);
+    const isStatic = 'kubernetes.io/config.mirror' in member(annotations);
+    const own = Array.isArray(containers)
+      ? containers.map(member).find(container => container.name === 'etcd')
+      : undefined;
+    return isStatic && own ? [{ source: String(name), text: JSON.stringify([own.command, own.args, own.env]) }] : [];
+  });
 }

@@ -14,8 +14,7 @@ import {
   type ReportStep,
   type ReportView,
 } from '../../../report/reportView';
-import type { Level } from '../../../report/verdict';
-import { goodIfSeen } from '../../../report/verdict';
+import { goodIfSeen, type Level } from '../../../report/verdict';
 import { obstacleFinding } from './obstacleTexts';
 
 /** What a check before a change of etcd's release found. */

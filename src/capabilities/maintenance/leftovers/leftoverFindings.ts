@@ -9,8 +9,7 @@ import {
   objectCommands,
 } from '../../../core/kubernetes/kubectlCommands';
 import { describeStoredKey } from '../../../core/kubernetes/registryObjects';
-import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { resourceNameOf } from '../../../core/kubernetes/registryPath';
+import { type EtcdPrefixes, resourceNameOf } from '../../../core/kubernetes/registryPath';
 import { counted, keyItems } from '../../../report/foundObjects';
 import { nameText, quotedText } from '../../../report/messageText';
 import { numberText } from '../../../report/numberText';

@@ -2,14 +2,12 @@
 import * as l10n from '@vscode/l10n';
 import type { Plan } from '../../../core/operations';
 import { interruptedRun } from '../../../core/operations/runJournal';
-import type { PlanEvent } from '../../../core/operations/runPlan';
-import { runPlan } from '../../../core/operations/runPlan';
+import { type PlanEvent, runPlan } from '../../../core/operations/runPlan';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import { shortened } from '../../../report/messageText';
 import type { ReportView } from '../../../report/reportView';
 import type { Capability, RunContext } from '../../capability';
-import type { ChangeOutcome } from '../../clusterChange';
-import { type ClusterChange, changeReport } from '../../clusterChange';
+import { type ChangeOutcome, type ClusterChange, changeReport } from '../../clusterChange';
 import type { ClusterSource } from '../../source';
 import { textToType, typingPrompt } from '../../typedConfirmation';
 import type { OperationState, ViewWords } from './operationView';

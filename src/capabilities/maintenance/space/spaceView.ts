@@ -1,8 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { Area, RankedKey, SpaceCause, SpaceReport, Totals } from '../../../core/inspection';
 import { keyText } from '../../../core/keyspace/keyText';
-import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { registryDirectoryName } from '../../../core/kubernetes/registryPath';
+import { type EtcdPrefixes, registryDirectoryName } from '../../../core/kubernetes/registryPath';
 import { counted, gapText } from '../../../report/foundObjects';
 import { nameText } from '../../../report/messageText';
 import { numberText, numberTexts, textLanguage } from '../../../report/numberText';

@@ -2,14 +2,21 @@
 
 import { equalBytes } from '../../../core/base/bytes';
 import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../../core/base/errors';
-import type { CallOptions } from '../../../core/base/keyValue';
-import { prefixRange } from '../../../core/base/keyValue';
-import type { CompareProgress, KeyDifference } from '../../../core/keyspace/compare/compareKeyspaces';
-import { compareKeyspaces, differenceOf } from '../../../core/keyspace/compare/compareKeyspaces';
-import type { PrefixMapping } from '../../../core/keyspace/compare/prefixMapping';
-import { mappedKey, mappedReader, mappedSpans, reversedMapping } from '../../../core/keyspace/compare/prefixMapping';
-import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { isIncompleteAt } from '../../../core/keyspace/keyspaceReader';
+import { type CallOptions, prefixRange } from '../../../core/base/keyValue';
+import {
+  type CompareProgress,
+  compareKeyspaces,
+  differenceOf,
+  type KeyDifference,
+} from '../../../core/keyspace/compare/compareKeyspaces';
+import {
+  mappedKey,
+  mappedReader,
+  mappedSpans,
+  type PrefixMapping,
+  reversedMapping,
+} from '../../../core/keyspace/compare/prefixMapping';
+import { isIncompleteAt, type KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { limitedReader } from '../../../core/keyspace/limitedReader';
 import type { Span } from '../../../core/keyspace/partition';
 import { commonParts } from '../../../core/keyspace/readableKeyspace';

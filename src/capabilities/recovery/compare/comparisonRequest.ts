@@ -1,8 +1,7 @@
 import { equalBytes, startsWithBytes } from '../../../core/base/bytes';
 import { mappedKey, type PrefixMapping, reversedMapping } from '../../../core/keyspace/compare/prefixMapping';
 import { keyText } from '../../../core/keyspace/keyText';
-import type { StoredNamespace } from '../../../core/kubernetes/registryObjects';
-import { isInNamespace } from '../../../core/kubernetes/registryObjects';
+import { isInNamespace, type StoredNamespace } from '../../../core/kubernetes/registryObjects';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 
 /** One side of a comparison. */

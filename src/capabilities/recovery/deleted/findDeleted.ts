@@ -2,8 +2,12 @@
 
 import type { CallOptions } from '../../../core/base/keyValue';
 import type { CompareProgress } from '../../../core/keyspace/compare/compareKeyspaces';
-import type { DeletedKey, Deletion } from '../../../core/keyspace/history/deletedKeys';
-import { deletedKeys, keysDeletedLater } from '../../../core/keyspace/history/deletedKeys';
+import {
+  type DeletedKey,
+  type Deletion,
+  deletedKeys,
+  keysDeletedLater,
+} from '../../../core/keyspace/history/deletedKeys';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { limitedReader } from '../../../core/keyspace/limitedReader';
 import { isReadable } from '../../../core/keyspace/readableKeyspace';

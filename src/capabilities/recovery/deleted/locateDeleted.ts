@@ -9,13 +9,11 @@ import { keyText } from '../../../core/keyspace/keyText';
 import { searchKeys } from '../../../core/keyspace/searchKeys';
 import { isShortLived } from '../../../core/kubernetes/registryObjects';
 import { prefixesOfSources } from '../../knownRegistries';
-import type { ClusterRelation } from '../../sameCluster';
-import { areSameClusters, relationOf } from '../../sameCluster';
+import { areSameClusters, type ClusterRelation, relationOf } from '../../sameCluster';
 import { keyQuery } from '../../search/keyQuery';
 import type { ClusterSource, FileSource, Source } from '../../source';
 import { readKnownTimes } from '../logActivity/knownTimes';
-import type { FoundDeletion } from './findDeleted';
-import { findDeleted } from './findDeleted';
+import { type FoundDeletion, findDeleted } from './findDeleted';
 
 /** Where deleted keys were searched for, and how many can come back from there. */
 export interface SearchedSource {

@@ -3,8 +3,7 @@ import type { CallOptions } from '../../../core/base/keyValue';
 import { type Delimiters, parentOf } from '../../../core/keyspace/delimiters';
 import type { Deletion } from '../../../core/keyspace/history/deletedKeys';
 import { isShortLived } from '../../../core/kubernetes/registryObjects';
-import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { describeRegistryKey, resourceNameOf } from '../../../core/kubernetes/registryPath';
+import { describeRegistryKey, type EtcdPrefixes, resourceNameOf } from '../../../core/kubernetes/registryPath';
 import type { SnapshotStore, WriteAheadLog } from '../../../core/snapshot';
 import { type KnownTime, readKnownTimes } from './knownTimes';
 

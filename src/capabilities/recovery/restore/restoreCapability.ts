@@ -12,16 +12,14 @@ import { argument, field, inputOf, required } from '../../inputFields';
 import { describing } from '../../keyContent';
 import { type ChangedCluster, writableCluster } from '../../keys/changedCluster';
 import { changeLine } from '../../keys/changeLines';
-import type { Source } from '../../source';
-import { sourceAt } from '../../source';
+import { type Source, sourceAt } from '../../source';
 import { compareSources } from '../compare/compareSources';
 import { isSelected } from '../compare/comparisonRequest';
 import { DifferenceList } from '../compare/differenceList';
 import { findDeleted } from '../deleted/findDeleted';
 import { checkAfterRestoring } from './checkKept';
 import { keyRestoration, readFormerState } from './keyRestoration';
-import type { KeysRestoration } from './keysRestoration';
-import { keysRestoration, limitedText, unlistedText } from './keysRestoration';
+import { type KeysRestoration, keysRestoration, limitedText, unlistedText } from './keysRestoration';
 import { adoptPrefixes, corruptionLines, sidesOf } from './restoreSource';
 
 const input = inputOf({

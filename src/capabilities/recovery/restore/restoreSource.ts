@@ -8,8 +8,7 @@ import type { ChangedCluster } from '../../keys/changedCluster';
 import { prefixesOfSources } from '../../knownRegistries';
 import { areDifferentClusters, areSameClusters } from '../../sameCluster';
 import type { Source } from '../../source';
-import type { SourceGap } from '../../sourceGaps';
-import { sourceGaps } from '../../sourceGaps';
+import { type SourceGap, sourceGaps } from '../../sourceGaps';
 
 /** Returns both sides as `core/writes` takes them. */
 export function sidesOf(cluster: ChangedCluster, { configuration, wholeReader }: Source) {

@@ -8,12 +8,12 @@ import {
   providersOf,
 } from '../configuration/encryptionConfiguration';
 import { findLocalProvider } from '../localProviders';
-import type { PolicyResult } from './auditReport';
 import {
   type AuditFinding,
   type AuditScope,
   type AuditSeverity,
   type EarlierPlaintext,
+  type PolicyResult,
   type UnreadableReason,
   unreadableEvidence,
   wasReadWhole,

@@ -1,7 +1,13 @@
 import { internalRecords, isResourceName } from '../../kubernetes/registryObjects';
 import { groupResourceFrom } from '../configuration/encryptionConfiguration';
-import type { PolicyResult, PolicyRule } from './auditReport';
-import { type AuditScope, type ProviderCount, type ResourceAudit, wasReadWhole } from './auditReport';
+import {
+  type AuditScope,
+  type PolicyResult,
+  type PolicyRule,
+  type ProviderCount,
+  type ResourceAudit,
+  wasReadWhole,
+} from './auditReport';
 
 /**
  * Which resources must be encrypted at rest, and with which providers. Resources are named as in an EncryptionConfiguration:

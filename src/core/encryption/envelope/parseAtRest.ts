@@ -2,10 +2,10 @@ import { bytesFromText } from '../../base/bytes';
 import { atRestPrefix } from '../../kubernetes/atRest/atRestLabel';
 import { type AtRestNames, type NamePlaces, otherNames, readAtRestNames } from '../../kubernetes/atRest/atRestNames';
 import { findLocalProvider, type LocalProviderFacts, localProviders } from '../localProviders';
-import type { EncryptedObject } from './atRestEnvelope';
 import {
   type AtRestEnvelope,
   aesBlockLength,
+  type EncryptedObject,
   type EnvelopePart,
   type EnvelopePartName,
   type EnvelopeProblem,

@@ -1,7 +1,6 @@
 import { throwIfAborted } from '../../base/limiter';
 import type { ClusterMember, EtcdStore, UnusableAddress } from '../../etcd';
-import type { MemberStanding } from '../clusterFacts';
-import { findRevisionGap } from '../clusterFacts';
+import { findRevisionGap, type MemberStanding } from '../clusterFacts';
 import {
   type ClusterFacts,
   type EndpointFacts,

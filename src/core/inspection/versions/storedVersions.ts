@@ -3,8 +3,12 @@ import type { KeyValue } from '../../base/keyValue';
 import type { Summary } from '../../keyspace/cache/cachedPage';
 import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
 import { describeStoredKey } from '../../kubernetes/registryObjects';
-import type { EtcdPrefixes } from '../../kubernetes/registryPath';
-import { describeRegistryKey, type RegistryKey, resourceNameOf } from '../../kubernetes/registryPath';
+import {
+  describeRegistryKey,
+  type EtcdPrefixes,
+  type RegistryKey,
+  resourceNameOf,
+} from '../../kubernetes/registryPath';
 import type { Inspection } from '../inspect';
 import { inspectSummaries, type SummaryCollector, type SummaryOptions } from '../inspectSummaries';
 import { isDirectlyIn } from '../isDirectlyIn';

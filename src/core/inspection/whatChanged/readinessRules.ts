@@ -1,7 +1,6 @@
 /** Finds out why Pods, nodes and other objects are not ready, and why a Service has no endpoints. */
 import type { Write } from '../../keyspace/history/writeHistory';
-import type { JsonObject, JsonValue } from '../../kubernetes/json';
-import { fieldAt, listAt, textAt, timeAt } from '../../kubernetes/json';
+import { fieldAt, type JsonObject, type JsonValue, listAt, textAt, timeAt } from '../../kubernetes/json';
 import { referencesOf } from '../../kubernetes/references/referencesOf';
 import { renewalTime } from './storyClock';
 import { idOf, kindOf, type StoryDraft, type Subject, settle } from './storyDraft';

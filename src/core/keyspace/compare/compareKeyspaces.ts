@@ -4,8 +4,7 @@ import { throwIfAborted } from '../../base/limiter';
 import { addLeases } from '../addLeases';
 import type { KeyspaceReader } from '../keyspaceReader';
 import { ComparedSide, KeySequence, ValueComparison } from './comparedSide';
-import type { KeyNumbers } from './sharedHistory';
-import { hasEqualRevisions, isContradiction, NewestKeys } from './sharedHistory';
+import { hasEqualRevisions, isContradiction, type KeyNumbers, NewestKeys } from './sharedHistory';
 
 export interface CompareOptions extends CallOptions {
   /** Compares only keys with this prefix. Defaults to all keys. */

@@ -9,8 +9,7 @@ import {
   shownPair,
   shownValue,
 } from '../secrets/shownValue';
-import type { FieldChange } from './lineChanges';
-import { changedLines, hasLines, type MatchingBudget, newMatchingBudget } from './lineChanges';
+import { changedLines, type FieldChange, hasLines, type MatchingBudget, newMatchingBudget } from './lineChanges';
 
 export interface FieldChanges {
   /** The most informative fields first. */

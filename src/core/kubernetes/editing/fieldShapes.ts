@@ -1,8 +1,7 @@
 /** What the fields of an object can be: from the schema table for built-in kinds, from its definition for a custom resource. */
 import { withDefaults } from '../create/apiDefaults';
 import { fieldsByName } from '../encode/readObject';
-import type { FieldPath } from '../json';
-import { isJsonObject, type JsonObject, type JsonValue, objectAt, objectsAt } from '../json';
+import { type FieldPath, isJsonObject, type JsonObject, type JsonValue, objectAt, objectsAt } from '../json';
 import { currentDefinition } from '../manifests/currentDefinition';
 import { without } from '../manifests/storedObject';
 import { type FieldType, findKind, findMessage, type MessageType } from '../schema/schema';

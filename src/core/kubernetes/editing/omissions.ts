@@ -1,6 +1,5 @@
 /** Finds what an API server would have added to an edit, and what is missing if the edit is written directly to etcd. */
-import type { FieldPath } from '../json';
-import { equalJson, type JsonObject, objectAt, objectsAt } from '../json';
+import { equalJson, type FieldPath, type JsonObject, objectAt, objectsAt } from '../json';
 import { without } from '../manifests/storedObject';
 
 export interface Omission {

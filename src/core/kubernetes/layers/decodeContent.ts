@@ -1,7 +1,6 @@
 import type { DecodedValue } from '../decodedValue';
 import { decodeValue } from '../decodeValue';
-import type { EtcdPrefixes } from '../registryPath';
-import { describeRegistryKey } from '../registryPath';
+import { describeRegistryKey, type EtcdPrefixes } from '../registryPath';
 import { unpackValue } from './unpackValue';
 
 /**

@@ -1,6 +1,5 @@
 /** Removes what Kubernetes filled into the fields of single kinds, and what refers to objects that no longer exist. */
-import type { JsonObject, JsonValue } from '../json';
-import { objectAt, objectsAt } from '../json';
+import { type JsonObject, type JsonValue, objectAt, objectsAt } from '../json';
 import { yamlText } from '../render/yamlScalar';
 import { fieldsThat, withField, without } from './storedObject';
 

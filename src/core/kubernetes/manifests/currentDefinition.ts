@@ -2,8 +2,7 @@
  * API servers store CustomResourceDefinitions in the form of apiextensions.k8s.io/v1beta1, which they no longer serve since Kubernetes
  * 1.22. Source: k8s.io/apiextensions-apiserver, pkg/apis/apiextensions/v1/conversion.go and defaults.go.
  */
-import type { JsonObject } from '../json';
-import { objectAt, objectsAt } from '../json';
+import { type JsonObject, objectAt, objectsAt } from '../json';
 import { withField, without } from './storedObject';
 
 /** Fields that v1beta1 has once for all versions, and v1 for each. */

@@ -1,7 +1,6 @@
 import { bytesFromText, equalBytes, textFromBytes } from '../../base/bytes';
 import { type FieldPath, isJsonObject, type JsonObject, type JsonValue, textAt } from '../json';
-import type { EtcdPrefixes } from '../registryPath';
-import { describeRegistryKey, registryOfKey } from '../registryPath';
+import { describeRegistryKey, type EtcdPrefixes, registryOfKey } from '../registryPath';
 import { isKnownKind, kindOfResource, type ObjectName, placesOf } from './objectKinds';
 import { type FieldRule, nameFields, objectFields } from './referenceRules';
 

@@ -1,7 +1,6 @@
 import { emptyBytes, textFromBytes } from '../../base/bytes';
 import type { DecodedValue } from '../decodedValue';
-import type { FieldPath } from '../json';
-import { isJsonObject, type JsonValue } from '../json';
+import { type FieldPath, isJsonObject, type JsonValue } from '../json';
 import { decodeContent, isTooLargeToUnpack } from '../layers/decodeContent';
 import { packedTextsOf } from '../layers/packedTexts';
 import { isKubernetesObject, mayHideText, textOfContent } from '../layers/valueText';
@@ -11,7 +10,6 @@ import { isSecretKind, isSecretObject, secretDataOf } from '../secrets/secretCon
 import { containsSecretObject } from '../secrets/secretKeys';
 import { pathText } from '../secrets/shownValue';
 import { type FoundLines, LineMatcher, maxLines } from './lineMatcher';
-import { relevantLines } from './relevantLines';
 import { type FieldQuery, type FoundField, fieldsThatMatch, type ValueQuery } from './valueQuery';
 
 /** Characters of a field and its value. */
@@ -176,4 +174,30 @@ function withValueAt(value: JsonValue, [name, ...rest]: FieldPath, replacement: 
     return value.map((item, index) => (index === name ? withValueAt(item, rest, replacement) : item));
   }
   return isJsonObject(value) ? { ...value, [name]: withValueAt(value[name] ?? null, rest, replacement) } : value;
+}
+
+/** The line that begins a field of the outermost object. */
+const beginsField = /^([\w./-]+):(?:\s|$)/;
+/** A line inside of a field, or an empty one. */
+const isInside = /^(?:\s|$)/;
+
+/**
+ * Returns a YAML text with only the fields of the outermost object that a path can begin with, because parsing the others would take almost
+ * all of the time. The others become empty lines, so that the rest keeps its line numbers. Returns a text in any other layout unchanged.
+ */
+function relevantLines(text: string, path: readonly string[]): string {
+  // Names can contain dots.
+  const names = new Set(path.map((_, index) => path.slice(0, index + 1).join('.')));
+  let isRelevant: boolean | undefined;
+  const lines: string[] = [];
+  for (const line of text.split('\n')) {
+    const name = beginsField.exec(line)?.[1];
+    if (name !== undefined) {
+      isRelevant = names.has(name);
+    } else if (!line.startsWith('#') && (!isInside.test(line) || (isRelevant === undefined && line.trim() !== ''))) {
+      return text;
+    }
+    lines.push(isRelevant ? line : '');
+  }
+  return lines.join('\n');
 }

@@ -1,5 +1,4 @@
-import type { FieldPath } from '../json';
-import { isJsonObject, type JsonValue } from '../json';
+import { type FieldPath, isJsonObject, type JsonValue } from '../json';
 
 /** What to search for in the text of values. */
 export interface TextQuery {

@@ -1,5 +1,4 @@
-import type { EtcdPrefixes } from '../registryPath';
-import { describeRegistryKey } from '../registryPath';
+import { describeRegistryKey, type EtcdPrefixes } from '../registryPath';
 import { namesSecret } from './shownValue';
 
 /**

@@ -1,5 +1,4 @@
-import type { FieldPath, JsonObject } from '../json';
-import { childOf, equalJson, isJsonObject, type JsonValue } from '../json';
+import { childOf, equalJson, type FieldPath, isJsonObject, type JsonObject, type JsonValue } from '../json';
 import type { Refusal, RefusalCode, RefusalFacts, Unchecked, UncheckedReason } from './refusal';
 
 export type ResultType = 'bool' | 'string' | 'map' | 'list';

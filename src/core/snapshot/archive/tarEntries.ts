@@ -3,8 +3,8 @@
  * everything that is not the content of a file: a small compressed archive can contain millions of headers, and headers of any
  * length.
  */
+import { joinBytes } from '../../base/bytes';
 import type { ArchiveEntry } from './archiveEntry';
-import { ByteStream } from './byteStream';
 import { notUnpacked } from './unpacking';
 
 /** A file has one to three headers, and the data directories of a cluster have some hundred files. */
@@ -158,4 +158,45 @@ function paxRecords(bytes: Buffer): ReadonlyMap<string, string> {
     at = end;
   }
   return records;
+}
+
+/** Reads a stream in parts of any length. */
+class ByteStream {
+  private readonly chunks: AsyncIterator<Uint8Array>;
+  private rest: Uint8Array = new Uint8Array(0);
+
+  constructor(source: AsyncIterable<Uint8Array>) {
+    this.chunks = source[Symbol.asyncIterator]();
+  }
+
+  /**
+   * Yields the next bytes in pieces.
+   * @throws EtcdscopeError `snapshot.notUnpacked` with the reason `damaged` if the stream ends before.
+   */
+  async *pieces(bytes: number): AsyncGenerator<Uint8Array, void> {
+    let left = bytes;
+    while (left > 0) {
+      const piece = this.rest.subarray(0, left);
+      this.rest = this.rest.subarray(piece.length);
+      left -= piece.length;
+      if (piece.length > 0) {
+        yield piece;
+      } else {
+        const next = await this.chunks.next();
+        if (next.done) {
+          throw notUnpacked('damaged');
+        }
+        this.rest = next.value;
+      }
+    }
+  }
+
+  /** Returns the next bytes as one array. */
+  async take(bytes: number): Promise<Buffer> {
+    const pieces: Uint8Array[] = [];
+    for await (const piece of this.pieces(bytes)) {
+      pieces.push(piece);
+    }
+    return Buffer.from(joinBytes(pieces).buffer);
+  }
 }

@@ -1,8 +1,8 @@
-import type { FileHandle } from 'node:fs/promises';
-import { mkdir } from 'node:fs/promises';
+import { type FileHandle, mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { pipeline } from 'node:stream';
 import { createUnzip } from 'node:zlib';
+import { type Entry, fromFdPromise, type ZipFile } from 'yauzl';
 import { joinBytes } from '../../base/bytes';
 import { createPrivateFile, openRegularFile } from '../../base/regularFile';
 import { maxSegmentBytes } from '../wal/logFiles';
@@ -10,7 +10,6 @@ import type { ArchiveEntry, ArchiveProgress } from './archiveEntry';
 import { type FileFormat, formatBytes, formatOf } from './fileFormat';
 import { tarEntries } from './tarEntries';
 import { limited, notUnpacked, readFormat, requireSpace, unpackError } from './unpacking';
-import { zipEntries } from './zipEntries';
 
 /** The files of a member that matter to its log, by the end of their path (etcd-io/etcd, server/storage). */
 const memberFiles = {
@@ -161,5 +160,50 @@ class ArchiveNames {
 
   nextSnapshot(): string | undefined {
     return this.snapshots < maxSnapshots ? `${++this.snapshots}.db` : undefined;
+  }
+}
+
+/** As for tar archives: the data directories of a cluster have some hundred files. */
+const maxZipEntries = 20_000;
+
+/**
+ * Yields the entries of a zip file, which k3s and RKE2 write with `--etcd-snapshot-compress`. Reading a file whose content is longer or
+ * shorter than declared ends with an error. Only what is read is unpacked.
+ * @param file Remains open.
+ * @throws EtcdscopeError `snapshot.notUnpacked` with the reason `encrypted`, `unknownMethod`, `tooManyFiles` or `tooLarge`; the errors of
+ * yauzl.
+ */
+async function* zipEntries(file: number, progress: ArchiveProgress): AsyncGenerator<ArchiveEntry, void> {
+  // Without decoding, yauzl accepts any name. No file is written to the path that the archive wants.
+  const archive = await fromFdPromise(file, { autoClose: false, decodeStrings: false });
+  if (archive.entryCount > maxZipEntries) {
+    throw notUnpacked('tooManyFiles');
+  }
+  const unpacked = { bytes: 0 };
+  for await (const entry of archive.eachEntry()) {
+    if (!entry.canDecodeFileData()) {
+      throw notUnpacked(entry.isEncrypted() ? 'encrypted' : 'unknownMethod');
+    }
+    const name = entry.fileNameRaw.toString('utf8');
+    const content = limited(contentOf(archive, entry), unpacked);
+    yield {
+      name,
+      isFile: !name.endsWith('/'),
+      isSparse: false,
+      size: entry.uncompressedSize,
+      modifiedAt: entry.getLastModDate({ timezone: 'UTC' }),
+      content,
+    };
+    await content.return();
+    progress.read += entry.compressedSize;
+  }
+}
+
+async function* contentOf(archive: ZipFile, entry: Entry): AsyncGenerator<Uint8Array, void> {
+  const stream = await archive.openReadStreamPromise(entry);
+  try {
+    yield* stream as AsyncIterable<Uint8Array>;
+  } finally {
+    stream.destroy();
   }
 }

@@ -1,6 +1,5 @@
 import { free } from '../../base/freeMemory';
-import type { GroupedKeys, KeyList, RowGroups } from './keyIndexData';
-import { sharedBytes, sharedWords } from './keyIndexData';
+import { type GroupedKeys, type KeyList, type RowGroups, sharedBytes, sharedWords } from './keyIndexData';
 import type { RowKeys } from './rowKeys';
 import { SortingRoom, sortKeys } from './sortKeys';
 

@@ -1,7 +1,6 @@
 import { EtcdscopeError } from '../../base/errors';
 import type { Page } from '../pages/boltPage';
-import type { KeyList } from './keyIndexData';
-import { sharedBytes, sharedWords } from './keyIndexData';
+import { type KeyList, sharedBytes, sharedWords } from './keyIndexData';
 import { KeyTable } from './keyTable';
 
 /**

@@ -1,6 +1,5 @@
 import { EtcdscopeError } from '../../base/errors';
-import type { IndexPart } from '../keyIndex/keyIndexData';
-import { sharedBytes } from '../keyIndex/keyIndexData';
+import { type IndexPart, sharedBytes } from '../keyIndex/keyIndexData';
 
 /** More than any log has: each row is a change of a key. */
 const maxRows = 2 ** 27;

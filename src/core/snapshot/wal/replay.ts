@@ -2,6 +2,7 @@
  * Applies the requests of a log as a server does (etcd-io/etcd, server/etcdserver/txn and apply, server/lease/lessor.go,
  * server/storage/mvcc). The log has the requests, but not their results and revisions.
  */
+
 import { isMainThread } from 'node:worker_threads';
 import { compareBytes } from '../../base/bytes';
 import { EtcdscopeError } from '../../base/errors';
@@ -17,7 +18,6 @@ import {
 } from './loggedRequest';
 import { earlierRow, type RecordedRows, type ValuePlace } from './recordedRows';
 import { type KeyBytes, ReplayedKeys } from './replayedKeys';
-import { ReplayedLeases } from './replayedLeases';
 
 /** The file of the log that contains a request. */
 export interface RequestSource extends KeyBytes {
@@ -255,4 +255,50 @@ function nextVersion(version: bigint): bigint {
 
 function placeOf({ start, end }: Span, { source }: RequestSource): ValuePlace {
   return { source, position: start, length: end - start };
+}
+
+/** More than any cluster has. */
+const maxLeases = 2 ** 22;
+
+/** The leases of a log, each with the rows whose keys it was attached to. */
+class ReplayedLeases {
+  /** For each lease, the last row that was written with it plus 1; 0 if there is none. */
+  private readonly last = new Map<bigint, number>();
+  /** For each row with a lease, the one before it plus 1. */
+  private readonly before = new Map<number, number>();
+
+  has(lease: bigint): boolean {
+    return this.last.has(lease);
+  }
+
+  grant(lease: bigint): void {
+    if (!this.last.has(lease)) {
+      if (this.last.size === maxLeases) {
+        throw new EtcdscopeError('snapshot.tooLarge', { leases: maxLeases, limit: maxLeases });
+      }
+      this.last.set(lease, 0);
+    }
+  }
+
+  /** Records a row that was written with a lease. */
+  attach(lease: bigint, row: number): void {
+    const before = this.last.get(lease);
+    if (before !== undefined) {
+      this.before.set(row, before);
+      this.last.set(lease, row + 1);
+    }
+  }
+
+  /** Removes a lease. Returns all rows that were written with it, also those whose keys have changed since. */
+  revoke(lease: bigint): readonly number[] {
+    const rows: number[] = [];
+    for (let next = this.last.get(lease) ?? 0; next !== 0; next = this.before.get(next - 1) ?? 0) {
+      rows.push(next - 1);
+    }
+    for (const row of rows) {
+      this.before.delete(row);
+    }
+    this.last.delete(lease);
+    return rows;
+  }
 }

@@ -1,5 +1,4 @@
-import type { JobFile } from '../pages/fileReads';
-import { readInto } from '../pages/fileReads';
+import { type JobFile, readInto } from '../pages/fileReads';
 import { maxSegmentBytes } from './logFiles';
 
 /** Holds the content of one file of the log at a time, because together they are too large. */

@@ -2,14 +2,15 @@
  * Checks restored Kubernetes objects: seconds after they were written, controllers can delete them again, or replace them with new ones. Normal
  * updates, such as those of a status, are no findings.
  */
+
 import { emptyBytes } from '../../base/bytes';
 import { type BatchLimits, batchesOf } from '../../base/collections';
 import { type EtcdscopeError, isEtcdscopeError } from '../../base/errors';
-import type { KeyValue } from '../../base/keyValue';
+import type { CallOptions, KeyValue } from '../../base/keyValue';
 import { throwIfAborted } from '../../base/limiter';
 import { yieldIfDue } from '../../base/yieldIfDue';
 import type { EtcdStore } from '../../etcd';
-import { maxKeyBytesTogether } from '../../keyspace/keyspaceReader';
+import { type KeyspaceReader, maxKeyBytesTogether } from '../../keyspace/keyspaceReader';
 import { keyText } from '../../keyspace/keyText';
 import { readPastKeys } from '../../keyspace/readKey';
 import { decodeValue, isJsonObject } from '../../kubernetes';
@@ -18,9 +19,7 @@ import type { EtcdPrefixes } from '../../kubernetes/registryPath';
 import type { AppliedChange } from '../applyChanges';
 import { isBeingDeleted } from '../beforeDeletion';
 import { readTogether } from '../changePlan';
-import { type GoneKey, lastRevisions } from './lastRevisions';
-import type { CheckOptions } from './lossCauses';
-import { type ExplainedLoss, lossCauses } from './lossCauses';
+import { type CheckOptions, type ExplainedLoss, lossCauses } from './lossCauses';
 import type { ValueCodec } from './valueCodec';
 
 /** What to remember of a restored object until it is checked. */
@@ -68,7 +67,7 @@ const shortLived: ReadonlySet<string> = new Set([
 ]);
 
 /** The keys that are read together, without values. */
-const together: BatchLimits<RestoredKey> = {
+const together: BatchLimits<{ readonly key: Uint8Array }> = {
   maxItems: 128,
   maxSize: maxKeyBytesTogether,
   sizeOf: ({ key }) => key.length,
@@ -260,4 +259,42 @@ async function explained(
 function goneKey({ restored, current, at }: ChangedKey): GoneKey {
   const { key, revision = 0n, createRevision = 0n } = restored;
   return { key, createRevision, from: revision, to: current?.createRevision ?? at };
+}
+
+/** A key that was deleted between two revisions. It may exist again. */
+interface GoneKey {
+  readonly key: Uint8Array;
+  readonly createRevision: bigint;
+  /** A revision at which it existed. */
+  readonly from: bigint;
+  /** A later revision at which it did not exist, or was a new key. */
+  readonly to: bigint;
+}
+
+/**
+ * Returns the last revision at which each key existed, in the order of the keys. Each costs a few small reads: a watch would have to read all
+ * revisions of the store. If that revision was compacted, the result is one that cannot be read.
+ * @throws {EtcdscopeError} whatever the reader throws.
+ */
+async function lastRevisions(
+  reader: KeyspaceReader,
+  keys: readonly GoneKey[],
+  { signal }: CallOptions = {},
+): Promise<readonly bigint[]> {
+  const found: bigint[] = [];
+  for (const part of batchesOf(keys, together)) {
+    const spans = part.map(key => ({ key, from: key.from, to: key.to }));
+    for (let open = spans; open.length > 0; ) {
+      open = open.filter(({ from, to }) => to - from > 1n);
+      const middles = open.map(({ key: { key }, from, to }) => ({ key, revision: (from + to) / 2n }));
+      const states = await readPastKeys(reader, middles, { signal, keysOnly: true });
+      for (const [index, span] of open.entries()) {
+        const state = states[index];
+        const existed = state === 'compacted' || state?.createRevision === span.key.createRevision;
+        span[existed ? 'from' : 'to'] = middles[index]?.revision as bigint;
+      }
+    }
+    found.push(...spans.map(({ from }) => from));
+  }
+  return found;
 }

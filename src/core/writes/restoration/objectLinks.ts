@@ -1,5 +1,4 @@
-import type { JsonValue } from '../../kubernetes';
-import { decodeValueMetadata } from '../../kubernetes';
+import { decodeValueMetadata, type JsonValue } from '../../kubernetes';
 import { isEncryptedAtRest } from '../../kubernetes/atRest/atRestNames';
 import { objectAt, textAt } from '../../kubernetes/json';
 

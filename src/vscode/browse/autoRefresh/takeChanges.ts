@@ -1,8 +1,7 @@
 import { hexFromBytes } from '../../../core/base/bytes';
 import { pageTowards } from '../adjacentPages';
 import type { ConnectionTree } from '../connectionTree';
-import type { LoadedLevel } from '../treeNode';
-import { type KeyNode, type ParentNode, type PrefixNode, rowOfKey } from '../treeNode';
+import { type KeyNode, type LoadedLevel, type ParentNode, type PrefixNode, rowOfKey } from '../treeNode';
 
 /** A change to a single key, without its value. */
 export interface TreeChange {

@@ -18,8 +18,7 @@ import { isInRange } from '../../../core/keyspace/partition';
 import { describeRegistryKey, registryPrefixes } from '../../../core/kubernetes/registryPath';
 import type { ConnectionTree } from '../connectionTree';
 import { maxRowsOfLevel, rowsOfChildren } from '../levelPages';
-import type { TreeLayout } from '../treeNode';
-import { bytesOfNode, type GroupNode, type LevelNode, type Scope, type TreeNode } from '../treeNode';
+import { bytesOfNode, type GroupNode, type LevelNode, type Scope, type TreeLayout, type TreeNode } from '../treeNode';
 import { namespaceIn, type RegistryOutline, readOutline } from './registryOutline';
 
 /** The resources that are listed first, because people look for them most often. The others follow by name. */

@@ -8,8 +8,7 @@ import type { LevelChild } from '../../../core/keyspace/level';
 import { readTogether } from '../../../core/keyspace/limitedReader';
 import { listLevel } from '../../../core/keyspace/listLevel';
 import { describeGroupedKey } from '../../../core/kubernetes/registryObjects';
-import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { describeRegistryKey, knownResources } from '../../../core/kubernetes/registryPath';
+import { describeRegistryKey, type EtcdPrefixes, knownResources } from '../../../core/kubernetes/registryPath';
 
 export interface RegistryOutline {
   /** Directories of resources, named as kubectl does. */

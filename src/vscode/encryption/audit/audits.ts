@@ -16,13 +16,13 @@ import { isRecord } from '../../../core/base/isRecord';
 import { secretsPrefixes } from '../../../core/encryption/audit/storedResources';
 import { commands } from '../../../manifest/commands';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
-import type { ClusterStatus } from '../../shared/connections/clusterStatus';
+import type { Level } from '../../../report/verdict';
+import type { ClusterStatus, ClusterVerdict } from '../../shared/connections/clusterStatus';
 import { chooseConnection } from '../../shared/dialogs/chooseConnection';
 import { saveResult } from '../../shared/dialogs/saveReport';
 import { ReportTabs } from '../../shared/panels/reportTabs';
 import type { Services } from '../../shared/services';
 import { isConnectionTarget } from '../../shared/targets/keyTarget';
-import { auditStatus, auditSubject } from './auditStatus';
 import { auditInputs, chooseConfiguration } from './chooseConfiguration';
 import { chooseResources } from './chooseResources';
 import { auditOf, savedAudit } from './savedAudit';
@@ -224,4 +224,31 @@ async function withLog(request: AuditRequest): Promise<AuditRequest | undefined>
       canSelectFiles: false,
     })) ?? [];
   return folder && { ...request, logFolder: folder.fsPath };
+}
+
+const icons: Readonly<Record<Level, string>> = {
+  good: 'shield',
+  information: 'info',
+  warning: 'warning',
+  bad: 'warning',
+};
+
+/** The subject of audits in the status of a cluster. */
+const auditSubject = () => l10n.t('Encryption at rest');
+
+/** Returns the result of an audit for the status bar. */
+function auditStatus(connectionId: string, { level, sentence, summary, at }: SavedVerdict): ClusterVerdict {
+  return {
+    subject: auditSubject(),
+    summary,
+    problems: level === 'warning' || level === 'bad' ? [sentence] : [],
+    isOutage: false,
+    icon: icons[level],
+    checkedAt: at,
+    command: {
+      command: commands.showEncryptionAudit,
+      title: l10n.t('Show Encryption Audit'),
+      arguments: [{ connectionId }],
+    },
+  };
 }

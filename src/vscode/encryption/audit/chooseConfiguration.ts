@@ -1,13 +1,17 @@
+import { join } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { type AuditInputs, type AuditRequest } from '../../../capabilities/encryption';
+import type { AuditInputs, AuditRequest } from '../../../capabilities/encryption';
 import { readConfiguration } from '../../../capabilities/encryption/atRest/readConfiguration';
+import { collectMembers } from '../../../core/health/members/collectMembers';
 import { type KeyspaceReader, readerAtRevision } from '../../../core/keyspace/keyspaceReader';
+import { saveSnapshot } from '../../../core/operations/saveSnapshot';
+import { openSnapshot } from '../../../core/snapshot/openSnapshot';
+import { temporaryFolder } from '../../../sources/files/temporaryFolder';
 import { askConfigurationFile } from '../../shared/atRest/askConfigurationFile';
+import { liveStore } from '../../shared/connections/connectedSource';
 import type { Connections } from '../../shared/connections/connection';
 import type { Services } from '../../shared/services';
-import { memberAddresses } from './memberAddresses';
-import { temporarySnapshot } from './temporarySnapshot';
 
 /**
  * Asks for the EncryptionConfiguration to compare with: that of the connection, one found on this machine, any other file, or
@@ -63,4 +67,51 @@ export async function auditInputs(
       kmsKeyId: atRest.kmsKeyId(connectionId),
     },
   };
+}
+
+/**
+ * Returns an address of each member of a live cluster that can be defragmented, the leader last. A learner refuses it. Empty if no
+ * member answers, and for files.
+ */
+async function memberAddresses(
+  connections: Connections,
+  connectionId: string,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  const store = connections.find(connectionId)?.source?.store;
+  if (!store || store.isKine) {
+    return [];
+  }
+  const { members, leader } = await collectMembers(store, { isBrief: true, signal });
+  return members
+    .filter(({ isLearner }) => !isLearner)
+    .toSorted((a, b) => Number(a.id === leader) - Number(b.id === leader))
+    .flatMap(({ endpoint, clientUrls }) => endpoint ?? clientUrls[0] ?? []);
+}
+
+/**
+ * Saves a snapshot of a live cluster in a temporary folder, and opens it. `close` deletes it.
+ * @throws EtcdscopeError the errors of saving and opening a snapshot; `cancelled`.
+ */
+async function temporarySnapshot(
+  connections: Connections,
+  connectionId: string,
+  signal: AbortSignal,
+): Promise<Required<Pick<AuditInputs, 'reader' | 'close'>>> {
+  const store = await liveStore(connections, connectionId);
+  const folder = await temporaryFolder();
+  try {
+    const { path } = await saveSnapshot(store, join(folder.path, 'snapshot.db'), { signal });
+    const reader = await openSnapshot(path, { signal });
+    return {
+      reader,
+      close: async () => {
+        await reader.close();
+        await folder.remove();
+      },
+    };
+  } catch (error) {
+    await folder.remove();
+    throw error;
+  }
 }

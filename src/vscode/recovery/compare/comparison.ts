@@ -14,8 +14,7 @@ import {
   type SearchedHistory,
   type Side,
 } from '../../../capabilities/recovery';
-import type { Source } from '../../../capabilities/source';
-import { sourceAt } from '../../../capabilities/source';
+import { type Source, sourceAt } from '../../../capabilities/source';
 import { RecentMap } from '../../../core/base/collections';
 import type { Disposable } from '../../../core/base/disposable';
 import { Emitter } from '../../../core/base/emitter';

@@ -12,8 +12,12 @@ import { prefixRange } from '../../../core/base/keyValue';
 import { readCached } from '../../../core/keyspace/cache/readCached';
 import { keyText } from '../../../core/keyspace/keyText';
 import { isReadable } from '../../../core/keyspace/readableKeyspace';
-import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { describeRegistryKey, registryOfKey, registryPrefixes } from '../../../core/kubernetes/registryPath';
+import {
+  describeRegistryKey,
+  type EtcdPrefixes,
+  registryOfKey,
+  registryPrefixes,
+} from '../../../core/kubernetes/registryPath';
 import { commands } from '../../../manifest/commands';
 import { errorSentence, errorSummary } from '../../../report/errors/errorSentences';
 import { readableKeysText } from '../../../report/errors/errorSubject';

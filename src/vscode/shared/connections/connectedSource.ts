@@ -1,7 +1,6 @@
 /** The sources of the connections of this window. The asynchronous functions connect if necessary, and throw the errors of connecting. */
 
-import type { ClusterSource, FileSource, Source } from '../../../capabilities/source';
-import { sourceAt } from '../../../capabilities/source';
+import { type ClusterSource, type FileSource, type Source, sourceAt } from '../../../capabilities/source';
 import { EtcdscopeError } from '../../../core/base/errors';
 import type { EtcdStore } from '../../../core/etcd/etcdStore';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';

@@ -1,7 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import { historyStart, withTime } from '../../../capabilities/history/historyStart';
-import type { ResolvedRevision } from '../../../capabilities/history/resolveRevision';
-import { parseRevision, parseTime, resolveRevision } from '../../../capabilities/history/resolveRevision';
+import {
+  parseRevision,
+  parseTime,
+  type ResolvedRevision,
+  resolveRevision,
+} from '../../../capabilities/history/resolveRevision';
 import { timesSince } from '../../../capabilities/history/revisionTimes';
 import { momentText } from '../../../capabilities/history/timeSpanTexts';
 import { hasCode } from '../../../core/base/errors';

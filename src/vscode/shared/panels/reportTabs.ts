@@ -19,8 +19,7 @@ import { visible } from '../../../report/writers/markdownText';
 import { showError } from '../commandRegistry';
 import { saveResult } from '../dialogs/saveReport';
 import type { Services } from '../services';
-import type { PanelName } from './pageList';
-import { isPageName, pageList } from './pageList';
+import { isPageName, type PanelName, pageList } from './pageList';
 import { Panel, type PanelOptions } from './panel';
 
 /** A report about a connection, in a tab. */

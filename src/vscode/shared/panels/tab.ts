@@ -14,8 +14,7 @@ import { panels } from '../../../manifest/ids';
 import { navigateMessage, type PagePlace } from '../../../protocol/navigation';
 import type { Services } from '../services';
 import { openTabs } from './openTabs';
-import type { PanelName } from './pageList';
-import { isPageName, navigationOf, pageList } from './pageList';
+import { isPageName, navigationOf, type PanelName, pageList } from './pageList';
 
 /** What a tab needs of its pages. */
 export interface TabPage {

@@ -1,6 +1,5 @@
 import { hexFromBytes } from '../../../core/base/bytes';
-import type { CallOptions, KeyValue } from '../../../core/base/keyValue';
-import { prefixRange } from '../../../core/base/keyValue';
+import { type CallOptions, type KeyValue, prefixRange } from '../../../core/base/keyValue';
 import { yieldIfDue } from '../../../core/base/yieldIfDue';
 import { RawFilter } from '../../../core/inspection/search/rawFilter';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';

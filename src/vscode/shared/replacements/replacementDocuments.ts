@@ -7,10 +7,8 @@ import { keyScheme, replacementScheme } from '../../../manifest/ids';
 import { shortened } from '../../../report/messageText';
 import type { Services } from '../services';
 import { targetFromUri, uriFromKey } from '../targets/keyUri';
-import type { PlannedReplacements } from './planReplacements';
-import { type LeftOut, wantedIn } from './planReplacements';
-import type { ValueReplacer } from './replaceInValue';
-import { replaceAll } from './replaceInValue';
+import { type LeftOut, type PlannedReplacements, wantedIn } from './planReplacements';
+import { replaceAll, type ValueReplacer } from './replaceInValue';
 
 export interface Review {
   readonly connectionId: string;

@@ -14,8 +14,7 @@ import type { Services } from '../services';
 import { appearanceOfKey } from '../targets/keyAppearance';
 import type { Excerpt } from './excerpts';
 import { chosenPlace, type PlannedValue } from './planReplacements';
-import type { Review } from './replacementDocuments';
-import { ReplacementDocuments } from './replacementDocuments';
+import { ReplacementDocuments, type Review } from './replacementDocuments';
 
 interface ValueNode {
   readonly kind: 'value';

@@ -1,7 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { connectionLine } from '../../../capabilities/keys/changeLines';
-import type { WriteReview } from '../../../capabilities/values/reviewWrite';
-import { objectionLines } from '../../../capabilities/values/reviewWrite';
+import { objectionLines, type WriteReview } from '../../../capabilities/values/reviewWrite';
 import { EtcdscopeError } from '../../../core/base/errors';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';

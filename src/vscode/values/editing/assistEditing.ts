@@ -6,8 +6,7 @@ import { etcdPrefixesOf } from '../../shared/connections/connection';
 import type { Services } from '../../shared/services';
 import type { DocumentStates } from '../documentStates';
 import { findTarget } from '../fileSystem/fileOfKey';
-import type { ObjectDocument } from './fieldProviders';
-import { provideCompletion, provideFieldHover, provideQuickFixes } from './fieldProviders';
+import { type ObjectDocument, provideCompletion, provideFieldHover, provideQuickFixes } from './fieldProviders';
 
 /** Registers completion, hovers and quick fixes for the documents of objects. */
 export function assistEditing(services: Services, bases: DocumentStates): Disposable {

@@ -1,8 +1,7 @@
 import * as vscode from 'vscode';
 import { hasEncodedData } from '../../../capabilities/values/documentFormat';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
-import type { ContextKey } from '../../../manifest/ids';
-import { contextKeys } from '../../../manifest/ids';
+import { type ContextKey, contextKeys } from '../../../manifest/ids';
 import { setContext } from '../../shared/commandRegistry';
 import type { DocumentStates } from '../documentStates';
 import { openDocuments } from '../openDocuments';

@@ -1,8 +1,7 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { settings } from '../../../manifest/ids';
-import type { Connections } from '../../shared/connections/connection';
-import { etcdPrefixesOf } from '../../shared/connections/connection';
+import { type Connections, etcdPrefixesOf } from '../../shared/connections/connection';
 import { entryOfKey, messageTypeEntries } from '../../shared/values/messageTypes';
 import { watchFile } from '../../shared/watchFile';
 import { findTarget } from '../fileSystem/fileOfKey';

@@ -7,13 +7,13 @@ import { hasCode } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';
 import { readKey } from '../../../core/keyspace/readKey';
 import { decodeValue } from '../../../core/kubernetes/decodeValue';
-import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { describeRegistryKey } from '../../../core/kubernetes/registryPath';
+import type { MessageText } from '../../../core/kubernetes/messages/messageDocument';
+import type { MessageType } from '../../../core/kubernetes/messages/messageType';
+import { describeRegistryKey, type EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { decodeContentInThread, renderInThread, textOfMessageInThread } from '../../../core/kubernetes/thread';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import { shortened } from '../../../report/messageText';
-import type { Connections } from '../../shared/connections/connection';
-import { etcdPrefixesOf } from '../../shared/connections/connection';
+import { type Connections, etcdPrefixesOf } from '../../shared/connections/connection';
 import { readWritePermissions } from '../../shared/connections/writePermissions';
 import type { Services } from '../../shared/services';
 import { type DocumentOptions, targetFromUri } from '../../shared/targets/keyUri';
@@ -25,7 +25,6 @@ import type { ObjectForms } from './objectForms';
 import { renderAs } from './renderAs';
 import { renderDataEntry } from './renderDataEntry';
 import { renderValue, withoutManyBrackets } from './renderDocument';
-import { renderMessage } from './renderMessage';
 
 /**
  * Renders the value of a key as a document, in its default form or in the format that its URI specifies. An encrypted value is
@@ -168,5 +167,32 @@ async function newDocument(
       kind: 'Secret',
       isSecret: true,
     }),
+  };
+}
+
+/** Renders a protobuf message whose type is known. The comment has one line, because searches count the lines of the text. */
+function renderMessage(
+  { text, lostField, mayBePacked }: MessageText,
+  messageType: MessageType,
+  form: ObjectForm,
+): RenderedValue {
+  const type = shortened(messageType.name);
+  const comment = mayBePacked
+    ? l10n.t('Read-only: these bytes are both a valid {type} and a value that is compressed with Snappy.', { type })
+    : lostField === undefined
+      ? type
+      : l10n.t(
+          'Read-only: saving as {type} would lose the field {field}. Is the type right, and its file up to date?',
+          {
+            type,
+            field: shortened(lostField),
+          },
+        );
+  return {
+    content: bytesFromText(`# ${comment}${text}`),
+    language: 'yaml',
+    format: 'protobuf',
+    isEditable: lostField === undefined && !mayBePacked,
+    form: { ...form, messageType },
   };
 }

@@ -4,24 +4,23 @@ import type { AtRestValues } from '../../../capabilities/encryption/atRest/atRes
 import { brokenSentence, editProblemSentence } from '../../../capabilities/values';
 import { isObjectKey } from '../../../capabilities/values/documentFormat';
 import { encodeDocument } from '../../../capabilities/values/encodeDocument';
-import { reviewWrite } from '../../../capabilities/values/reviewWrite';
+import { type Remark, reviewWrite } from '../../../capabilities/values/reviewWrite';
 import { bytesFromText } from '../../../core/base/bytes';
 import { RecentMap } from '../../../core/base/collections';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { type ErrorFacts, hasCode } from '../../../core/base/errors';
 import { readKey } from '../../../core/keyspace/readKey';
 import type { EditProblem } from '../../../core/kubernetes';
+import { ObjectText } from '../../../core/kubernetes/editing/objectText';
 import { isEditError } from '../../../core/kubernetes/encode/editError';
-import { keyScheme } from '../../../manifest/ids';
-import type { Connections } from '../../shared/connections/connection';
-import { etcdPrefixesOf } from '../../shared/connections/connection';
+import { keyScheme, kubernetesSource } from '../../../manifest/ids';
+import { type Connections, etcdPrefixesOf } from '../../shared/connections/connection';
 import { readerIfAvailable } from '../../shared/connections/readerIfAvailable';
 import type { Log } from '../../shared/log';
 import { toEncoding } from '../../shared/values/textEncoding';
 import type { DocumentStates } from '../documentStates';
 import { findTarget } from '../fileSystem/fileOfKey';
 import type { EditProblems } from './editProblems';
-import { remarkDiagnostics } from './remarkDiagnostics';
 
 /** What a text is compared with. */
 interface StoredValue {
@@ -201,4 +200,24 @@ function diagnosticOf(problem: EditProblem): vscode.Diagnostic {
   diagnostic.code = code;
   diagnostic.source = keyScheme;
   return diagnostic;
+}
+
+/** The refusals that are about a field itself, not about its value. */
+const ofNames: readonly string[] = ['unknownField', 'forbidden', 'onlyWith'];
+
+/**
+ * Converts remarks to diagnostics. None is an error, because the user can still save the text.
+ * @param text Undefined for the document of a single entry, which does not contain the fields.
+ */
+function remarkDiagnostics(remarks: readonly Remark[], text: string | undefined): readonly vscode.Diagnostic[] {
+  const fields = new ObjectText(remarks.length > 0 ? (text ?? '') : '');
+  return remarks.map(({ level, code, path, sentence }) => {
+    const { line, start, end } = fields.placeOf(path, { prefersName: ofNames.includes(code) });
+    const { Information, Warning } = vscode.DiagnosticSeverity;
+    const severity = level === 'unchecked' || level === 'information' ? Information : Warning;
+    const diagnostic = new vscode.Diagnostic(new vscode.Range(line, start, line, end), sentence, severity);
+    diagnostic.code = code;
+    diagnostic.source = kubernetesSource;
+    return diagnostic;
+  });
 }

@@ -1,8 +1,7 @@
 import type { DecodedValue } from '../../../core/kubernetes';
 import { placeOfKey } from '../../../core/kubernetes/encode/checkIdentity';
 import { isJsonObject } from '../../../core/kubernetes/json';
-import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { describeRegistryKey, type RegistryKey } from '../../../core/kubernetes/registryPath';
+import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '../../../core/kubernetes/registryPath';
 
 /** A field in which an object disagrees with its key. */
 export interface IdentityMismatch {

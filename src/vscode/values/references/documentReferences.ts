@@ -1,7 +1,13 @@
 import type * as vscode from 'vscode';
 import { hasCode } from '../../../core/base/errors';
-import type { FieldPlace, LocatedReferences, Reference } from '../../../core/kubernetes/references';
-import { maxLocated, placeAt, referencesAt } from '../../../core/kubernetes/references';
+import {
+  type FieldPlace,
+  type LocatedReferences,
+  maxLocated,
+  placeAt,
+  type Reference,
+  referencesAt,
+} from '../../../core/kubernetes/references';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { findReferencesInThread } from '../../../core/kubernetes/thread';
 import { etcdPrefixesOf } from '../../shared/connections/connection';

@@ -18,8 +18,7 @@ import type { Services } from '../../shared/services';
 import type { KeyTarget } from '../../shared/targets/keyTarget';
 import { uriFromKey } from '../../shared/targets/keyUri';
 import { referencesAtPosition, targetOf } from './documentReferences';
-import type { FoundUsers } from './findUsers';
-import { findUsers } from './findUsers';
+import { type FoundUsers, findUsers } from './findUsers';
 
 /** Maximum number of objects whose last result is kept. */
 const maxKept = 50;

@@ -1,13 +1,25 @@
+import * as l10n from '@vscode/l10n';
+import { brokenSentence } from '../../../capabilities/values';
+import type { DocumentText } from '../../../capabilities/values/encodeDocument';
 import { reviewWrite } from '../../../capabilities/values/reviewWrite';
+import type { EtcdscopeError } from '../../../core/base/errors';
+import { keyText } from '../../../core/keyspace/keyText';
+import { decodeContent } from '../../../core/kubernetes/layers/decodeContent';
+import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
+import { textOfMessageInThread } from '../../../core/kubernetes/thread';
+import { shortened } from '../../../report/messageText';
 import { connectedSource } from '../../shared/connections/connectedSource';
+import type { Connections } from '../../shared/connections/connection';
+import { showWarningMessage } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';
+import type { KeyTarget } from '../../shared/targets/keyTarget';
+import { loadMessageType } from '../../shared/values/messageTypes';
 import { toEncoding } from '../../shared/values/textEncoding';
 import { confirmObjection } from '../../shared/writes/confirmObjection';
 import { createAskToReplace } from './askToReplace';
 import { EncryptionChooser } from './chooseEncryption';
-import { confirmBrokenText } from './confirmBrokenText';
 import { DocumentSaver } from './documentSaver';
-import { presumeForm } from './presumeForm';
+import { connectionLineOf } from './saveLines';
 import { type Memory, SaveWarning } from './saveWarning';
 
 /** Creates the saver of this window with its questions to the user. */
@@ -31,4 +43,43 @@ export function createSaver({ atRest, connections, log }: Services, memory: Memo
       }
     },
   });
+}
+
+/** Asks before a configuration file is written that was valid and no longer is. Throws the error unless the user insists. */
+async function confirmBrokenText(
+  connections: Pick<Connections, 'find'>,
+  { connectionId, key }: KeyTarget,
+  error: EtcdscopeError,
+): Promise<void> {
+  const save = l10n.t('Save Anyway');
+  const detail = [
+    connectionLineOf(connections, connectionId),
+    l10n.t("Programs that read '{0}' can fail. Nothing was written yet.", shortened(keyText(key))),
+  ].join('\n');
+  // The first button, because Enter must not write.
+  const keep = l10n.t('Keep Editing');
+  if ((await showWarningMessage(brokenSentence(error.facts), { modal: true, detail }, keep, save)) !== save) {
+    throw error;
+  }
+}
+
+/**
+ * Returns the form of a text that VS Code has kept from an earlier window: the one in which the key opens now. Otherwise, the content of a
+ * packed value would be stored unpacked, and the YAML of a protobuf message as text.
+ * @param stored the current value, decrypted; undefined for a key that does not exist.
+ */
+export async function presumeForm(
+  { target: { key }, content }: DocumentText,
+  stored: Uint8Array | undefined,
+  etcdPrefixes: EtcdPrefixes,
+): Promise<Pick<DocumentText, 'form' | 'layers'>> {
+  // The user can have chosen to edit the value as it is stored.
+  if (decodeContent(key, content, etcdPrefixes).layers) {
+    return {};
+  }
+  const messageType = await loadMessageType(key, etcdPrefixes);
+  const message = messageType && stored && (await textOfMessageInThread(stored, messageType));
+  const isMessage = messageType && (!stored || message);
+  const layers = stored && !message?.mayBePacked ? decodeContent(key, stored, etcdPrefixes).layers : undefined;
+  return { layers, ...(isMessage && { form: { language: 'yaml', hideManagedFields: true, messageType } }) };
 }

@@ -1,10 +1,8 @@
 /** What the questions before a save say about an edit of a Kubernetes object. */
 import * as l10n from '@vscode/l10n';
 import { connectionLine } from '../../../capabilities/keys/changeLines';
-import type { Remark } from '../../../capabilities/values/reviewWrite';
-import { remarkLines } from '../../../capabilities/values/reviewWrite';
-import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { describeRegistryKey } from '../../../core/kubernetes/registryPath';
+import { type Remark, remarkLines } from '../../../capabilities/values/reviewWrite';
+import { describeRegistryKey, type EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { quoted } from '../../../report/keyInput';
 import type { Connections } from '../../shared/connections/connection';
 

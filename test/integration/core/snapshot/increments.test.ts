@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { deflateSync, gzipSync } from 'node:zlib';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { findIncrements } from '../../../../src/core/snapshot';
-import { openBackup } from '../../../../src/sources/files/openBackup';
+import { openBackup } from '../../../../src/sources/files/openLogFolder';
 import { type RunningEtcd, rejectsWith, startEtcd } from '../../../support/etcd';
 
 /** Writes the events of a real etcd as gardener/etcd-backup-restore does. */

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { startCommand } from '../../../../src/capabilities/maintenance/operations/startCommand';
+import { startCommand } from '../../../../src/capabilities/maintenance/operations/memberChangeView';
 import type { ClusterFacts, MemberFacts } from '../../../../src/core/health';
 import { type MemberChange, planMemberChange, votesOf } from '../../../../src/core/operations';
 import { healthFacts, memberFacts, metricsFacts, unreachable } from '../../../support/healthFacts';

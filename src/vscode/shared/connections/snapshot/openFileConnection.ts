@@ -1,7 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { Corruption, FileChange } from '../../../../capabilities/source';
-import { snapshotSource, walSource } from '../../../../capabilities/source';
+import { type Corruption, type FileChange, snapshotSource, walSource } from '../../../../capabilities/source';
 import { EtcdscopeError, hasCode } from '../../../../core/base/errors';
 import type { SnapshotStore } from '../../../../core/snapshot';
 import { commands } from '../../../../manifest/commands';
