@@ -1,7 +1,7 @@
 /** Something that the product can do, as data. It asks nothing and shows nothing: that is left to VS Code, a terminal or an agent. */
 
 import { EtcdscopeError } from '../core/base/errors';
-import type { ReadOptions } from '../core/inspection';
+import type { ReadOptions } from '../core/inspection/inspect';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import type { ReportView } from '../report/reportView';
 import type { AtRest } from './encryption/atRest/atRestValues';

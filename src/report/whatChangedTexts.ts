@@ -1,7 +1,7 @@
 /** The sentences of What Changed. They distinguish what follows from a cause from what only came after it. */
 import * as l10n from '@vscode/l10n';
 import { leaseText } from '../core/base/keyValue';
-import type { ChangeStory, StoryEffect, StoryLine } from '../core/inspection';
+import type { ChangeStory, StoryEffect, StoryLine } from '../core/inspection/whatChanged/changeStory';
 import { keyText } from '../core/keyspace/keyText';
 import { changeWords } from './changeWords';
 import { durationText } from './durationText';

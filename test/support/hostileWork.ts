@@ -8,7 +8,8 @@ import { positionOfByte } from '../../src/capabilities/values/encodeDocument';
 import { keepLineEndings } from '../../src/capabilities/values/lineEndings';
 import { bytesFromText, emptyBytes } from '../../src/core/base/bytes';
 import { describeError, isEtcdscopeError } from '../../src/core/base/errors';
-import { parseAtRest, parseEncryptionConfiguration } from '../../src/core/encryption';
+import { parseEncryptionConfiguration } from '../../src/core/encryption/configuration/parseEncryptionConfiguration';
+import { parseAtRest } from '../../src/core/encryption/envelope/parseAtRest';
 import { parseEndpoints } from '../../src/core/etcd/endpoint';
 import { checkTlsMaterial } from '../../src/core/etcd/tlsMaterial';
 import { translateWords } from '../../src/core/etcd/translateError';
@@ -30,7 +31,9 @@ import {
   textOfBytes,
   unpackValue,
 } from '../../src/core/kubernetes';
-import { fieldHistory, leafPaths, objectState } from '../../src/core/kubernetes/blame';
+import { fieldHistory } from '../../src/core/kubernetes/blame/fieldHistory';
+import { leafPaths } from '../../src/core/kubernetes/blame/fieldPaths';
+import { objectState } from '../../src/core/kubernetes/blame/objectState';
 import { isEditableAsText } from '../../src/core/kubernetes/dataEntries';
 import { ObjectText, unquoted } from '../../src/core/kubernetes/editing/objectText';
 import { cursorAt } from '../../src/core/kubernetes/editing/proposals';
@@ -39,7 +42,7 @@ import { packedTextsOf } from '../../src/core/kubernetes/layers/packedTexts';
 import { textOfMessage } from '../../src/core/kubernetes/messages/messageDocument';
 import { fitOf } from '../../src/core/kubernetes/messages/messageFit';
 import { registryOf } from '../../src/core/kubernetes/messages/messageRegistry';
-import { findReferences } from '../../src/core/kubernetes/references';
+import { findReferences } from '../../src/core/kubernetes/references/findReferences';
 import { describeStoredKey } from '../../src/core/kubernetes/registryObjects';
 import { describeRegistryKey, registryPrefixes } from '../../src/core/kubernetes/registryPath';
 import { copiedNames } from '../../src/core/kubernetes/search/copiedNames';

@@ -6,9 +6,12 @@ import { bytesFromText } from '../../src/core/base/bytes';
 import { noteProcess } from '../../src/core/base/folderProcess';
 import { replacePrivateFile } from '../../src/core/base/partialFiles';
 import { openEtcd } from '../../src/core/etcd';
-import { exportFolder } from '../../src/core/inspection';
+import { exportFolder } from '../../src/core/inspection/exportFolder';
 import { saveSnapshot } from '../../src/core/operations';
-import { applyChanges, journaled, moveKeys, planChanges } from '../../src/core/writes';
+import { applyChanges } from '../../src/core/writes/applyChanges';
+import { journaled } from '../../src/core/writes/changeJournal';
+import { planChanges } from '../../src/core/writes/changePlan';
+import { moveKeys } from '../../src/core/writes/moveKeys';
 import { guardedFolder } from '../../src/vscode/backups/guardedFolder';
 import { freePorts } from './etcd';
 

@@ -7,7 +7,7 @@ import { gzipSync } from 'node:zlib';
 import { Metadata, status } from '@grpc/grpc-js';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { describeError, isEtcdscopeError } from '../../src/core/base/errors';
-import { parseEncryptionConfiguration } from '../../src/core/encryption';
+import { parseEncryptionConfiguration } from '../../src/core/encryption/configuration/parseEncryptionConfiguration';
 import { openKmsPlugin } from '../../src/core/etcd';
 import { parseEndpoints } from '../../src/core/etcd/endpoint';
 import { checkTlsMaterial } from '../../src/core/etcd/tlsMaterial';

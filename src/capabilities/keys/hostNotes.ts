@@ -8,7 +8,7 @@ import { type EtcdPrefixes, registryOfKey } from '../../core/kubernetes/registry
 import { isSecretByName } from '../../core/kubernetes/secrets/secretKeys';
 import { namesSecret } from '../../core/kubernetes/secrets/shownValue';
 import { textOfMessageInThread } from '../../core/kubernetes/thread';
-import type { PlannedChange } from '../../core/writes';
+import type { PlannedChange } from '../../core/writes/changePlan';
 import { firstNames } from '../../report/firstTexts';
 import { shortened } from '../../report/messageText';
 import { namesOf } from '../../report/namesOf';

@@ -4,7 +4,7 @@ import { EtcdscopeError } from '../../core/base/errors';
 import { readRegularFile } from '../../core/base/regularFile';
 import type { ShapeType } from '../../core/base/shape';
 import { readKeyRecord } from '../../core/keyspace/keyRecord';
-import type { DesiredKey } from '../../core/writes';
+import type { DesiredKey } from '../../core/writes/changePlan';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { shortened } from '../../report/messageText';
 import type { Capability } from '../capability';

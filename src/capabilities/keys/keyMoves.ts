@@ -3,10 +3,16 @@ import { concatBytes, emptyBytes } from '../../core/base/bytes';
 import { type CallOptions, prefixRange } from '../../core/base/keyValue';
 import { sampleKeys } from '../../core/keyspace/countKeys';
 import { keyText } from '../../core/keyspace/keyText';
-import type { CopyRewrite, LeftKeys, MoveReport, MoveRequest } from '../../core/writes';
 import { journaled } from '../../core/writes/changeJournal';
+import type { LeftKeys } from '../../core/writes/changePages';
 import { moveConflicts } from '../../core/writes/moveConflicts';
-import { isRepeatable, moveKeys } from '../../core/writes/moveKeys';
+import {
+  type CopyRewrite,
+  isRepeatable,
+  type MoveReport,
+  type MoveRequest,
+  moveKeys,
+} from '../../core/writes/moveKeys';
 import { quoted } from '../../report/keyInput';
 import { keysText, numberText } from '../../report/numberText';
 import { type ChangeOutcome, type ClusterChange, noChange, questionOf, refusedChange } from '../clusterChange';

@@ -1,7 +1,7 @@
 /** What a plan changes about when keys expire. etcd deletes a key together with its lease. */
 import * as l10n from '@vscode/l10n';
 import type { EtcdStore } from '../../core/etcd';
-import type { PlannedChange } from '../../core/writes';
+import type { PlannedChange } from '../../core/writes/changePlan';
 import { durationText } from '../../report/durationText';
 import { keysText } from '../../report/numberText';
 

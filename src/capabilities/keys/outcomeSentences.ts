@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { AppliedChange } from '../../core/writes';
+import type { AppliedChange } from '../../core/writes/applyChanges';
 import { quoted } from '../../report/keyInput';
 import { keysText } from '../../report/numberText';
 

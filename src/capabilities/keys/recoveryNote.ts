@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import type { KeyValue } from '../../core/base/keyValue';
 import { yieldIfDue } from '../../core/base/yieldIfDue';
 import { describeRegistryKey, type EtcdPrefixes, resourceNameOf } from '../../core/kubernetes/registryPath';
-import type { AppliedChange } from '../../core/writes';
+import type { AppliedChange } from '../../core/writes/applyChanges';
 import { firstNames } from '../../report/firstTexts';
 import { nameText } from '../../report/messageText';
 import { detailsOfValue } from './objectDetails';

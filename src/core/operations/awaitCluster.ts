@@ -1,7 +1,8 @@
 import { EtcdscopeError, hasCode } from '../base/errors';
 import { throwIfAborted } from '../base/limiter';
 import type { EtcdStore } from '../etcd';
-import { type ClusterFacts, collectMembers } from '../health';
+import { type ClusterFacts } from '../health/healthFacts';
+import { collectMembers } from '../health/members/collectMembers';
 import { conditionOfStep, type Surprise } from './conditions';
 import type { Plan, PlanStep } from './plan';
 import { isSendingSnapshot } from './runningSnapshots';

@@ -1,4 +1,4 @@
-import type { ClusterFacts, MemberFacts } from '../health';
+import type { ClusterFacts, MemberFacts } from '../health/healthFacts';
 import { spaceOf } from '../health/members/memberSpace';
 import { wasNotAsked } from '../health/members/quorum';
 import { maxQuotaUse, membersAfter, type Plan, type PlanStep, votesOf } from './plan';

@@ -1,4 +1,4 @@
-import type { ClusterFacts, MemberFacts } from '../health';
+import type { ClusterFacts, MemberFacts } from '../health/healthFacts';
 import { spaceOf } from '../health/members/memberSpace';
 import type { PlanStep } from './plan';
 

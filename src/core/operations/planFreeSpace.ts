@@ -1,5 +1,5 @@
-import type { ClusterFacts, HealthFacts, MemberFacts, ResourceFacts } from '../health';
 import { hashKv } from '../health/checks/alarms';
+import type { ClusterFacts, HealthFacts, MemberFacts, ResourceFacts } from '../health/healthFacts';
 import { type MemberSpace, spaceOf } from '../health/members/memberSpace';
 import { wasNotAsked } from '../health/members/quorum';
 import { defaultThresholds } from '../health/thresholds';

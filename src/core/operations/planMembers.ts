@@ -1,4 +1,4 @@
-import type { ClusterFacts, HealthFacts, MemberFacts } from '../health';
+import type { ClusterFacts, HealthFacts, MemberFacts } from '../health/healthFacts';
 import { wasNotAsked } from '../health/members/quorum';
 import { isSilent } from './conditions';
 import { type MemberChange, type MemberStart, startOf } from './memberStart';

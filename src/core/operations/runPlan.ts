@@ -1,7 +1,7 @@
 import { EtcdscopeError, hasCode, isEtcdscopeError } from '../base/errors';
 import { throwIfAborted } from '../base/limiter';
 import type { EtcdStore } from '../etcd';
-import { type ClusterFacts, factOf } from '../health';
+import { type ClusterFacts, factOf } from '../health/healthFacts';
 import { type MemberSpace, spaceOf } from '../health/members/memberSpace';
 import { awaitCluster, type PlanInProgress, stopped } from './awaitCluster';
 import { type Condition, conditionOfStep, isSilent, type Surprise, surpriseOf } from './conditions';

@@ -1,6 +1,6 @@
 /** How each kind of step is carried out. */
 import { hasCode, isEtcdscopeError } from '../base/errors';
-import type { ClusterFacts, MemberFacts } from '../health';
+import type { ClusterFacts, MemberFacts } from '../health/healthFacts';
 import { spaceOf } from '../health/members/memberSpace';
 import {
   type AwaitOptions,

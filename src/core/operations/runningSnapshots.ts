@@ -1,5 +1,5 @@
 import type { MemberAccess } from '../etcd';
-import { factOf } from '../health';
+import { factOf } from '../health/healthFacts';
 import { prometheusSamples } from '../health/metrics/prometheusText';
 
 /** The snapshots that this process is receiving. */

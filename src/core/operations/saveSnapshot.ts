@@ -8,7 +8,7 @@ import { throwIfAborted } from '../base/limiter';
 import { partialPath, removeWithProcess } from '../base/partialFiles';
 import { createPrivateFile, fullPath, openRegularFile, syncFolder } from '../base/regularFile';
 import type { EtcdStore, MemberAccess, MemberStatus } from '../etcd';
-import { collectMembers } from '../health';
+import { collectMembers } from '../health/members/collectMembers';
 import { describeSnapshot, digestBytes, type SnapshotStatus, snapshotStatus } from '../snapshot';
 import { BlockWriter } from './blockWriter';
 import { beginSnapshot } from './runningSnapshots';

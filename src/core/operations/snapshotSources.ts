@@ -1,5 +1,6 @@
 import { EtcdscopeError } from '../base/errors';
-import { type ClusterFacts, conditionOf, type MemberFacts } from '../health';
+import { type ClusterFacts, type MemberFacts } from '../health/healthFacts';
+import { conditionOf } from '../health/members/quorum';
 
 /** A member that answers. */
 export type SnapshotSource = MemberFacts & { readonly endpoint: string };

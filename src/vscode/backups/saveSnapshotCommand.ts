@@ -5,7 +5,7 @@ import * as vscode from 'vscode';
 import { ageText, membersToSaveFrom, type SavedResult, saveAndAudit, savedText } from '../../capabilities/backups';
 import { hasCode } from '../../core/base/errors';
 import type { EtcdStore } from '../../core/etcd';
-import type { ClusterFacts } from '../../core/health';
+import type { ClusterFacts } from '../../core/health/healthFacts';
 import { conditionOf } from '../../core/health/members/quorum';
 import { snapshotSources } from '../../core/operations/snapshotSources';
 import { commands } from '../../manifest/commands';

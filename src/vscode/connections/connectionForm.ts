@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { EncryptionPolicy } from '../../core/encryption';
+import type { EncryptionPolicy } from '../../core/encryption/audit/policy';
 import { placeOf } from '../../report/connectionConfiguration';
 import { usesTls } from '../../sources/settings/endpointInput';
 import type { ProgramTools } from '../../sources/tunnels/programs';

@@ -2,7 +2,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { readConfiguration } from '../../capabilities/encryption/atRest/readConfiguration';
-import type { EncryptionConfiguration, KmsProvider } from '../../core/encryption';
+import type { EncryptionConfiguration, KmsProvider } from '../../core/encryption/configuration/encryptionConfiguration';
 import { askConfigurationFile } from '../shared/atRest/askConfigurationFile';
 import type { Connection } from '../shared/connections/connection';
 import type { SnapshotKeys } from '../shared/connections/snapshot/snapshotList';

@@ -1,7 +1,7 @@
 import { isAbsolute } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { KmsProvider } from '../../core/encryption';
+import type { KmsProvider } from '../../core/encryption/configuration/encryptionConfiguration';
 import { shortened } from '../../report/messageText';
 import { askChoice, askText } from './quickInputs';
 import { acceptedValue } from './stepSequence';

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { Source } from '../../capabilities/source';
 import { hasCode } from '../../core/base/errors';
-import type { ClusterFacts, MemberFacts } from '../../core/health';
+import type { ClusterFacts, MemberFacts } from '../../core/health/healthFacts';
 import { collectMembers } from '../../core/health/members/collectMembers';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { errorSentence } from '../../report/errors/errorSentences';

@@ -1,7 +1,7 @@
 import { type HealthOutcome, healthCapability, storesKubernetes } from '../../capabilities/health';
 import type { ClusterSource } from '../../capabilities/source';
 import { isOutage } from '../../core/base/errors';
-import type { ThresholdChanges } from '../../core/health';
+import type { ThresholdChanges } from '../../core/health/thresholds';
 import { connectedCluster } from '../shared/connections/connectedSource';
 import type { Connections } from '../shared/connections/connection';
 

@@ -7,7 +7,7 @@ import { type ChangedCluster, undoLine } from '../../capabilities/keys/changedCl
 import { connectionLine, deletedList, deleteLabel, kubernetesLine } from '../../capabilities/keys/changeLines';
 import { tooManyText } from '../../capabilities/keys/deletionChanges';
 import { canUndo, maxUndoBytes } from '../../capabilities/keys/undoableWrite';
-import type { ChangePlan } from '../../core/writes';
+import type { ChangePlan } from '../../core/writes/changePlan';
 import { planDeletion } from '../../core/writes/planDeletion';
 import { commands } from '../../manifest/commands';
 import { quoted } from '../../report/keyInput';

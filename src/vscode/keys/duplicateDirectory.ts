@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import type { ChangedCopies } from '../../capabilities/keys/keyMoves';
 import { concatBytes } from '../../core/base/bytes';
 import { keyText } from '../../core/keyspace/keyText';
-import type { MoveRequest } from '../../core/writes';
+import type { MoveRequest } from '../../core/writes/moveKeys';
 import { readableReader } from '../shared/connections/connectedSource';
 import { showInformationMessage, showInputBox } from '../shared/dialogs/dialogs';
 import { withCancellableProgress } from '../shared/dialogs/progress';

@@ -7,11 +7,10 @@ import { emptiedText, withoutOwnerText } from '../../capabilities/keys/omittedOb
 import { hasCode } from '../../core/base/errors';
 import { prefixRange } from '../../core/base/keyValue';
 import type { EtcdStore } from '../../core/etcd';
-import type { JournaledChange, UndoOptions, UndoResult } from '../../core/writes';
-import { journaled } from '../../core/writes/changeJournal';
+import { type JournaledChange, journaled } from '../../core/writes/changeJournal';
 import { undoMove } from '../../core/writes/moveKeys';
 import { undoRewrite } from '../../core/writes/rewriteValues';
-import { undoChanges, undoDeletion } from '../../core/writes/undo';
+import { type UndoOptions, type UndoResult, undoChanges, undoDeletion } from '../../core/writes/undo';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { errorSentence } from '../../report/errors/errorSentences';
 import { quoted } from '../../report/keyInput';

@@ -5,7 +5,7 @@ import { emptyBytes, equalBytes } from '../../core/base/bytes';
 import { yieldIfDue } from '../../core/base/yieldIfDue';
 import { keyText } from '../../core/keyspace/keyText';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
-import type { DesiredKey, PlannedChange } from '../../core/writes';
+import type { DesiredKey, PlannedChange } from '../../core/writes/changePlan';
 import { changeWords, unreadText } from '../../report/changeWords';
 import { numberText } from '../../report/numberText';
 import { withCancellableProgress } from '../shared/dialogs/progress';

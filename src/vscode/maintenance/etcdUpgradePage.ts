@@ -10,7 +10,7 @@ import {
 } from '../../capabilities/maintenance';
 import { EtcdscopeError, hasCode } from '../../core/base/errors';
 import { readRegularFile } from '../../core/base/regularFile';
-import type { ClusterFacts } from '../../core/health';
+import type { ClusterFacts } from '../../core/health/healthFacts';
 import { collectMembers } from '../../core/health/members/collectMembers';
 import type { MemberConfiguration, MemberRecords } from '../../core/operations';
 import { clusterRelease, upgradeTargets } from '../../core/operations/etcdUpgrade/checkEtcdUpgrade';

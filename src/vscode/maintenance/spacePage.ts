@@ -10,7 +10,7 @@ import {
 } from '../../capabilities/maintenance';
 import type { Source } from '../../capabilities/source';
 import { RecentMap } from '../../core/base/collections';
-import type { Area, Totals } from '../../core/inspection';
+import type { Area, Totals } from '../../core/inspection/space/spaceTree';
 import { type CommandId, commands } from '../../manifest/commands';
 import { shortened } from '../../report/messageText';
 import { shownKey } from '../../report/shownKey';

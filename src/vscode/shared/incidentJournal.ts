@@ -12,8 +12,8 @@ import {
 import { RecentMap } from '../../core/base/collections';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { Emitter } from '../../core/base/emitter';
-import type { ClusterCondition } from '../../core/health';
-import type { StoryLine } from '../../core/inspection';
+import type { ClusterCondition } from '../../core/health/members/quorum';
+import type { StoryLine } from '../../core/inspection/whatChanged/changeStory';
 import type { Plan, PlanEvent } from '../../core/operations';
 import { errorSummary } from '../../report/errors/errorSentences';
 import { lineText } from '../../report/whatChangedTexts';

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Browser, Page } from 'playwright-core';
 import { clusterView } from '../../../src/capabilities/health/members/dashboardView';
 import type { EtcdStore } from '../../../src/core/etcd';
-import { collectMembers } from '../../../src/core/health';
+import { collectMembers } from '../../../src/core/health/members/collectMembers';
 import { thresholdsWith } from '../../../src/core/health/thresholds';
 import type { HistoryView, SampleView } from '../../../src/report/membersView';
 import { ClusterWatch } from '../../../src/vscode/health/dashboard/clusterWatch';

@@ -8,7 +8,9 @@
  */
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
-import { collectFacts, collectMembers, evaluateHealth } from '../../../src/core/health';
+import { collectFacts } from '../../../src/core/health/collectFacts';
+import { evaluateHealth } from '../../../src/core/health/evaluateHealth';
+import { collectMembers } from '../../../src/core/health/members/collectMembers';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { dashboardCost } from './dashboardCost';
 

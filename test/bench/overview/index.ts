@@ -10,7 +10,7 @@ import { healthCapability } from '../../../src/capabilities/health/checks/health
 import { overviewView } from '../../../src/capabilities/health/overview/overviewView';
 import { clusterSource } from '../../../src/capabilities/source';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
-import { collectMembers } from '../../../src/core/health';
+import { collectMembers } from '../../../src/core/health/members/collectMembers';
 import { startEtcd } from '../../support/etcd';
 import { knowledge, putKubernetesKeys } from '../../support/overviewKnowledge';
 

@@ -7,7 +7,7 @@ import { batchesOf } from '../../../src/core/base/collections';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { walkValues } from '../../../src/core/keyspace/walkValues';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import { rewriteValues } from '../../../src/core/writes';
+import { rewriteValues } from '../../../src/core/writes/rewriteValues';
 import { planReplacements, replacerOf } from '../../../src/vscode/shared/replacements/planReplacements';
 
 const prefix = bytesFromText('/app/');

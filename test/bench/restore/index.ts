@@ -13,14 +13,10 @@ import { batchesOf } from '../../../src/core/base/collections';
 import { prefixRange } from '../../../src/core/base/keyValue';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { readPastKeys } from '../../../src/core/keyspace/readKey';
-import {
-  applyChanges,
-  carryOutRestoration,
-  type FormerKey,
-  findObstacles,
-  planChanges,
-  planRestoration,
-} from '../../../src/core/writes';
+import { applyChanges } from '../../../src/core/writes/applyChanges';
+import { planChanges } from '../../../src/core/writes/changePlan';
+import { findObstacles } from '../../../src/core/writes/restoration/obstacles';
+import { carryOutRestoration, type FormerKey, planRestoration } from '../../../src/core/writes/restoration/restoration';
 import { plainCodec } from '../../../src/core/writes/restoration/valueCodec';
 import { startEtcd } from '../../support/etcd';
 

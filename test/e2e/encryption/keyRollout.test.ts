@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import {
   createEncryptionConfiguration,
-  encryptAtRest,
   keyNamesOf,
-  parseEncryptionConfiguration,
-  rolloutStage,
-} from '../../../src/core/encryption';
+} from '../../../src/core/encryption/configuration/createEncryptionConfiguration';
+import { parseEncryptionConfiguration } from '../../../src/core/encryption/configuration/parseEncryptionConfiguration';
+import { rolloutStage } from '../../../src/core/encryption/rollout/rolloutStage';
+import { encryptAtRest } from '../../../src/core/encryption/sealAtRest';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { assertAccessible } from '../support/accessibility';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { applyChanges } from '../../../src/core/writes';
+import { applyChanges } from '../../../src/core/writes/applyChanges';
 import { commands } from '../../../src/manifest/commands';
 import { views } from '../../../src/manifest/ids';
 import { eventually } from '../../support/eventually';

@@ -8,7 +8,7 @@ import { revisionBump } from '../../../src/capabilities/backups/restoreGuide/res
 import { type RestoreStep, restoreSteps } from '../../../src/capabilities/backups/restoreGuide/restoreSteps';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { openEtcd } from '../../../src/core/etcd';
-import { collectMembers } from '../../../src/core/health';
+import { collectMembers } from '../../../src/core/health/members/collectMembers';
 import { describeSnapshot } from '../../../src/core/snapshot';
 import { type EtcdMember, type RunningEtcd, rejectsWith, startEtcd } from '../../support/etcd';
 

@@ -3,7 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { type EtcdscopeError, isEtcdscopeError } from '../../../src/core/base/errors';
-import { collectMembers } from '../../../src/core/health';
+import { collectMembers } from '../../../src/core/health/members/collectMembers';
 import { openClusterSource } from '../../../src/sources/openCluster';
 import { connectionThroughKubectl } from '../../../src/sources/tunnels/foundConnection';
 import { listContexts, listEtcdPods } from '../../../src/sources/tunnels/kubectl';

@@ -9,7 +9,7 @@ import { type EtcdscopeError, isEtcdscopeError, isOutage } from '../../../src/co
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { parseEndpoints } from '../../../src/core/etcd/endpoint';
 import { watchKeys } from '../../../src/core/etcd/watch/watchKeys';
-import { collectMembers } from '../../../src/core/health';
+import { collectMembers } from '../../../src/core/health/members/collectMembers';
 import { listLevel } from '../../../src/core/keyspace/listLevel';
 import { saveSnapshot } from '../../../src/core/operations';
 import type { ConnectionConfiguration } from '../../../src/report/connectionConfiguration';

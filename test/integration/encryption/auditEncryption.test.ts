@@ -4,13 +4,11 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { hasCode } from '../../../src/core/base/errors';
-import {
-  type AuditReport,
-  auditEncryption,
-  decryptAtRest,
-  encryptAtRest,
-  parseEncryptionConfiguration,
-} from '../../../src/core/encryption';
+import { auditEncryption } from '../../../src/core/encryption/audit/auditEncryption';
+import { type AuditReport } from '../../../src/core/encryption/audit/auditReport';
+import { parseEncryptionConfiguration } from '../../../src/core/encryption/configuration/parseEncryptionConfiguration';
+import { decryptAtRest } from '../../../src/core/encryption/decryptAtRest';
+import { encryptAtRest } from '../../../src/core/encryption/sealAtRest';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import type { KeyspaceReader } from '../../../src/core/keyspace/keyspaceReader';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';

@@ -5,12 +5,10 @@ import { join } from 'node:path';
 import { expectationOf } from '../../../src/capabilities/encryption/audit/atRestState';
 import { verdictText } from '../../../src/capabilities/encryption/audit/auditVerdict';
 import { bytesFromText, concatBytes } from '../../../src/core/base/bytes';
-import {
-  type AuditReport,
-  auditEncryption,
-  encryptAtRest,
-  parseEncryptionConfiguration,
-} from '../../../src/core/encryption';
+import { auditEncryption } from '../../../src/core/encryption/audit/auditEncryption';
+import { type AuditReport } from '../../../src/core/encryption/audit/auditReport';
+import { parseEncryptionConfiguration } from '../../../src/core/encryption/configuration/parseEncryptionConfiguration';
+import { encryptAtRest } from '../../../src/core/encryption/sealAtRest';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { openSnapshot } from '../../../src/core/snapshot';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';

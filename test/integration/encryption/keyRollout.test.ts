@@ -4,16 +4,13 @@ import { inspect } from 'node:util';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import {
   createEncryptionConfiguration,
-  type EncryptionConfiguration,
-  followKeyUse,
-  type KeyUseReport,
-  type KmsEncrypt,
   type KmsPlugin,
-  namesOfKey,
-  nextRolloutFile,
-  parseEncryptionConfiguration,
-  sealAtRest,
-} from '../../../src/core/encryption';
+} from '../../../src/core/encryption/configuration/createEncryptionConfiguration';
+import { type EncryptionConfiguration } from '../../../src/core/encryption/configuration/encryptionConfiguration';
+import { parseEncryptionConfiguration } from '../../../src/core/encryption/configuration/parseEncryptionConfiguration';
+import { followKeyUse, type KeyUseReport } from '../../../src/core/encryption/rollout/followKeyUse';
+import { namesOfKey, nextRolloutFile } from '../../../src/core/encryption/rollout/rolloutStage';
+import { type KmsEncrypt, sealAtRest } from '../../../src/core/encryption/sealAtRest';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';

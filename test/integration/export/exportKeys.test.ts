@@ -7,10 +7,11 @@ import { promisify } from 'node:util';
 import { bytesFromText, emptyBytes, joinBytes } from '../../../src/core/base/bytes';
 import type { KeyValue } from '../../../src/core/base/keyValue';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
-import { type ExportFormat, exportKeys } from '../../../src/core/inspection';
+import { type ExportFormat, exportKeys } from '../../../src/core/inspection/exportKeys';
 import { readKeyRecord } from '../../../src/core/keyspace/keyRecord';
 import { walkValues } from '../../../src/core/keyspace/walkValues';
-import { applyChanges, planChanges } from '../../../src/core/writes';
+import { applyChanges } from '../../../src/core/writes/applyChanges';
+import { planChanges } from '../../../src/core/writes/changePlan';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { storedKeys } from '../../support/kubernetesA';
 

@@ -7,11 +7,9 @@ import { Client } from '@modelcontextprotocol/client';
 import { StdioClientTransport } from '@modelcontextprotocol/client/stdio';
 import { tools } from '../../../src/agents/toolList';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import {
-  createEncryptionConfiguration,
-  encryptAtRest,
-  parseEncryptionConfiguration,
-} from '../../../src/core/encryption';
+import { createEncryptionConfiguration } from '../../../src/core/encryption/configuration/createEncryptionConfiguration';
+import { parseEncryptionConfiguration } from '../../../src/core/encryption/configuration/parseEncryptionConfiguration';
+import { encryptAtRest } from '../../../src/core/encryption/sealAtRest';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { currentRevision } from '../../../src/core/keyspace/countKeys';
 import { encodeNew } from '../../../src/core/kubernetes';

@@ -4,11 +4,9 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { bytesFromText, concatBytes } from '../../../src/core/base/bytes';
-import {
-  createEncryptionConfiguration,
-  encryptAtRest,
-  parseEncryptionConfiguration,
-} from '../../../src/core/encryption';
+import { createEncryptionConfiguration } from '../../../src/core/encryption/configuration/createEncryptionConfiguration';
+import { parseEncryptionConfiguration } from '../../../src/core/encryption/configuration/parseEncryptionConfiguration';
+import { encryptAtRest } from '../../../src/core/encryption/sealAtRest';
 import type { Ended, Environment } from '../../support/commandLine';
 import { runCommandLine } from '../../support/commandLine';
 import { withEtcd } from '../../support/etcd';

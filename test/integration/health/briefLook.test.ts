@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
-import { collectMembers } from '../../../src/core/health';
+import { collectMembers } from '../../../src/core/health/members/collectMembers';
 import { ClusterWatch } from '../../../src/vscode/health/dashboard/clusterWatch';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';

@@ -3,7 +3,7 @@ import { loadOf, loadReport } from '../../../src/capabilities/health/load/loadVi
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { prefixRange } from '../../../src/core/base/keyValue';
 import { openEtcd } from '../../../src/core/etcd';
-import { beginLoad } from '../../../src/core/health';
+import { beginLoad } from '../../../src/core/health/members/measureLoad';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
 import { startEtcd } from '../../support/etcd';
 

@@ -5,14 +5,12 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Etcd3 } from 'etcd3';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import {
-  collectFacts,
-  collectMembers,
-  evaluateHealth,
-  type HealthCheck,
-  type HealthFacts,
-} from '../../../src/core/health';
 import { findRevisionGap } from '../../../src/core/health/clusterFacts';
+import { collectFacts } from '../../../src/core/health/collectFacts';
+import { evaluateHealth } from '../../../src/core/health/evaluateHealth';
+import { type HealthFacts } from '../../../src/core/health/healthFacts';
+import { type HealthCheck } from '../../../src/core/health/healthReport';
+import { collectMembers } from '../../../src/core/health/members/collectMembers';
 import { Deadline } from '../../../src/core/health/members/deadline';
 import { type EtcdMember, isEtcdUnderTest, type RunningEtcd, startRefusingProxy, withEtcd } from '../../support/etcd';
 

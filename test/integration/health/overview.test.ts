@@ -4,7 +4,7 @@ import type { HealthOutcome } from '../../../src/capabilities/health/checks/heal
 import { overviewView } from '../../../src/capabilities/health/overview/overviewView';
 import { clusterSource } from '../../../src/capabilities/source';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
-import { collectMembers } from '../../../src/core/health';
+import { collectMembers } from '../../../src/core/health/members/collectMembers';
 import type { ReportView } from '../../../src/report/reportView';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';

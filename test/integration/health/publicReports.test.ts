@@ -20,16 +20,16 @@ import { bytesFromText } from '../../../src/core/base/bytes';
 import type { EtcdscopeError } from '../../../src/core/base/errors';
 import { endOfKeyspace } from '../../../src/core/base/keyValue';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
-import {
-  type ClusterFacts,
-  collectFacts,
-  collectMembers,
-  defaultThresholds,
-  evaluateHealth,
-} from '../../../src/core/health';
 import { findRevisionGap } from '../../../src/core/health/clusterFacts';
+import { collectFacts } from '../../../src/core/health/collectFacts';
+import { evaluateHealth } from '../../../src/core/health/evaluateHealth';
+import { type ClusterFacts } from '../../../src/core/health/healthFacts';
+import { collectMembers } from '../../../src/core/health/members/collectMembers';
 import { Deadline } from '../../../src/core/health/members/deadline';
-import { findLeftovers, measureSpace, searchValues } from '../../../src/core/inspection';
+import { defaultThresholds } from '../../../src/core/health/thresholds';
+import { findLeftovers } from '../../../src/core/inspection/leftovers/findLeftovers';
+import { searchValues } from '../../../src/core/inspection/search/searchValues';
+import { measureSpace } from '../../../src/core/inspection/space/measureSpace';
 import { liveHistory } from '../../../src/core/keyspace/history/liveHistory';
 import { findLocks } from '../../../src/core/keyspace/locks';
 import {

@@ -5,7 +5,7 @@ import { checkViews } from '../../../src/capabilities/health/checks/healthView';
 import { clusterSource } from '../../../src/capabilities/source';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import type { EtcdStore } from '../../../src/core/etcd';
-import { collectMembers } from '../../../src/core/health';
+import { collectMembers } from '../../../src/core/health/members/collectMembers';
 import { planMemberChange } from '../../../src/core/operations';
 import type { ReportFinding } from '../../../src/report/reportView';
 import { examine } from '../../../src/vscode/health/examine';

@@ -3,19 +3,13 @@ import { bytesFromText, textFromBytes } from '../../../src/core/base/bytes';
 import { prefixRange } from '../../../src/core/base/keyValue';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import type { KeyspaceReader } from '../../../src/core/keyspace/keyspaceReader';
-import {
-  applyChanges,
-  type ChangeReport,
-  continueChanges,
-  type DesiredKey,
-  FormerStates,
-  planChanges,
-  planDeletion,
-  sparedKeys,
-  undoChanges,
-  undoDeletion,
-  undoOf,
-} from '../../../src/core/writes';
+import { applyChanges, type ChangeReport } from '../../../src/core/writes/applyChanges';
+import { type DesiredKey, planChanges } from '../../../src/core/writes/changePlan';
+import { continueChanges } from '../../../src/core/writes/continueChanges';
+import { FormerStates } from '../../../src/core/writes/formerStates';
+import { planDeletion } from '../../../src/core/writes/planDeletion';
+import { sparedKeys } from '../../../src/core/writes/sparedKeys';
+import { undoChanges, undoDeletion, undoOf } from '../../../src/core/writes/undo';
 import { type RunningEtcd, rejectsWith, startEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';
 import { seededRandom } from '../../support/seededRandom';

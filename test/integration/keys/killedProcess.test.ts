@@ -7,7 +7,13 @@ import { removeLeftFolders } from '../../../src/core/base/ownNames';
 import { removeLeftFiles } from '../../../src/core/base/partialFiles';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { countKeys } from '../../../src/core/keyspace/countKeys';
-import { type InterruptedChange, interruptedChanges, journaled, moveKeys, writtenKeys } from '../../../src/core/writes';
+import {
+  type InterruptedChange,
+  interruptedChanges,
+  journaled,
+  writtenKeys,
+} from '../../../src/core/writes/changeJournal';
+import { moveKeys } from '../../../src/core/writes/moveKeys';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';
 import type { WorkName } from '../../support/interruptedWork';

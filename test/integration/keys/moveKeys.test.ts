@@ -3,17 +3,12 @@ import { bytesFromText, concatBytes, emptyBytes, hexFromBytes } from '../../../s
 import { type KeyValue, prefixRange } from '../../../src/core/base/keyValue';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { walkValues } from '../../../src/core/keyspace/walkValues';
-import {
-  applyChanges,
-  FormerStates,
-  isRepeatable,
-  type MoveRequest,
-  moveConflicts,
-  moveKeys,
-  planChanges,
-  undoChanges,
-  undoMove,
-} from '../../../src/core/writes';
+import { applyChanges } from '../../../src/core/writes/applyChanges';
+import { planChanges } from '../../../src/core/writes/changePlan';
+import { FormerStates } from '../../../src/core/writes/formerStates';
+import { moveConflicts } from '../../../src/core/writes/moveConflicts';
+import { isRepeatable, type MoveRequest, moveKeys, undoMove } from '../../../src/core/writes/moveKeys';
+import { undoChanges } from '../../../src/core/writes/undo';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { seededRandom } from '../../support/seededRandom';
 

@@ -4,7 +4,7 @@ import { defragmentCapability } from '../../../src/capabilities/maintenance/oper
 import { clusterSource } from '../../../src/capabilities/source';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
-import { collectFacts } from '../../../src/core/health';
+import { collectFacts } from '../../../src/core/health/collectFacts';
 import { checkPlan, planFreeSpace, planOf, runPlan } from '../../../src/core/operations';
 import { fillQuota, rejectsWith, type StartEtcdOptions, startEtcd } from '../../support/etcd';
 import { keepWriting } from '../../support/etcd/keepWriting';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { dirname, join } from 'node:path';
 import { startCommand } from '../../../src/capabilities/maintenance/operations/memberChangeView';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
-import { collectMembers } from '../../../src/core/health';
+import { collectMembers } from '../../../src/core/health/members/collectMembers';
 import {
   type MemberChange,
   type PlanReport,

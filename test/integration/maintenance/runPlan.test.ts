@@ -5,7 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
-import { collectFacts, collectMembers } from '../../../src/core/health';
+import { collectFacts } from '../../../src/core/health/collectFacts';
+import { collectMembers } from '../../../src/core/health/members/collectMembers';
 import {
   interruptedRun,
   type PlanReport,

@@ -3,14 +3,14 @@ import { bytesFromText } from '../../../src/core/base/bytes';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { keyText } from '../../../src/core/keyspace/keyText';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
+import { applyChanges } from '../../../src/core/writes/applyChanges';
+import { planChanges } from '../../../src/core/writes/changePlan';
 import {
-  applyChanges,
   checkRestored,
-  planChanges,
   type RestorationCheck,
   type RestoredKey,
   restoredKeys,
-} from '../../../src/core/writes';
+} from '../../../src/core/writes/restoration/checkRestored';
 import { type RunningEtcd, startEtcd, startRestorableEtcd } from '../../support/etcd';
 
 interface StoredObject {

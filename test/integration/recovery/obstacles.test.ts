@@ -3,7 +3,8 @@ import { bytesFromText, equalBytes } from '../../../src/core/base/bytes';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { decodeValue, type JsonObject } from '../../../src/core/kubernetes';
 import { objectAt } from '../../../src/core/kubernetes/json';
-import { carryOutRestoration, findObstacles, planRestoration } from '../../../src/core/writes';
+import { findObstacles } from '../../../src/core/writes/restoration/obstacles';
+import { carryOutRestoration, planRestoration } from '../../../src/core/writes/restoration/restoration';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { storedKeys } from '../../support/kubernetesA';
 

@@ -7,29 +7,26 @@ import { compareKeyspaces, type KeyDifference } from '../../../src/core/keyspace
 import { keyText } from '../../../src/core/keyspace/keyText';
 import { isInNamespace, isShortLived } from '../../../src/core/kubernetes';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
+import { applyChanges } from '../../../src/core/writes/applyChanges';
+import { planChanges } from '../../../src/core/writes/changePlan';
+import { holdsWatchedObjects, watchedWith } from '../../../src/core/writes/distinctRevisions';
+import { FormerStates } from '../../../src/core/writes/formerStates';
+import { moveKeys } from '../../../src/core/writes/moveKeys';
+import { planDeletion } from '../../../src/core/writes/planDeletion';
+import { hasApiServer } from '../../../src/core/writes/restoration/apiServers';
+import { linksOf } from '../../../src/core/writes/restoration/objectLinks';
+import { planReturn } from '../../../src/core/writes/restoration/planReturn';
 import {
-  applyChanges,
-  areSameExceptUids,
   carryOutRestoration,
   type FormerKey,
-  FormerStates,
-  hasApiServer,
-  holdsWatchedObjects,
-  moveKeys,
-  planChanges,
-  planDeletion,
   planRestoration,
   type RestorationPlan,
   type RestorationReport,
-  sameExceptUids,
-  undoChanges,
-  undoDeletion,
-} from '../../../src/core/writes';
-import { watchedWith } from '../../../src/core/writes/distinctRevisions';
-import { linksOf } from '../../../src/core/writes/restoration/objectLinks';
-import { planReturn } from '../../../src/core/writes/restoration/planReturn';
+} from '../../../src/core/writes/restoration/restoration';
+import { areSameExceptUids, sameExceptUids } from '../../../src/core/writes/restoration/sameExceptUids';
 import { takenClaims } from '../../../src/core/writes/restoration/takenClaims';
 import { plainCodec, type ValueCodec } from '../../../src/core/writes/restoration/valueCodec';
+import { undoChanges, undoDeletion } from '../../../src/core/writes/undo';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';
 import { storedKeys } from '../../support/kubernetesA';

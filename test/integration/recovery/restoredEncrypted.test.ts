@@ -3,8 +3,8 @@ import type { AtRestValues } from '../../../src/capabilities/encryption/atRest/a
 import { valueCodec } from '../../../src/capabilities/encryption/atRest/connectionCodec';
 import { emptyBytes } from '../../../src/core/base/bytes';
 import { openEtcd } from '../../../src/core/etcd';
-import { carryOutRestoration, planRestoration, type ValueCodec } from '../../../src/core/writes';
-import { plainCodec } from '../../../src/core/writes/restoration/valueCodec';
+import { carryOutRestoration, planRestoration } from '../../../src/core/writes/restoration/restoration';
+import { plainCodec, type ValueCodec } from '../../../src/core/writes/restoration/valueCodec';
 import { Comparison } from '../../../src/vscode/recovery/compare/comparison';
 import { startEtcd } from '../../support/etcd';
 import { ownedObjects } from '../../support/ownedObjects';

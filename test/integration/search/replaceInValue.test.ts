@@ -3,11 +3,12 @@ import { join } from 'node:path';
 import { bytesFromText, hexFromBytes, textFromBytes } from '../../../src/core/base/bytes';
 import { prefixRange } from '../../../src/core/base/keyValue';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
-import { searchValues, type ValueQuery } from '../../../src/core/inspection';
+import { searchValues } from '../../../src/core/inspection/search/searchValues';
 import { keyText } from '../../../src/core/keyspace/keyText';
 import { readSchemaFile } from '../../../src/core/kubernetes/messages/readSchemaFile';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import { moveKeys } from '../../../src/core/writes';
+import { type ValueQuery } from '../../../src/core/kubernetes/search/valueQuery';
+import { moveKeys } from '../../../src/core/writes/moveKeys';
 import {
   chosenPlace,
   type LeftOut,

@@ -10,7 +10,10 @@ import { ConnectionVaults } from '../../../src/capabilities/encryption/atRest/co
 import { bytesFromText, textFromBytes } from '../../../src/core/base/bytes';
 import { Emitter } from '../../../src/core/base/emitter';
 import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../../src/core/base/errors';
-import { decryptAtRest, encryptAtRest, parseAtRest, parseEncryptionConfiguration } from '../../../src/core/encryption';
+import { parseEncryptionConfiguration } from '../../../src/core/encryption/configuration/parseEncryptionConfiguration';
+import { decryptAtRest } from '../../../src/core/encryption/decryptAtRest';
+import { parseAtRest } from '../../../src/core/encryption/envelope/parseAtRest';
+import { encryptAtRest } from '../../../src/core/encryption/sealAtRest';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { decodeValue, renderYaml } from '../../../src/core/kubernetes';
 import type { ConnectionConfiguration } from '../../../src/report/connectionConfiguration';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { parseAtRest } from '../../../src/core/encryption';
+import { parseAtRest } from '../../../src/core/encryption/envelope/parseAtRest';
 import { decodeValue } from '../../../src/core/kubernetes';
 import { envelopeFacts, labelledEnvelope, labelledPlaintext } from '../../../src/vscode/encryption/audit/byteLabels';
 import { type LabelledBytes, rawBytesText } from '../../../src/vscode/encryption/audit/rawBytesText';

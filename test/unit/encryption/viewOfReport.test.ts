@@ -11,13 +11,11 @@ import type { FindingView } from '../../../src/capabilities/encryption/audit/aud
 import { findingView } from '../../../src/capabilities/encryption/audit/findingTexts';
 import { viewOfReport } from '../../../src/capabilities/encryption/audit/viewOfReport';
 import { bytesFromText, concatBytes } from '../../../src/core/base/bytes';
-import {
-  type AuditReport,
-  auditEncryption,
-  createEncryptionConfiguration,
-  encryptAtRest,
-  parseEncryptionConfiguration,
-} from '../../../src/core/encryption';
+import { auditEncryption } from '../../../src/core/encryption/audit/auditEncryption';
+import { type AuditReport } from '../../../src/core/encryption/audit/auditReport';
+import { createEncryptionConfiguration } from '../../../src/core/encryption/configuration/createEncryptionConfiguration';
+import { parseEncryptionConfiguration } from '../../../src/core/encryption/configuration/parseEncryptionConfiguration';
+import { encryptAtRest } from '../../../src/core/encryption/sealAtRest';
 import { htmlOfReport } from '../../../src/report/writers/reportHtml';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
 import { storedKeys } from '../../support/kubernetesA';

@@ -1,7 +1,8 @@
 import type { ViewContext } from '../../../src/capabilities/health/members/viewContext';
 import type { MemberStatus } from '../../../src/core/etcd';
-import type { ClusterFacts, Histogram, MemberFacts, MemberMetrics } from '../../../src/core/health';
+import type { ClusterFacts, MemberFacts } from '../../../src/core/health/healthFacts';
 import { wasNotAsked } from '../../../src/core/health/members/quorum';
+import type { Histogram, MemberMetrics } from '../../../src/core/health/metrics/memberMetrics';
 import { defaultThresholds } from '../../../src/core/health/thresholds';
 
 export const takenAt = Date.UTC(2026, 10, 21, 3, 0, 0);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { EtcdscopeError } from '../../../src/core/base/errors';
-import type { ClusterFacts, MemberFacts } from '../../../src/core/health';
+import type { ClusterFacts, MemberFacts } from '../../../src/core/health/healthFacts';
 import type { SampleView } from '../../../src/report/membersView';
 import { ClusterMemory } from '../../../src/vscode/health/dashboard/clusterMemory';
 import { ClusterWatch, type Sample } from '../../../src/vscode/health/dashboard/clusterWatch';

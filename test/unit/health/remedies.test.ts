@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { healthReport } from '../../../src/capabilities/health/checks/healthReportView';
-import type { HealthFacts } from '../../../src/core/health';
 import { evaluateHealth } from '../../../src/core/health/evaluateHealth';
+import type { HealthFacts } from '../../../src/core/health/healthFacts';
 import type { ReportFinding } from '../../../src/report/reportView';
 import { allTook, memberFacts, metricsFacts, three, unreachable } from '../../support/healthFacts';
 import { wording } from './reportText';

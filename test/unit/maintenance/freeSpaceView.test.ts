@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type FreeSpaceState, freeSpaceView } from '../../../src/capabilities/maintenance/operations/freeSpaceView';
 import { EtcdscopeError } from '../../../src/core/base/errors';
-import type { HealthFacts } from '../../../src/core/health';
+import type { HealthFacts } from '../../../src/core/health/healthFacts';
 import { planFreeSpace, type StepReport } from '../../../src/core/operations';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
 import {

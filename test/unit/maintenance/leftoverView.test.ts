@@ -5,7 +5,7 @@ import {
   shownEntries,
 } from '../../../src/capabilities/maintenance/leftovers/leftoverView';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { findLeftovers } from '../../../src/core/inspection';
+import { findLeftovers } from '../../../src/core/inspection/leftovers/findLeftovers';
 import { MemoryReader } from '../../support/memoryReader';
 
 const objectOf = (metadata: object) =>

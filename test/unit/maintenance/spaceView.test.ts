@@ -5,7 +5,7 @@ import {
   timeLeft,
 } from '../../../src/capabilities/maintenance/space/spaceAnalysis';
 import { spaceView, targetOf } from '../../../src/capabilities/maintenance/space/spaceView';
-import { measureSpace } from '../../../src/core/inspection';
+import { measureSpace } from '../../../src/core/inspection/space/measureSpace';
 import { keyText } from '../../../src/core/keyspace/keyText';
 import type { ReportArea } from '../../../src/report/reportView';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';

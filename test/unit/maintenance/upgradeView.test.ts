@@ -4,7 +4,7 @@ import { objectsOf, type UpgradeCheck } from '../../../src/capabilities/maintena
 import { unusedFinding } from '../../../src/capabilities/maintenance/kubernetesUpgrade/upgradeFindings';
 import { upgradeView } from '../../../src/capabilities/maintenance/kubernetesUpgrade/upgradeView';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { type CustomResourceVersions, storedVersions } from '../../../src/core/inspection';
+import { type CustomResourceVersions, storedVersions } from '../../../src/core/inspection/versions/storedVersions';
 import { MemoryReader } from '../../support/memoryReader';
 import { runInPowerShell } from '../../support/powerShell';
 

@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../../../core/base/errors';
 import type { ShapeType } from '../../../core/base/shape';
-import type { AuditReport } from '../../../core/encryption';
 import { auditEncryption } from '../../../core/encryption/audit/auditEncryption';
+import type { AuditReport } from '../../../core/encryption/audit/auditReport';
 import type { EtcdStore } from '../../../core/etcd';
-import type { ClusterFacts } from '../../../core/health';
+import type { ClusterFacts } from '../../../core/health/healthFacts';
 import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
 import { collectMembers } from '../../../core/health/members/collectMembers';
 import { conditionOf } from '../../../core/health/members/quorum';

@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
 import * as l10n from '@vscode/l10n';
-import type { AuditReport } from '../../../core/encryption';
-import type { MemberFacts } from '../../../core/health';
+import type { AuditReport } from '../../../core/encryption/audit/auditReport';
+import type { MemberFacts } from '../../../core/health/healthFacts';
 import type { SavedSnapshot } from '../../../core/operations';
 import { nameText } from '../../../report/messageText';
 import { numberText, textLanguage } from '../../../report/numberText';

@@ -1,6 +1,6 @@
 import type { Disposable } from '../../../core/base/disposable';
 import type { Event } from '../../../core/base/emitter';
-import type { KmsDecrypt, KmsKeyId } from '../../../core/encryption';
+import type { KmsDecrypt, KmsKeyId } from '../../../core/encryption/kmsDecrypt';
 import type { ConnectionKey } from '../../../report/connectionConfiguration';
 
 /** How a value was encrypted, according to the names in front of it. */

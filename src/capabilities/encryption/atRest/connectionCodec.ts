@@ -1,6 +1,6 @@
 import { EtcdscopeError } from '../../../core/base/errors';
 import { isEncryptedAtRest } from '../../../core/kubernetes/atRest/atRestNames';
-import type { ValueCodec } from '../../../core/writes';
+import type { ValueCodec } from '../../../core/writes/restoration/valueCodec';
 import type { ConnectionKey } from '../../../report/connectionConfiguration';
 import type { AtRest, OpenedValue } from './atRestValues';
 

@@ -1,7 +1,12 @@
 import type { Disposable } from '../../../core/base/disposable';
 import { EtcdscopeError } from '../../../core/base/errors';
 import { fullPath } from '../../../core/base/regularFile';
-import type { EncryptionConfiguration, KmsDecrypt, KmsEncrypt, KmsKeyId, KmsProvider } from '../../../core/encryption';
+import type {
+  EncryptionConfiguration,
+  KmsProvider,
+} from '../../../core/encryption/configuration/encryptionConfiguration';
+import type { KmsDecrypt, KmsKeyId } from '../../../core/encryption/kmsDecrypt';
+import type { KmsEncrypt } from '../../../core/encryption/sealAtRest';
 import type { KmsPlugin } from '../../../core/etcd';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import type { OpenOptions } from './atRestValues';

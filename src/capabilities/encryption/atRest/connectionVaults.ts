@@ -1,11 +1,15 @@
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import type { Event } from '../../../core/base/emitter';
 import { EtcdscopeError, hasCode } from '../../../core/base/errors';
-import type { EncryptionConfiguration, GroupResource, KmsDecrypt, KmsKeyId } from '../../../core/encryption';
 import { withFirstKey } from '../../../core/encryption/configuration/createEncryptionConfiguration';
-import { providersOf } from '../../../core/encryption/configuration/encryptionConfiguration';
+import {
+  type EncryptionConfiguration,
+  type GroupResource,
+  providersOf,
+} from '../../../core/encryption/configuration/encryptionConfiguration';
 import { decryptAtRest } from '../../../core/encryption/decryptAtRest';
 import { parseAtRest } from '../../../core/encryption/envelope/parseAtRest';
+import type { KmsDecrypt, KmsKeyId } from '../../../core/encryption/kmsDecrypt';
 import { sealAtRest } from '../../../core/encryption/sealAtRest';
 import { isEncryptedAtRest } from '../../../core/kubernetes/atRest/atRestNames';
 import { describeStoredKey } from '../../../core/kubernetes/registryObjects';

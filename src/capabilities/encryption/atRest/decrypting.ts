@@ -1,4 +1,4 @@
-import type { ReadOptions } from '../../../core/inspection';
+import type { ReadOptions } from '../../../core/inspection/inspect';
 import type { AtRest } from './atRestValues';
 
 /** The maximum number of calls to the plugins of KMS providers. */

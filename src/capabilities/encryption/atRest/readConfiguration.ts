@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { EtcdscopeError, hasCode } from '../../../core/base/errors';
 import { readRegularFile, statRegularFile } from '../../../core/base/regularFile';
-import type { EncryptionConfiguration } from '../../../core/encryption';
+import type { EncryptionConfiguration } from '../../../core/encryption/configuration/encryptionConfiguration';
 import { parseEncryptionConfiguration } from '../../../core/encryption/configuration/parseEncryptionConfiguration';
 
 /** Maximum size in bytes. A real file has a few thousand. */

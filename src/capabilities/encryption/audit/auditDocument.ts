@@ -3,7 +3,7 @@
  * result is, and who can read the objects.
  */
 import * as l10n from '@vscode/l10n';
-import type { AuditReport } from '../../../core/encryption';
+import type { AuditReport } from '../../../core/encryption/audit/auditReport';
 import { maxPastKeys } from '../../../core/keyspace/history/pastValues';
 import { keyText } from '../../../core/keyspace/keyText';
 import { numberText, numberTexts } from '../../../report/numberText';

@@ -1,14 +1,11 @@
 import { Emitter } from '../../../core/base/emitter';
 import { hasCode } from '../../../core/base/errors';
-import type {
-  AuditedObject,
-  AuditOptions,
-  AuditProgress,
-  AuditReport,
-  EncryptionConfiguration,
-} from '../../../core/encryption';
-import { auditEncryption } from '../../../core/encryption/audit/auditEncryption';
-import { configurationDigest } from '../../../core/encryption/configuration/encryptionConfiguration';
+import { type AuditOptions, type AuditProgress, auditEncryption } from '../../../core/encryption/audit/auditEncryption';
+import type { AuditedObject, AuditReport } from '../../../core/encryption/audit/auditReport';
+import {
+  configurationDigest,
+  type EncryptionConfiguration,
+} from '../../../core/encryption/configuration/encryptionConfiguration';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { keyText } from '../../../core/keyspace/keyText';
 import { describeRegistryKey, type EtcdPrefixes, type Registries } from '../../../core/kubernetes/registryPath';

@@ -1,6 +1,10 @@
 import * as l10n from '@vscode/l10n';
-import type { AuditReport, ProviderCount, ResourceAudit } from '../../../core/encryption';
-import { others } from '../../../core/encryption/audit/auditReport';
+import {
+  type AuditReport,
+  others,
+  type ProviderCount,
+  type ResourceAudit,
+} from '../../../core/encryption/audit/auditReport';
 import { shortened } from '../../../report/messageText';
 import { atRestText, encryptedState, type IsExpected, plaintext } from './atRestState';
 import { verdictText } from './auditVerdict';

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import type { Shape } from '../../../core/base/shape';
-import type { ThresholdChanges } from '../../../core/health';
 import { collectFacts } from '../../../core/health/collectFacts';
 import { evaluateHealth } from '../../../core/health/evaluateHealth';
+import type { ThresholdChanges } from '../../../core/health/thresholds';
 import type { Capability } from '../../capability';
 import { field, inputOf } from '../../inputFields';
 import { type HealthOutcome, healthExport } from './healthOutcome';

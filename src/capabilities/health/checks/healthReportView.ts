@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { CheckId } from '../../../core/health';
+import type { CheckId } from '../../../core/health/healthReport';
 import { millisecondsText } from '../../../report/durationText';
 import { problemText } from '../../../report/errors/problemText';
 import { etcdctlCommand } from '../../../report/etcdctlCommand';

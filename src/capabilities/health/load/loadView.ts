@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import type { ClusterLoad, MeasuredLoad, Problem, WrittenKeys } from '../../../core/health';
+import type { Problem } from '../../../core/health/healthFacts';
+import type { ClusterLoad, MeasuredLoad, WrittenKeys } from '../../../core/health/members/measureLoad';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import { problemText } from '../../../report/errors/problemText';
 import { nameText } from '../../../report/messageText';

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { ClusterFacts, MemberFacts } from '../../../core/health';
+import type { ClusterFacts, MemberFacts } from '../../../core/health/healthFacts';
 import type { QuorumView } from '../../../report/membersView';
 import { numberText, numberTexts } from '../../../report/numberText';
 import { levelOf, type ViewContext } from './viewContext';

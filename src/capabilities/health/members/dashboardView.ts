@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import type { ClusterFacts, EndpointFacts, MemberFacts } from '../../../core/health';
 import { failedMemberStatus } from '../../../core/health/checks/checkTools';
+import type { ClusterFacts, EndpointFacts, MemberFacts } from '../../../core/health/healthFacts';
 import { unusedEndpoints, wasNotAsked } from '../../../core/health/members/quorum';
 import { problemText } from '../../../report/errors/problemText';
 import { levelOfStatus } from '../../../report/levels';

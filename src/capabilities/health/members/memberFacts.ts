@@ -1,5 +1,5 @@
 import { EtcdscopeError } from '../../../core/base/errors';
-import type { MemberFacts, Problem } from '../../../core/health';
+import type { MemberFacts, Problem } from '../../../core/health/healthFacts';
 import { nameText, shortened } from '../../../report/messageText';
 
 /** The maximum length that the protocol of the panel accepts. */

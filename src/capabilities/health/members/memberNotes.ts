@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { AlarmType, ClusterFacts, EndpointFacts, MemberFacts, Problem } from '../../../core/health';
+import type { AlarmType, ClusterFacts, EndpointFacts, MemberFacts, Problem } from '../../../core/health/healthFacts';
 import { alarmOfError } from '../../../core/health/members/statusAlarms';
 import { problemText } from '../../../report/errors/problemText';
 import { levelRanks } from '../../../report/levels';

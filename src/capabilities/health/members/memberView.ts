@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
-import type { HealthThresholds, MemberFacts } from '../../../core/health';
+import type { MemberFacts } from '../../../core/health/healthFacts';
 import { spaceOf } from '../../../core/health/members/memberSpace';
+import type { HealthThresholds } from '../../../core/health/thresholds';
 import { problemText } from '../../../report/errors/problemText';
 import type { FactName, FactView, MemberView } from '../../../report/membersView';
 import { shortened } from '../../../report/messageText';

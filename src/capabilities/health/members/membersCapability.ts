@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { ShapeType } from '../../../core/base/shape';
-import type { ClusterFacts } from '../../../core/health';
+import type { ClusterFacts } from '../../../core/health/healthFacts';
 import { collectMembers } from '../../../core/health/members/collectMembers';
 import { thresholdsWith } from '../../../core/health/thresholds';
 import type { NoteView } from '../../../report/membersView';

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import type { ClusterFacts, MemberFacts, QuorumFacts } from '../../../core/health';
 import { gravestStatus, memberCountStatus, quorumStatus } from '../../../core/health/checks/checkTools';
+import type { ClusterFacts, MemberFacts, QuorumFacts } from '../../../core/health/healthFacts';
 import { isLeaderSlow } from '../../../core/health/members/slowLeader';
 import { unreachedPeers } from '../../../core/health/members/unreachedPeers';
 import { levelOfStatus } from '../../../report/levels';

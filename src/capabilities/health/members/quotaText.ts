@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { MemberFacts } from '../../../core/health';
+import type { MemberFacts } from '../../../core/health/healthFacts';
 import { spaceOf } from '../../../core/health/members/memberSpace';
 import { textLanguage } from '../../../report/numberText';
 import { quantityText, shareText } from '../../../report/quantityText';

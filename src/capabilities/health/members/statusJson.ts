@@ -1,4 +1,4 @@
-import type { ClusterFacts, Problem } from '../../../core/health';
+import type { ClusterFacts, Problem } from '../../../core/health/healthFacts';
 import { type FactName, factNames, type MemberView } from '../../../report/membersView';
 
 /**

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { AlarmType, ClusterFacts, MemberFacts } from '../../../core/health';
+import type { AlarmType, ClusterFacts, MemberFacts } from '../../../core/health/healthFacts';
 import { spaceOf } from '../../../core/health/members/memberSpace';
 import type { TileView } from '../../../report/membersView';
 import { shortened } from '../../../report/messageText';

@@ -1,5 +1,6 @@
-import type { HealthThresholds, Limit } from '../../../core/health';
 import { grade } from '../../../core/health/checks/checkTools';
+import type { Limit } from '../../../core/health/healthReport';
+import type { HealthThresholds } from '../../../core/health/thresholds';
 import type { KnownConnections } from '../../../report/errors/knownConnections';
 import { levelOfStatus } from '../../../report/levels';
 import type { Level } from '../../../report/verdict';

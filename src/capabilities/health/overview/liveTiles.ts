@@ -1,6 +1,7 @@
 /** The tiles that are refreshed automatically, because the members can answer them without reading keys. */
 import * as l10n from '@vscode/l10n';
-import type { CheckId, ClusterFacts, FirstAnswers } from '../../../core/health';
+import type { ClusterFacts, FirstAnswers } from '../../../core/health/healthFacts';
+import type { CheckId } from '../../../core/health/healthReport';
 import { spaceOf } from '../../../core/health/members/memberSpace';
 import { wasNotAsked } from '../../../core/health/members/quorum';
 import { type ThresholdChanges, thresholdsWith } from '../../../core/health/thresholds';

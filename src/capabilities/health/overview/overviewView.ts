@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
-import type { ClusterFacts, FirstAnswers, ThresholdChanges } from '../../../core/health';
+import type { ClusterFacts, FirstAnswers } from '../../../core/health/healthFacts';
 import { conditionOf } from '../../../core/health/members/quorum';
+import type { ThresholdChanges } from '../../../core/health/thresholds';
 import { ageText } from '../../../report/durationText';
 import { andMore } from '../../../report/firstTexts';
 import { kineSentence } from '../../../report/kineSentence';

@@ -1,7 +1,8 @@
 /** Describes the history of a field, without claiming more than the sources prove. */
 import * as l10n from '@vscode/l10n';
 import type { TimeSpan } from '../../../core/keyspace/history/revisionClock';
-import type { FieldHistory, FieldOwner, FieldPeriod } from '../../../core/kubernetes/blame';
+import type { FieldHistory, FieldPeriod } from '../../../core/kubernetes/blame/fieldHistory';
+import type { FieldOwner } from '../../../core/kubernetes/blame/fieldOwners';
 import { durationText } from '../../../report/durationText';
 import { nameText } from '../../../report/messageText';
 import { revisionText } from '../../../report/revisionText';

@@ -1,8 +1,8 @@
 /** The incident timeline: what etcdscope observed and did, together with the lines of What Changed. */
 import * as l10n from '@vscode/l10n';
 import { count, flag, list, oneOf, optional, record, type ShapeType, text } from '../../../core/base/shape';
-import type { ClusterCondition } from '../../../core/health';
-import type { StoryLine } from '../../../core/inspection';
+import type { ClusterCondition } from '../../../core/health/members/quorum';
+import type { StoryLine } from '../../../core/inspection/whatChanged/changeStory';
 import type { Plan, StepReport } from '../../../core/operations';
 import { errorSummary } from '../../../report/errors/errorSentences';
 import { firstNames } from '../../../report/firstTexts';

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { ChangeStory, StoryLine } from '../../../core/inspection';
+import type { ChangeStory, StoryLine } from '../../../core/inspection/whatChanged/changeStory';
 import { nameText } from '../../../report/messageText';
 import { atRevision, numberText } from '../../../report/numberText';
 import type { ReportAction, ReportFinding, ReportView } from '../../../report/reportView';

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { CustomResourceVersions } from '../../../core/inspection';
+import type { CustomResourceVersions } from '../../../core/inspection/versions/storedVersions';
 import { objectCommands } from '../../../core/kubernetes/kubectlCommands';
 import { isResourceName } from '../../../core/kubernetes/registryObjects';
 import { shellWord } from '../../../report/etcdctlCommand';

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { StoredResource } from '../../../core/inspection';
+import type { StoredResource } from '../../../core/inspection/versions/storedVersions';
 import { counted, gapText, notCurrentText, otherRegistriesText } from '../../../report/foundObjects';
 import { numberText, numberTexts } from '../../../report/numberText';
 import { againAction, exportAction } from '../../../report/reportActions';

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { equalBytes } from '../../../core/base/bytes';
-import type { Leftover, LeftoverReason, TerminatingNamespace } from '../../../core/inspection';
+import type { Leftover, LeftoverReason, TerminatingNamespace } from '../../../core/inspection/leftovers/leftoverReport';
 import {
   finalizeCommand,
   isPlainName,

@@ -1,5 +1,10 @@
 import * as l10n from '@vscode/l10n';
-import type { Leftover, LeftoverReason, LeftoverReport, TerminatingNamespace } from '../../../core/inspection';
+import type {
+  Leftover,
+  LeftoverReason,
+  LeftoverReport,
+  TerminatingNamespace,
+} from '../../../core/inspection/leftovers/leftoverReport';
 import { isResourceName } from '../../../core/kubernetes/registryObjects';
 import { counted, gapText, notCurrentText, otherRegistriesText } from '../../../report/foundObjects';
 import { numberText, numberTexts } from '../../../report/numberText';

@@ -1,7 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { EtcdStore } from '../../../core/etcd';
-import type { ClusterFacts, HealthFacts } from '../../../core/health';
-import { factOf } from '../../../core/health/healthFacts';
+import { type ClusterFacts, factOf, type HealthFacts } from '../../../core/health/healthFacts';
 import { membersWithoutNode } from '../../../core/health/kubernetes/memberNodes';
 import { collectMembers } from '../../../core/health/members/collectMembers';
 import type { MemberPlan } from '../../../core/operations';

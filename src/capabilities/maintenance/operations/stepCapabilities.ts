@@ -2,7 +2,7 @@
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../../../core/base/errors';
 import type { EtcdStore } from '../../../core/etcd';
-import type { ClusterFacts, MemberFacts } from '../../../core/health';
+import type { ClusterFacts, MemberFacts } from '../../../core/health/healthFacts';
 import { collectMembers } from '../../../core/health/members/collectMembers';
 import { spaceOf } from '../../../core/health/members/memberSpace';
 import { conditionOf } from '../../../core/health/members/quorum';

@@ -1,4 +1,5 @@
-import type { SpaceReport, Totals } from '../../../core/inspection';
+import type { SpaceReport } from '../../../core/inspection/space/measureSpace';
+import type { Totals } from '../../../core/inspection/space/spaceTree';
 
 /** The space of a database file, as the member with the least space left reports it. Bytes. */
 export interface DatabaseSpace {

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import type { PrefixTotals, SpaceReport, Totals } from '../../../core/inspection';
+import type { SpaceReport } from '../../../core/inspection/space/measureSpace';
+import type { PrefixTotals, Totals } from '../../../core/inspection/space/spaceTree';
 import { keyText } from '../../../core/keyspace/keyText';
 import { nameText } from '../../../report/messageText';
 import { numberText, textLanguage } from '../../../report/numberText';

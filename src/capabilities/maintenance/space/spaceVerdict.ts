@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { Area } from '../../../core/inspection';
+import type { Area } from '../../../core/inspection/space/spaceTree';
 import { roomyQuotaUse } from '../../../core/operations/plan';
 import { durationText } from '../../../report/durationText';
 import { nameText } from '../../../report/messageText';

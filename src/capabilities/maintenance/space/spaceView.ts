@@ -1,5 +1,7 @@
 import * as l10n from '@vscode/l10n';
-import type { Area, RankedKey, SpaceCause, SpaceReport, Totals } from '../../../core/inspection';
+import type { RankedKey } from '../../../core/inspection/space/largestKeys';
+import type { SpaceCause, SpaceReport } from '../../../core/inspection/space/measureSpace';
+import type { Area, Totals } from '../../../core/inspection/space/spaceTree';
 import { keyText } from '../../../core/keyspace/keyText';
 import { type EtcdPrefixes, registryDirectoryName } from '../../../core/kubernetes/registryPath';
 import { counted, gapText } from '../../../report/foundObjects';

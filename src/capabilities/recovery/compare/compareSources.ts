@@ -20,8 +20,8 @@ import { isIncompleteAt, type KeyspaceReader } from '../../../core/keyspace/keys
 import { limitedReader } from '../../../core/keyspace/limitedReader';
 import type { Span } from '../../../core/keyspace/partition';
 import { commonParts } from '../../../core/keyspace/readableKeyspace';
-import type { ValueCodec } from '../../../core/writes';
 import { areSameExceptUids, sameExceptUids } from '../../../core/writes/restoration/sameExceptUids';
+import type { ValueCodec } from '../../../core/writes/restoration/valueCodec';
 import { areSameClusters } from '../../sameCluster';
 import type { Source } from '../../source';
 import type { Side } from './comparisonRequest';

@@ -4,8 +4,13 @@ import * as l10n from '@vscode/l10n';
 import type { CallOptions } from '../../../core/base/keyValue';
 import type { EtcdStore } from '../../../core/etcd/etcdStore';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import type { AppliedChange, RestorationCheck, RestoredKey } from '../../../core/writes';
-import { checkRestored, restoredKeys } from '../../../core/writes/restoration/checkRestored';
+import type { AppliedChange } from '../../../core/writes/applyChanges';
+import {
+  checkRestored,
+  type RestorationCheck,
+  type RestoredKey,
+  restoredKeys,
+} from '../../../core/writes/restoration/checkRestored';
 import { durationText } from '../../../report/durationText';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import type { KnownConnections } from '../../../report/errors/knownConnections';

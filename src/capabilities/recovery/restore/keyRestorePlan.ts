@@ -3,7 +3,7 @@ import type { KeyValue } from '../../../core/base/keyValue';
 import { keyText } from '../../../core/keyspace/keyText';
 import { isShortLived } from '../../../core/kubernetes/registryObjects';
 import { describeRegistryKey, type EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import type { RestorationPlan } from '../../../core/writes';
+import type { RestorationPlan } from '../../../core/writes/restoration/restoration';
 import { namesOf } from '../../../report/namesOf';
 import { keysText } from '../../../report/numberText';
 import { ownerlessText, recreatedText } from '../../keys/omittedObjects';

@@ -3,12 +3,17 @@ import * as l10n from '@vscode/l10n';
 import { type CallOptions, prefixRange } from '../../../core/base/keyValue';
 import { keyText } from '../../../core/keyspace/keyText';
 import { describeRegistryKey, type EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import type { AppliedChange, FormerKey, Obstacles, RestorationPlan } from '../../../core/writes';
+import type { AppliedChange } from '../../../core/writes/applyChanges';
 import { journaled } from '../../../core/writes/changeJournal';
 import { hasApiServer } from '../../../core/writes/restoration/apiServers';
 import { mustStay } from '../../../core/writes/restoration/checkRestored';
-import { findObstacles } from '../../../core/writes/restoration/obstacles';
-import { carryOutRestoration, planRestoration } from '../../../core/writes/restoration/restoration';
+import { findObstacles, type Obstacles } from '../../../core/writes/restoration/obstacles';
+import {
+  carryOutRestoration,
+  type FormerKey,
+  planRestoration,
+  type RestorationPlan,
+} from '../../../core/writes/restoration/restoration';
 import { settleChanges } from '../../../core/writes/settleChanges';
 import { quoted } from '../../../report/keyInput';
 import { namesOf } from '../../../report/namesOf';

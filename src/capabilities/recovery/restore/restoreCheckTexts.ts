@@ -2,7 +2,7 @@
 
 import * as l10n from '@vscode/l10n';
 import { keyText } from '../../../core/keyspace/keyText';
-import type { RestorationCheck, RestoredFinding } from '../../../core/writes';
+import type { RestorationCheck, RestoredFinding } from '../../../core/writes/restoration/checkRestored';
 import { firstTexts } from '../../../report/firstTexts';
 import { quoted } from '../../../report/keyInput';
 import { nameText } from '../../../report/messageText';

@@ -1,7 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { describeStoredKey } from '../../../core/kubernetes/registryObjects';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import type { AddressConflict, Obstacles, VolumeState } from '../../../core/writes';
+import type { AddressConflict } from '../../../core/writes/restoration/addresses';
+import type { VolumeState } from '../../../core/writes/restoration/claimedVolumes';
+import type { Obstacles } from '../../../core/writes/restoration/obstacles';
 import { nameText } from '../../../report/messageText';
 import { namesOf } from '../../../report/namesOf';
 import { keysText } from '../../../report/numberText';

@@ -1,6 +1,6 @@
-import { type ClusterFacts, conditionOf, type MemberFacts } from '../../health';
 import { compareReleases, newestReleases, parseRelease, type Release } from '../../health/checks/advisories';
-import { wasNotAsked } from '../../health/members/quorum';
+import { type ClusterFacts, type MemberFacts } from '../../health/healthFacts';
+import { conditionOf, wasNotAsked } from '../../health/members/quorum';
 import { hasEtcdSettings, type RefusedFlag, refusedFlags } from './etcdFlags';
 import { compareRecords, type MemberRecords, type RecordDifferences } from './memberRecords';
 

@@ -1,6 +1,6 @@
 import { rm } from 'node:fs/promises';
 import type { ClusterMember, EtcdStore } from '../../etcd';
-import { collectMembers } from '../../health';
+import { collectMembers } from '../../health/members/collectMembers';
 import { describeSnapshot, type SnapshotMember } from '../../snapshot';
 import { saveSnapshot } from '../saveSnapshot';
 import { snapshotSources } from '../snapshotSources';

@@ -1,6 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import { bytesFromText, indexOfBytes } from '../../../core/base/bytes';
-import type { AtRestEnvelope, EnvelopePartName, EnvelopeProblemCode } from '../../../core/encryption';
+import type {
+  AtRestEnvelope,
+  EnvelopePartName,
+  EnvelopeProblemCode,
+} from '../../../core/encryption/envelope/atRestEnvelope';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { DecodedValue } from '../../../core/kubernetes';
 import { shortened } from '../../../report/messageText';

@@ -1,8 +1,11 @@
 import { type RolloutFile } from '../../../capabilities/encryption';
 import { readHashedConfiguration } from '../../../capabilities/encryption/atRest/readConfiguration';
 import { EtcdscopeError } from '../../../core/base/errors';
-import type { EncryptionConfiguration, EncryptionProvider } from '../../../core/encryption';
 import { hasKey, keyNamesOf } from '../../../core/encryption/configuration/createEncryptionConfiguration';
+import type {
+  EncryptionConfiguration,
+  EncryptionProvider,
+} from '../../../core/encryption/configuration/encryptionConfiguration';
 import { namesOfKey, rolloutStage } from '../../../core/encryption/rollout/rolloutStage';
 import type { Rollout } from './rolloutMemory';
 

@@ -7,12 +7,12 @@ import {
 } from '../../../capabilities/encryption';
 import { fileVersion } from '../../../capabilities/encryption/atRest/readConfiguration';
 import { isOutage } from '../../../core/base/errors';
-import type { EncryptionConfiguration, KeyUseReport } from '../../../core/encryption';
 import { auditEncryption } from '../../../core/encryption/audit/auditEncryption';
 import { currentKeyIds } from '../../../core/encryption/audit/pluginSample';
+import type { EncryptionConfiguration } from '../../../core/encryption/configuration/encryptionConfiguration';
 import { parseEncryptionConfiguration } from '../../../core/encryption/configuration/parseEncryptionConfiguration';
 import { configuredPrefixes } from '../../../core/encryption/rollout/configuredPrefixes';
-import { followKeyUse } from '../../../core/encryption/rollout/followKeyUse';
+import { followKeyUse, type KeyUseReport } from '../../../core/encryption/rollout/followKeyUse';
 import type { EtcdStore } from '../../../core/etcd';
 import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
 import { oldestRevision } from '../../../core/keyspace/history/oldestRevision';

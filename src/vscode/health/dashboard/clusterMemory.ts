@@ -1,6 +1,6 @@
 import { type KnownMember, memberKey } from '../../../capabilities/health';
 import { RecentMap } from '../../../core/base/collections';
-import type { ClusterFacts, MemberFacts } from '../../../core/health';
+import type { ClusterFacts, MemberFacts } from '../../../core/health/healthFacts';
 import { SampleHistory } from '../../../protocol/sampleHistory';
 import { Sampler } from './memberSampler';
 

@@ -1,7 +1,7 @@
 import { inOrderOfNames, memberKey } from '../../../capabilities/health';
 import type { Disposable } from '../../../core/base/disposable';
 import { Emitter } from '../../../core/base/emitter';
-import type { ClusterFacts, MemberFacts } from '../../../core/health';
+import type { ClusterFacts, MemberFacts } from '../../../core/health/healthFacts';
 import { leaderOf } from '../../../core/health/members/quorum';
 import type { SampleHistory } from '../../../protocol/sampleHistory';
 import type { SampleView } from '../../../report/membersView';

@@ -4,7 +4,7 @@ import { type ClusterView, clusterView, memberText, parseThresholds, statusJson 
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { EtcdscopeError, hasCode } from '../../../core/base/errors';
 import type { EtcdStore } from '../../../core/etcd';
-import type { ClusterFacts } from '../../../core/health';
+import type { ClusterFacts } from '../../../core/health/healthFacts';
 import { collectMembers } from '../../../core/health/members/collectMembers';
 import { thresholdsWith } from '../../../core/health/thresholds';
 import { type CommandId, commands } from '../../../manifest/commands';

@@ -4,7 +4,7 @@ import { type Story, type StoryInput, whatChangedCapability, whatChangedView } f
 import { emptyBytes } from '../../../core/base/bytes';
 import { EtcdscopeError } from '../../../core/base/errors';
 import { prefixRange } from '../../../core/base/keyValue';
-import type { StoryLine, StoryWrite } from '../../../core/inspection';
+import type { StoryLine, StoryWrite } from '../../../core/inspection/whatChanged/changeStory';
 import { keyText } from '../../../core/keyspace/keyText';
 import { readablePrefixes } from '../../../core/keyspace/readableKeyspace';
 import { lastSegment } from '../../../report/keyInput';

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { type ChangeFacts, changeLabel } from '../../../capabilities/maintenance';
-import type { MemberFacts } from '../../../core/health';
+import type { MemberFacts } from '../../../core/health/healthFacts';
 import type { MemberChange } from '../../../core/operations';
 import { nameText } from '../../../report/messageText';
 import { showInformationMessage, showInputBox, showQuickPick } from '../../shared/dialogs/dialogs';

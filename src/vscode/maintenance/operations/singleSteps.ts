@@ -13,7 +13,7 @@ import {
   stepView,
 } from '../../../capabilities/maintenance';
 import type { EtcdStore } from '../../../core/etcd';
-import type { ClusterFacts, MemberFacts } from '../../../core/health';
+import type { ClusterFacts, MemberFacts } from '../../../core/health/healthFacts';
 import { spaceOf } from '../../../core/health/members/memberSpace';
 import type { StepReport } from '../../../core/operations';
 import { isCluster } from '../../../report/connectionConfiguration';

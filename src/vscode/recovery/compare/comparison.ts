@@ -24,7 +24,7 @@ import { Limiter } from '../../../core/base/limiter';
 import type { CompareProgress } from '../../../core/keyspace/compare/compareKeyspaces';
 import { mappedKey } from '../../../core/keyspace/compare/prefixMapping';
 import { keyText } from '../../../core/keyspace/keyText';
-import type { ValueCodec } from '../../../core/writes';
+import type { ValueCodec } from '../../../core/writes/restoration/valueCodec';
 
 export type ComparisonState =
   | { readonly kind: 'running' | 'done' | 'cancelled' }

@@ -13,7 +13,8 @@ import {
 } from '../../../capabilities/recovery';
 import { DisposableStore } from '../../../core/base/disposable';
 import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../../core/base/errors';
-import type { AppliedChange, RestorationCheck } from '../../../core/writes';
+import type { AppliedChange } from '../../../core/writes/applyChanges';
+import type { RestorationCheck } from '../../../core/writes/restoration/checkRestored';
 import { keysText } from '../../../report/numberText';
 import { showError } from '../../shared/commandRegistry';
 import { liveStore } from '../../shared/connections/connectedSource';

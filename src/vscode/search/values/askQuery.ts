@@ -1,8 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { DisposableStore } from '../../../core/base/disposable';
-import type { ValueQuery } from '../../../core/inspection';
-import { parseFieldQuery } from '../../../core/kubernetes/search/valueQuery';
+import { parseFieldQuery, type ValueQuery } from '../../../core/kubernetes/search/valueQuery';
 import { keysText } from '../../../report/numberText';
 import { createQuickPick } from '../../shared/dialogs/dialogs';
 

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { hexFromBytes } from '../../../core/base/bytes';
 import { type KeyRange, prefixRange } from '../../../core/base/keyValue';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import type { Rewrite } from '../../../core/writes';
+import type { Rewrite } from '../../../core/writes/rewriteValues';
 import { quoted } from '../../../report/keyInput';
 import { shortened } from '../../../report/messageText';
 import { keysText } from '../../../report/numberText';

@@ -3,7 +3,8 @@ import { firstNotBefore } from '../../../core/base/collections';
 import type { Disposable } from '../../../core/base/disposable';
 import { Emitter } from '../../../core/base/emitter';
 import { type EtcdscopeError, hasCode, isEtcdscopeError } from '../../../core/base/errors';
-import type { FoundValue, SearchValuesOptions, ValueQuery, ValuesProgress } from '../../../core/inspection';
+import type { FoundValue, SearchValuesOptions, ValuesProgress } from '../../../core/inspection/search/searchValues';
+import type { ValueQuery } from '../../../core/kubernetes/search/valueQuery';
 import type { KeyTarget } from '../../shared/targets/keyTarget';
 
 export interface SearchRequest {

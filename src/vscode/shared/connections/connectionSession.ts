@@ -3,7 +3,7 @@ import type { Disposable } from '../../../core/base/disposable';
 import { EtcdscopeError, hasCode, isEtcdscopeError, isOutage } from '../../../core/base/errors';
 import { throwIfAborted } from '../../../core/base/limiter';
 import type { HistoryMark } from '../../../core/etcd';
-import type { ClusterCondition } from '../../../core/health';
+import type { ClusterCondition } from '../../../core/health/members/quorum';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import type { OpenConnection, OpenedConnection } from '../../../sources/openedConnection';

@@ -5,8 +5,9 @@ import { RawFilter } from '../../../core/inspection/search/rawFilter';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import type { MessageTypeOf } from '../../../core/kubernetes/messages/messageType';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import type { CopyRewrite, RewriteRequest } from '../../../core/writes';
 import { pagesBelow, pagesOf } from '../../../core/writes/changePages';
+import type { CopyRewrite } from '../../../core/writes/moveKeys';
+import type { RewriteRequest } from '../../../core/writes/rewriteValues';
 import { type Excerpt, excerptsOf } from './excerpts';
 import { type SkipReason, type TextChange, type ValueReplacer, valueReplacer } from './replaceInValue';
 

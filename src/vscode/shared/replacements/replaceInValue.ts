@@ -6,7 +6,6 @@ import { bytesFromText, equalBytes, textFromBytes } from '../../../core/base/byt
 import { hasCode } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';
 import { startsOfLines } from '../../../core/base/lines';
-import type { TextQuery } from '../../../core/inspection';
 import { isEncryptedAtRest } from '../../../core/kubernetes/atRest/atRestNames';
 import type { DecodedValue } from '../../../core/kubernetes/decodedValue';
 import { decodeValue } from '../../../core/kubernetes/decodeValue';
@@ -17,6 +16,7 @@ import type { MessageTypeOf } from '../../../core/kubernetes/messages/messageTyp
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { copiedNames } from '../../../core/kubernetes/search/copiedNames';
 import type { Replacement } from '../../../core/kubernetes/search/replaceText';
+import type { TextQuery } from '../../../core/kubernetes/search/valueQuery';
 import { isSecretObject } from '../../../core/kubernetes/secrets/secretContent';
 import { containsSecretObject, isSecretByName } from '../../../core/kubernetes/secrets/secretKeys';
 import { renderInThread, replacementsInThread, textOfMessageInThread } from '../../../core/kubernetes/thread';

@@ -7,9 +7,14 @@ import { groupSentences, type OutcomeGroup } from '../../../capabilities/keys/ou
 import { maxUndoBytes, rangeAround } from '../../../capabilities/keys/undoableWrite';
 import { prefixRange } from '../../../core/base/keyValue';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import type { AppliedChange, Rewrite, RewriteReport, RewriteRequest } from '../../../core/writes';
+import type { AppliedChange } from '../../../core/writes/applyChanges';
 import { journaled } from '../../../core/writes/changeJournal';
-import { rewriteValues } from '../../../core/writes/rewriteValues';
+import {
+  type Rewrite,
+  type RewriteReport,
+  type RewriteRequest,
+  rewriteValues,
+} from '../../../core/writes/rewriteValues';
 import { keysText, numberText } from '../../../report/numberText';
 import { skippedSentences } from './skippedSentences';
 

@@ -5,9 +5,9 @@ import {
   type LocatedReferences,
   maxLocated,
   placeAt,
-  type Reference,
   referencesAt,
-} from '../../../core/kubernetes/references';
+} from '../../../core/kubernetes/references/findReferences';
+import { type Reference } from '../../../core/kubernetes/references/referencesOf';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { findReferencesInThread } from '../../../core/kubernetes/thread';
 import { etcdPrefixesOf } from '../../shared/connections/connection';

@@ -1,5 +1,5 @@
 import { type KeyspaceReader, maxRangesTogether } from '../../../core/keyspace/keyspaceReader';
-import type { Reference } from '../../../core/kubernetes/references';
+import type { Reference } from '../../../core/kubernetes/references/referencesOf';
 
 export interface FoundReference {
   readonly reference: Reference;

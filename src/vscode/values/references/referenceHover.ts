@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import type { ObjectDetails } from '../../../capabilities/keys/objectDetails';
 import { detailSentences } from '../../../capabilities/keys/objectDetailTexts';
 import { keyText } from '../../../core/keyspace/keyText';
-import type { Reference } from '../../../core/kubernetes/references';
+import type { Reference } from '../../../core/kubernetes/references/referencesOf';
 import { shortened } from '../../../report/messageText';
 import { numberText } from '../../../report/numberText';
 import { appendPlainText } from '../../shared/dialogs/inertText';

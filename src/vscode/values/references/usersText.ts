@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { ObjectUsers } from '../../../core/inspection';
+import type { ObjectUsers } from '../../../core/inspection/objectUsers';
 import { firstNames } from '../../../report/firstTexts';
 import { kindText } from '../../../report/kindText';
 import { numberText } from '../../../report/numberText';

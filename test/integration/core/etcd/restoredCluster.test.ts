@@ -5,14 +5,11 @@ import { hasCode } from '../../../../src/core/base/errors';
 import { prefixRange } from '../../../../src/core/base/keyValue';
 import { type EtcdStore, openEtcd } from '../../../../src/core/etcd';
 import { deleteSampled, sampleKeys } from '../../../../src/core/keyspace/countKeys';
-import {
-  applyChanges,
-  knownStatesOf,
-  planChanges,
-  undoChanges,
-  undoDeletion,
-  undoMove,
-} from '../../../../src/core/writes';
+import { applyChanges } from '../../../../src/core/writes/applyChanges';
+import { planChanges } from '../../../../src/core/writes/changePlan';
+import { knownStatesOf } from '../../../../src/core/writes/knownStates';
+import { undoMove } from '../../../../src/core/writes/moveKeys';
+import { undoChanges, undoDeletion } from '../../../../src/core/writes/undo';
 import { type RestorableEtcd, rejectsWith, startRestorableEtcd, withEtcd } from '../../../support/etcd';
 import { retryWhile } from '../../../support/eventually';
 import { WatchRecorder } from '../../watch/watchRecorder';

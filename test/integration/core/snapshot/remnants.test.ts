@@ -5,7 +5,7 @@ import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
 import { openEtcd } from '../../../../src/core/etcd';
 import { type DeletedKey, deletedKeys } from '../../../../src/core/keyspace/history/deletedKeys';
 import { openSnapshot } from '../../../../src/core/snapshot';
-import { carryOutRestoration, planRestoration } from '../../../../src/core/writes';
+import { carryOutRestoration, planRestoration } from '../../../../src/core/writes/restoration/restoration';
 import { plainCodec } from '../../../../src/core/writes/restoration/valueCodec';
 import { startEtcd } from '../../../support/etcd';
 import { rejectsWith } from '../../../support/etcd/rejectsWith';

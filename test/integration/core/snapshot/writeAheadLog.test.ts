@@ -4,12 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { hasCode } from '../../../../src/core/base/errors';
-import {
-  auditEncryption,
-  createEncryptionConfiguration,
-  encryptAtRest,
-  parseEncryptionConfiguration,
-} from '../../../../src/core/encryption';
+import { auditEncryption } from '../../../../src/core/encryption/audit/auditEncryption';
+import { createEncryptionConfiguration } from '../../../../src/core/encryption/configuration/createEncryptionConfiguration';
+import { parseEncryptionConfiguration } from '../../../../src/core/encryption/configuration/parseEncryptionConfiguration';
+import { encryptAtRest } from '../../../../src/core/encryption/sealAtRest';
 import { readLoggedPuts } from '../../../../src/core/snapshot/wal/loggedPuts';
 import { withEtcd } from '../../../support/etcd';
 

@@ -5,15 +5,15 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
 import { hasCode } from '../../../../src/core/base/errors';
+import { auditEncryption } from '../../../../src/core/encryption/audit/auditEncryption';
 import {
   type AuditedObject,
   type AuditFinding,
   type AuditReport,
-  auditEncryption,
-  encryptAtRest,
-  groupResourceFrom,
-  parseEncryptionConfiguration,
-} from '../../../../src/core/encryption';
+} from '../../../../src/core/encryption/audit/auditReport';
+import { groupResourceFrom } from '../../../../src/core/encryption/configuration/encryptionConfiguration';
+import { parseEncryptionConfiguration } from '../../../../src/core/encryption/configuration/parseEncryptionConfiguration';
+import { encryptAtRest } from '../../../../src/core/encryption/sealAtRest';
 import { storedKeys } from '../../../support/kubernetesA';
 import { type KeyChange, MemoryReader } from '../../../support/memoryReader';
 import { repositoryRoot } from '../../../support/repositoryRoot';

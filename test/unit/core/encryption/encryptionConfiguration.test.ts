@@ -4,19 +4,20 @@ import { bytesFromText } from '../../../../src/core/base/bytes';
 import { hasCode } from '../../../../src/core/base/errors';
 import {
   type ConfigurationError,
-  createEncryptionConfiguration,
-  decryptAtRest,
+  isConfigurationError,
+} from '../../../../src/core/encryption/configuration/configurationError';
+import { createEncryptionConfiguration } from '../../../../src/core/encryption/configuration/createEncryptionConfiguration';
+import {
   type EncryptionProvider,
-  encryptAtRest,
   groupResourceFrom,
   groupResourceText,
-  isConfigurationError,
-  localProviderKinds,
-  localProviders,
-  parseAtRest,
-  parseEncryptionConfiguration,
   providersOf,
-} from '../../../../src/core/encryption';
+} from '../../../../src/core/encryption/configuration/encryptionConfiguration';
+import { parseEncryptionConfiguration } from '../../../../src/core/encryption/configuration/parseEncryptionConfiguration';
+import { decryptAtRest } from '../../../../src/core/encryption/decryptAtRest';
+import { parseAtRest } from '../../../../src/core/encryption/envelope/parseAtRest';
+import { localProviderKinds, localProviders } from '../../../../src/core/encryption/localProviders';
+import { encryptAtRest } from '../../../../src/core/encryption/sealAtRest';
 
 const secret16 = Buffer.from('sixteen bytes ok').toString('base64');
 const secret32 = Buffer.from('thirty-two bytes are this long..').toString('base64');

@@ -4,15 +4,13 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
 import { hasCode } from '../../../../src/core/base/errors';
-import {
-  decryptAtRest,
-  type EncryptionProvider,
-  encryptAtRest,
-  isEncryptedAtRest,
-  parseAtRest,
-  parseEncryptionConfiguration,
-} from '../../../../src/core/encryption';
+import { type EncryptionProvider } from '../../../../src/core/encryption/configuration/encryptionConfiguration';
+import { parseEncryptionConfiguration } from '../../../../src/core/encryption/configuration/parseEncryptionConfiguration';
+import { decryptAtRest } from '../../../../src/core/encryption/decryptAtRest';
+import { parseAtRest } from '../../../../src/core/encryption/envelope/parseAtRest';
+import { encryptAtRest } from '../../../../src/core/encryption/sealAtRest';
 import { decodeValue, isJsonObject, type JsonObject } from '../../../../src/core/kubernetes';
+import { isEncryptedAtRest } from '../../../../src/core/kubernetes/atRest/atRestNames';
 import { storedKeys, truthFiles } from '../../../support/kubernetesA';
 import { repositoryRoot } from '../../../support/repositoryRoot';
 

@@ -1,10 +1,7 @@
 import assert from 'node:assert/strict';
-import {
-  createEncryptionConfiguration,
-  nextRolloutFile,
-  parseEncryptionConfiguration,
-  rolloutStage,
-} from '../../../../src/core/encryption';
+import { createEncryptionConfiguration } from '../../../../src/core/encryption/configuration/createEncryptionConfiguration';
+import { parseEncryptionConfiguration } from '../../../../src/core/encryption/configuration/parseEncryptionConfiguration';
+import { nextRolloutFile, rolloutStage } from '../../../../src/core/encryption/rollout/rolloutStage';
 
 describe('the files of a rollout', () => {
   const plugin = { name: 'vault', endpoint: 'unix:///run/kms.sock' };

@@ -6,16 +6,12 @@ import { join } from 'node:path';
 import { inspect } from 'node:util';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { hasCode } from '../../../../src/core/base/errors';
-import {
-  type AuditOptions,
-  auditEncryption,
-  decryptAtRest,
-  encryptAtRest,
-  type KmsKeyId,
-  parseAtRest,
-  parseEncryptionConfiguration,
-  sealAtRest,
-} from '../../../../src/core/encryption';
+import { type AuditOptions, auditEncryption } from '../../../../src/core/encryption/audit/auditEncryption';
+import { parseEncryptionConfiguration } from '../../../../src/core/encryption/configuration/parseEncryptionConfiguration';
+import { decryptAtRest } from '../../../../src/core/encryption/decryptAtRest';
+import { parseAtRest } from '../../../../src/core/encryption/envelope/parseAtRest';
+import { type KmsKeyId } from '../../../../src/core/encryption/kmsDecrypt';
+import { encryptAtRest, sealAtRest } from '../../../../src/core/encryption/sealAtRest';
 import { type KmsPlugin, openKmsPlugin } from '../../../../src/core/etcd';
 import { startKmsPlugin, type TestKmsPlugin } from '../../../support/kmsPlugin';
 import { MemoryReader } from '../../../support/memoryReader';

@@ -1,14 +1,9 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
-import {
-  type CheckId,
-  type CheckStatus,
-  defaultThresholds,
-  evaluateHealth,
-  type HealthFacts,
-  type MemberFacts,
-  type ThresholdName,
-} from '../../../../src/core/health';
+import { evaluateHealth } from '../../../../src/core/health/evaluateHealth';
+import { type HealthFacts, type MemberFacts } from '../../../../src/core/health/healthFacts';
+import { type CheckId, type CheckStatus } from '../../../../src/core/health/healthReport';
+import { defaultThresholds, type ThresholdName } from '../../../../src/core/health/thresholds';
 import { allTook, healthFacts, memberFacts, metricsFacts, statusFacts, takenAt } from '../../../support/healthFacts';
 
 const hour = 60 * 60 * 1000;

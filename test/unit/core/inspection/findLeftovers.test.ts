@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
-import { findLeftovers } from '../../../../src/core/inspection';
+import { findLeftovers } from '../../../../src/core/inspection/leftovers/findLeftovers';
 import { keyText } from '../../../../src/core/keyspace/keyText';
 import { MemoryReader } from '../../../support/memoryReader';
 

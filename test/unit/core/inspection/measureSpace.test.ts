@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
-import { type Area, measureSpace, type Totals } from '../../../../src/core/inspection';
-import { SpaceTree } from '../../../../src/core/inspection/space/spaceTree';
+import { measureSpace } from '../../../../src/core/inspection/space/measureSpace';
+import { type Area, SpaceTree, type Totals } from '../../../../src/core/inspection/space/spaceTree';
 import { keyText } from '../../../../src/core/keyspace/keyText';
 import { decodeValue, isJsonObject } from '../../../../src/core/kubernetes';
 import { storedKeys } from '../../../support/kubernetesA';

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
-import { findLeftovers, storedVersions } from '../../../../src/core/inspection';
+import { findLeftovers } from '../../../../src/core/inspection/leftovers/findLeftovers';
+import { storedVersions } from '../../../../src/core/inspection/versions/storedVersions';
 import { MemoryReader } from '../../../support/memoryReader';
 
 function readerOf(objects: Readonly<Record<string, object>>): MemoryReader {

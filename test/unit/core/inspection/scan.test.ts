@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { emptyBytes } from '../../../../src/core/base/bytes';
 import { hasCode } from '../../../../src/core/base/errors';
 import type { KeyValue } from '../../../../src/core/base/keyValue';
-import { storedVersions } from '../../../../src/core/inspection';
+import { storedVersions } from '../../../../src/core/inspection/versions/storedVersions';
 import { keyText } from '../../../../src/core/keyspace/keyText';
 import { walkValues } from '../../../../src/core/keyspace/walkValues';
 import { openSnapshot, type SnapshotStore } from '../../../../src/core/snapshot';

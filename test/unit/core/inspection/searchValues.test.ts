@@ -2,16 +2,11 @@ import assert from 'node:assert/strict';
 import { gzipSync } from 'node:zlib';
 import { bytesFromText, emptyBytes } from '../../../../src/core/base/bytes';
 import { hasCode } from '../../../../src/core/base/errors';
-import {
-  parseFieldQuery,
-  searchValues,
-  type TextQuery,
-  type ValueQuery,
-  type ValuesProgress,
-} from '../../../../src/core/inspection';
+import { searchValues, type ValuesProgress } from '../../../../src/core/inspection/search/searchValues';
 import { keyText } from '../../../../src/core/keyspace/keyText';
 import { decodeValue, encodeNew, renderYaml } from '../../../../src/core/kubernetes';
 import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
+import { parseFieldQuery, type TextQuery, type ValueQuery } from '../../../../src/core/kubernetes/search/valueQuery';
 import { replacementsInThread } from '../../../../src/core/kubernetes/thread';
 import { storedKeys } from '../../../support/kubernetesA';
 import { MemoryReader } from '../../../support/memoryReader';

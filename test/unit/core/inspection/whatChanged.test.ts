@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { type Story, whatChangedView } from '../../../../src/capabilities/history/whatChanged/whatChangedView';
-import { type ChangeStory, differenceHistory, whatChanged } from '../../../../src/core/inspection';
+import { type ChangeStory } from '../../../../src/core/inspection/whatChanged/changeStory';
+import { differenceHistory } from '../../../../src/core/inspection/whatChanged/differenceHistory';
+import { whatChanged } from '../../../../src/core/inspection/whatChanged/whatChanged';
 import { RevisionClock } from '../../../../src/core/keyspace/history/revisionClock';
 import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
 import { concealValue } from '../../../../src/core/kubernetes/secrets/concealValue';

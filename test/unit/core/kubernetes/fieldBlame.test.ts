@@ -1,19 +1,14 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { decodeValue, type JsonValue, renderJson, renderYaml } from '../../../../src/core/kubernetes';
-import {
-  type FieldPath,
-  fieldAt,
-  fieldEdit,
-  fieldHistory,
-  fieldLines,
-  fieldOwners,
-  leafPaths,
-  lineOfChange,
-  objectState,
-} from '../../../../src/core/kubernetes/blame';
+import { fieldHistory } from '../../../../src/core/kubernetes/blame/fieldHistory';
+import { fieldEdit, fieldLines, lineOfChange } from '../../../../src/core/kubernetes/blame/fieldLines';
+import { fieldOwners } from '../../../../src/core/kubernetes/blame/fieldOwners';
+import { leafPaths } from '../../../../src/core/kubernetes/blame/fieldPaths';
+import { objectState } from '../../../../src/core/kubernetes/blame/objectState';
 import { readNodes } from '../../../../src/core/kubernetes/encode/readYamlText';
 import { valueOfNode } from '../../../../src/core/kubernetes/encode/textNode';
+import { type FieldPath, fieldAt } from '../../../../src/core/kubernetes/json';
 import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
 import { storedKeys, truthFiles } from '../../../support/kubernetesA';
 

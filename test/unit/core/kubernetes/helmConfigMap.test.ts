@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { gzipSync } from 'node:zlib';
 import { hasEncodedData } from '../../../../src/capabilities/values/documentFormat';
 import { bytesFromText } from '../../../../src/core/base/bytes';
-import { searchValues } from '../../../../src/core/inspection';
+import { searchValues } from '../../../../src/core/inspection/search/searchValues';
 import { decodeValue, encodeNew } from '../../../../src/core/kubernetes';
 import { describeChange } from '../../../../src/core/kubernetes/diff';
 import { ManifestList } from '../../../../src/core/kubernetes/manifests';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { etcdUpgradeView } from '../../../../src/capabilities/maintenance/etcdUpgrade/etcdUpgradeView';
-import type { MemberFacts } from '../../../../src/core/health';
+import type { MemberFacts } from '../../../../src/core/health/healthFacts';
 import { checkEtcdUpgrade, upgradeTargets } from '../../../../src/core/operations';
 import type { EtcdUpgradeOptions } from '../../../../src/core/operations/etcdUpgrade/checkEtcdUpgrade';
 import { refusedFlags } from '../../../../src/core/operations/etcdUpgrade/etcdFlags';

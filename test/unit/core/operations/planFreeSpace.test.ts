@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { HealthFacts, MemberFacts } from '../../../../src/core/health';
+import type { HealthFacts, MemberFacts } from '../../../../src/core/health/healthFacts';
 import {
   type FreeSpaceOptions,
   maintenancePlanOf,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { startCommand } from '../../../../src/capabilities/maintenance/operations/memberChangeView';
-import type { ClusterFacts, MemberFacts } from '../../../../src/core/health';
+import type { ClusterFacts, MemberFacts } from '../../../../src/core/health/healthFacts';
 import { type MemberChange, planMemberChange, votesOf } from '../../../../src/core/operations';
 import { healthFacts, memberFacts, metricsFacts, unreachable } from '../../../support/healthFacts';
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { ClusterFacts, MemberFacts } from '../../../../src/core/health';
+import type { ClusterFacts, MemberFacts } from '../../../../src/core/health/healthFacts';
 import { quorumOf } from '../../../../src/core/health/members/quorum';
 import { snapshotSources } from '../../../../src/core/operations';
 import { rejectsWith } from '../../../support/etcd';

@@ -7,7 +7,7 @@ import { gunzipSync } from 'node:zlib';
 import { bytesFromText, concatBytes } from '../../../../src/core/base/bytes';
 import type { EtcdscopeError } from '../../../../src/core/base/errors';
 import { endOfKeyspace } from '../../../../src/core/base/keyValue';
-import { auditEncryption } from '../../../../src/core/encryption';
+import { auditEncryption } from '../../../../src/core/encryption/audit/auditEncryption';
 import { type DamageReason, describeSnapshot, openSnapshot, snapshotStatus } from '../../../../src/core/snapshot';
 import { rejectsWith } from '../../../support/etcd/rejectsWith';
 import { repositoryRoot } from '../../../support/repositoryRoot';

@@ -9,16 +9,16 @@ import type { SearchedSource } from '../../../../src/capabilities/recovery/delet
 import { verdictText as restoreVerdict } from '../../../../src/capabilities/recovery/restore/restoreCheckTexts';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { EtcdscopeError } from '../../../../src/core/base/errors';
-import {
-  type AuditReport,
-  auditEncryption,
-  createEncryptionConfiguration,
-  encryptAtRest,
-  parseEncryptionConfiguration,
-} from '../../../../src/core/encryption';
-import { findLeftovers, measureSpace, storedVersions } from '../../../../src/core/inspection';
+import { auditEncryption } from '../../../../src/core/encryption/audit/auditEncryption';
+import { type AuditReport } from '../../../../src/core/encryption/audit/auditReport';
+import { createEncryptionConfiguration } from '../../../../src/core/encryption/configuration/createEncryptionConfiguration';
+import { parseEncryptionConfiguration } from '../../../../src/core/encryption/configuration/parseEncryptionConfiguration';
+import { encryptAtRest } from '../../../../src/core/encryption/sealAtRest';
+import { findLeftovers } from '../../../../src/core/inspection/leftovers/findLeftovers';
+import { measureSpace } from '../../../../src/core/inspection/space/measureSpace';
+import { storedVersions } from '../../../../src/core/inspection/versions/storedVersions';
 import type { SnapshotDescription } from '../../../../src/core/snapshot';
-import type { RestorationCheck } from '../../../../src/core/writes';
+import type { RestorationCheck } from '../../../../src/core/writes/restoration/checkRestored';
 import { type RecoveryContent, recoveryView } from '../../../../src/vscode/recovery/wal/recoveryView';
 import { MemoryReader } from '../../../support/memoryReader';
 import { changed, type Subject } from './subject';

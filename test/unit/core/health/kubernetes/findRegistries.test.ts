@@ -1,13 +1,11 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, textFromBytes } from '../../../../../src/core/base/bytes';
-import {
-  auditEncryption,
-  createEncryptionConfiguration,
-  encryptAtRest,
-  parseEncryptionConfiguration,
-} from '../../../../../src/core/encryption';
+import { auditEncryption } from '../../../../../src/core/encryption/audit/auditEncryption';
 import { policyPrefixes } from '../../../../../src/core/encryption/audit/policyPrefixes';
 import { findResources, secretsPrefixes } from '../../../../../src/core/encryption/audit/storedResources';
+import { createEncryptionConfiguration } from '../../../../../src/core/encryption/configuration/createEncryptionConfiguration';
+import { parseEncryptionConfiguration } from '../../../../../src/core/encryption/configuration/parseEncryptionConfiguration';
+import { encryptAtRest } from '../../../../../src/core/encryption/sealAtRest';
 import { findRegistries, hasKubernetes } from '../../../../../src/core/health/kubernetes/findRegistries';
 import { kubernetesFacts } from '../../../../../src/core/health/kubernetes/kubernetesFacts';
 import { valueSizes } from '../../../../../src/core/health/kubernetes/valueSizes';

@@ -13,7 +13,7 @@ import {
 } from '../../../../../src/core/kubernetes/editing/proposals';
 import { quickFixesAt } from '../../../../../src/core/kubernetes/editing/quickFixes';
 import { isEditError } from '../../../../../src/core/kubernetes/encode/editError';
-import { findReferences, locateFields } from '../../../../../src/core/kubernetes/references';
+import { findReferences, locateFields } from '../../../../../src/core/kubernetes/references/findReferences';
 import { registryPrefixes } from '../../../../../src/core/kubernetes/registryPath';
 import { storedKeys } from '../../../../support/kubernetesA';
 

@@ -4,10 +4,9 @@ import {
   locateFields,
   maxLocated,
   placeAt,
-  type Reference,
   referencesAt,
-  referencesOf,
-} from '../../../../../src/core/kubernetes/references';
+} from '../../../../../src/core/kubernetes/references/findReferences';
+import { type Reference, referencesOf } from '../../../../../src/core/kubernetes/references/referencesOf';
 import { registryPrefixes } from '../../../../../src/core/kubernetes/registryPath';
 import { storedKeys } from '../../../../support/kubernetesA';
 

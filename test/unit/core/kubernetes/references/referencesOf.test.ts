@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../../src/core/base/bytes';
 import { decodeValue, type JsonValue } from '../../../../../src/core/kubernetes';
 import { pathText } from '../../../../../src/core/kubernetes/problem';
-import { type Reference, referencesOf } from '../../../../../src/core/kubernetes/references';
+import { type Reference, referencesOf } from '../../../../../src/core/kubernetes/references/referencesOf';
 import { registryPrefixes } from '../../../../../src/core/kubernetes/registryPath';
 import { storedKeys } from '../../../../support/kubernetesA';
 

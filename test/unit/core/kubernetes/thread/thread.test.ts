@@ -8,7 +8,7 @@ import {
   renderJson,
   renderYaml,
 } from '../../../../../src/core/kubernetes';
-import { findReferences } from '../../../../../src/core/kubernetes/references';
+import { findReferences } from '../../../../../src/core/kubernetes/references/findReferences';
 import { registryPrefixes } from '../../../../../src/core/kubernetes/registryPath';
 import {
   encodeEditInThread,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../../src/core/base/bytes';
 import { keyText } from '../../../../../src/core/keyspace/keyText';
-import { type FormerKey, planRestoration } from '../../../../../src/core/writes';
+import { type FormerKey, planRestoration } from '../../../../../src/core/writes/restoration/restoration';
 import { plainCodec } from '../../../../../src/core/writes/restoration/valueCodec';
 import { MemoryReader } from '../../../../support/memoryReader';
 
