@@ -36,11 +36,7 @@ export async function contentOf(keyValue: KeyValue, { decrypt, conceal }: RunCon
 export function describing({ conceal }: RunContext): typeof describeChange {
   return ({ key, before, after }, etcdPrefixes, options) => {
     const [old, current] = [before, after].map(value => value && (conceal?.(key, value, false) ?? value));
-    return describeChange(
-      { key, ...(old && { before: old }), ...(current && { after: current }) },
-      etcdPrefixes,
-      options,
-    );
+    return describeChange({ key, before: old, after: current }, etcdPrefixes, options);
   };
 }
 
@@ -55,7 +51,7 @@ export async function describeWrite(
   etcdPrefixes: EtcdPrefixes,
   context: RunContext,
 ): Promise<DescribedChange> {
-  const stored = describing(context)({ key, ...(before && { before }), ...(after && { after }) }, etcdPrefixes, {
+  const stored = describing(context)({ key, before, after }, etcdPrefixes, {
     most: maxFields,
   });
   const [old, current] = await Promise.all(

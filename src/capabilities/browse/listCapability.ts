@@ -87,7 +87,7 @@ export const listCapability: Capability<'keyspace', Input, Listing> = {
       let next: LevelCursor | undefined;
       do {
         const limit = input.limit ?? maxChildren;
-        const page = await listLevel(reader, prefix, { ...level, limit, signal, ...(next && { next }) });
+        const page = await listLevel(reader, prefix, { ...level, limit, signal, next });
         yield linesOf(page.children.map(({ key }) => key));
         next = page.next;
       } while (next && input.limit === undefined);

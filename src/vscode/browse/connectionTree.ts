@@ -272,14 +272,7 @@ export class ConnectionTree implements Disposable {
   private pageSource(): PageSource {
     const { delimiter, readableParts } = this.options;
     const { reader, signal, layout } = this;
-    return {
-      reader,
-      signal,
-      layout,
-      delimiter,
-      limit: this.options.pageSize(),
-      ...(readableParts && { readableParts }),
-    };
+    return { reader, signal, layout, delimiter, limit: this.options.pageSize(), readableParts };
   }
 
   /** Makes rows children of a level. The caller adds them to its rows. */

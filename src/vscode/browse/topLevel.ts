@@ -36,7 +36,7 @@ export async function listTopLevel(reader: KeyspaceReader, options: TopLevelOpti
   if (tops && tops.length <= Math.min(limit, maxRangesTogether)) {
     return readTops(reader, tops, delimiter, { signal });
   }
-  const page = await listLevel(reader, new Uint8Array(0), { delimiter, limit, from, signal, ...(next && { next }) });
+  const page = await listLevel(reader, new Uint8Array(0), { delimiter, limit, from, signal, next });
   return next || from || page.next
     ? page
     : { ...page, children: await compact(reader, page.children, delimiter, { signal }) };

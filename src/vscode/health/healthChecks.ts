@@ -45,7 +45,7 @@ export class HealthChecks implements Disposable {
   take(connectionId: string, outcome: HealthOutcome): void {
     const previous = this.lastOutcomes.get(connectionId);
     this.lastOutcomes.set(connectionId, outcome);
-    this.finished.fire({ connectionId, outcome, ...(previous && { previous }) });
+    this.finished.fire({ connectionId, outcome, previous });
   }
 
   /** Cancels the running check for all callers. */

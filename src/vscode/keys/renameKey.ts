@@ -82,7 +82,7 @@ async function move(
     const options = { mustAsk, preserveFocus: row === undefined };
     if (isCopy && isPrefix && !kubernetesLine(from, etcdPrefixesOf(services.connections, connectionId))) {
       await duplicateDirectory(services, connectionId, request, changed =>
-        askAndMove(services, connectionId, request, { ...options, ...(changed && { changed }) }),
+        askAndMove(services, connectionId, request, { ...options, changed }),
       );
     } else {
       await askAndMove(services, connectionId, request, options);

@@ -54,10 +54,7 @@ async function changeLines(
   for (const change of changes.slice(0, maxListed)) {
     await yieldIfDue();
     const { key, before, value } = change;
-    const described = describeChange(
-      { key, ...(before && { before: before.value }), ...(value && { after: value }) },
-      etcdPrefixes,
-    );
+    const described = describeChange({ key, ...(before && { before: before.value }), after: value }, etcdPrefixes);
     const isSameValue = before && !before.isValueMissing && value && equalBytes(before.value, value);
     const words = [
       before?.isValueMissing ? unreadText() : isSameValue ? undefined : changeWords(described),

@@ -89,7 +89,7 @@ export class IncidentJournal implements Disposable {
   private observe({ configuration: { id, file }, state, generation = 0, ...connection }: Connection): void {
     const before = this.known.get(id);
     const condition = connection.condition ?? before?.condition;
-    this.known.set(id, { ...(condition && { condition }), generation });
+    this.known.set(id, { condition, generation });
     const last = () => this.stored().findLast(entry => entry.connectionId === id && entry.origin === 'seen');
     const sentences = [
       ...(generation > (before?.generation ?? 0)

@@ -3,7 +3,7 @@ import { hasCode, isEtcdscopeError } from '../../core/base/errors';
 import type { describeDecryptedChange } from '../../core/kubernetes';
 import { isEncryptedAtRest } from '../../core/kubernetes/atRest/atRestNames';
 import type { DescribedChange, WriteOrigin } from '../../core/kubernetes/diff';
-import type { describeChange } from '../../core/kubernetes/diff/describeChange';
+import { describeChange } from '../../core/kubernetes/diff/describeChange';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import type { EventEntry } from './listEntry';
 
@@ -36,9 +36,7 @@ export function describeEntry(
 ): DescribedChange | undefined {
   // If the previous revision has been compacted in the meantime, the event has no previous value (WatchCreateRequest.prev_kv).
   const isKnown = !hasDroppedValues && (change !== 'updated' || before !== undefined);
-  return !isKnown
-    ? undefined
-    : describeChange({ key, ...(before && { before }), ...(after && { after }) }, etcdPrefixes, { most });
+  return !isKnown ? undefined : describeChange({ key, before, after }, etcdPrefixes, { most });
 }
 
 /** Returns true if an event came without its previous value, like most events of a long history. */

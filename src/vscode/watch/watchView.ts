@@ -45,5 +45,5 @@ export function watchView({ model, state, scope, services, rows }: ViewParts): W
 
 function pinView({ id, key, count, latest }: Pin, rows: EntryRows | undefined): PinView {
   const [row] = latest && rows ? rows.rows([latest]).rows : [];
-  return { id, key: readable(key), count, ...(row && { latest: row }) };
+  return { id, key: readable(key), count, latest: row };
 }

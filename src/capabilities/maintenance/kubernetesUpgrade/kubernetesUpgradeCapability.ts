@@ -43,7 +43,7 @@ export const kubernetesUpgradeCapability: Capability<'keyspace', { readonly rele
       isPartial: isPartlyReadable(source),
       hasOtherRegistries: !isComplete,
       isCurrent: store !== undefined,
-      ...(current !== undefined && { current }),
+      current,
     };
   },
   report: upgradeView,

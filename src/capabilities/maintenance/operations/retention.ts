@@ -49,7 +49,7 @@ export async function retentionOf(
   if (first === undefined || first > current) {
     throw new EtcdscopeError('operation.badInput', { reason: first ? 'futureRevision' : 'ageUnknown', current });
   }
-  return { revision: first > oldest ? first : 0n, ...(age !== undefined && { age }) };
+  return { revision: first > oldest ? first : 0n, age };
 }
 
 /**

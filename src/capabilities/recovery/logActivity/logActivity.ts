@@ -81,7 +81,7 @@ export async function readLogActivity(
     deletions: lostIn(lost, span).length,
     isEstimate: file.hasEstimates(span.from, span.to),
   }));
-  return { periods, known, ...(length !== undefined && { length }), lost, expired: deletions.length - lost.length };
+  return { periods, known, length, lost, expired: deletions.length - lost.length };
 }
 
 export function lostIn(lost: readonly LostKey[], { from, to }: RevisionSpan): readonly LostKey[] {

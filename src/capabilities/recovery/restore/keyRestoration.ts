@@ -94,7 +94,7 @@ export async function keyRestoration(
   const opened = await atRest.open({ connectionId: source.configuration.id, key }, former.value);
   const notes = restoreNotes({
     from: former,
-    ...(opened.protection && { encryption: opened.protection }),
+    encryption: opened.protection,
     decoded: decodeValue(key, opened.plaintext),
     current,
     uids: plan.uids,

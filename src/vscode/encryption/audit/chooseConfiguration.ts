@@ -59,10 +59,10 @@ export async function auditInputs(
     ...(configuration && { configuration }),
     members: () => memberAddresses(connections, connectionId, signal),
     options: {
-      ...(registries && { registries }),
+      registries,
       ...(policy && { policy }),
       ...(includesFiles && { isFreshCopy: true }),
-      ...(logFolder !== undefined && { logFolder }),
+      logFolder,
       kmsDecrypt: atRest.kmsDecrypt(connectionId),
       kmsKeyId: atRest.kmsKeyId(connectionId),
     },

@@ -48,7 +48,7 @@ export async function askHistoryToKeep(store: EtcdStore, title: string): Promise
     return chosen && askRevision({ oldest, current }, title);
   }
   const { revision, age } = chosen;
-  return { revision, ...(age !== undefined && { age }) };
+  return { revision, age };
 }
 
 async function askRevision(

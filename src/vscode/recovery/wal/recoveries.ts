@@ -67,7 +67,7 @@ async function search(services: Services, cluster: Connection, text: string): Pr
       const copy = await describeLogCopy(source.store, { signal });
       return {
         ...{ name, text, sources, copy },
-        ...(existing && { existing }),
+        existing,
         ...(copy.reach !== undefined && { reach: durationText(copy.reach) }),
       };
     },

@@ -54,7 +54,7 @@ export async function readDirectory(
   const entries = new Map<string, DirectoryEntry>();
   let next: LevelCursor | undefined;
   do {
-    const page = await listLevel(reader, prefix, { limit: pageSize, ...(next && { next }) });
+    const page = await listLevel(reader, prefix, { limit: pageSize, next });
     for (const { key, isLeaf } of page.children) {
       const childPath = pathFromKey(isLeaf ? key : key.subarray(0, -1));
       const name = childPath.slice(childPath.lastIndexOf('/') + 1);
