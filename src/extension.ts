@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { RecentMap } from './core/base/collections';
 import { type Disposable, DisposableStore } from './core/base/disposable';
-import { setLanguage } from './report/numberText';
+import { setLanguage } from './report/messageText';
 import { register as registerAccess } from './vscode/access/register';
 import { register as registerAgents } from './vscode/agents/register';
 import { register as registerBackups } from './vscode/backups/register';

@@ -1,6 +1,6 @@
 /** The tools for agents: few, each with a choice of capabilities inside. Their schemas follow from the input fields. */
 import { type CapabilityName, capabilities, capabilitiesOfTool } from '../capabilities';
-import type { InputField } from '../capabilities/inputFields';
+import type { InputField } from '../capabilities/capability';
 
 interface Tool {
   readonly title: string;

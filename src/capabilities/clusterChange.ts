@@ -2,7 +2,7 @@
 
 import * as l10n from '@vscode/l10n';
 import type { KeyRange } from '../core/base/keyValue';
-import { numberText } from '../report/numberText';
+import { numberText } from '../report/messageText';
 import type { ReportSection, ReportView } from '../report/reportView';
 import type { Level } from '../report/verdict';
 import type { RunContext } from './capability';

@@ -3,7 +3,7 @@ import { bytesFromText } from '../core/base/bytes';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import { shellWord } from '../report/etcdctlCommand';
 import { prefixFromInput } from '../report/keyInput';
-import type { InputField } from './inputFields';
+import type { InputField } from './capability';
 
 /** Returns the option of an input field: `--match-case` for `matchCase`. */
 export function optionName(field: string): string {

@@ -6,9 +6,8 @@ import type { DescribedChange } from '../core/kubernetes';
 import { isEncryptedAtRest } from '../core/kubernetes/atRest/atRestNames';
 import { describeChange, describeDecryptedChange } from '../core/kubernetes/diff/describeChange';
 import type { EtcdPrefixes } from '../core/kubernetes/registryPath';
-import type { RunContext } from './capability';
+import { field, type RunContext } from './capability';
 import { resolveRevision } from './history/resolveRevision';
-import { field } from './inputFields';
 
 export const atField = () =>
   field.text(l10n.t('Reads as it was at a revision, or at a time: 1469, 30m, 02:40 or 2026-12-24T02:40:00Z.'));

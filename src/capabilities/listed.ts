@@ -1,9 +1,9 @@
 /** Pages of long lists. A report always says what it omits, because readers assume that a list is complete. */
 import * as l10n from '@vscode/l10n';
 import { count, type Shape } from '../core/base/shape';
-import { numberTexts } from '../report/numberText';
+import { numberTexts } from '../report/messageText';
 import type { Prose } from '../report/reportView';
-import { field } from './inputFields';
+import { field } from './capability';
 
 export const defaultLimit = 100;
 const maxLimit = 10_000;

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { gapText } from '../report/foundObjects';
-import { numberText } from '../report/numberText';
+import { numberText } from '../report/messageText';
 import type { ReportView } from '../report/reportView';
 import type { Source } from './source';
 import { sourceGaps } from './sourceGaps';

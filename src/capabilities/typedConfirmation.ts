@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { keyText } from '../core/keyspace/keyText';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
-import { keysText } from '../report/numberText';
+import { keysText } from '../report/messageText';
 
 /** What a change does to a cluster, as far as it decides what the user must type. */
 export interface ChangeExtent {

@@ -3,10 +3,9 @@
 import { access, constants } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { type Command, Option } from 'commander';
-import { type Capability, neededSource, type RunContext } from '../capabilities/capability';
+import { type Capability, type InputField, neededSource, type RunContext } from '../capabilities/capability';
 import type { ClusterChange } from '../capabilities/clusterChange';
 import { optionName } from '../capabilities/commandText';
-import type { InputField } from '../capabilities/inputFields';
 import { corruptionSentence } from '../capabilities/sourceFacts';
 import { isCorruptedSnapshot } from '../capabilities/sourceGaps';
 import { bytesFromText } from '../core/base/bytes';

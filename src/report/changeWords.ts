@@ -8,8 +8,7 @@ import type {
   ValueChange,
   WriteOrigin,
 } from '../core/kubernetes/diff';
-import { nameText, shortened } from './messageText';
-import { numberText } from './numberText';
+import { nameText, numberText, shortened } from './messageText';
 
 /** The maximum number of fields that a row names. */
 const maxNamed = 4;

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { andMore } from './firstTexts';
+import { andMore } from './messageText';
 import type { Prose } from './reportView';
 import { shownKey } from './shownKey';
 

@@ -1,4 +1,9 @@
-/** Text from a cluster, a file or a server, for use in our own sentences. */
+/**
+ * The variable parts of our sentences: text from a cluster, a file or a server, numbers, shortened lists and durations. The sentences
+ * themselves are translated with `l10n.t` of `@vscode/l10n`.
+ */
+import * as l10n from '@vscode/l10n';
+import { quantityText } from './quantityText';
 
 /** Maximum length in characters. A key can have a megabyte, but a notification should not. */
 const maxShown = 200;
@@ -30,4 +35,99 @@ export function nameText(name: string): string {
 /** Returns text from a cluster in quotes, so that it cannot pass for our own words. */
 export function quotedText(text: string): string {
   return `"${shortened(text).replaceAll('"', '\\"')}"`;
+}
+
+/**
+ * The language of our texts, as a BCP 47 tag: English if there is no translation for that of the user. Numbers and dates follow it,
+ * because `1.469` in an English sentence is a fraction.
+ */
+export let textLanguage = 'en';
+
+/** Translates all texts from now on. A front end calls this once, before it makes a text. */
+export function setLanguage(language: string, translations: Readonly<Record<string, string>>): void {
+  textLanguage = language;
+  l10n.config({ contents: translations });
+}
+
+/** Formats a whole number, such as a count or a revision, with separators: `1,469`. */
+export function numberText(value: number | bigint): string {
+  return value.toLocaleString(textLanguage);
+}
+
+/** Like {@link numberText}, for all values of a text. */
+export function numberTexts<Name extends string>(values: Readonly<Record<Name, number>>): Record<Name, string> {
+  const entries = Object.entries<number>(values).map(([name, value]) => [name, numberText(value)]);
+  return Object.fromEntries(entries);
+}
+
+/** Returns a title such as `web @ 1,469`. */
+export function atRevision(name: string, revision: bigint): string {
+  return `${name} @ ${numberText(revision)}`;
+}
+
+/** Returns a text such as "1 key" or "1,234 keys". */
+export function keysText(count: number): string {
+  return count === 1 ? l10n.t('1 key') : l10n.t('{0} keys', numberText(count));
+}
+
+/** Returns the last line of a list, or none if nothing was omitted. */
+export function andMore(omitted: number): string[] {
+  return omitted > 0 ? [l10n.t('and {0} more', numberText(omitted))] : [];
+}
+
+/**
+ * Returns the texts of the first items, and a line that says how many more there are.
+ * @param total The number of all items, if only some are known.
+ */
+export function firstTexts<T>(
+  items: readonly T[],
+  max: number,
+  textOf: (item: T) => string = String,
+  total = items.length,
+): string[] {
+  const texts = items.slice(0, max).map(item => textOf(item));
+  return [...texts, ...andMore(total - texts.length)];
+}
+
+/** Like {@link firstTexts}, for a sentence: `a, b, c and 4 more`. */
+export function firstNames<T>(
+  items: readonly T[],
+  max: number,
+  textOf: (item: T) => string = String,
+  total = items.length,
+): string {
+  const texts = items.slice(0, max).map(item => textOf(item));
+  return [texts.join(', '), ...andMore(total - texts.length)].join(' ');
+}
+
+const [minute, hour, day] = [60_000, 3_600_000, 86_400_000];
+
+/** The units, largest first. One is used only for two or more of it, which limits the rounding error: 119 minutes, then 2 hours. */
+const units = [
+  ['year', 365 * day],
+  ['day', day],
+  ['hour', hour],
+  ['minute', minute],
+] as const;
+
+/**
+ * Returns a text such as "5 minutes" or "5m", without smaller units. Clocks can differ, so a negative age is 0.
+ */
+export function durationText(milliseconds: number, unitDisplay: 'narrow' | 'long' = 'long'): string {
+  const [unit, length] = units.find(([, size]) => milliseconds >= 2 * size) ?? ['second', 1000];
+  const count = Math.max(0, Math.floor(milliseconds / length));
+  return new Intl.NumberFormat(textLanguage, { style: 'unit', unit, unitDisplay }).format(count);
+}
+
+/** Returns a measured time, such as `12.4 ms` or `1.23 s`. */
+export function millisecondsText(milliseconds: number): string {
+  return quantityText(milliseconds, 'milliseconds', textLanguage);
+}
+
+/** Returns how long ago something was, such as "5 min. ago", in the largest unit that fits. Both arguments are in milliseconds since 1970. */
+export function ageText(time: number, now = Date.now()): string {
+  const [unit, length] = units.find(([, size]) => now - time >= size) ?? [];
+  return unit === undefined || length === undefined
+    ? l10n.t('just now')
+    : new Intl.RelativeTimeFormat(textLanguage, { style: 'short' }).format(-Math.floor((now - time) / length), unit);
 }

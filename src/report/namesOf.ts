@@ -1,5 +1,5 @@
-import { firstNames } from './firstTexts';
 import { quoted } from './keyInput';
+import { firstNames } from './messageText';
 
 /** Maximum number of keys that a message names. */
 const maxNamed = 3;

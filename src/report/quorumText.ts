@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { QuorumFacts } from '../core/health/healthFacts';
-import { numberTexts } from './numberText';
+import { numberTexts } from './messageText';
 
 /** Returns how many voting members are reachable and how many more can fail, as a sentence without a period. */
 export function quorumText(facts: Omit<QuorumFacts, 'learners' | 'tolerance'>): string {

@@ -1,9 +1,7 @@
 /** The sentences for what an API server would refuse. They do not name the field: the caller shows them at the field, or after its path. */
 import * as l10n from '@vscode/l10n';
 import type { FormatName, Refusal, UncheckedReason } from '../core/kubernetes/validation';
-import { firstNames } from './firstTexts';
-import { nameText, quotedText, shortened } from './messageText';
-import { numberText } from './numberText';
+import { firstNames, nameText, numberText, quotedText, shortened } from './messageText';
 
 const maxListed = 12;
 const listed = (names: readonly string[]) => firstNames(names, maxListed, nameText);

@@ -1,4 +1,4 @@
-import { textLanguage } from './numberText';
+import { textLanguage } from './messageText';
 
 /**
  * Formats a revision: `1,469`, or `≈ 1,469` for an estimate. A write-ahead log has no revisions: without its beginning and without a

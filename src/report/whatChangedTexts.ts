@@ -4,11 +4,8 @@ import { leaseText } from '../core/base/keyValue';
 import type { ChangeStory, StoryEffect, StoryLine } from '../core/inspection/whatChanged/changeStory';
 import { keyText } from '../core/keyspace/keyText';
 import { changeWords } from './changeWords';
-import { durationText } from './durationText';
-import { firstNames } from './firstTexts';
 import { kindText } from './kindText';
-import { nameText } from './messageText';
-import { keysText, numberText } from './numberText';
+import { durationText, firstNames, keysText, nameText, numberText } from './messageText';
 
 /** The maximum number of effects in one sentence. */
 const maxEffects = 10;

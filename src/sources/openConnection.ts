@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { clusterSource } from '../capabilities/source';
-import { EtcdscopeError, hasCode, isOutage } from '../core/base/errors';
-import { throwIfAborted } from '../core/base/limiter';
+import { EtcdscopeError, hasCode, isOutage, throwIfAborted } from '../core/base/errors';
 import { readRegularFile } from '../core/base/regularFile';
 import type { EtcdOptions, EtcdStore, Timeouts, TlsOptions } from '../core/etcd';
 import { collectMembers } from '../core/health/members/collectMembers';

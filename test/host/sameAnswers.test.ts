@@ -18,8 +18,7 @@ import { storedKeys } from '../support/kubernetesA';
 import { ownedObjects } from '../support/ownedObjects';
 import { repositoryRoot } from '../support/repositoryRoot';
 import { waitForViewText } from './shownParts';
-import type { TestCluster } from './testCluster';
-import { answering, closeEditors, openEditor, startTestCluster, type, uriOf } from './testCluster';
+import { answering, closeEditors, openEditor, startTestCluster, type TestCluster, type, uriOf } from './testCluster';
 import { setConnections, untilConnected } from './testConnections';
 
 const web = '/registry/deployments/shop/web';

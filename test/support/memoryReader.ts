@@ -1,5 +1,5 @@
 import { bytesFromText, compareBytes, equalBytes } from '../../src/core/base/bytes';
-import { EtcdscopeError } from '../../src/core/base/errors';
+import { EtcdscopeError, throwIfAborted } from '../../src/core/base/errors';
 import {
   type CallOptions,
   endOfKeyspace,
@@ -8,7 +8,6 @@ import {
   type RangeRequest,
   type RangeResult,
 } from '../../src/core/base/keyValue';
-import { throwIfAborted } from '../../src/core/base/limiter';
 import { type KeyspaceReader, maxRangesTogether } from '../../src/core/keyspace/keyspaceReader';
 import { registryPrefixes } from '../../src/core/kubernetes/registryPath';
 

@@ -1,5 +1,4 @@
-import type { Source } from '../../src/capabilities/source';
-import { clusterSource, snapshotSource, walSource } from '../../src/capabilities/source';
+import { clusterSource, type Source, snapshotSource, walSource } from '../../src/capabilities/source';
 import type { EtcdStore } from '../../src/core/etcd/etcdStore';
 import type { KeyspaceReader } from '../../src/core/keyspace/keyspaceReader';
 import type { SnapshotStore } from '../../src/core/snapshot/snapshotStore';

@@ -1,18 +1,20 @@
 import * as l10n from '@vscode/l10n';
-import { throwIfAborted } from '../../core/base/limiter';
+import { throwIfAborted } from '../../core/base/errors';
 import type { Access, KeyPermission } from '../../core/etcd';
 import { keyText } from '../../core/keyspace/keyText';
 import { isInRange } from '../../core/keyspace/partition';
-import { andMore } from '../../report/firstTexts';
 import { keyFromInput, quoted } from '../../report/keyInput';
-import { shortened } from '../../report/messageText';
-import { numberText } from '../../report/numberText';
-import { againAction, exportAction } from '../../report/reportActions';
-import type { ReportAction, ReportSection, ReportView } from '../../report/reportView';
+import { andMore, numberText, shortened } from '../../report/messageText';
+import {
+  againAction,
+  exportAction,
+  type ReportAction,
+  type ReportSection,
+  type ReportView,
+} from '../../report/reportView';
 import type { NotGoodVerdict } from '../../report/verdict';
 import { jsonText } from '../../report/writers/dataFormats';
-import type { Capability } from '../capability';
-import { argument, field, inputOf } from '../inputFields';
+import { argument, type Capability, field, inputOf } from '../capability';
 import { isSurprising, namesText, rangeText, rightsText, root, surpriseOf, usersOf } from './permissionTexts';
 
 export interface Grant extends KeyPermission {

@@ -1,9 +1,8 @@
 /** Changes of users, roles and authentication. etcd has no transactions for them, so each is planned again right before it is written. */
 import * as l10n from '@vscode/l10n';
 import { bytesFromText, emptyBytes, equalBytes } from '../../core/base/bytes';
-import { EtcdscopeError, isEtcdscopeError } from '../../core/base/errors';
+import { EtcdscopeError, isEtcdscopeError, throwIfAborted } from '../../core/base/errors';
 import { type KeyRange, prefixRange } from '../../core/base/keyValue';
-import { throwIfAborted } from '../../core/base/limiter';
 import { text } from '../../core/base/shape';
 import type { Access, AccessStep } from '../../core/etcd';
 import { findRegistries } from '../../core/health/kubernetes/findRegistries';
@@ -11,7 +10,7 @@ import { isInRange, reaches } from '../../core/keyspace/partition';
 import { errorSentence } from '../../report/errors/errorSentences';
 import { keyFromInput, prefixFromInput, quoted } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
-import type { Capability, RunContext } from '../capability';
+import { argument, type Capability, field, type InputShape, inputOf, type RunContext, required } from '../capability';
 import {
   type ChangeOutcome,
   type ClusterChange,
@@ -21,7 +20,6 @@ import {
   questionOf,
   refusedChange,
 } from '../clusterChange';
-import { argument, field, type InputShape, inputOf, required } from '../inputFields';
 import type { ClusterSource } from '../source';
 import { namesText, rangeText, rightsText, root, surpriseOf, usersOf } from './permissionTexts';
 

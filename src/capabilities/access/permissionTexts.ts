@@ -3,9 +3,8 @@ import * as l10n from '@vscode/l10n';
 import { bytesFromText, concatBytes, equalBytes } from '../../core/base/bytes';
 import { endOfKeyspace, type KeyRange, nextKey, prefixEnd } from '../../core/base/keyValue';
 import type { Access, KeyPermission } from '../../core/etcd';
-import { firstNames } from '../../report/firstTexts';
 import { quoted } from '../../report/keyInput';
-import { shortened } from '../../report/messageText';
+import { firstNames, shortened } from '../../report/messageText';
 import type { ClusterSource } from '../source';
 
 /** The name of the role that can do everything, and of the user that must have it. */

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { keyText } from '../../core/keyspace/keyText';
 import type { ManifestList, OmissionReason } from '../../core/kubernetes';
-import { atRevision, numberText } from '../../report/numberText';
+import { atRevision, numberText } from '../../report/messageText';
 
 const maxNamespaces = 20;
 

@@ -1,8 +1,8 @@
 /** What to export: the keys of a row in the tree, of a whole namespace, or those that another feature lists. */
 import { emptyBytes } from '../../core/base/bytes';
 import { type BatchLimits, batchesOf } from '../../core/base/collections';
+import { throwIfAborted } from '../../core/base/errors';
 import type { KeyValue } from '../../core/base/keyValue';
-import { throwIfAborted } from '../../core/base/limiter';
 import { yieldIfDue } from '../../core/base/yieldIfDue';
 import { type KeyspaceReader, maxKeyBytesTogether } from '../../core/keyspace/keyspaceReader';
 import { type PastKey, readPastKeys } from '../../core/keyspace/readKey';

@@ -2,8 +2,8 @@
 
 import * as l10n from '@vscode/l10n';
 import { equalBytes } from '../../core/base/bytes';
+import { throwIfAborted } from '../../core/base/errors';
 import type { KeyValue } from '../../core/base/keyValue';
-import { throwIfAborted } from '../../core/base/limiter';
 import { nameText } from '../../report/messageText';
 import { areSameClusters } from '../sameCluster';
 import type { Source } from '../source';

@@ -1,4 +1,4 @@
-import { throwIfAborted } from '../../core/base/limiter';
+import { throwIfAborted } from '../../core/base/errors';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { type RevisionRow, recordedTime } from './revisionRow';
 import { timeOfRevision } from './revisionTimes';

@@ -1,4 +1,4 @@
-import { throwIfAborted } from '../../core/base/limiter';
+import { throwIfAborted } from '../../core/base/errors';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { readPast } from '../../core/keyspace/readKey';
 import { decodeValue } from '../../core/kubernetes/decodeValue';

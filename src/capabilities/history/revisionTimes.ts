@@ -3,9 +3,8 @@
  * responses of the cluster while the extension was connected ({@link RevisionClock}), and from the Leases of Kubernetes (`leaseTimes.ts`).
  */
 
-import { hasCode } from '../../core/base/errors';
+import { throwIfAborted, throwUnless } from '../../core/base/errors';
 import type { CallOptions } from '../../core/base/keyValue';
-import { throwIfAborted } from '../../core/base/limiter';
 import { currentRevision } from '../../core/keyspace/countKeys';
 import type { PastRevision, TimeSpan } from '../../core/keyspace/history/revisionClock';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
@@ -45,9 +44,7 @@ async function readTime(
     return seen;
   }
   const renewed = await leaseSpanOf(reader, revision, options).catch((error: unknown) => {
-    if (!hasCode(error, 'revision.compacted', 'revision.future', 'log.valueMissing', 'auth.permissionDenied')) {
-      throw error;
-    }
+    throwUnless(error, 'revision.compacted', 'revision.future', 'log.valueMissing', 'auth.permissionDenied');
     return undefined;
   });
   const from = Math.max(renewed?.from ?? 0, seen?.from ?? 0);

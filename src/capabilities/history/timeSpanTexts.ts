@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { numberText, textLanguage } from '../../report/numberText';
+import { numberText, textLanguage } from '../../report/messageText';
 import { dateTimeText, timeText } from '../../report/timeText';
 import type { TimeSpan } from '../recovery/logActivity/logActivity';
 

@@ -6,7 +6,7 @@ import type { AppliedChange } from '../../core/writes/applyChanges';
 import { journaled } from '../../core/writes/changeJournal';
 import type { ChangePlan } from '../../core/writes/changePlan';
 import { continueChanges } from '../../core/writes/continueChanges';
-import { keysText, numberText } from '../../report/numberText';
+import { keysText, numberText } from '../../report/messageText';
 import type { RunContext } from '../capability';
 import type { ChangeOutcome, ClusterChange } from '../clusterChange';
 import { type ChangedCluster, withReason } from './changedCluster';

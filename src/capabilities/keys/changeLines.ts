@@ -6,8 +6,7 @@ import { type EtcdPrefixes, registryOfKey } from '../../core/kubernetes/registry
 import { changeWords } from '../../report/changeWords';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { quoted } from '../../report/keyInput';
-import { shortened } from '../../report/messageText';
-import { numberText } from '../../report/numberText';
+import { numberText, shortened } from '../../report/messageText';
 import type { QuestionParts } from '../clusterChange';
 
 /** Returns the line of a question that names the cluster. */

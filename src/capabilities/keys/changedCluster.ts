@@ -1,6 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { EtcdscopeError } from '../../core/base/errors';
-import { throwIfAborted } from '../../core/base/limiter';
+import { EtcdscopeError, throwIfAborted } from '../../core/base/errors';
 import type { EtcdStore } from '../../core/etcd/etcdStore';
 import { errorSentence } from '../../report/errors/errorSentences';
 import type { KnownConnections } from '../../report/errors/knownConnections';

@@ -2,9 +2,8 @@ import * as l10n from '@vscode/l10n';
 import type { ShapeType } from '../../core/base/shape';
 import { readKey } from '../../core/keyspace/readKey';
 import { keyFromInput, prefixFromInput, quoted } from '../../report/keyInput';
-import type { Capability } from '../capability';
+import { argument, type Capability, field, inputOf, required } from '../capability';
 import { type ClusterChange, changeReport, noChange } from '../clusterChange';
-import { argument, field, inputOf, required } from '../inputFields';
 import { writableCluster } from './changedCluster';
 import { keyDeletion, prefixDeletion } from './deletionChanges';
 

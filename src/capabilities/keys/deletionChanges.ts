@@ -1,7 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import { EtcdscopeError } from '../../core/base/errors';
+import { EtcdscopeError, throwIfAborted } from '../../core/base/errors';
 import { type KeyValue, prefixRange } from '../../core/base/keyValue';
-import { throwIfAborted } from '../../core/base/limiter';
 import { checkSample, deleteSampled, type KeySample, sampleKeys } from '../../core/keyspace/countKeys';
 import { keyText } from '../../core/keyspace/keyText';
 import { type EtcdPrefixes, registryPrefixes } from '../../core/kubernetes/registryPath';
@@ -13,8 +12,7 @@ import { planDeletion } from '../../core/writes/planDeletion';
 import { sparedKeys } from '../../core/writes/sparedKeys';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { quoted } from '../../report/keyInput';
-import { shortened } from '../../report/messageText';
-import { keysText, numberText } from '../../report/numberText';
+import { keysText, numberText, shortened } from '../../report/messageText';
 import type { RunContext } from '../capability';
 import { type ChangeOutcome, type ChangeQuestion, type ClusterChange, noChange, questionOf } from '../clusterChange';
 import { knownRegistries } from '../knownRegistries';

@@ -9,8 +9,7 @@ import { isSecretByName } from '../../core/kubernetes/secrets/secretKeys';
 import { namesSecret } from '../../core/kubernetes/secrets/shownValue';
 import { textOfMessageInThread } from '../../core/kubernetes/thread';
 import type { PlannedChange } from '../../core/writes/changePlan';
-import { firstNames } from '../../report/firstTexts';
-import { shortened } from '../../report/messageText';
+import { firstNames, shortened } from '../../report/messageText';
 import { namesOf } from '../../report/namesOf';
 
 /** The maximum number of changes whose values are read. */

@@ -7,9 +7,8 @@ import { readKeyRecord } from '../../core/keyspace/keyRecord';
 import type { DesiredKey } from '../../core/writes/changePlan';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { shortened } from '../../report/messageText';
-import type { Capability } from '../capability';
+import { argument, type Capability, field, inputOf, required } from '../capability';
 import { type ClusterChange, changeReport } from '../clusterChange';
-import { argument, field, inputOf, required } from '../inputFields';
 import { writableCluster } from './changedCluster';
 import { keyWrites, maxWrittenBytes, type WritingTexts } from './keyWrites';
 

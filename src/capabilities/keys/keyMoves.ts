@@ -14,7 +14,7 @@ import {
   moveKeys,
 } from '../../core/writes/moveKeys';
 import { quoted } from '../../report/keyInput';
-import { keysText, numberText } from '../../report/numberText';
+import { keysText, numberText } from '../../report/messageText';
 import { type ChangeOutcome, type ClusterChange, noChange, questionOf, refusedChange } from '../clusterChange';
 import { type ChangedCluster, undoLine, withReason } from './changedCluster';
 import { bypassLine, connectionLine } from './changeLines';

@@ -7,7 +7,7 @@ import { hasApiServer } from '../../core/writes/restoration/apiServers';
 import { withIdentities } from '../../core/writes/restoration/identities';
 import { type ReturningChanges, returningChanges } from '../../core/writes/restoration/returningChanges';
 import { quoted } from '../../report/keyInput';
-import { keysText } from '../../report/numberText';
+import { keysText } from '../../report/messageText';
 import { type ClusterChange, noChange, questionOf, refusedChange } from '../clusterChange';
 import { valueCodec } from '../encryption/atRest/connectionCodec';
 import { applyingPlan, type PlanTexts } from './applyPlan';

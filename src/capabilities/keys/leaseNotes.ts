@@ -2,8 +2,7 @@
 import * as l10n from '@vscode/l10n';
 import type { EtcdStore } from '../../core/etcd';
 import type { PlannedChange } from '../../core/writes/changePlan';
-import { durationText } from '../../report/durationText';
-import { keysText } from '../../report/numberText';
+import { durationText, keysText } from '../../report/messageText';
 
 /** The maximum number of leases to read for a preview. */
 const maxLeases = 1000;

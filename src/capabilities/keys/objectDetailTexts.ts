@@ -1,6 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { durationText } from '../../report/durationText';
-import { nameText } from '../../report/messageText';
+import { durationText, nameText } from '../../report/messageText';
 import type { ObjectDetails } from './objectDetails';
 
 /** Returns the details as short texts, the most important first: "3d", "Deployment/web". */

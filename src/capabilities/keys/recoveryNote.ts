@@ -3,8 +3,7 @@ import type { KeyValue } from '../../core/base/keyValue';
 import { yieldIfDue } from '../../core/base/yieldIfDue';
 import { describeRegistryKey, type EtcdPrefixes, resourceNameOf } from '../../core/kubernetes/registryPath';
 import type { AppliedChange } from '../../core/writes/applyChanges';
-import { firstNames } from '../../report/firstTexts';
-import { nameText } from '../../report/messageText';
+import { firstNames, nameText } from '../../report/messageText';
 import { detailsOfValue } from './objectDetails';
 
 /** Maximum number of resources that the note names. */

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { ValuesProgress } from '../../core/inspection/search/searchValues';
 import { quoted } from '../../report/keyInput';
-import { keysText, numberText } from '../../report/numberText';
+import { keysText, numberText } from '../../report/messageText';
 
 /** The numbers of values that a search has omitted, by the reason, with the first of their keys. */
 export type Unsearched = Pick<

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { bytesFromText, equalBytes, textFromBytes } from '../../core/base/bytes';
-import { type EtcdscopeError, hasCode } from '../../core/base/errors';
+import { type EtcdscopeError, throwUnless } from '../../core/base/errors';
 import type { KeyValue } from '../../core/base/keyValue';
 import { readRegularFile } from '../../core/base/regularFile';
 import { type ShapeType, text } from '../../core/base/shape';
@@ -13,14 +13,12 @@ import { withIdentities } from '../../core/writes/restoration/identities';
 import { plainCodec } from '../../core/writes/restoration/valueCodec';
 import type { ConnectionKey } from '../../report/connectionConfiguration';
 import { keyFromInput, quoted } from '../../report/keyInput';
-import { shortened } from '../../report/messageText';
-import { numberText } from '../../report/numberText';
-import type { Capability, RunContext } from '../capability';
+import { numberText, shortened } from '../../report/messageText';
+import { argument, type Capability, field, inputOf, type RunContext, required } from '../capability';
 import { type ClusterChange, changeReport, type Lines, noChange, questionOf, refusedChange } from '../clusterChange';
 import { optionName } from '../commandText';
 import { decrypted } from '../encryption/atRest/connectionCodec';
 import { isEncryptionInUse, unusedKeyText } from '../encryption/atRest/encryptionInUse';
-import { argument, field, inputOf, required } from '../inputFields';
 import { describeWrite } from '../keyContent';
 import { singleOutcome } from '../keys/applyPlan';
 import { type ChangedCluster, maxValueFileBytes, undoLine, writableCluster } from '../keys/changedCluster';
@@ -56,9 +54,7 @@ export const putCapability: Capability<'cluster', ShapeType<typeof input>, Clust
     try {
       return await keyWrite(cluster, keyFromInput(key), content, options, context);
     } catch (error) {
-      if (!hasCode(error, 'edit.invalid')) {
-        throw error;
-      }
+      throwUnless(error, 'edit.invalid');
       return refusedChange(l10n.t('Nothing was written.'), ...invalidValueLines(error));
     }
   },

@@ -1,6 +1,6 @@
 /** What an API server would have refused or done, had the user sent it a value. The editor, Load Value and `put` all ask this. */
 import * as l10n from '@vscode/l10n';
-import { hasCode } from '../../core/base/errors';
+import { throwUnless } from '../../core/base/errors';
 import { removalOf } from '../../core/inspection/versions/releases';
 import { newestRelease } from '../../core/inspection/versions/removedVersions.generated';
 import { corruptedObjectAt } from '../../core/kubernetes/corruption';
@@ -13,8 +13,7 @@ import { describeRegistryKey, type EtcdPrefixes } from '../../core/kubernetes/re
 import { validateInThread } from '../../core/kubernetes/thread';
 import type { Validation } from '../../core/kubernetes/validation';
 import type { ConnectionKey } from '../../report/connectionConfiguration';
-import { firstTexts } from '../../report/firstTexts';
-import { shortened } from '../../report/messageText';
+import { firstTexts, shortened } from '../../report/messageText';
 import { refusalText, uncheckedText } from '../../report/refusalText';
 import { type ObjectSource, readDefinition } from './clusterObjects';
 import { isKubernetesObject, isListedByApiServer, isObjectKey } from './documentFormat';
@@ -102,9 +101,7 @@ async function validate(object: JsonObject, stored?: JsonObject, definition?: Js
   try {
     return await validateInThread(object, stored, definition);
   } catch (error) {
-    if (!hasCode(error, 'call.failed')) {
-      throw error;
-    }
+    throwUnless(error, 'call.failed');
     return { refusals: [], unchecked: [{ path: [], reason: 'limit' }] };
   }
 }

@@ -33,6 +33,12 @@ export class DisposableStore implements Disposable {
     return item;
   }
 
+  addAll(...items: readonly Disposable[]): void {
+    for (const item of items) {
+      this.add(item);
+    }
+  }
+
   delete(item: Disposable): void {
     this.items.delete(item);
     item.dispose();
@@ -57,5 +63,14 @@ export class DisposableStore implements Disposable {
     if (firstError !== undefined) {
       throw firstError;
     }
+  }
+}
+
+/** The base of a class that disposes everything that it has added to `disposables`. */
+export abstract class DisposableOwner implements Disposable {
+  protected readonly disposables = new DisposableStore();
+
+  dispose(): void {
+    this.disposables.dispose();
   }
 }

@@ -156,6 +156,13 @@ export function hasCode(error: unknown, ...codes: readonly ErrorCode[]): error i
   return isEtcdscopeError(error) && codes.includes(error.code);
 }
 
+/** Throws the error again, unless it has one of these codes. */
+export function throwUnless(error: unknown, ...codes: readonly ErrorCode[]): asserts error is EtcdscopeError {
+  if (!hasCode(error, ...codes)) {
+    throw error;
+  }
+}
+
 const outageCodes: readonly ErrorCode[] = [
   'connection.refused',
   'connection.hostNotFound',
@@ -178,4 +185,11 @@ function describe(code: ErrorCode, facts: ErrorFacts): string {
     .filter(([, value]) => value !== undefined)
     .map(([name, value]) => `${name}=${value}`);
   return parts.length === 0 ? code : `${code} (${parts.join(', ')})`;
+}
+
+/** Throws an {@link EtcdscopeError} with code `cancelled` if the signal has fired. */
+export function throwIfAborted(signal: AbortSignal | undefined): void {
+  if (signal?.aborted) {
+    throw new EtcdscopeError('cancelled');
+  }
 }

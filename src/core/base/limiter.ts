@@ -1,4 +1,4 @@
-import { EtcdscopeError } from './errors';
+import { EtcdscopeError, throwIfAborted } from './errors';
 
 /** Runs at most `most` tasks concurrently. Other tasks wait in the order of their calls. */
 export class Limiter {
@@ -45,12 +45,5 @@ export class Limiter {
       signal?.addEventListener('abort', leave, { once: true });
       this.waiting.push(begin);
     });
-  }
-}
-
-/** Throws an {@link EtcdscopeError} with code `cancelled` if the signal has fired. */
-export function throwIfAborted(signal: AbortSignal | undefined): void {
-  if (signal?.aborted) {
-    throw new EtcdscopeError('cancelled');
   }
 }

@@ -1,5 +1,4 @@
-import { EtcdscopeError } from '../base/errors';
-import { throwIfAborted } from '../base/limiter';
+import { EtcdscopeError, throwIfAborted } from '../base/errors';
 import { looksStored } from '../kubernetes/atRest/atRestLabel';
 import { type AtRestNames, isEncryptedAtRest, readAtRestNames } from '../kubernetes/atRest/atRestNames';
 import type { OpenFailure, OpenResult } from './ciphers';

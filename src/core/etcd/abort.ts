@@ -1,7 +1,6 @@
 import { setMaxListeners } from 'node:events';
-import { EtcdscopeError, hasCode } from '../base/errors';
+import { EtcdscopeError, hasCode, throwIfAborted } from '../base/errors';
 import type { CallOptions } from '../base/keyValue';
-import { throwIfAborted } from '../base/limiter';
 
 /** Calls the listener when the signal fires. Returns a function that removes the listener. */
 export function onAbort(signal: AbortSignal | undefined, listener: () => void): () => void {

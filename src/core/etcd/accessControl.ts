@@ -1,5 +1,5 @@
 /** Users, roles and authentication. Field numbers: etcd-io/etcd, api/etcdserverpb/rpc.proto and api/authpb/auth.proto. */
-import { EtcdscopeError, hasCode } from '../base/errors';
+import { EtcdscopeError, hasCode, throwUnless } from '../base/errors';
 import type { CallOptions, KeyRange } from '../base/keyValue';
 import type { Cluster } from './cluster';
 import { authStatusMethod } from './members/memberMessages';
@@ -101,9 +101,7 @@ export class AccessControl {
             : Promise.reject(error),
       );
     } catch (error) {
-      if (!hasCode(error, 'auth.notEnabled', 'auth.failed', 'auth.permissionDenied')) {
-        throw error;
-      }
+      throwUnless(error, 'auth.notEnabled', 'auth.failed', 'auth.permissionDenied');
       return error.code !== 'auth.notEnabled';
     }
   }

@@ -1,7 +1,14 @@
 /** Sends calls to a cluster: signs in, selects the member, tries the next one if that is safe, and gives each error its code. */
 import { type Client, Metadata } from '@grpc/grpc-js';
-import { type ErrorCode, type ErrorFacts, EtcdscopeError, hasCode, isEtcdscopeError } from '../base/errors';
-import { throwIfAborted } from '../base/limiter';
+import {
+  type ErrorCode,
+  type ErrorFacts,
+  EtcdscopeError,
+  hasCode,
+  isEtcdscopeError,
+  throwIfAborted,
+  throwUnless,
+} from '../base/errors';
 import { Authentication, type Credentials } from './authentication';
 import { type CheckedConnection, ClusterHistory } from './clusterHistory';
 import { authenticateMethod } from './clusterMessages';
@@ -237,9 +244,7 @@ export class Cluster {
       await this.call(rangeMethod, { key, countOnly: true }, settings);
     } catch (error) {
       // A working member also returns this error, to users who can only write.
-      if (!hasCode(error, 'auth.permissionDenied')) {
-        throw error;
-      }
+      throwUnless(error, 'auth.permissionDenied');
     }
   }
 

@@ -7,8 +7,7 @@ import {
   type Metadata,
   type ServiceError,
 } from '@grpc/grpc-js';
-import { EtcdscopeError, isEtcdscopeError } from '../base/errors';
-import { throwIfAborted } from '../base/limiter';
+import { EtcdscopeError, isEtcdscopeError, throwIfAborted } from '../base/errors';
 import { onAbort, withSignal } from './abort';
 import type { Endpoint } from './endpoint';
 import { type MemberStream, openMemberStream, type StreamCall } from './memberStream';

@@ -1,4 +1,4 @@
-import { EtcdscopeError, hasCode } from '../base/errors';
+import { EtcdscopeError, hasCode, throwUnless } from '../base/errors';
 import type { CallOptions } from '../base/keyValue';
 import { registryPrefixes } from '../kubernetes/registryPath';
 import type { Credentials } from './authentication';
@@ -91,9 +91,7 @@ async function checkAnswer(cluster: Cluster, timeoutMilliseconds: number, signal
       }
     }
     // A user who may not read this key is nevertheless a valid user.
-    if (!hasCode(error, 'auth.permissionDenied')) {
-      throw error;
-    }
+    throwUnless(error, 'auth.permissionDenied');
   }
   return 'etcd';
 }

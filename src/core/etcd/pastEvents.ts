@@ -1,7 +1,6 @@
 /** Reads the events up to a revision with a watch that then ends. */
-import { EtcdscopeError } from '../base/errors';
+import { EtcdscopeError, throwIfAborted } from '../base/errors';
 import type { KeyRange, KeyValue } from '../base/keyValue';
-import { throwIfAborted } from '../base/limiter';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 
 export interface PastEvent {

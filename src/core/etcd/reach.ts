@@ -7,8 +7,7 @@
 import { X509Certificate } from 'node:crypto';
 import { connect as connectTcp, isIP, type Socket } from 'node:net';
 import { connect as connectTls, type DetailedPeerCertificate, type TLSSocket } from 'node:tls';
-import { type ErrorFacts, EtcdscopeError } from '../base/errors';
-import { throwIfAborted } from '../base/limiter';
+import { type ErrorFacts, EtcdscopeError, throwIfAborted } from '../base/errors';
 import { onAbort } from './abort';
 import { isApiServer, type ReachOptions } from './apiServer';
 import type { TlsMaterial } from './tlsMaterial';

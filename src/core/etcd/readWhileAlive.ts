@@ -1,6 +1,5 @@
 import { type Client, type Metadata, status } from '@grpc/grpc-js';
-import { EtcdscopeError } from '../base/errors';
-import { throwIfAborted } from '../base/limiter';
+import { EtcdscopeError, throwIfAborted } from '../base/errors';
 import { onAbort } from './abort';
 import { statusMethod } from './clusterMessages';
 import type { MemberChannel } from './memberChannel';

@@ -1,5 +1,4 @@
-import { EtcdscopeError, hasCode, isEtcdscopeError } from '../base/errors';
-import { throwIfAborted } from '../base/limiter';
+import { EtcdscopeError, hasCode, isEtcdscopeError, throwIfAborted } from '../base/errors';
 import { pause } from './abort';
 import type { MemberChannel } from './memberChannel';
 import { isLearnerRefusal } from './translateError';

@@ -1,4 +1,4 @@
-import { throwIfAborted } from '../base/limiter';
+import { throwIfAborted } from '../base/errors';
 import type { EtcdStore } from '../etcd';
 import {
   authenticationFacts,

@@ -1,7 +1,6 @@
 import { compareBytes } from '../base/bytes';
-import { EtcdscopeError } from '../base/errors';
+import { EtcdscopeError, throwIfAborted } from '../base/errors';
 import type { KeyValue, RangeRequest, RangeResult } from '../base/keyValue';
-import { throwIfAborted } from '../base/limiter';
 import type { KeyspaceReader } from './keyspaceReader';
 import { type CountedSpan, isBelow, type Span } from './partition';
 

@@ -1,6 +1,5 @@
-import { hasCode } from '../base/errors';
+import { hasCode, throwIfAborted } from '../base/errors';
 import { type CallOptions, prefixRange } from '../base/keyValue';
-import { throwIfAborted } from '../base/limiter';
 import type { KeyspaceReader } from './keyspaceReader';
 import { endOfChild, isPart, type Level, type LevelChild, type LevelCursor, levelOf, requireSameLevel } from './level';
 import { findParts, resolveParts } from './resolveParts';

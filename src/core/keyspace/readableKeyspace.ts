@@ -1,5 +1,5 @@
 import { equalBytes } from '../base/bytes';
-import { hasCode } from '../base/errors';
+import { hasCode, throwUnless } from '../base/errors';
 import {
   type CallOptions,
   endOfKeyspace,
@@ -77,9 +77,7 @@ export class ReadableKeyspace implements KeyspaceReader {
         await this.readPermissions();
         return this.knownParts;
       }
-      if (!hasCode(error, 'revision.future')) {
-        throw error;
-      }
+      throwUnless(error, 'revision.future');
     }
     this.limited = undefined;
     return undefined;
@@ -105,9 +103,7 @@ export class ReadableKeyspace implements KeyspaceReader {
     try {
       return await ask(limited?.reader ?? this.source);
     } catch (error) {
-      if (!hasCode(error, 'auth.permissionDenied')) {
-        throw error;
-      }
+      throwUnless(error, 'auth.permissionDenied');
       if (this.limited === limited) {
         await this.readPermissions();
       }

@@ -1,5 +1,5 @@
+import { throwIfAborted } from '../base/errors';
 import { type CallOptions, prefixRange } from '../base/keyValue';
-import { throwIfAborted } from '../base/limiter';
 import type { KeyspaceReader } from './keyspaceReader';
 import { walkSpans } from './walkValues';
 

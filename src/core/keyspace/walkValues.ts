@@ -1,9 +1,8 @@
 import { compareBytes } from '../base/bytes';
 import { type BatchLimits, batchesOf } from '../base/collections';
-import { EtcdscopeError, hasCode } from '../base/errors';
+import { EtcdscopeError, hasCode, throwIfAborted } from '../base/errors';
 import { free } from '../base/freeMemory';
 import { type KeyValue, nextKey, prefixRange, type RangeRequest, type RangeResult } from '../base/keyValue';
-import { throwIfAborted } from '../base/limiter';
 import { yieldIfDue } from '../base/yieldIfDue';
 import { checkCount, checkSameCount, countSpans } from './countedRead';
 import { type KeyspaceReader, maxRangesTogether } from './keyspaceReader';

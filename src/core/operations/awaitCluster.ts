@@ -1,5 +1,4 @@
-import { EtcdscopeError, hasCode } from '../base/errors';
-import { throwIfAborted } from '../base/limiter';
+import { EtcdscopeError, throwIfAborted, throwUnless } from '../base/errors';
 import type { EtcdStore } from '../etcd';
 import { type ClusterFacts } from '../health/healthFacts';
 import { collectMembers } from '../health/members/collectMembers';
@@ -103,9 +102,7 @@ export async function onceConnected<Result>(
     try {
       return await change();
     } catch (error) {
-      if (!hasCode(error, 'cluster.membersNotReady')) {
-        throw error;
-      }
+      throwUnless(error, 'cluster.membersNotReady');
     }
     if (performance.now() - startedAt > patienceMilliseconds) {
       throw stopped(progress, { reason: 'notConnected' });

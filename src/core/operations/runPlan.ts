@@ -1,5 +1,4 @@
-import { EtcdscopeError, hasCode, isEtcdscopeError } from '../base/errors';
-import { throwIfAborted } from '../base/limiter';
+import { EtcdscopeError, isEtcdscopeError, throwIfAborted, throwUnless } from '../base/errors';
 import type { EtcdStore } from '../etcd';
 import { type ClusterFacts, factOf } from '../health/healthFacts';
 import { type MemberSpace, spaceOf } from '../health/members/memberSpace';
@@ -214,9 +213,7 @@ class PlanRun {
       await this.store.range({ key: new Uint8Array([0]), countOnly: true });
     } catch (error) {
       // The answer of the same cluster, to a user who may not read this key.
-      if (!hasCode(error, 'auth.permissionDenied')) {
-        throw error;
-      }
+      throwUnless(error, 'auth.permissionDenied');
     }
   }
 

@@ -1,5 +1,5 @@
 /** How each kind of step is carried out. */
-import { hasCode, isEtcdscopeError } from '../base/errors';
+import { hasCode, isEtcdscopeError, throwUnless } from '../base/errors';
 import type { ClusterFacts, MemberFacts } from '../health/healthFacts';
 import { spaceOf } from '../health/members/memberSpace';
 import {
@@ -111,9 +111,7 @@ async function untilFollowing(
   const soon = { timeoutMilliseconds: callMilliseconds };
   await maintenance.proveWrites(leader, soon).catch(error => {
     // The refusal is an entry of the log, too: etcd raises the alarm with it, or refuses the write when it applies it.
-    if (!hasCode(error, 'cluster.noSpace')) {
-      throw error;
-    }
+    throwUnless(error, 'cluster.noSpace');
   });
   const { raftIndex } = await memberAccess.status(leader, soon);
   await awaitCluster(

@@ -3,8 +3,7 @@ import { type FileHandle, lstat, rename, rm, stat, statfs } from 'node:fs/promis
 import { dirname } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
-import { EtcdscopeError, hasCode, isEtcdscopeError } from '../base/errors';
-import { throwIfAborted } from '../base/limiter';
+import { EtcdscopeError, hasCode, isEtcdscopeError, throwIfAborted } from '../base/errors';
 import { partialPath, removeWithProcess } from '../base/partialFiles';
 import { createPrivateFile, fullPath, openRegularFile, syncFolder } from '../base/regularFile';
 import type { EtcdStore, MemberAccess, MemberStatus } from '../etcd';

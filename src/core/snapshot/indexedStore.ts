@@ -1,4 +1,4 @@
-import { EtcdscopeError, isEtcdscopeError } from '../base/errors';
+import { EtcdscopeError, isEtcdscopeError, throwIfAborted } from '../base/errors';
 import {
   type CallOptions,
   type KeyValue,
@@ -7,7 +7,6 @@ import {
   type RangeRequest,
   type RangeResult,
 } from '../base/keyValue';
-import { throwIfAborted } from '../base/limiter';
 import type { Deletion, Deletions } from '../keyspace/history/deletedKeys';
 import type { HistoryReader, KeyHistory, KeyRevision } from '../keyspace/history/liveHistory';
 import type { ReadWrites, Write, WriteSpan } from '../keyspace/history/writeHistory';

@@ -1,8 +1,8 @@
 import type { FileHandle } from 'node:fs/promises';
 import { RecentMap } from '../base/collections';
-import { EtcdscopeError } from '../base/errors';
+import { EtcdscopeError, throwIfAborted } from '../base/errors';
 import type { KeyValue } from '../base/keyValue';
-import { Limiter, throwIfAborted } from '../base/limiter';
+import { Limiter } from '../base/limiter';
 import type { Rows } from './keyIndex/keyIndex';
 import { bigEndian32, isDeletion, isRevision, keyValueFrom } from './keyIndex/storedRecord';
 import { elementCount, elementHeaderRange, elementRange, pageKind } from './pages/boltPage';

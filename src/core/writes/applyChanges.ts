@@ -1,8 +1,7 @@
 import { equalBytes } from '../base/bytes';
 import { type BatchLimits, batchesOf } from '../base/collections';
-import { type EtcdscopeError, isEtcdscopeError } from '../base/errors';
+import { type EtcdscopeError, isEtcdscopeError, throwIfAborted } from '../base/errors';
 import type { KeyValue } from '../base/keyValue';
-import { throwIfAborted } from '../base/limiter';
 import type { EtcdStore, GuardedWrite } from '../etcd';
 import type { EtcdPrefixes } from '../kubernetes/registryPath';
 import type { ChangePlan, PlannedChange } from './changePlan';

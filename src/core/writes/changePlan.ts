@@ -4,8 +4,8 @@
  */
 import { emptyBytes, equalBytes } from '../base/bytes';
 import { type BatchLimits, batchesOf } from '../base/collections';
+import { throwIfAborted } from '../base/errors';
 import type { CallOptions, KeyValue } from '../base/keyValue';
-import { throwIfAborted } from '../base/limiter';
 import { type KeyspaceReader, maxKeyBytesTogether } from '../keyspace/keyspaceReader';
 
 /** What a key is to become. */

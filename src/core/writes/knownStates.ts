@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import { equalBytes } from '../base/bytes';
 import { batchesOf } from '../base/collections';
-import { hasCode } from '../base/errors';
+import { hasCode, throwUnless } from '../base/errors';
 import type { CallOptions, KeyValue } from '../base/keyValue';
 import type { EtcdStore } from '../etcd';
 import type { KeySample } from '../keyspace/countKeys';
@@ -59,9 +59,7 @@ export async function checkHistory(
     if (hasCode(error, 'revision.future')) {
       throw store.history.end();
     }
-    if (!hasCode(error, 'revision.compacted')) {
-      throw error;
-    }
+    throwUnless(error, 'revision.compacted');
   }
 }
 

@@ -5,9 +5,7 @@ import { nextKey, prefixEnd } from '../../core/base/keyValue';
 import { keyText } from '../../core/keyspace/keyText';
 import type { Span } from '../../core/keyspace/partition';
 import { placeOf } from '../connectionConfiguration';
-import { firstNames } from '../firstTexts';
-import { shortened } from '../messageText';
-import { textLanguage } from '../numberText';
+import { firstNames, shortened, textLanguage } from '../messageText';
 import type { ErrorSubject } from './errorTexts';
 import type { KnownConnection, KnownConnections } from './knownConnections';
 

@@ -1,5 +1,5 @@
 import { levelSymbols } from '../levels';
-import { textLanguage } from '../numberText';
+import { textLanguage } from '../messageText';
 import { quantityText } from '../quantityText';
 import type {
   Prose,

@@ -59,19 +59,15 @@ function pickRecent(memory: vscode.Memento): Promise<FileItem | undefined> {
   pick.matchOnDescription = true;
   show();
   return new Promise(resolve => {
-    disposables.add(
+    disposables.addAll(
       pick.onDidTriggerItemButton(async ({ item }) => {
         await forgetSnapshot(memory, item.entry?.id ?? '');
         show();
       }),
-    );
-    disposables.add(
       pick.onDidAccept(() => {
         resolve(pick.activeItems[0]);
         pick.hide();
       }),
-    );
-    disposables.add(
       pick.onDidHide(() => {
         resolve(undefined);
         disposables.dispose();

@@ -11,12 +11,16 @@ import { snapshotSources } from '../../core/operations/snapshotSources';
 import { commands } from '../../manifest/commands';
 import { isCluster } from '../../report/connectionConfiguration';
 import { errorSentence } from '../../report/errors/errorSentences';
-import { shortened } from '../../report/messageText';
-import { numberText } from '../../report/numberText';
+import { numberText, shortened } from '../../report/messageText';
 import { connectedCluster } from '../shared/connections/connectedSource';
 import { chooseConnection } from '../shared/dialogs/chooseConnection';
-import { showErrorMessage, showInformationMessage, showQuickPick, showWarningMessage } from '../shared/dialogs/dialogs';
-import { withCancellableProgress } from '../shared/dialogs/progress';
+import {
+  showErrorMessage,
+  showInformationMessage,
+  showQuickPick,
+  showWarningMessage,
+  withCancellableProgress,
+} from '../shared/dialogs/dialogs';
 import { askForFile } from '../shared/dialogs/saveText';
 import type { Services } from '../shared/services';
 

@@ -11,11 +11,10 @@ import {
   systemdFiles,
 } from '../../capabilities/backups';
 import { isCluster } from '../../report/connectionConfiguration';
-import { numberText } from '../../report/numberText';
+import { numberText } from '../../report/messageText';
 import { readableReader } from '../shared/connections/connectedSource';
 import { chooseConnection } from '../shared/dialogs/chooseConnection';
-import { showQuickPick } from '../shared/dialogs/dialogs';
-import { withCancellableProgress } from '../shared/dialogs/progress';
+import { showQuickPick, withCancellableProgress } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
 
 /** Asks how and when to back up a cluster, and opens the files for it as unsaved documents. */

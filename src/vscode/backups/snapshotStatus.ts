@@ -6,7 +6,7 @@ import { fileOverview } from '../../capabilities/health/overview/fileOverview';
 import { hasCode } from '../../core/base/errors';
 import { shortened } from '../../report/messageText';
 import type { Connection } from '../shared/connections/connection';
-import { withCancellableProgress } from '../shared/dialogs/progress';
+import { withCancellableProgress } from '../shared/dialogs/dialogs';
 import type { ReportKind } from '../shared/panels/reportTabs';
 import { runTask } from '../shared/panels/runTask';
 import { chooseSnapshot, open } from './snapshotCommands';

@@ -1,8 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type ConnectionConfiguration, wayText } from '../../report/connectionConfiguration';
-import { nameText } from '../../report/messageText';
-import { numberText } from '../../report/numberText';
+import { nameText, numberText } from '../../report/messageText';
 import { type Connection, isKine, isReadOnly } from '../shared/connections/connection';
 import { type ConnectionNode, nodeId } from './treeNode';
 

@@ -8,8 +8,8 @@
 
 import { startsWithBytes } from '../../core/base/bytes';
 import type { Disposable } from '../../core/base/disposable';
+import { throwIfAborted } from '../../core/base/errors';
 import { type KeyRange, prefixRange } from '../../core/base/keyValue';
-import { throwIfAborted } from '../../core/base/limiter';
 import { type KeyspaceReader, maxRangesTogether, readerAtRevision } from '../../core/keyspace/keyspaceReader';
 import type { LevelChild, LevelCursor } from '../../core/keyspace/level';
 import { isInRange } from '../../core/keyspace/partition';

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { type Disposable, DisposableStore } from '../../core/base/disposable';
+import { DisposableOwner } from '../../core/base/disposable';
 import { isCluster } from '../../report/connectionConfiguration';
 import { type Connection, etcdPrefixesOf, isKine } from '../shared/connections/connection';
 import type { Services } from '../shared/services';
@@ -19,8 +19,7 @@ const allClusters: GroupNode = { kind: 'group', connectionId: '', group: '' };
 const manyClusters = 3;
 
 /** Provides the rows of the model to VS Code as tree items. */
-export class KeyspaceTreeProvider implements vscode.TreeDataProvider<TreeNode>, Disposable {
-  private readonly disposables = new DisposableStore();
+export class KeyspaceTreeProvider extends DisposableOwner implements vscode.TreeDataProvider<TreeNode> {
   private readonly changes = this.disposables.add(new vscode.EventEmitter<TreeNode | TreeNode[] | undefined>());
   /** VS Code identifies a row by its object. */
   private readonly groups = new Map<string, GroupNode>();
@@ -34,6 +33,7 @@ export class KeyspaceTreeProvider implements vscode.TreeDataProvider<TreeNode>, 
     private readonly services: Pick<Services, 'connections' | 'log' | 'plaintextSecrets' | 'clusterStatus'>,
     private readonly plain: Pick<PlainKeyspaces, 'isPlain'>,
   ) {
+    super();
     const { plaintextSecrets } = services;
     this.disposables.add(model.onDidChange(node => this.changes.fire(node)));
     this.disposables.add(model.onDidChangeRows(rows => this.changes.fire([...rows])));
@@ -47,10 +47,6 @@ export class KeyspaceTreeProvider implements vscode.TreeDataProvider<TreeNode>, 
 
   private get connections(): Services['connections'] {
     return this.services.connections;
-  }
-
-  dispose(): void {
-    this.disposables.dispose();
   }
 
   getChildren(node?: TreeNode): Promise<TreeNode[]> {

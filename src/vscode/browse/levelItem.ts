@@ -4,8 +4,7 @@ import { detailSentences, detailTexts } from '../../capabilities/keys/objectDeta
 import { maxDocumentKey } from '../../core/keyspace/keyPath';
 import { keyText } from '../../core/keyspace/keyText';
 import { describeRegistryKey, type EtcdPrefixes } from '../../core/kubernetes/registryPath';
-import { shortened } from '../../report/messageText';
-import { atRevision, keysText, numberText } from '../../report/numberText';
+import { atRevision, keysText, numberText, shortened } from '../../report/messageText';
 import { withoutLinks } from '../shared/dialogs/inertText';
 import {
   appearanceOfDirectory,

@@ -4,8 +4,7 @@ import { bytesFromText } from '../../core/base/bytes';
 import { keyText } from '../../core/keyspace/keyText';
 import { commands } from '../../manifest/commands';
 import { errorSentence, errorSummary, failureSentence } from '../../report/errors/errorSentences';
-import { nameText, shortened } from '../../report/messageText';
-import { numberText } from '../../report/numberText';
+import { nameText, numberText, shortened } from '../../report/messageText';
 import type { Connection, Connections } from '../shared/connections/connection';
 import { connectionItem } from './connectionItem';
 import {

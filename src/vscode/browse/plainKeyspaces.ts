@@ -1,4 +1,4 @@
-import { type Disposable, DisposableStore } from '../../core/base/disposable';
+import { DisposableOwner } from '../../core/base/disposable';
 import { hasCode } from '../../core/base/errors';
 import type { Connection, Connections } from '../shared/connections/connection';
 
@@ -14,20 +14,16 @@ export interface PlainKeyspacesOptions {
  * Determines which connections are without Kubernetes data. The menus of their rows, and those of the view if it is true for all, omit the
  * commands that only apply to Kubernetes. Nothing is hidden before this is certain.
  */
-export class PlainKeyspaces implements Disposable {
-  private readonly disposables = new DisposableStore();
+export class PlainKeyspaces extends DisposableOwner {
   private readonly found = new Set<string>();
 
   constructor(
     private readonly connections: Connections,
     private readonly options: PlainKeyspacesOptions,
   ) {
+    super();
     this.disposables.add(connections.onDidChangeState(connection => void this.look(connection)));
     this.disposables.add(connections.onDidChangeList(() => this.publish()));
-  }
-
-  dispose(): void {
-    this.disposables.dispose();
   }
 
   private publish(): void {

@@ -1,8 +1,8 @@
 import type { AtRestValues } from '../../capabilities/encryption/atRest/atRestValues';
 import { type ObjectDetails, openDetails } from '../../capabilities/keys/objectDetails';
 import { hexFromBytes } from '../../core/base/bytes';
+import { throwIfAborted } from '../../core/base/errors';
 import { nextKey } from '../../core/base/keyValue';
-import { throwIfAborted } from '../../core/base/limiter';
 import { yieldIfDue } from '../../core/base/yieldIfDue';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';

@@ -39,20 +39,16 @@ export function register(services: Services): Disposable {
   const add = (id: CommandId, handler: (target: unknown, others: unknown) => unknown) =>
     disposables.add(registerCommand(services, id, handler));
 
-  disposables.add(
+  disposables.addAll(
     keyChanges.event(change => {
       const { calledOn } = change;
       void (isTreeNode(calledOn)
         ? load().then(({ followDeletion }) => followDeletion(view, change, calledOn))
         : model.followChange(change));
     }),
-  );
-  disposables.add(
     atRest.onDidChange(id => {
       model.refresh(model.connectionNode(id)).catch(error => log.error('Looking at encrypted values again', error));
     }),
-  );
-  disposables.add(
     vscode.workspace.onDidChangeConfiguration(event => {
       const names = [settings.delimiter, settings.rowDetails];
       if (names.some(name => event.affectsConfiguration(`${settings.section}.${name}`))) {

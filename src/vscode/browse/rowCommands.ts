@@ -5,7 +5,7 @@ import * as vscode from 'vscode';
 import { textFromBytes } from '../../core/base/bytes';
 import { keyText } from '../../core/keyspace/keyText';
 import { commands } from '../../manifest/commands';
-import { numberText } from '../../report/numberText';
+import { numberText } from '../../report/messageText';
 import { setStatusBarMessage, showInformationMessage } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
 import { focusedRows } from '../shared/targets/focusedRow';

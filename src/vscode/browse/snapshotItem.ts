@@ -6,7 +6,7 @@ import { sourceGaps } from '../../capabilities/sourceGaps';
 import { isIncompleteAt } from '../../core/keyspace/keyspaceReader';
 import type { SnapshotStore, WriteAheadLog } from '../../core/snapshot';
 import { failureSentence } from '../../report/errors/errorSentences';
-import { numberText } from '../../report/numberText';
+import { numberText } from '../../report/messageText';
 import type { Connection, Connections } from '../shared/connections/connection';
 import { revisionIn } from '../shared/connections/revisionIn';
 import { appendPlainText } from '../shared/dialogs/inertText';

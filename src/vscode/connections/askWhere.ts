@@ -10,8 +10,7 @@ import { type FoundEtcd, findOnHost, type Reach } from '../../sources/tunnels/no
 import { type FoundPods, findInNamespace } from '../../sources/tunnels/podFinder';
 import type { ProgramTools } from '../../sources/tunnels/programs';
 import { configuredHosts, sshHostGrammar } from '../../sources/tunnels/ssh';
-import { showErrorMessage, showInformationMessage } from '../shared/dialogs/dialogs';
-import { withCancellableProgress } from '../shared/dialogs/progress';
+import { showErrorMessage, showInformationMessage, withCancellableProgress } from '../shared/dialogs/dialogs';
 import { askEndpoints } from './askEndpoints';
 import { describeTls } from './certificatesForm';
 import type { FoundCluster } from './foundClusters';

@@ -1,8 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { ChangeQuestion } from '../../capabilities/clusterChange';
-import { firstNames, firstTexts } from '../../report/firstTexts';
-import { nameText, quotedText, shortened } from '../../report/messageText';
-import { numberText } from '../../report/numberText';
+import { firstNames, firstTexts, nameText, numberText, quotedText, shortened } from '../../report/messageText';
 import type { ConnectionImport, SharedConnection } from '../../sources/settings/connectionsFile';
 
 /**

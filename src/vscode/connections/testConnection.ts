@@ -7,13 +7,16 @@ import type { ConnectionConfiguration } from '../../report/connectionConfigurati
 import { errorSentence } from '../../report/errors/errorSentences';
 import { problemText } from '../../report/errors/problemText';
 import { kineSentence } from '../../report/kineSentence';
-import { shortened } from '../../report/messageText';
-import { numberText } from '../../report/numberText';
+import { numberText, shortened } from '../../report/messageText';
 import type { Connections } from '../shared/connections/connection';
 import { withConnection } from '../shared/connections/connectionSession';
 import type { ConnectionServices } from '../shared/connections/createConnections';
-import { showErrorMessage, showInformationMessage, showWarningMessage } from '../shared/dialogs/dialogs';
-import { withCancellableProgress } from '../shared/dialogs/progress';
+import {
+  showErrorMessage,
+  showInformationMessage,
+  showWarningMessage,
+  withCancellableProgress,
+} from '../shared/dialogs/dialogs';
 import type { Log } from '../shared/log';
 import { stepLines } from './connectionSteps';
 

@@ -8,12 +8,10 @@ import { knownRegistries } from '../../capabilities/knownRegistries';
 import { emptyBytes } from '../../core/base/bytes';
 import type { ManifestList } from '../../core/kubernetes';
 import { lastSegment } from '../../report/keyInput';
-import { shortened } from '../../report/messageText';
-import { numberText } from '../../report/numberText';
+import { numberText, shortened } from '../../report/messageText';
 import { shownSource } from '../shared/connections/connectedSource';
 import { chooseConnection } from '../shared/dialogs/chooseConnection';
-import { showInformationMessage, showWarningMessage } from '../shared/dialogs/dialogs';
-import { withCancellableProgress } from '../shared/dialogs/progress';
+import { showInformationMessage, showWarningMessage, withCancellableProgress } from '../shared/dialogs/dialogs';
 import { askForFile, writeChosenFile } from '../shared/dialogs/saveText';
 import type { Services } from '../shared/services';
 import {

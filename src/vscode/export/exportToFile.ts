@@ -9,13 +9,16 @@ import { exportFolder } from '../../core/inspection/exportFolder';
 import { type ExportFormat, type ExportOptions, exportKeys as read } from '../../core/inspection/exportKeys';
 import { keyText } from '../../core/keyspace/keyText';
 import { lastSegment } from '../../report/keyInput';
-import { shortened } from '../../report/messageText';
+import { keysText, numberText, shortened } from '../../report/messageText';
 import { notWrittenSentence } from '../../report/notWrittenSentence';
-import { keysText, numberText } from '../../report/numberText';
 import { shownSource } from '../shared/connections/connectedSource';
 import { chooseConnection } from '../shared/dialogs/chooseConnection';
-import { showErrorMessage, showInformationMessage, showQuickPick } from '../shared/dialogs/dialogs';
-import { withCancellableProgress } from '../shared/dialogs/progress';
+import {
+  showErrorMessage,
+  showInformationMessage,
+  showQuickPick,
+  withCancellableProgress,
+} from '../shared/dialogs/dialogs';
 import { askForFile } from '../shared/dialogs/saveText';
 import type { Services } from '../shared/services';
 import { connectionIdOf, givenRows, type KeysRow, keyRowsOf, readerOfRows } from '../shared/targets/selectedRows';

@@ -12,15 +12,14 @@ import {
   verdictOf,
   type Wording,
 } from '../../capabilities/health';
-import { type Disposable, DisposableStore } from '../../core/base/disposable';
+import { DisposableOwner } from '../../core/base/disposable';
 import { Emitter } from '../../core/base/emitter';
 import { hasCode, isOutage } from '../../core/base/errors';
 import { shortened } from '../../report/messageText';
 import type { ClusterStatus } from '../shared/connections/clusterStatus';
 import { type Connection, isKine, isLive } from '../shared/connections/connection';
 import { Poller } from '../shared/connections/poller';
-import { setStatusBarMessage } from '../shared/dialogs/dialogs';
-import { withCancellableProgress } from '../shared/dialogs/progress';
+import { setStatusBarMessage, withCancellableProgress } from '../shared/dialogs/dialogs';
 import { saveResult } from '../shared/dialogs/saveReport';
 import type { Services } from '../shared/services';
 import { healthThresholds } from '../shared/settings';
@@ -36,8 +35,7 @@ import { Rechecks } from './rechecks';
 const maxGlanceAge = 60_000;
 
 /** Health checks on demand or at an interval, with their results for the status bar, and their exports. */
-export class Health implements Disposable {
-  private readonly disposables = new DisposableStore();
+export class Health extends DisposableOwner {
   private readonly checks: HealthChecks;
   /** Pauses after each round, so that slow checks do not put a constant load on a cluster. */
   private readonly rounds = this.disposables.add(
@@ -61,6 +59,7 @@ export class Health implements Disposable {
     private readonly services: Services,
     private readonly status: ClusterStatus,
   ) {
+    super();
     const { connections } = services;
     this.wording = { connections };
     this.checks = this.disposables.add(
@@ -151,10 +150,6 @@ export class Health implements Disposable {
     } else {
       this.rounds.stop();
     }
-  }
-
-  dispose(): void {
-    this.disposables.dispose();
   }
 
   private async lastOrNew(connectionId: string): Promise<HealthOutcome> {

@@ -1,7 +1,7 @@
 import { type HealthOutcome } from '../../capabilities/health';
 import type { Disposable } from '../../core/base/disposable';
 import { Emitter } from '../../core/base/emitter';
-import { throwIfAborted } from '../../core/base/limiter';
+import { throwIfAborted } from '../../core/base/errors';
 
 /** Checks one connection. Rejects with `cancelled` once the signal is aborted. */
 export type Examine = (connectionId: string, signal: AbortSignal) => Promise<HealthOutcome>;

@@ -11,7 +11,7 @@ import type { EtcdscopeError } from '../../core/base/errors';
 import type { CheckId, CheckStatus } from '../../core/health/healthReport';
 import { commands } from '../../manifest/commands';
 import { problemText } from '../../report/errors/problemText';
-import { numberText } from '../../report/numberText';
+import { numberText } from '../../report/messageText';
 import type { ClusterVerdict } from '../shared/connections/clusterStatus';
 import type { Connection } from '../shared/connections/connection';
 

@@ -15,8 +15,7 @@ import { defaultThresholds } from '../../core/health/thresholds';
 import { commands } from '../../manifest/commands';
 import { settings } from '../../manifest/ids';
 import { problemText } from '../../report/errors/problemText';
-import { shortened } from '../../report/messageText';
-import { numberText } from '../../report/numberText';
+import { numberText, shortened } from '../../report/messageText';
 import { showErrorMessage, showWarningMessage } from '../shared/dialogs/dialogs';
 
 const place = `${settings.section}.${settings.healthThresholds}`;

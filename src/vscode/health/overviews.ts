@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type ClusterKnowledge, overviewView } from '../../capabilities/health';
-import { type Disposable, DisposableStore } from '../../core/base/disposable';
+import { type Disposable, DisposableOwner } from '../../core/base/disposable';
 import { isRecord } from '../../core/base/isRecord';
 import { commands } from '../../manifest/commands';
 import { type ConnectionConfiguration, isCluster, sourceKind } from '../../report/connectionConfiguration';
@@ -25,8 +25,7 @@ const maxChanges = 5;
 const undoPrefix = 'undo:';
 
 /** The Overview tabs of clusters. A tab stores no content: it shows what is currently known about its cluster. */
-export class Overviews implements Disposable {
-  private readonly disposables = new DisposableStore();
+export class Overviews extends DisposableOwner {
   private readonly tabs: ReportTabs<undefined>;
   private readonly live: LiveMembers;
   readonly health: Health;
@@ -36,6 +35,7 @@ export class Overviews implements Disposable {
     private readonly status: ClusterStatus,
     private readonly writes: RecentWrites,
   ) {
+    super();
     const { connections } = services;
     const own = <T extends Disposable>(item: T) => this.disposables.add(item);
     this.health = own(new Health(services, status));
@@ -120,10 +120,6 @@ export class Overviews implements Disposable {
   /** Restores a tab of an earlier window. Returns false if its connection no longer exists. */
   restore(tab: vscode.WebviewPanel, kept: unknown): boolean {
     return this.tabs.restore(tab, kept);
-  }
-
-  dispose(): void {
-    this.disposables.dispose();
   }
 
   private async chooseCluster(target: unknown, title: string): Promise<ConnectionConfiguration | undefined> {

@@ -23,7 +23,7 @@ import { shortened } from '../../report/messageText';
 import { setContext } from '../shared/commandRegistry';
 import { connectedSource, otherFiles, readableReader } from '../shared/connections/connectedSource';
 import { etcdPrefixesOf } from '../shared/connections/connection';
-import { withCancellableProgress } from '../shared/dialogs/progress';
+import { withCancellableProgress } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
 import { followKey } from '../shared/targets/followKey';
 import type { KeyTarget } from '../shared/targets/keyTarget';
@@ -61,16 +61,14 @@ export class HistoryView implements Disposable, vscode.TreeDataProvider<Revision
         });
       }),
     );
-    this.disposables.add(this.view.onDidChangeVisibility(() => this.follow()));
-    this.disposables.add(connections.onDidChangeState(() => this.follow()));
-    this.disposables.add(
+    this.disposables.addAll(
+      this.view.onDidChangeVisibility(() => this.follow()),
+      connections.onDidChangeState(() => this.follow()),
       atRest.onDidChange(connectionId => {
         if (this.target?.connectionId === connectionId) {
           void this.readDetails(connectionId, this.loading.signal);
         }
       }),
-    );
-    this.disposables.add(
       connections.onDidChangeList(() => {
         if (this.target && !connections.find(this.target.connectionId)) {
           this.close();

@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import { type Disposable } from '../../core/base/disposable';
 import { commands } from '../../manifest/commands';
 import { keyScheme } from '../../manifest/ids';
-import { numberText } from '../../report/numberText';
+import { numberText } from '../../report/messageText';
 import { onFirstUse, registerCommand, registerCommands } from '../shared/commandRegistry';
 import { registerReport, registerTabs } from '../shared/panels/registerTabs';
 import type { Services } from '../shared/services';

@@ -8,8 +8,7 @@ import type { TimeSpan } from '../../core/keyspace/history/revisionClock';
 import type { FieldManager, ValueChange, WriteOrigin } from '../../core/kubernetes/diff';
 import { commands } from '../../manifest/commands';
 import { changeWords, withPathEnds } from '../../report/changeWords';
-import { nameText, shortened } from '../../report/messageText';
-import { numberText, textLanguage } from '../../report/numberText';
+import { nameText, numberText, shortened, textLanguage } from '../../report/messageText';
 import { quantityText } from '../../report/quantityText';
 
 /**

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { errorAbout } from '../../capabilities/errorAbout';
 import { readKey } from '../../core/keyspace/readKey';
 import { quoted } from '../../report/keyInput';
-import { numberText } from '../../report/numberText';
+import { numberText } from '../../report/messageText';
 import { showInformationMessage } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
 import { givenTarget } from '../shared/targets/commandTarget';

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { errorAbout } from '../../capabilities/errorAbout';
 import { prefixDeletion } from '../../capabilities/keys/deletionChanges';
-import { hasCode } from '../../core/base/errors';
+import { throwUnless } from '../../core/base/errors';
 import { prefixRange } from '../../core/base/keyValue';
 import { prefixFromInput, prefixProblem, quoted } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
@@ -56,9 +56,7 @@ async function askAndDelete(
       await confirmAndApply(services, cluster, change, { calledOn });
       return;
     } catch (error) {
-      if (!hasCode(error, 'key.conflict')) {
-        throw error;
-      }
+      throwUnless(error, 'key.conflict');
     }
   } while (await wantsToLookAgain(prefix));
 }

@@ -14,12 +14,10 @@ import { type UndoOptions, type UndoResult, undoChanges, undoDeletion } from '..
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { errorSentence } from '../../report/errors/errorSentences';
 import { quoted } from '../../report/keyInput';
-import { shortened } from '../../report/messageText';
-import { keysText } from '../../report/numberText';
+import { keysText, shortened } from '../../report/messageText';
 import { liveStore, readableReader } from '../shared/connections/connectedSource';
 import { etcdPrefixesOf } from '../shared/connections/connection';
-import { showInformationMessage, showWarningMessage } from '../shared/dialogs/dialogs';
-import { withCancellableProgress } from '../shared/dialogs/progress';
+import { showInformationMessage, showWarningMessage, withCancellableProgress } from '../shared/dialogs/dialogs';
 import { connectionOfActiveTab } from '../shared/panels/openTabs';
 import type { Services } from '../shared/services';
 import { selectedTarget } from '../shared/targets/commandTarget';

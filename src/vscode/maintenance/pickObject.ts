@@ -2,8 +2,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type CommandId, commands } from '../../manifest/commands';
 import type { FoundObjects } from '../../report/foundObjects';
-import { shortened } from '../../report/messageText';
-import { numberText } from '../../report/numberText';
+import { numberText, shortened } from '../../report/messageText';
 import { shownKey } from '../../report/shownKey';
 import { showQuickPick } from '../shared/dialogs/dialogs';
 

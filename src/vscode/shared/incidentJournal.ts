@@ -10,7 +10,7 @@ import {
   stepSentence,
 } from '../../capabilities/history/whatChanged/incidentTimeline';
 import { RecentMap } from '../../core/base/collections';
-import { type Disposable, DisposableStore } from '../../core/base/disposable';
+import { DisposableOwner } from '../../core/base/disposable';
 import { Emitter } from '../../core/base/emitter';
 import type { ClusterCondition } from '../../core/health/members/quorum';
 import type { StoryLine } from '../../core/inspection/whatChanged/changeStory';
@@ -24,8 +24,7 @@ const memoryKey = 'incidentTimeline';
 const maxAge = 30 * 86_400_000;
 
 /** Keeps the incident timelines of all connections, also for later windows. */
-export class IncidentJournal implements Disposable {
-  private readonly disposables = new DisposableStore();
+export class IncidentJournal extends DisposableOwner {
   private readonly changes = this.disposables.add(new Emitter<string>());
   private readonly known = new Map<string, { readonly condition?: ClusterCondition; readonly generation: number }>();
   /** The lines of What Changed with their values. They stay in the memory of this window, and are never saved. */
@@ -38,6 +37,7 @@ export class IncidentJournal implements Disposable {
     connections: Pick<Connections, 'all' | 'onDidChangeCondition' | 'onDidChangeState'>,
     private readonly memory: Pick<vscode.Memento, 'get' | 'update'>,
   ) {
+    super();
     this.disposables.add(connections.onDidChangeCondition(connection => this.observe(connection)));
     this.disposables.add(connections.onDidChangeState(connection => this.observe(connection)));
     for (const connection of connections.all) {
@@ -80,10 +80,6 @@ export class IncidentJournal implements Disposable {
       connectionId,
       this.stored().filter(entry => entry.connectionId !== connectionId),
     );
-  }
-
-  dispose(): void {
-    this.disposables.dispose();
   }
 
   private observe({ configuration: { id, file }, state, generation = 0, ...connection }: Connection): void {

@@ -77,19 +77,17 @@ export function createDocuments(
     }),
   );
 
-  disposables.add(trackDocumentStates(bases));
-  disposables.add(
+  disposables.addAll(
+    trackDocumentStates(bases),
     onDidCloseEditors(uri => {
       pendingKeys.delete(uri.toString());
       forms.forget(uri);
       permissions.forget(uri);
     }),
-  );
-  disposables.add(completeNewObjects(connections, bases, forms));
-  disposables.add(followKeys(services, fileSystem, bases));
-  disposables.add(followSettings(fileSystem));
-  disposables.add(followMessageTypes(connections, fileSystem));
-  disposables.add(
+    completeNewObjects(connections, bases, forms),
+    followKeys(services, fileSystem, bases),
+    followSettings(fileSystem),
+    followMessageTypes(connections, fileSystem),
     atRest.onDidChange(connectionId =>
       fileSystem.fireChanges(
         openDocuments()
@@ -97,24 +95,20 @@ export function createDocuments(
           .map(({ uri }) => ({ type: vscode.FileChangeType.Changed, uri })),
       ),
     ),
-  );
-  disposables.add(setDocumentLanguages(bases, error => log.error('Setting the language of a document', error)));
-  disposables.add(showDocumentStatus(services, bases));
-  disposables.add(showLeaseStatus(services, bases));
-  disposables.add(nameClusterOfTabs(connections));
-  disposables.add(keepDocumentContexts(bases, permissions));
-  disposables.add(showLenses(connections, bases));
-  disposables.add(explainMissingPermission(connections, bases));
-  disposables.add(markProtection(bases, permissions));
-  disposables.add(explainBackups(notice));
-  disposables.add(
+    setDocumentLanguages(bases, error => log.error('Setting the language of a document', error)),
+    showDocumentStatus(services, bases),
+    showLeaseStatus(services, bases),
+    nameClusterOfTabs(connections),
+    keepDocumentContexts(bases, permissions),
+    showLenses(connections, bases),
+    explainMissingPermission(connections, bases),
+    markProtection(bases, permissions),
+    explainBackups(notice),
     explainChat(new OnceNotice(memory, 'knowsChat'), error => log.error('Turning off the context of the chat', error)),
-  );
-  disposables.add(showStoredProblems(bases));
-  disposables.add(provideReferences(services));
-  disposables.add(assistEditing(services, bases));
-  disposables.add(checkEdits({ atRest, connections, log, bases, problems }));
-  disposables.add(
+    showStoredProblems(bases),
+    provideReferences(services),
+    assistEditing(services, bases),
+    checkEdits({ atRest, connections, log, bases, problems }),
     vscode.languages.registerDocumentSymbolProvider(
       // VS Code has its own outline for JSON.
       ['yaml', 'etcd-secret-yaml', 'etcd-secret-json'].map(language => ({ scheme: keyScheme, language })),
@@ -122,17 +116,15 @@ export function createDocuments(
         provideDocumentSymbols: documentSymbols,
       },
     ),
-  );
-  disposables.add(
     vscode.languages.registerHoverProvider(
       { scheme: keyScheme },
       {
         provideHover: certificateHover,
       },
     ),
+    showUsers(services),
+    warnAboutMissingObjects(services),
   );
-  disposables.add(showUsers(services));
-  disposables.add(warnAboutMissingObjects(services));
   const blame = disposables.add(createBlame(services, bases));
   const editing = { bases, fileSystem, notice, entryNotice: new OnceNotice(memory, 'knowsEntries'), permissions };
   return { fileSystem, forms, editing, blame, dispose: () => disposables.dispose() };

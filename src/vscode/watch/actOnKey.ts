@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import { commands } from '../../manifest/commands';
 import type { KeyAction } from '../../protocol/watch';
 import { lastSegment } from '../../report/keyInput';
-import { numberText } from '../../report/numberText';
+import { numberText } from '../../report/messageText';
 import type { Services } from '../shared/services';
 import type { KeyTarget } from '../shared/targets/keyTarget';
 import { missingUri, uriFromKey } from '../shared/targets/keyUri';

@@ -4,8 +4,7 @@ import type { DescribedChange } from '../../core/kubernetes/diff';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import type { EventView, RowView } from '../../protocol/watch';
 import { changeWords, unreadText, writerWords } from '../../report/changeWords';
-import { millisecondsText } from '../../report/durationText';
-import { numberText, numberTexts, textLanguage } from '../../report/numberText';
+import { millisecondsText, numberText, numberTexts, textLanguage } from '../../report/messageText';
 import {
   type DescribeTools,
   describeEntry,

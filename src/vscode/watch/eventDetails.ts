@@ -5,7 +5,7 @@ import type { DescribedChange, FieldChange } from '../../core/kubernetes/diff';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import type { DetailsView, FieldView } from '../../protocol/watch';
 import { changeWords, placeText, unreadText, writerFacts } from '../../report/changeWords';
-import { textLanguage } from '../../report/numberText';
+import { textLanguage } from '../../report/messageText';
 import { quantityText } from '../../report/quantityText';
 import { describeOpened, originOf, withBefore } from './describeEntry';
 import type { RowTools } from './entryRows';

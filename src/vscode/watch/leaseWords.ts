@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { RecentMap } from '../../core/base/collections';
 import type { EtcdStore } from '../../core/etcd';
-import { durationText } from '../../report/durationText';
+import { durationText } from '../../report/messageText';
 import type { EventEntry } from './listEntry';
 
 /** The maximum number of leases whose time to live is remembered. It never changes. */

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
-import { throwIfAborted } from '../../core/base/limiter';
+import { throwIfAborted } from '../../core/base/errors';
 import { yieldIfDue } from '../../core/base/yieldIfDue';
-import { withCancellableProgress } from '../shared/dialogs/progress';
+import { withCancellableProgress } from '../shared/dialogs/dialogs';
 import { saveText } from '../shared/dialogs/saveText';
 
 /** The number of lines between two progress reports. */

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { hasCode } from '../../core/base/errors';
 import type { StateView } from '../../protocol/watch';
-import { numberText, numberTexts } from '../../report/numberText';
+import { numberText, numberTexts } from '../../report/messageText';
 import type { RunState } from './watchRun';
 
 interface StateWords {

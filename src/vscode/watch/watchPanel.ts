@@ -6,7 +6,7 @@ import { EtcdscopeError, hasCode } from '../../core/base/errors';
 import { describeDecryptedChange } from '../../core/kubernetes/diff/describeChange';
 import { commands } from '../../manifest/commands';
 import { maxRows, type WatchStart as StartData, watch } from '../../protocol/watch';
-import { textLanguage } from '../../report/numberText';
+import { textLanguage } from '../../report/messageText';
 import { showError } from '../shared/commandRegistry';
 import { type Connection, etcdPrefixesOf } from '../shared/connections/connection';
 import { resumeConnection } from '../shared/connections/resumeConnection';
@@ -171,15 +171,13 @@ export class WatchPanel implements Disposable {
       error => this.services.log.error('Describing events', error),
     );
     this.entryRows = rows;
-    this.disposables.add(
+    this.disposables.addAll(
       atRest.onDidChange(id => {
         if (id === connectionId) {
           rows.forget();
           this.askForRows();
         }
       }),
-    );
-    this.disposables.add(
       this.services.keyChanges.event(change => {
         // The event of a write can arrive before the response to it.
         if (change.connectionId === connectionId && !change.isByOtherClient) {

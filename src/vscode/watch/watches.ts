@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import type * as vscode from 'vscode';
-import { type Disposable, DisposableStore } from '../../core/base/disposable';
+import { DisposableOwner } from '../../core/base/disposable';
 import { eventContext } from '../../protocol/watch';
-import { numberText } from '../../report/numberText';
+import { numberText } from '../../report/messageText';
 import { showInformationMessage } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
 import { keyRowsOf } from '../shared/targets/selectedRows';
@@ -18,13 +18,14 @@ import type { WatchScope } from './watchScope';
 const maxTogether = 10;
 
 /** The watches of this window, one tab each. */
-export class Watches implements Disposable {
-  private readonly disposables = new DisposableStore();
+export class Watches extends DisposableOwner {
   private readonly panels = new Map<number, WatchPanel>();
   /** Starts at the current time, so that numbers are not reused in a later window: pages remember the number of their watch. */
   private nextNumber = Date.now();
 
-  constructor(private readonly services: Services) {}
+  constructor(private readonly services: Services) {
+    super();
+  }
 
   /**
    * Asks for the scope, unless the target contains it, and for the start. Shows the watch in a separate tab; for several selected rows,
@@ -73,10 +74,6 @@ export class Watches implements Disposable {
     if (eventContext(context)) {
       this.panels.get(context.watch)?.act(context.event, action);
     }
-  }
-
-  dispose(): void {
-    this.disposables.dispose();
   }
 
   private open(scope: WatchScope, start: WatchStart, restoredTab?: vscode.WebviewPanel): void {

@@ -14,8 +14,7 @@ import { bytesFromText } from '../../../src/core/base/bytes';
 import { describeChange } from '../../../src/core/kubernetes';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { commandList } from '../../../src/manifest/commandList';
-import type { CommandName } from '../../../src/manifest/commands';
-import { commands } from '../../../src/manifest/commands';
+import { type CommandName, commands } from '../../../src/manifest/commands';
 import { changeWords } from '../../../src/report/changeWords';
 import { snapshotEntry } from '../../../src/vscode/backups/snapshotEntry';
 import {

@@ -7,8 +7,7 @@ import { bytesFromText, concatBytes } from '../../../src/core/base/bytes';
 import { createEncryptionConfiguration } from '../../../src/core/encryption/configuration/createEncryptionConfiguration';
 import { parseEncryptionConfiguration } from '../../../src/core/encryption/configuration/parseEncryptionConfiguration';
 import { encryptAtRest } from '../../../src/core/encryption/sealAtRest';
-import type { Ended, Environment } from '../../support/commandLine';
-import { runCommandLine } from '../../support/commandLine';
+import { type Ended, type Environment, runCommandLine } from '../../support/commandLine';
 import { withEtcd } from '../../support/etcd';
 
 const plaintext = bytesFromText('{"kind":"Secret","apiVersion":"v1"}');

@@ -4,8 +4,11 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { expectationOf } from '../../../src/capabilities/encryption/audit/atRestState';
 import { csvOfExport, jsonOfExport } from '../../../src/capabilities/encryption/audit/auditCapability';
-import type { AuditedCluster, AuditRecord } from '../../../src/capabilities/encryption/audit/auditDocument';
-import { auditDocument } from '../../../src/capabilities/encryption/audit/auditDocument';
+import {
+  type AuditedCluster,
+  type AuditRecord,
+  auditDocument,
+} from '../../../src/capabilities/encryption/audit/auditDocument';
 import { AuditRun } from '../../../src/capabilities/encryption/audit/auditRun';
 import type { FindingView } from '../../../src/capabilities/encryption/audit/auditView';
 import { findingView } from '../../../src/capabilities/encryption/audit/findingTexts';

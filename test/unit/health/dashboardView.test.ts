@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { clusterView } from '../../../src/capabilities/health/members/dashboardView';
 import type { ClusterFacts, MemberFacts } from '../../../src/core/health/healthFacts';
-import type { HealthThresholds } from '../../../src/core/health/thresholds';
-import { thresholdsWith } from '../../../src/core/health/thresholds';
+import { type HealthThresholds, thresholdsWith } from '../../../src/core/health/thresholds';
 import { assertBounded } from '../protocol/assertBounded';
 import { answering, clusterOf, context, metricsAt, statusOf, takenAt, unreachable } from './clusterFacts';
 

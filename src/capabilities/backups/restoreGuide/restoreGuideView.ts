@@ -1,9 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { SnapshotDescription } from '../../../core/snapshot';
-import { nameText } from '../../../report/messageText';
-import { numberText } from '../../../report/numberText';
-import { againAction } from '../../../report/reportActions';
-import { prose, type ReportSection, type ReportView } from '../../../report/reportView';
+import { nameText, numberText } from '../../../report/messageText';
+import { againAction, prose, type ReportSection, type ReportView } from '../../../report/reportView';
 import { isCutOff } from '../status/statusReport';
 import type { RestoredMember } from './restoreCommands';
 import { type Compression, type RestoreFacts, type RestoreSystem, restoreSteps } from './restoreSteps';

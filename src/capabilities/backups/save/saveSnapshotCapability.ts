@@ -13,15 +13,13 @@ import { saveSnapshot } from '../../../core/operations/saveSnapshot';
 import { snapshotSources } from '../../../core/operations/snapshotSources';
 import { openSnapshot } from '../../../core/snapshot/openSnapshot';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
-import { nameText } from '../../../report/messageText';
-import { textLanguage } from '../../../report/numberText';
+import { nameText, textLanguage } from '../../../report/messageText';
 import { quantityText } from '../../../report/quantityText';
 import { goodIfSeen } from '../../../report/verdict';
 import { jsonText } from '../../../report/writers/dataFormats';
-import type { Capability } from '../../capability';
+import { argument, type Capability, field, inputOf, required } from '../../capability';
 import { readConfiguration } from '../../encryption/atRest/readConfiguration';
 import { memberNamed } from '../../health/members/memberFacts';
-import { argument, field, inputOf, required } from '../../inputFields';
 import type { ClusterSource } from '../../source';
 import { type SavedResult, savedText } from './savedSnapshotText';
 

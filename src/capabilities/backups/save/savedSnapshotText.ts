@@ -3,8 +3,7 @@ import * as l10n from '@vscode/l10n';
 import type { AuditReport } from '../../../core/encryption/audit/auditReport';
 import type { MemberFacts } from '../../../core/health/healthFacts';
 import type { SavedSnapshot } from '../../../core/operations';
-import { nameText } from '../../../report/messageText';
-import { numberText, textLanguage } from '../../../report/numberText';
+import { nameText, numberText, textLanguage } from '../../../report/messageText';
 import { quantityText } from '../../../report/quantityText';
 
 export interface SavedResult {

@@ -1,8 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { SnapshotDescription } from '../../../core/snapshot';
 import { describeSnapshot } from '../../../core/snapshot/openSnapshot';
-import type { Capability } from '../../capability';
-import { inputOf } from '../../inputFields';
+import { type Capability, inputOf } from '../../capability';
 import { type StatusSubject, statusReport } from './statusReport';
 
 export interface Status {

@@ -1,10 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import type { DamageReason, SnapshotDescription } from '../../../core/snapshot';
-import { shortened } from '../../../report/messageText';
-import { numberText, textLanguage } from '../../../report/numberText';
+import { numberText, shortened, textLanguage } from '../../../report/messageText';
 import { quantityText, shareText } from '../../../report/quantityText';
-import { againAction } from '../../../report/reportActions';
-import { type Prose, prose, type ReportSection, type ReportView } from '../../../report/reportView';
+import { againAction, type Prose, prose, type ReportSection, type ReportView } from '../../../report/reportView';
 import { goodIfSeen } from '../../../report/verdict';
 
 /** The file that a status is about. */

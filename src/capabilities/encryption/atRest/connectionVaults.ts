@@ -44,14 +44,12 @@ export class ConnectionVaults implements Omit<AtRestValues, 'onDidChange'>, Disp
     private readonly changed: (connectionId: string) => void,
   ) {
     const { connections } = services;
-    this.disposables.add(
+    this.disposables.addAll(
       connections.onDidChangeState(({ configuration: { id }, source }) => {
         if (!source) {
           this.drop(id);
         }
       }),
-    );
-    this.disposables.add(
       connections.onDidChangeList(() => {
         for (const [id, vault] of [...this.vaults]) {
           const configuration = connections.find(id)?.configuration;

@@ -5,8 +5,7 @@ import {
   groupResourceFrom,
   providersOf,
 } from '../../../core/encryption/configuration/encryptionConfiguration';
-import { nameText, shortened } from '../../../report/messageText';
-import { numberText } from '../../../report/numberText';
+import { nameText, numberText, shortened } from '../../../report/messageText';
 import type { AtRestState } from './auditView';
 
 /**

@@ -6,7 +6,7 @@ import * as l10n from '@vscode/l10n';
 import type { AuditReport } from '../../../core/encryption/audit/auditReport';
 import { maxPastKeys } from '../../../core/keyspace/history/pastValues';
 import { keyText } from '../../../core/keyspace/keyText';
-import { numberText, numberTexts } from '../../../report/numberText';
+import { numberText, numberTexts } from '../../../report/messageText';
 import type { Prose, ReportFinding, ReportSection, ReportView } from '../../../report/reportView';
 import { atRestText, isEncrypted } from './atRestState';
 import type { AuditRow } from './auditRows';

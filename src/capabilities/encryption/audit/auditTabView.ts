@@ -1,8 +1,14 @@
 /** The tab of the audit: the sections of the exported document, with problems first, plus buttons and the list of all objects. */
 import * as l10n from '@vscode/l10n';
-import { numberText } from '../../../report/numberText';
-import { againAction, exportAction } from '../../../report/reportActions';
-import type { ReportAction, ReportSection, ReportState, ReportView } from '../../../report/reportView';
+import { numberText } from '../../../report/messageText';
+import {
+  againAction,
+  exportAction,
+  type ReportAction,
+  type ReportSection,
+  type ReportState,
+  type ReportView,
+} from '../../../report/reportView';
 import { type AuditedCluster, auditSections, reportFinding } from './auditDocument';
 import type { AuditRows } from './auditRows';
 import { type AtRestState, atRestStates, type FindingAction, type FindingView, type GroupView } from './auditView';

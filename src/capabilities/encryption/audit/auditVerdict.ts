@@ -5,7 +5,7 @@ import {
   type UnreadableReason,
   unreadableEvidence,
 } from '../../../core/encryption/audit/auditReport';
-import { numberText, numberTexts } from '../../../report/numberText';
+import { numberText, numberTexts } from '../../../report/messageText';
 import type { ReportView } from '../../../report/reportView';
 import { goodIfSeen } from '../../../report/verdict';
 import { countText, type IsExpected, isEncrypted, plaintext, resourceText } from './atRestState';

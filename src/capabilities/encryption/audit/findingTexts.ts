@@ -10,10 +10,8 @@ import {
 import { keyText } from '../../../core/keyspace/keyText';
 import { objectCommands } from '../../../core/kubernetes/kubectlCommands';
 import { patient } from '../../../report/etcdctlCommand';
-import { firstNames } from '../../../report/firstTexts';
 import { levelOfStatus } from '../../../report/levels';
-import { shortened } from '../../../report/messageText';
-import { numberText } from '../../../report/numberText';
+import { firstNames, numberText, shortened } from '../../../report/messageText';
 import { rewriteCommands } from '../../../report/rewriteCommands';
 import { countText, type IsExpected, isEncrypted, resourceText } from './atRestState';
 import type { AtRestState, FindingAction, FindingView } from './auditView';

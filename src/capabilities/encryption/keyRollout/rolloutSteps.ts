@@ -3,7 +3,7 @@ import * as l10n from '@vscode/l10n';
 import type { KeyUseReport } from '../../../core/encryption/rollout/followKeyUse';
 import type { RolloutStage } from '../../../core/encryption/rollout/rolloutStage';
 import { shellWord } from '../../../report/etcdctlCommand';
-import { numberTexts } from '../../../report/numberText';
+import { numberTexts } from '../../../report/messageText';
 import { prose, type ReportAction, type ReportFinding, type ReportStep } from '../../../report/reportView';
 import { rewriteCommands } from '../../../report/rewriteCommands';
 

@@ -2,9 +2,7 @@ import * as l10n from '@vscode/l10n';
 import type { KeyUseReport } from '../../../core/encryption/rollout/followKeyUse';
 import type { KeyUse } from '../../../core/encryption/rollout/keyUseTally';
 import { keyText } from '../../../core/keyspace/keyText';
-import { andMore } from '../../../report/firstTexts';
-import { nameText, shortened } from '../../../report/messageText';
-import { numberText } from '../../../report/numberText';
+import { andMore, nameText, numberText, shortened } from '../../../report/messageText';
 import type { ReportAction, ReportSection, ReportView } from '../../../report/reportView';
 import {
   checkName,

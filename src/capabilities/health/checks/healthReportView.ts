@@ -1,11 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import type { CheckId } from '../../../core/health/healthReport';
-import { millisecondsText } from '../../../report/durationText';
 import { problemText } from '../../../report/errors/problemText';
 import { etcdctlCommand } from '../../../report/etcdctlCommand';
-import { andMore } from '../../../report/firstTexts';
 import { levelOfStatus } from '../../../report/levels';
-import { numberText, textLanguage } from '../../../report/numberText';
+import { andMore, millisecondsText, numberText, textLanguage } from '../../../report/messageText';
 import { forceNewClusterAdvice, onlyEndpointAdvice } from '../../../report/quorumText';
 import { type Prose, prose, type ReportFinding, type ReportSection, type ReportView } from '../../../report/reportView';
 import { sentencesOf, withoutPeriod } from '../../../report/sentences';

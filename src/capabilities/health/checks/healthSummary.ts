@@ -1,5 +1,5 @@
 import { problemText } from '../../../report/errors/problemText';
-import { firstTexts } from '../../../report/firstTexts';
+import { firstTexts } from '../../../report/messageText';
 import { visible } from '../../../report/writers/markdownText';
 import type { HealthOutcome, HealthResult, Unreached } from './healthOutcome';
 import { clusterText, countsText, statusSymbols, verdictReason, verdictWord } from './healthVerdict';

@@ -1,8 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { Fact, HealthFacts, MemberFacts } from '../../../core/health/healthFacts';
-import { millisecondsText } from '../../../report/durationText';
 import { problemText } from '../../../report/errors/problemText';
-import { numberText, textLanguage } from '../../../report/numberText';
+import { millisecondsText, numberText, textLanguage } from '../../../report/messageText';
 import type { Prose, ReportSection } from '../../../report/reportView';
 import { dateTimeText } from '../../../report/timeText';
 import type { HealthResult } from './healthOutcome';

@@ -1,12 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as l10n from '@vscode/l10n';
-import { throwIfAborted } from '../../../core/base/limiter';
+import { throwIfAborted } from '../../../core/base/errors';
 import { count, type Shape, type ShapeType } from '../../../core/base/shape';
 import { beginLoad } from '../../../core/health/members/measureLoad';
-import { numberTexts } from '../../../report/numberText';
+import { numberTexts } from '../../../report/messageText';
 import { jsonText } from '../../../report/writers/dataFormats';
-import type { Capability } from '../../capability';
-import { field, inputOf } from '../../inputFields';
+import { type Capability, field, inputOf } from '../../capability';
 import { type Load, loadOf, loadReport } from './loadView';
 
 const [defaultSeconds, maxSeconds] = [5, 60];

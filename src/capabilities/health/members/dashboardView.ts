@@ -11,8 +11,7 @@ import {
   type MemberView,
   maxMembers,
 } from '../../../report/membersView';
-import { nameText, shortened } from '../../../report/messageText';
-import { numberText, textLanguage } from '../../../report/numberText';
+import { nameText, numberText, shortened, textLanguage } from '../../../report/messageText';
 import { dateTimeText, timeText } from '../../../report/timeText';
 import type { Level } from '../../../report/verdict';
 import { highestIndexOf, memberIdText, memberKey, memberName } from './memberFacts';

@@ -5,7 +5,7 @@ import { isLeaderSlow } from '../../../core/health/members/slowLeader';
 import { unreachedPeers } from '../../../core/health/members/unreachedPeers';
 import { levelOfStatus } from '../../../report/levels';
 import { type HistoryView, maxMembers, type NoteView, type QuorumView } from '../../../report/membersView';
-import { numberText, numberTexts, textLanguage } from '../../../report/numberText';
+import { numberText, numberTexts, textLanguage } from '../../../report/messageText';
 import { quantityText } from '../../../report/quantityText';
 import { onlyEndpointAdvice, quorumText } from '../../../report/quorumText';
 import { certificateHeadline } from './certificateHeadline';

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { MemberFacts } from '../../../core/health/healthFacts';
 import { spaceOf } from '../../../core/health/members/memberSpace';
-import { textLanguage } from '../../../report/numberText';
+import { textLanguage } from '../../../report/messageText';
 import { quantityText, shareText } from '../../../report/quantityText';
 
 /** Returns a text such as `37% of 8 GiB`. It says so if the quota is only assumed to be etcd's default. */

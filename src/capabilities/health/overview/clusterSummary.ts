@@ -1,7 +1,6 @@
 /** Ranks several clusters by how urgently they need attention. */
 import * as l10n from '@vscode/l10n';
-import { nameText, shortened } from '../../../report/messageText';
-import { numberText } from '../../../report/numberText';
+import { nameText, numberText, shortened } from '../../../report/messageText';
 
 /** The levels of urgency, highest first. Problems of availability rank above findings that can wait, such as those about security. */
 const urgencies = ['outage', 'threat', 'findings', 'fine', 'unchecked', 'closed'] as const;

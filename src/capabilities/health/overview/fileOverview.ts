@@ -1,12 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import type { SnapshotDescription } from '../../../core/snapshot';
-import { ageText } from '../../../report/durationText';
-import { firstNames } from '../../../report/firstTexts';
-import { nameText } from '../../../report/messageText';
-import { keysText, numberText, textLanguage } from '../../../report/numberText';
+import { ageText, firstNames, keysText, nameText, numberText, textLanguage } from '../../../report/messageText';
 import { quantityText } from '../../../report/quantityText';
-import { pageAction } from '../../../report/reportActions';
-import type { ReportTile, ReportView } from '../../../report/reportView';
+import { pageAction, type ReportTile, type ReportView } from '../../../report/reportView';
 import { dateTimeText } from '../../../report/timeText';
 import { isCutOff } from '../../backups/status/statusReport';
 import { finderField, taskSection } from './overviewTasks';

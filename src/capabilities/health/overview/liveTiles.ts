@@ -5,12 +5,10 @@ import type { CheckId } from '../../../core/health/healthReport';
 import { spaceOf } from '../../../core/health/members/memberSpace';
 import { wasNotAsked } from '../../../core/health/members/quorum';
 import { type ThresholdChanges, thresholdsWith } from '../../../core/health/thresholds';
-import { millisecondsText } from '../../../report/durationText';
-import { numberText, numberTexts, textLanguage } from '../../../report/numberText';
+import { millisecondsText, numberText, numberTexts, textLanguage } from '../../../report/messageText';
 import { quantityText, shareText } from '../../../report/quantityText';
 import { quorumText } from '../../../report/quorumText';
-import { pageAction } from '../../../report/reportActions';
-import type { ReportTile } from '../../../report/reportView';
+import { pageAction, type ReportTile } from '../../../report/reportView';
 import { quorumLevel } from '../members/quorumView';
 
 export interface JudgedTile extends ReportTile {

@@ -2,13 +2,16 @@ import * as l10n from '@vscode/l10n';
 import type { ClusterFacts, FirstAnswers } from '../../../core/health/healthFacts';
 import { conditionOf } from '../../../core/health/members/quorum';
 import type { ThresholdChanges } from '../../../core/health/thresholds';
-import { ageText } from '../../../report/durationText';
-import { andMore } from '../../../report/firstTexts';
 import { kineSentence } from '../../../report/kineSentence';
 import { levelRanks } from '../../../report/levels';
-import { keysText, numberText } from '../../../report/numberText';
-import { pageAction } from '../../../report/reportActions';
-import type { ReportAction, ReportFinding, ReportSection, ReportView } from '../../../report/reportView';
+import { ageText, andMore, keysText, numberText } from '../../../report/messageText';
+import {
+  pageAction,
+  type ReportAction,
+  type ReportFinding,
+  type ReportSection,
+  type ReportView,
+} from '../../../report/reportView';
 import { withoutPeriod } from '../../../report/sentences';
 import { goodIfSeen } from '../../../report/verdict';
 import { type HealthOutcome, type OutdatedReason, storesKubernetes, takenAtOf } from '../checks/healthOutcome';

@@ -1,10 +1,8 @@
 /** The tiles that show what an earlier check has found, and how long ago. */
 import * as l10n from '@vscode/l10n';
-import { ageText, durationText } from '../../../report/durationText';
 import { levelRanks } from '../../../report/levels';
-import { numberTexts } from '../../../report/numberText';
-import { pageAction } from '../../../report/reportActions';
-import type { ReportTile } from '../../../report/reportView';
+import { ageText, durationText, numberTexts } from '../../../report/messageText';
+import { pageAction, type ReportTile } from '../../../report/reportView';
 import { withoutPeriod } from '../../../report/sentences';
 import type { Level } from '../../../report/verdict';
 import type { HealthOutcome } from '../checks/healthOutcome';

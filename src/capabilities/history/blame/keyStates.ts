@@ -1,7 +1,7 @@
 /** Reads the values that a key had since it was created, from its own keyspace and from files of the same cluster. */
 import { equalBytes } from '../../../core/base/bytes';
+import { throwIfAborted } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';
-import { throwIfAborted } from '../../../core/base/limiter';
 import { yieldIfDue } from '../../../core/base/yieldIfDue';
 import type { TimeSpan } from '../../../core/keyspace/history/revisionClock';
 import { readKey, readPast } from '../../../core/keyspace/readKey';

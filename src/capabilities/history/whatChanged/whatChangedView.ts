@@ -1,7 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { ChangeStory, StoryLine } from '../../../core/inspection/whatChanged/changeStory';
-import { nameText } from '../../../report/messageText';
-import { atRevision, numberText } from '../../../report/numberText';
+import { atRevision, nameText, numberText } from '../../../report/messageText';
 import type { ReportAction, ReportFinding, ReportView } from '../../../report/reportView';
 import type { Level } from '../../../report/verdict';
 import { causeText, effectTexts, isHarm, routineTexts } from '../../../report/whatChangedTexts';

@@ -13,10 +13,9 @@ import { decodeValue } from '../../../core/kubernetes/decodeValue';
 import { isJsonObject, type JsonValue } from '../../../core/kubernetes/json';
 import type { MemberConfiguration, MemberRecords } from '../../../core/operations';
 import { checkEtcdUpgrade } from '../../../core/operations/etcdUpgrade/checkEtcdUpgrade';
-import { textLanguage } from '../../../report/numberText';
+import { textLanguage } from '../../../report/messageText';
 import { dateTimeText } from '../../../report/timeText';
-import type { Capability } from '../../capability';
-import { argument, field, inputOf, required } from '../../inputFields';
+import { argument, type Capability, field, inputOf, required } from '../../capability';
 import { type EtcdUpgradeCheck, etcdUpgradeView } from './etcdUpgradeView';
 
 /** A check with everything that it was made from, so that more can be added. */

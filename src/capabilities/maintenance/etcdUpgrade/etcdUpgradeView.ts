@@ -3,10 +3,10 @@ import type { EtcdUpgradeReport } from '../../../core/operations';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import { etcdctlCommand } from '../../../report/etcdctlCommand';
 import { counted } from '../../../report/foundObjects';
-import { nameText } from '../../../report/messageText';
-import { numberText } from '../../../report/numberText';
-import { againAction, exportAction } from '../../../report/reportActions';
+import { nameText, numberText } from '../../../report/messageText';
 import {
+  againAction,
+  exportAction,
   type Prose,
   prose,
   type ReportFinding,

@@ -1,8 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { RefusedFlag, UpgradeObstacle } from '../../../core/operations';
 import { counted } from '../../../report/foundObjects';
-import { nameText } from '../../../report/messageText';
-import { numberText } from '../../../report/numberText';
+import { nameText, numberText } from '../../../report/messageText';
 import { type Prose, prose, type ReportFinding } from '../../../report/reportView';
 import type { Level } from '../../../report/verdict';
 

@@ -3,9 +3,8 @@ import type { CustomResourceVersions } from '../../../core/inspection/versions/s
 import { objectCommands } from '../../../core/kubernetes/kubectlCommands';
 import { isResourceName } from '../../../core/kubernetes/registryObjects';
 import { shellWord } from '../../../report/etcdctlCommand';
-import { andMore } from '../../../report/firstTexts';
 import { type FoundObjects, keyItems, maxNamed } from '../../../report/foundObjects';
-import { numberText } from '../../../report/numberText';
+import { andMore, numberText } from '../../../report/messageText';
 import { type Prose, prose, type ReportFinding } from '../../../report/reportView';
 import { rewriteCommands } from '../../../report/rewriteCommands';
 import { shownKey } from '../../../report/shownKey';

@@ -1,9 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import type { StoredResource } from '../../../core/inspection/versions/storedVersions';
 import { counted, gapText, notCurrentText, otherRegistriesText } from '../../../report/foundObjects';
-import { numberText, numberTexts } from '../../../report/numberText';
-import { againAction, exportAction } from '../../../report/reportActions';
-import { prose, type ReportView } from '../../../report/reportView';
+import { numberText, numberTexts } from '../../../report/messageText';
+import { againAction, exportAction, prose, type ReportView } from '../../../report/reportView';
 import { goodIfSeen } from '../../../report/verdict';
 import { groupsOf, type Parts, partsOf, type UpgradeCheck } from './upgradeConcerns';
 import {

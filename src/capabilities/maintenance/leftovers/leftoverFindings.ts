@@ -11,8 +11,7 @@ import {
 import { describeStoredKey } from '../../../core/kubernetes/registryObjects';
 import { type EtcdPrefixes, resourceNameOf } from '../../../core/kubernetes/registryPath';
 import { counted, keyItems } from '../../../report/foundObjects';
-import { nameText, quotedText } from '../../../report/messageText';
-import { numberText } from '../../../report/numberText';
+import { nameText, numberText, quotedText } from '../../../report/messageText';
 import { type Prose, prose, type ReportFinding } from '../../../report/reportView';
 import type { Level } from '../../../report/verdict';
 

@@ -7,9 +7,8 @@ import type {
 } from '../../../core/inspection/leftovers/leftoverReport';
 import { isResourceName } from '../../../core/kubernetes/registryObjects';
 import { counted, gapText, notCurrentText, otherRegistriesText } from '../../../report/foundObjects';
-import { numberText, numberTexts } from '../../../report/numberText';
-import { againAction, exportAction } from '../../../report/reportActions';
-import type { ReportView } from '../../../report/reportView';
+import { numberText, numberTexts } from '../../../report/messageText';
+import { againAction, exportAction, type ReportView } from '../../../report/reportView';
 import { goodIfSeen, type NotGoodVerdict } from '../../../report/verdict';
 import { leftoverFinding, levelOf, terminatingFinding } from './leftoverFindings';
 

@@ -3,7 +3,7 @@ import type { EtcdStore } from '../../../core/etcd';
 import { collectFacts } from '../../../core/health/collectFacts';
 import type { FreeSpaceOptions, FreeSpacePlan } from '../../../core/operations';
 import { planFreeSpace } from '../../../core/operations/planFreeSpace';
-import { field, inputOf } from '../../inputFields';
+import { field, inputOf } from '../../capability';
 import { changeOfPlan, type MadePlan, type OperationTexts, planCapability } from './changeOfPlan';
 import { freeSpaceView, isAlarmOnly } from './freeSpaceView';
 import { historyFields, type Retention, retentionOf } from './retention';

@@ -2,8 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { smallestQuota } from '../../../core/health/members/memberSpace';
 import type { FreeSpacePlan, PlanObstacle, PlanReport, SpaceForecast, StepReport } from '../../../core/operations';
 import { maxQuotaUse, roomyQuotaUse } from '../../../core/operations/plan';
-import { millisecondsText } from '../../../report/durationText';
-import { textLanguage } from '../../../report/numberText';
+import { millisecondsText, textLanguage } from '../../../report/messageText';
 import { quantityText, shareText } from '../../../report/quantityText';
 import {
   prose,

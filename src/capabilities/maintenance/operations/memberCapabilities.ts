@@ -5,8 +5,8 @@ import { membersWithoutNode } from '../../../core/health/kubernetes/memberNodes'
 import { collectMembers } from '../../../core/health/members/collectMembers';
 import type { MemberPlan } from '../../../core/operations';
 import { planMemberChange } from '../../../core/operations/planMembers';
+import { argument, field, inputOf, required } from '../../capability';
 import { memberNamed } from '../../health/members/memberFacts';
-import { argument, field, inputOf, required } from '../../inputFields';
 import { changeOfPlan, type OperationTexts, planCapability } from './changeOfPlan';
 import { memberChangeView } from './memberChangeView';
 import { changeLabel, changeQuestion } from './memberTexts';

@@ -9,9 +9,8 @@ import type {
   StepReport,
 } from '../../../core/operations';
 import { votesOf } from '../../../core/operations/plan';
-import { millisecondsText } from '../../../report/durationText';
 import { shellWord } from '../../../report/etcdctlCommand';
-import { nameText } from '../../../report/messageText';
+import { millisecondsText, nameText } from '../../../report/messageText';
 import { quorumText } from '../../../report/quorumText';
 import type { ReportSeats, ReportSection, ReportView } from '../../../report/reportView';
 import { goodIfSeen } from '../../../report/verdict';

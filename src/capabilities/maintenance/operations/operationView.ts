@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { JournalEntry, Plan, PlanReport, StepReport } from '../../../core/operations';
-import { numberText, numberTexts, textLanguage } from '../../../report/numberText';
+import { numberText, numberTexts, textLanguage } from '../../../report/messageText';
 import type { ReportAction, ReportSection, ReportView } from '../../../report/reportView';
 import { dateTimeText } from '../../../report/timeText';
 import { stepView } from './stepTexts';

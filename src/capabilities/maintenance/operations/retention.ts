@@ -3,8 +3,8 @@ import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../../../core/base/errors';
 import type { EtcdStore } from '../../../core/etcd';
 import { oldestRevision } from '../../../core/keyspace/history/oldestRevision';
+import { field } from '../../capability';
 import { revisionAtTime } from '../../history/revisionTimes';
-import { field } from '../../inputFields';
 
 export interface Retention {
   /** The first revision to keep. */

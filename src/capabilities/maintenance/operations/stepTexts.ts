@@ -1,9 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { FreeSpacePlan, Plan, PlanStep, StepReport } from '../../../core/operations';
-import { millisecondsText } from '../../../report/durationText';
 import { surpriseText } from '../../../report/errors/texts/operationTexts';
-import { nameText } from '../../../report/messageText';
-import { numberText, textLanguage } from '../../../report/numberText';
+import { millisecondsText, nameText, numberText, textLanguage } from '../../../report/messageText';
 import { quantityText } from '../../../report/quantityText';
 import type { Prose, ReportStep } from '../../../report/reportView';
 

@@ -1,9 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { Area } from '../../../core/inspection/space/spaceTree';
 import { roomyQuotaUse } from '../../../core/operations/plan';
-import { durationText } from '../../../report/durationText';
-import { nameText } from '../../../report/messageText';
-import { numberText, textLanguage } from '../../../report/numberText';
+import { durationText, nameText, numberText, textLanguage } from '../../../report/messageText';
 import { quantityText, shareText } from '../../../report/quantityText';
 import type { ReportView } from '../../../report/reportView';
 import { shownKey } from '../../../report/shownKey';

@@ -5,11 +5,16 @@ import type { Area, Totals } from '../../../core/inspection/space/spaceTree';
 import { keyText } from '../../../core/keyspace/keyText';
 import { type EtcdPrefixes, registryDirectoryName } from '../../../core/kubernetes/registryPath';
 import { counted, gapText } from '../../../report/foundObjects';
-import { nameText } from '../../../report/messageText';
-import { numberText, numberTexts, textLanguage } from '../../../report/numberText';
+import { nameText, numberText, numberTexts, textLanguage } from '../../../report/messageText';
 import { quantityText, shareText } from '../../../report/quantityText';
-import { againAction, exportAction } from '../../../report/reportActions';
-import type { ReportArea, ReportSection, ReportTable, ReportView } from '../../../report/reportView';
+import {
+  againAction,
+  exportAction,
+  type ReportArea,
+  type ReportSection,
+  type ReportTable,
+  type ReportView,
+} from '../../../report/reportView';
 import { shownKey } from '../../../report/shownKey';
 import type { SpaceAnalysis } from './spaceAnalysis';
 import { changesSection, grownPrefixes } from './spaceChanges';

@@ -1,8 +1,8 @@
 /** Finds out which of the open sources still has deleted keys, for Recover Deleted Keys. */
 
 import { emptyBytes } from '../../../core/base/bytes';
+import { throwIfAborted } from '../../../core/base/errors';
 import type { CallOptions } from '../../../core/base/keyValue';
-import { throwIfAborted } from '../../../core/base/limiter';
 import type { CompareProgress } from '../../../core/keyspace/compare/compareKeyspaces';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { keyText } from '../../../core/keyspace/keyText';

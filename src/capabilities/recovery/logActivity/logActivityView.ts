@@ -1,8 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { keyText } from '../../../core/keyspace/keyText';
-import { firstNames } from '../../../report/firstTexts';
-import { nameText } from '../../../report/messageText';
-import { numberText, textLanguage } from '../../../report/numberText';
+import { firstNames, nameText, numberText, textLanguage } from '../../../report/messageText';
 import { prose, type ReportTimeline, type ReportView } from '../../../report/reportView';
 import { revisionText } from '../../../report/revisionText';
 import { dateTimeText, timeText } from '../../../report/timeText';

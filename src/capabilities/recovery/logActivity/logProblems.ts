@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { WriteAheadLog } from '../../../core/snapshot';
 import { quoted } from '../../../report/keyInput';
-import { numberText } from '../../../report/numberText';
+import { numberText } from '../../../report/messageText';
 
 /**
  * Says which writes at the end of a log are missing: those of which it does not say whether they were committed. Somebody may be searching

@@ -11,10 +11,9 @@ import {
   type RestoredKey,
   restoredKeys,
 } from '../../../core/writes/restoration/checkRestored';
-import { durationText } from '../../../report/durationText';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import type { KnownConnections } from '../../../report/errors/knownConnections';
-import { keysText } from '../../../report/numberText';
+import { durationText, keysText } from '../../../report/messageText';
 import type { AtRest } from '../../encryption/atRest/atRestValues';
 import { valueCodec } from '../../encryption/atRest/connectionCodec';
 import type { ChangedCluster } from '../../keys/changedCluster';

@@ -4,8 +4,8 @@ import { keyText } from '../../../core/keyspace/keyText';
 import { isShortLived } from '../../../core/kubernetes/registryObjects';
 import { describeRegistryKey, type EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import type { RestorationPlan } from '../../../core/writes/restoration/restoration';
+import { keysText } from '../../../report/messageText';
 import { namesOf } from '../../../report/namesOf';
-import { keysText } from '../../../report/numberText';
 import { ownerlessText, recreatedText } from '../../keys/omittedObjects';
 import type { ListedDifference } from '../compare/differenceList';
 

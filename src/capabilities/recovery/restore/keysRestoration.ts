@@ -16,8 +16,8 @@ import {
 } from '../../../core/writes/restoration/restoration';
 import { settleChanges } from '../../../core/writes/settleChanges';
 import { quoted } from '../../../report/keyInput';
+import { keysText, numberText } from '../../../report/messageText';
 import { namesOf } from '../../../report/namesOf';
-import { keysText, numberText } from '../../../report/numberText';
 import type { RunContext } from '../../capability';
 import { type ChangeOutcome, type ClusterChange, type Lines, noChange, questionOf } from '../../clusterChange';
 import { writeOf } from '../../keys/applyPlan';

@@ -3,10 +3,8 @@
 import * as l10n from '@vscode/l10n';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { RestorationCheck, RestoredFinding } from '../../../core/writes/restoration/checkRestored';
-import { firstTexts } from '../../../report/firstTexts';
 import { quoted } from '../../../report/keyInput';
-import { nameText } from '../../../report/messageText';
-import { numberText } from '../../../report/numberText';
+import { firstTexts, nameText, numberText } from '../../../report/messageText';
 
 /** Maximum number of keys that each part of the list names. */
 const maxListed = 5000;

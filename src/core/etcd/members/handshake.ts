@@ -1,8 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { connect, type TLSSocket } from 'node:tls';
-import { EtcdscopeError, isEtcdscopeError } from '../../base/errors';
-import { throwIfAborted } from '../../base/limiter';
+import { EtcdscopeError, isEtcdscopeError, throwIfAborted } from '../../base/errors';
 import { onAbort } from '../abort';
 import type { TlsMaterial } from '../tlsMaterial';
 import { addressOf, identityCheckOf, type Target } from '../transport';

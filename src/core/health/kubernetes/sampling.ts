@@ -1,4 +1,4 @@
-import { hasCode } from '../../base/errors';
+import { hasCode, throwUnless } from '../../base/errors';
 import { type KeyRange, type KeyValue, prefixRange } from '../../base/keyValue';
 import { Limiter } from '../../base/limiter';
 import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
@@ -165,9 +165,7 @@ export class Sampling {
     try {
       return (await this.reader.ranges(requests, { signal: this.options.signal })).map(({ keyValues }) => keyValues);
     } catch (error) {
-      if (!hasCode(error, 'message.tooLarge')) {
-        throw error;
-      }
+      throwUnless(error, 'message.tooLarge');
     }
     const found: (readonly KeyValue[])[] = [];
     for (const request of requests) {

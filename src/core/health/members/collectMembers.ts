@@ -1,4 +1,4 @@
-import { throwIfAborted } from '../../base/limiter';
+import { throwIfAborted } from '../../base/errors';
 import type { ClusterMember, EtcdStore, UnusableAddress } from '../../etcd';
 import { findRevisionGap, type MemberStanding } from '../clusterFacts';
 import {

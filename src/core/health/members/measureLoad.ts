@@ -1,7 +1,7 @@
 /** Measures what clients ask of each member, as the difference between two readings of /metrics, and which keys they write in between. */
 
+import { throwIfAborted } from '../../base/errors';
 import { prefixRange } from '../../base/keyValue';
-import { throwIfAborted } from '../../base/limiter';
 import type { EtcdStore } from '../../etcd';
 import { currentRevision } from '../../keyspace/countKeys';
 import { type Fact, factOf, type MemberFacts, notAsked } from '../healthFacts';

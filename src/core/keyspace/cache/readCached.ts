@@ -1,8 +1,8 @@
 import { setMaxListeners } from 'node:events';
 import { compareBytes } from '../../base/bytes';
-import { hasCode } from '../../base/errors';
+import { hasCode, throwIfAborted } from '../../base/errors';
 import { type CallOptions, nextKey } from '../../base/keyValue';
-import { Limiter, throwIfAborted } from '../../base/limiter';
+import { Limiter } from '../../base/limiter';
 import { yieldIfDue } from '../../base/yieldIfDue';
 import type { KeyspaceReader } from '../keyspaceReader';
 import { clippedTo } from '../limitedReader';

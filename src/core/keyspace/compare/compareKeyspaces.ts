@@ -1,6 +1,6 @@
 import { compareBytes, emptyBytes, equalBytes } from '../../base/bytes';
+import { throwIfAborted } from '../../base/errors';
 import type { CallOptions, KeyValue } from '../../base/keyValue';
-import { throwIfAborted } from '../../base/limiter';
 import { addLeases } from '../addLeases';
 import type { KeyspaceReader } from '../keyspaceReader';
 import { ComparedSide, KeySequence, ValueComparison } from './comparedSide';

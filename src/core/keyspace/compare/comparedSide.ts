@@ -1,7 +1,6 @@
 import { equalBytes } from '../../base/bytes';
-import { type ErrorFacts, EtcdscopeError, hasCode, isEtcdscopeError } from '../../base/errors';
+import { type ErrorFacts, EtcdscopeError, hasCode, isEtcdscopeError, throwIfAborted } from '../../base/errors';
 import { type CallOptions, type KeyValue, prefixRange, type RangeRequest, type RangeResult } from '../../base/keyValue';
-import { throwIfAborted } from '../../base/limiter';
 import type { KeyspaceReader } from '../keyspaceReader';
 import { PageSize } from '../pageSize';
 import { walkValues } from '../walkValues';

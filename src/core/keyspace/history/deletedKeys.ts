@@ -1,7 +1,7 @@
 import { emptyBytes } from '../../base/bytes';
 import { type BatchLimits, batchesOf } from '../../base/collections';
+import { throwIfAborted } from '../../base/errors';
 import { type CallOptions, type KeyRange, nextKey } from '../../base/keyValue';
-import { throwIfAborted } from '../../base/limiter';
 import { type CompareOptions, compareKeyspaces, differenceOf, type KeyDifference } from '../compare/compareKeyspaces';
 import { type KeyspaceReader, maxKeyBytesTogether } from '../keyspaceReader';
 import { readPastKeys } from '../readKey';

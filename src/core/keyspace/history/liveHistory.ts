@@ -5,9 +5,8 @@
  * keys (etcd-io/etcd, server/storage/mvcc/watchable_store.go, syncWatchers). Therefore only a few thousand revisions are
  * requested.
  */
-import { EtcdscopeError, hasCode } from '../../base/errors';
+import { EtcdscopeError, hasCode, throwIfAborted } from '../../base/errors';
 import type { CallOptions, KeyValue } from '../../base/keyValue';
-import { throwIfAborted } from '../../base/limiter';
 import type { KeyspaceReader } from '../keyspaceReader';
 import { readPast } from '../readKey';
 /** The fields of the updates of `EtcdStore.watch` that are used here. */

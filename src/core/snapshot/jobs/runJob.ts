@@ -1,7 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { EtcdscopeError } from '../../base/errors';
-import { throwIfAborted } from '../../base/limiter';
+import { EtcdscopeError, throwIfAborted } from '../../base/errors';
 import { follow, sharedPart } from '../keyIndex/joinParts';
 import type { KeyIndexData } from '../keyIndex/keyIndexData';
 import type { JobFile } from '../pages/fileReads';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import { throwIfAborted } from '../../base/limiter';
+import { throwIfAborted } from '../../base/errors';
 import { fullPath, readRegularFile } from '../../base/regularFile';
 import { WireReader } from '../../kubernetes/protobuf/wireReader';
 import { maxSegmentBytes, segmentsIn } from './logFiles';

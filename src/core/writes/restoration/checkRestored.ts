@@ -5,9 +5,8 @@
 
 import { emptyBytes } from '../../base/bytes';
 import { type BatchLimits, batchesOf } from '../../base/collections';
-import { type EtcdscopeError, isEtcdscopeError } from '../../base/errors';
+import { type EtcdscopeError, isEtcdscopeError, throwIfAborted } from '../../base/errors';
 import type { CallOptions, KeyValue } from '../../base/keyValue';
-import { throwIfAborted } from '../../base/limiter';
 import { yieldIfDue } from '../../base/yieldIfDue';
 import type { EtcdStore } from '../../etcd';
 import { type KeyspaceReader, maxKeyBytesTogether } from '../../keyspace/keyspaceReader';

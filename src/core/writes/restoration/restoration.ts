@@ -1,8 +1,7 @@
 /** Writes many keys with former values, in the order and with the uids that Kubernetes requires. */
 import { batchesOf } from '../../base/collections';
-import { type EtcdscopeError, isEtcdscopeError } from '../../base/errors';
+import { type EtcdscopeError, isEtcdscopeError, throwIfAborted } from '../../base/errors';
 import type { CallOptions, KeyValue } from '../../base/keyValue';
-import { throwIfAborted } from '../../base/limiter';
 import type { EtcdStore } from '../../etcd';
 import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
 import { keyText } from '../../keyspace/keyText';

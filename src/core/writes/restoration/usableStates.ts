@@ -1,6 +1,6 @@
 import { type BatchLimits, batchesOf } from '../../base/collections';
+import { throwIfAborted } from '../../base/errors';
 import type { CallOptions, KeyValue } from '../../base/keyValue';
-import { throwIfAborted } from '../../base/limiter';
 import { yieldIfDue } from '../../base/yieldIfDue';
 import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
 import { type PastKey, readPast, readPastKeys } from '../../keyspace/readKey';

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { ConfigurationProblemCode } from '../../../core/encryption/configuration/configurationError';
-import { numberText } from '../../numberText';
+import { numberText } from '../../messageText';
 import { type ErrorSubject, type ErrorTexts, ending, sentences } from './errorText';
 
 /** Returns the texts of errors about values that are encrypted at rest, and about the configuration for their encryption. */

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { numberText, numberTexts } from '../../numberText';
+import { numberText, numberTexts } from '../../messageText';
 import { type ErrorTexts, ending, sentences, withoutFullStop } from './errorText';
 
 /** Returns the texts of errors about snapshot files. */

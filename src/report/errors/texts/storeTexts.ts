@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { kineSentence } from '../../kineSentence';
-import { numberText } from '../../numberText';
+import { numberText } from '../../messageText';
 import { type ErrorTexts, ending, revisionsOf, sentences, withoutFullStop } from './errorText';
 
 /** Returns the texts of errors about calls to a cluster. */

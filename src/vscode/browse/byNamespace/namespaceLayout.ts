@@ -7,7 +7,7 @@
  */
 import { knownRegistries } from '../../../capabilities/knownRegistries';
 import { bytesFromText, compareBytes, concatBytes, startsWithBytes } from '../../../core/base/bytes';
-import { hasCode } from '../../../core/base/errors';
+import { throwUnless } from '../../../core/base/errors';
 import { type KeyRange, nextKey, prefixRange } from '../../../core/base/keyValue';
 import { readerAtRevision } from '../../../core/keyspace/keyspaceReader';
 import { keyText } from '../../../core/keyspace/keyText';
@@ -48,9 +48,7 @@ export class NamespaceLayout implements TreeLayout {
     const { tree } = this;
     const { signal } = tree;
     const found = await this.readNamespaces().catch(error => {
-      if (!hasCode(error, 'auth.permissionDenied')) {
-        throw error;
-      }
+      throwUnless(error, 'auth.permissionDenied');
     });
     if (!found) {
       this.listing = undefined;

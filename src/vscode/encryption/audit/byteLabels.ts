@@ -7,8 +7,7 @@ import type {
 } from '../../../core/encryption/envelope/atRestEnvelope';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { DecodedValue } from '../../../core/kubernetes';
-import { shortened } from '../../../report/messageText';
-import { numberText } from '../../../report/numberText';
+import { numberText, shortened } from '../../../report/messageText';
 import { bytesText, type LabelledBytes, type Tone } from './rawBytesText';
 
 const tones: Readonly<Record<EnvelopePartName, Tone>> = {

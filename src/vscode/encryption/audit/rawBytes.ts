@@ -1,12 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { type Disposable, DisposableStore } from '../../../core/base/disposable';
+import { DisposableOwner } from '../../../core/base/disposable';
 import { EtcdscopeError } from '../../../core/base/errors';
 import { keyFromPath, pathFromKey } from '../../../core/keyspace/keyPath';
 import { keyText } from '../../../core/keyspace/keyText';
 import { binaryLanguage, keyScheme, rawBytesScheme } from '../../../manifest/ids';
-import { shortened } from '../../../report/messageText';
-import { atRevision } from '../../../report/numberText';
+import { atRevision, shortened } from '../../../report/messageText';
 import { showInformationMessage } from '../../shared/dialogs/dialogs';
 import { withoutLinks } from '../../shared/dialogs/inertText';
 import type { Services } from '../../shared/services';
@@ -15,22 +14,21 @@ import { targetFromUri } from '../../shared/targets/keyUri';
 import { decorateRawBytes, provideRawBytes } from './rawBytesDocument';
 
 /** Shows the value of a key as etcd stores it, with a description of each part. */
-export class RawBytes implements Disposable {
-  private readonly disposables = new DisposableStore();
-
+export class RawBytes extends DisposableOwner {
   /** @param changed Makes VS Code read a document again. */
   constructor(
     private readonly services: Services,
     private readonly changed: (uri: vscode.Uri) => void,
   ) {
+    super();
     const decorate = () => {
       const shown = vscode.window.visibleTextEditors.filter(({ document }) => document.uri.scheme === rawBytesScheme);
       if (shown.length > 0) {
         decorateRawBytes(shown, this.disposables);
       }
     };
-    this.disposables.add(vscode.window.onDidChangeVisibleTextEditors(decorate));
-    this.disposables.add(
+    this.disposables.addAll(
+      vscode.window.onDidChangeVisibleTextEditors(decorate),
       vscode.workspace.onDidOpenTextDocument(document => {
         if (document.uri.scheme === rawBytesScheme && document.languageId !== binaryLanguage) {
           vscode.languages
@@ -38,18 +36,12 @@ export class RawBytes implements Disposable {
             .then(undefined, error => services.log.error('Setting the language of raw bytes', error));
         }
       }),
-    );
-    this.disposables.add(
       vscode.workspace.onDidChangeTextDocument(({ document }) => {
         if (document.uri.scheme === rawBytesScheme) {
           decorate();
         }
       }),
     );
-  }
-
-  dispose(): void {
-    this.disposables.dispose();
   }
 
   provide(uri: vscode.Uri, token: vscode.CancellationToken): Promise<string> {

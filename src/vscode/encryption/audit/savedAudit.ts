@@ -3,7 +3,7 @@ import { type AuditRequest, type SavedVerdict, type Verdict } from '../../../cap
 import { hasCode } from '../../../core/base/errors';
 import { flag, list, optional, record, type ShapeType, text } from '../../../core/base/shape';
 import { keyFromPath, pathFromKey } from '../../../core/keyspace/keyPath';
-import { textLanguage } from '../../../report/numberText';
+import { textLanguage } from '../../../report/messageText';
 import { dateTimeText } from '../../../report/timeText';
 
 /** Enough for all resources of a large cluster, with API group names of the usual length. */

@@ -13,7 +13,7 @@ import {
 import { extensionId } from '../../../manifest/ids';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import { etcdctlCommand } from '../../../report/etcdctlCommand';
-import { numberText, textLanguage } from '../../../report/numberText';
+import { numberText, textLanguage } from '../../../report/messageText';
 import type { ReportView } from '../../../report/reportView';
 import { dateTimeText } from '../../../report/timeText';
 import { authorOfReport } from '../../../report/writers/reportAuthor';

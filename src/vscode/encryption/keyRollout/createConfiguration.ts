@@ -17,8 +17,7 @@ import { configuredPrefixes } from '../../../core/encryption/rollout/configuredP
 import { countKeyUse, newestUse } from '../../../core/encryption/rollout/followKeyUse';
 import { nextRolloutFile, rolloutStage } from '../../../core/encryption/rollout/rolloutStage';
 import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
-import { shortened } from '../../../report/messageText';
-import { numberText } from '../../../report/numberText';
+import { numberText, shortened } from '../../../report/messageText';
 import { markdownOfReport } from '../../../report/writers/reportMarkdown';
 import { askConfigurationFile } from '../../shared/atRest/askConfigurationFile';
 import { askResources } from '../../shared/atRest/askResources';
@@ -29,8 +28,8 @@ import {
   showInputBox,
   showQuickPick,
   showWarningMessage,
+  withCancellableProgress,
 } from '../../shared/dialogs/dialogs';
-import { withCancellableProgress } from '../../shared/dialogs/progress';
 import type { Services } from '../../shared/services';
 import { findExistingEncryption } from './existingEncryption';
 import { showRollout } from './rolloutDocument';

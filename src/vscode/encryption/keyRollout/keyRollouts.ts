@@ -10,13 +10,13 @@ import {
   rolloutView,
 } from '../../../capabilities/encryption';
 import { readConfiguration, readHashedConfiguration } from '../../../capabilities/encryption/atRest/readConfiguration';
-import { type Disposable, DisposableStore } from '../../../core/base/disposable';
+import { DisposableOwner } from '../../../core/base/disposable';
 import { keyNamesOf } from '../../../core/encryption/configuration/createEncryptionConfiguration';
 import { nextRolloutFile, rolloutStage } from '../../../core/encryption/rollout/rolloutStage';
 import { commands } from '../../../manifest/commands';
 import { type ConnectionConfiguration, isCluster } from '../../../report/connectionConfiguration';
 import { errorSentence } from '../../../report/errors/errorSentences';
-import { numberText } from '../../../report/numberText';
+import { numberText } from '../../../report/messageText';
 import type { ReportView } from '../../../report/reportView';
 import { authorOfReport } from '../../../report/writers/reportAuthor';
 import { askConfigurationFile } from '../../shared/atRest/askConfigurationFile';
@@ -24,8 +24,12 @@ import { liveStore } from '../../shared/connections/connectedSource';
 import type { Connection } from '../../shared/connections/connection';
 import { chooseConnection } from '../../shared/dialogs/chooseConnection';
 import { confirmDanger } from '../../shared/dialogs/confirmation';
-import { showInformationMessage, showQuickPick, showWarningMessage } from '../../shared/dialogs/dialogs';
-import { withCancellableProgress } from '../../shared/dialogs/progress';
+import {
+  showInformationMessage,
+  showQuickPick,
+  showWarningMessage,
+  withCancellableProgress,
+} from '../../shared/dialogs/dialogs';
 import { saveReport } from '../../shared/dialogs/saveReport';
 import { type ReportTab, ReportTabs } from '../../shared/panels/reportTabs';
 import type { Services } from '../../shared/services';
@@ -37,8 +41,7 @@ import { saveKeyFile } from './saveKeyFile';
 const title = () => l10n.t('Rotate Encryption Key');
 
 /** The rollouts that this window follows, one tab per connection. */
-export class KeyRollouts implements Disposable {
-  private readonly disposables = new DisposableStore();
+export class KeyRollouts extends DisposableOwner {
   private readonly tabs: ReportTabs<void>;
   private readonly runs = new Map<string, RolloutRun>();
   private readonly remembered = new WeakMap<RolloutRun, Rollout>();
@@ -47,6 +50,7 @@ export class KeyRollouts implements Disposable {
     private readonly services: Services,
     private readonly memory: RolloutMemory,
   ) {
+    super();
     this.tabs = this.disposables.add(
       new ReportTabs<void>(services, 'keyRollout', {
         icon: 'key',
@@ -118,10 +122,6 @@ export class KeyRollouts implements Disposable {
   /** Restores a tab of an earlier window. Returns false if its connection or its rollout no longer exists. */
   restore(tab: vscode.WebviewPanel, kept: unknown): boolean {
     return this.tabs.restore(tab, kept);
-  }
-
-  dispose(): void {
-    this.disposables.dispose();
   }
 
   private start(connectionId: string, cleanSince?: bigint): RolloutRun | undefined {

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type * as vscode from 'vscode';
-import { type Disposable, DisposableStore } from '../../../core/base/disposable';
+import { DisposableOwner } from '../../../core/base/disposable';
 import { record, text } from '../../../core/base/shape';
 import { isCluster } from '../../../report/connectionConfiguration';
 import { chooseConnection } from '../../shared/dialogs/chooseConnection';
@@ -14,14 +14,14 @@ import { StatusDocuments } from './statusDocuments';
 const keptDashboard = record({ connectionId: text(500) });
 
 /** The dashboards of this window, one tab per connection. */
-export class Dashboards implements Disposable {
-  private readonly disposables = new DisposableStore();
+export class Dashboards extends DisposableOwner {
   private readonly panels = new Map<string, DashboardPanel>();
   /** Kept after a tab is closed, so that its charts continue when it is opened again. */
   private readonly memories = new Map<string, { readonly endpoints: string; readonly memory: ClusterMemory }>();
   private readonly documents = this.disposables.add(new StatusDocuments());
 
   constructor(private readonly services: Services) {
+    super();
     this.disposables.add(services.connections.onDidChangeList(() => this.closeRemoved()));
   }
 
@@ -53,10 +53,6 @@ export class Dashboards implements Disposable {
       this.open(kept.connectionId, tab);
     }
     return true;
-  }
-
-  dispose(): void {
-    this.disposables.dispose();
   }
 
   private open(connectionId: string, restoredTab?: vscode.WebviewPanel): void {

@@ -1,25 +1,23 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { type Disposable, DisposableStore } from '../../../core/base/disposable';
+import { DisposableOwner } from '../../../core/base/disposable';
 import { documentName } from '../../shared/dialogs/inertText';
 
 /** The scheme of the read-only documents with the answers of the members. */
 const statusScheme = 'etcd-status';
 
 /** Read-only documents, one per connection. Showing a document again replaces its text. */
-export class StatusDocuments implements Disposable {
-  private readonly disposables = new DisposableStore();
+export class StatusDocuments extends DisposableOwner {
   private readonly changes = this.disposables.add(new vscode.EventEmitter<vscode.Uri>());
   private readonly texts = new Map<string, string>();
 
   constructor() {
-    this.disposables.add(
+    super();
+    this.disposables.addAll(
       vscode.workspace.registerTextDocumentContentProvider(statusScheme, {
         onDidChange: this.changes.event,
         provideTextDocumentContent: uri => this.texts.get(uri.authority),
       }),
-    );
-    this.disposables.add(
       vscode.workspace.onDidCloseTextDocument(({ uri }) => {
         if (uri.scheme === statusScheme) {
           this.texts.delete(uri.authority);
@@ -34,9 +32,5 @@ export class StatusDocuments implements Disposable {
     this.texts.set(connectionId, text);
     this.changes.fire(uri);
     await vscode.window.showTextDocument(uri, { preview: true });
-  }
-
-  dispose(): void {
-    this.disposables.dispose();
   }
 }

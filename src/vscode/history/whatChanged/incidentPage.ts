@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { incidentText, incidentView } from '../../../capabilities/history/whatChanged/incidentTimeline';
 import { shortened } from '../../../report/messageText';
-import { exportAction } from '../../../report/reportActions';
+import { exportAction } from '../../../report/reportView';
 import { chooseConnection } from '../../shared/dialogs/chooseConnection';
 import { showInformationMessage, showWarningMessage } from '../../shared/dialogs/dialogs';
 import { ReportTabs } from '../../shared/panels/reportTabs';

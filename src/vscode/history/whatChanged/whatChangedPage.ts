@@ -8,15 +8,13 @@ import type { StoryLine, StoryWrite } from '../../../core/inspection/whatChanged
 import { keyText } from '../../../core/keyspace/keyText';
 import { readablePrefixes } from '../../../core/keyspace/readableKeyspace';
 import { lastSegment } from '../../../report/keyInput';
-import { shortened } from '../../../report/messageText';
-import { numberText, textLanguage } from '../../../report/numberText';
-import { againAction, exportAction } from '../../../report/reportActions';
-import type { ReportView } from '../../../report/reportView';
+import { numberText, shortened, textLanguage } from '../../../report/messageText';
+import { againAction, exportAction, type ReportView } from '../../../report/reportView';
 import { dateTimeText, timeText } from '../../../report/timeText';
 import { causeText, effectTexts } from '../../../report/whatChangedTexts';
 import { connectedSource, readableParts } from '../../shared/connections/connectedSource';
 import { chooseConnection } from '../../shared/dialogs/chooseConnection';
-import { withCancellableProgress } from '../../shared/dialogs/progress';
+import { withCancellableProgress } from '../../shared/dialogs/dialogs';
 import type { ReportKind } from '../../shared/panels/reportTabs';
 import type { Services } from '../../shared/services';
 import { missingUri, uriFromKey } from '../../shared/targets/keyUri';

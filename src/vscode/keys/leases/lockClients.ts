@@ -1,6 +1,6 @@
 /** Who holds a lock: what each client wrote into its key, and the other keys that it keeps alive with the same lease. */
 import { equalBytes, textFromBytes } from '../../../core/base/bytes';
-import { hasCode } from '../../../core/base/errors';
+import { throwUnless } from '../../../core/base/errors';
 import { type CallOptions, type KeyValue, leaseText } from '../../../core/base/keyValue';
 import { Limiter } from '../../../core/base/limiter';
 import type { Lease } from '../../../core/etcd/leases';
@@ -66,9 +66,7 @@ async function readLease(store: LiveCluster['store'], id: bigint, options: CallO
     try {
       return await store.leases.read(id, { ...options, withKeys });
     } catch (error) {
-      if (!hasCode(error, 'auth.permissionDenied', 'message.tooLarge')) {
-        throw error;
-      }
+      throwUnless(error, 'auth.permissionDenied', 'message.tooLarge');
     }
   }
   return undefined;

@@ -2,9 +2,8 @@ import * as l10n from '@vscode/l10n';
 import { parseRevision } from '../../../capabilities/history/resolveRevision';
 import { historyBounds, type Retention, revisionToKeep } from '../../../capabilities/maintenance';
 import type { EtcdStore } from '../../../core/etcd';
-import { numberText } from '../../../report/numberText';
-import { showInputBox, showQuickPick } from '../../shared/dialogs/dialogs';
-import { withCancellableProgress } from '../../shared/dialogs/progress';
+import { numberText } from '../../../report/messageText';
+import { showInputBox, showQuickPick, withCancellableProgress } from '../../shared/dialogs/dialogs';
 
 /** Milliseconds. Kubernetes keeps five minutes itself. */
 const offered = [5 * 60_000, 60 * 60_000] as const;

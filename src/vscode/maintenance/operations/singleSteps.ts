@@ -17,14 +17,17 @@ import type { ClusterFacts, MemberFacts } from '../../../core/health/healthFacts
 import { spaceOf } from '../../../core/health/members/memberSpace';
 import type { StepReport } from '../../../core/operations';
 import { isCluster } from '../../../report/connectionConfiguration';
-import { nameText, shortened } from '../../../report/messageText';
-import { textLanguage } from '../../../report/numberText';
+import { nameText, shortened, textLanguage } from '../../../report/messageText';
 import { quantityText } from '../../../report/quantityText';
 import type { ReportSection } from '../../../report/reportView';
 import { connectedCluster } from '../../shared/connections/connectedSource';
 import { chooseConnection } from '../../shared/dialogs/chooseConnection';
-import { showInformationMessage, showQuickPick, showWarningMessage } from '../../shared/dialogs/dialogs';
-import { withCancellableProgress } from '../../shared/dialogs/progress';
+import {
+  showInformationMessage,
+  showQuickPick,
+  showWarningMessage,
+  withCancellableProgress,
+} from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';
 import { isMemberTarget } from '../../shared/targets/keyTarget';
 import { confirmed } from '../../shared/writes/clusterChanges';

@@ -18,12 +18,11 @@ import { type Disposable, DisposableStore } from '../../../core/base/disposable'
 import { hasCode } from '../../../core/base/errors';
 import { isInNamespace, namespaceOfKey } from '../../../core/kubernetes/registryObjects';
 import { commands } from '../../../manifest/commands';
-import { numberText } from '../../../report/numberText';
+import { numberText } from '../../../report/messageText';
 import { showError } from '../../shared/commandRegistry';
 import { connectedSource } from '../../shared/connections/connectedSource';
 import { pickWritableConnection } from '../../shared/dialogs/chooseConnection';
-import { showInformationMessage } from '../../shared/dialogs/dialogs';
-import { withCancellableProgress } from '../../shared/dialogs/progress';
+import { showInformationMessage, withCancellableProgress } from '../../shared/dialogs/dialogs';
 import { saveText } from '../../shared/dialogs/saveText';
 import type { Services } from '../../shared/services';
 import { givenTarget } from '../../shared/targets/commandTarget';

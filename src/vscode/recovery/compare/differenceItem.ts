@@ -6,8 +6,7 @@ import type { DifferenceKind } from '../../../core/keyspace/compare/compareKeysp
 import { pathFromKey } from '../../../core/keyspace/keyPath';
 import { keyText } from '../../../core/keyspace/keyText';
 import { commands } from '../../../manifest/commands';
-import { shortened } from '../../../report/messageText';
-import { numberText } from '../../../report/numberText';
+import { numberText, shortened } from '../../../report/messageText';
 import type { DifferenceNode, DifferenceTreeNode, DirectoryNode, KindCounts, MoreNode } from './differenceTree';
 
 interface Appearance {

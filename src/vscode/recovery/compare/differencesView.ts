@@ -3,14 +3,12 @@ import * as vscode from 'vscode';
 import { revisionAndTime } from '../../../capabilities/history/timeSpanTexts';
 import { hasTwoPrefixes, type ListedDifference, maxListed, type Side } from '../../../capabilities/recovery';
 import { hasGap } from '../../../capabilities/sourceGaps';
-import { type Disposable, DisposableStore } from '../../../core/base/disposable';
+import { DisposableOwner } from '../../../core/base/disposable';
 import { keyText } from '../../../core/keyspace/keyText';
 import { contextKeys, views } from '../../../manifest/ids';
 import { errorSentence } from '../../../report/errors/errorSentences';
-import { firstTexts } from '../../../report/firstTexts';
 import { quoted } from '../../../report/keyInput';
-import { shortened } from '../../../report/messageText';
-import { numberText } from '../../../report/numberText';
+import { firstTexts, numberText, shortened } from '../../../report/messageText';
 import { setContext } from '../../shared/commandRegistry';
 import { type Connections, isReadOnly } from '../../shared/connections/connection';
 import { revisionIn } from '../../shared/connections/revisionIn';
@@ -39,8 +37,7 @@ function deletedText(found: string, since: string, listed: readonly ListedDiffer
 }
 
 /** The view that lists the differences. It is visible while there is a comparison. */
-export class DifferencesView implements Disposable, vscode.TreeDataProvider<DifferenceTreeNode> {
-  private readonly disposables = new DisposableStore();
+export class DifferencesView extends DisposableOwner implements vscode.TreeDataProvider<DifferenceTreeNode> {
   private readonly changes = this.disposables.add(new vscode.EventEmitter<undefined>());
   private readonly view: vscode.TreeView<DifferenceTreeNode>;
   private tree: DifferenceTree | undefined;
@@ -49,6 +46,7 @@ export class DifferencesView implements Disposable, vscode.TreeDataProvider<Diff
   readonly onDidChangeTreeData = this.changes.event;
 
   constructor(private readonly connections: Connections) {
+    super();
     this.view = this.disposables.add(
       vscode.window.createTreeView(views.differences, {
         treeDataProvider: this,
@@ -57,10 +55,6 @@ export class DifferencesView implements Disposable, vscode.TreeDataProvider<Diff
         ...keepsFocus,
       }),
     );
-  }
-
-  dispose(): void {
-    this.disposables.dispose();
   }
 
   get selection(): readonly DifferenceTreeNode[] {

@@ -15,7 +15,7 @@ import { DisposableStore } from '../../../core/base/disposable';
 import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../../core/base/errors';
 import type { AppliedChange } from '../../../core/writes/applyChanges';
 import type { RestorationCheck } from '../../../core/writes/restoration/checkRestored';
-import { keysText } from '../../../report/numberText';
+import { keysText } from '../../../report/messageText';
 import { showError } from '../../shared/commandRegistry';
 import { liveStore } from '../../shared/connections/connectedSource';
 import { etcdPrefixesOf } from '../../shared/connections/connection';

@@ -8,11 +8,10 @@ import {
 } from '../../../capabilities/recovery';
 import { isOutage } from '../../../core/base/errors';
 import { prefixRange } from '../../../core/base/keyValue';
-import { keysText } from '../../../report/numberText';
+import { keysText } from '../../../report/messageText';
 import { showError } from '../../shared/commandRegistry';
 import { connectedSource } from '../../shared/connections/connectedSource';
-import { showWarningMessage } from '../../shared/dialogs/dialogs';
-import { withCancellableProgress } from '../../shared/dialogs/progress';
+import { showWarningMessage, withCancellableProgress } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';
 import { clusterToChange, confirmAndApply, requireGeneration } from '../../shared/writes/clusterChanges';
 import { followRestoration } from './restoreCheck';

@@ -20,7 +20,7 @@ import { shortened } from '../../../report/messageText';
 import { connectedSource } from '../../shared/connections/connectedSource';
 import type { Connections } from '../../shared/connections/connection';
 import { chooseConnection } from '../../shared/dialogs/chooseConnection';
-import { withCancellableProgress } from '../../shared/dialogs/progress';
+import { withCancellableProgress } from '../../shared/dialogs/dialogs';
 import type { ReportKind, ReportTab } from '../../shared/panels/reportTabs';
 import type { Services } from '../../shared/services';
 import { delimiterOf } from '../../shared/settings';

@@ -1,12 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { type ExistingKeys, type SearchedSource } from '../../../capabilities/recovery';
 import { keyText } from '../../../core/keyspace/keyText';
-import { andMore } from '../../../report/firstTexts';
 import { counted } from '../../../report/foundObjects';
-import { nameText, shortened } from '../../../report/messageText';
-import { numberText, textLanguage } from '../../../report/numberText';
-import { againAction } from '../../../report/reportActions';
-import { prose, type ReportAction, type ReportFinding, type ReportView } from '../../../report/reportView';
+import { andMore, nameText, numberText, shortened, textLanguage } from '../../../report/messageText';
+import { againAction, prose, type ReportAction, type ReportFinding, type ReportView } from '../../../report/reportView';
 import { dateTimeText } from '../../../report/timeText';
 import type { LogCopy } from './logCopy';
 

@@ -21,8 +21,7 @@ import {
 import { commands } from '../../../manifest/commands';
 import { errorSentence, errorSummary } from '../../../report/errors/errorSentences';
 import { readableKeysText } from '../../../report/errors/errorSubject';
-import { shortened } from '../../../report/messageText';
-import { numberText } from '../../../report/numberText';
+import { numberText, shortened } from '../../../report/messageText';
 import { shownSource } from '../../shared/connections/connectedSource';
 import { etcdPrefixesOf } from '../../shared/connections/connection';
 import { keyCacheOf } from '../../shared/connections/keyCacheOf';

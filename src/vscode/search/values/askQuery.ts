@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { DisposableStore } from '../../../core/base/disposable';
 import { parseFieldQuery, type ValueQuery } from '../../../core/kubernetes/search/valueQuery';
-import { keysText } from '../../../report/numberText';
+import { keysText } from '../../../report/messageText';
 import { createQuickPick } from '../../shared/dialogs/dialogs';
 
 interface QueryItem extends vscode.QuickPickItem {
@@ -57,7 +57,7 @@ export async function askQuery(
     () => undefined,
   );
   return new Promise(resolve => {
-    disposables.add(
+    disposables.addAll(
       pick.onDidAccept(() => {
         // Enter can come before VS Code has the items for the last characters.
         const chosen = pick.activeItems[0]?.label;
@@ -67,8 +67,6 @@ export async function askQuery(
           pick.hide();
         }
       }),
-    );
-    disposables.add(
       pick.onDidHide(() => {
         resolve(undefined);
         disposables.dispose();

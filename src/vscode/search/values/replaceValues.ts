@@ -4,12 +4,10 @@ import { type KeyRange, prefixRange } from '../../../core/base/keyValue';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import type { Rewrite } from '../../../core/writes/rewriteValues';
 import { quoted } from '../../../report/keyInput';
-import { shortened } from '../../../report/messageText';
-import { keysText } from '../../../report/numberText';
+import { keysText, shortened } from '../../../report/messageText';
 import { readableReader } from '../../shared/connections/connectedSource';
 import { canWriteKey, readWritePermissions } from '../../shared/connections/writePermissions';
-import { showInformationMessage, showInputBox } from '../../shared/dialogs/dialogs';
-import { withCancellableProgress } from '../../shared/dialogs/progress';
+import { showInformationMessage, showInputBox, withCancellableProgress } from '../../shared/dialogs/dialogs';
 import {
   type LeftOut,
   type PlannedReplacements,

@@ -3,15 +3,14 @@ import * as vscode from 'vscode';
 import { allSearched, unsearchedSentences } from '../../../capabilities/search';
 import { isPartlyReadable } from '../../../capabilities/sourceGaps';
 import { equalBytes, hexFromBytes } from '../../../core/base/bytes';
-import { type Disposable, DisposableStore } from '../../../core/base/disposable';
+import { DisposableOwner } from '../../../core/base/disposable';
 import type { FoundValue } from '../../../core/inspection/search/searchValues';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import type { FoundLine } from '../../../core/kubernetes/search/lineMatcher';
 import { contextKeys, views } from '../../../manifest/ids';
 import { errorSentence } from '../../../report/errors/errorSentences';
-import { shortened } from '../../../report/messageText';
-import { keysText, numberText } from '../../../report/numberText';
+import { keysText, numberText, shortened } from '../../../report/messageText';
 import { visible } from '../../../report/writers/markdownText';
 import { setContext } from '../../shared/commandRegistry';
 import { type Connections, etcdPrefixesOf } from '../../shared/connections/connection';
@@ -39,8 +38,7 @@ export interface LineNode extends KeyTarget {
 export type ResultNode = KeyNode | LineNode;
 
 /** The view that lists what a search in values has found. It is visible while there is a search. */
-export class ResultsView implements Disposable, vscode.TreeDataProvider<ResultNode> {
-  private readonly disposables = new DisposableStore();
+export class ResultsView extends DisposableOwner implements vscode.TreeDataProvider<ResultNode> {
   private readonly changes = this.disposables.add(new vscode.EventEmitter<undefined>());
   private readonly view: vscode.TreeView<ResultNode>;
   private search: ValueSearch | undefined;
@@ -49,6 +47,7 @@ export class ResultsView implements Disposable, vscode.TreeDataProvider<ResultNo
   readonly onDidChangeTreeData = this.changes.event;
 
   constructor(readonly connections: Connections) {
+    super();
     this.view = this.disposables.add(
       vscode.window.createTreeView(views.search, {
         treeDataProvider: this,
@@ -57,10 +56,6 @@ export class ResultsView implements Disposable, vscode.TreeDataProvider<ResultNo
         ...keepsFocus,
       }),
     );
-  }
-
-  dispose(): void {
-    this.disposables.dispose();
   }
 
   get tree(): Selection<ResultNode> {

@@ -15,15 +15,12 @@ import {
   type SavedSubject,
   withResult,
 } from '../../../capabilities/health/overview/savedResults';
-import { type Disposable, DisposableStore } from '../../../core/base/disposable';
+import { DisposableOwner } from '../../../core/base/disposable';
 import { Emitter } from '../../../core/base/emitter';
 import { commands } from '../../../manifest/commands';
 import { type ConnectionConfiguration, isCluster } from '../../../report/connectionConfiguration';
-import { ageText } from '../../../report/durationText';
 import { errorSummary } from '../../../report/errors/errorSentences';
-import { firstTexts } from '../../../report/firstTexts';
-import { shortened } from '../../../report/messageText';
-import { numberText, textLanguage } from '../../../report/numberText';
+import { ageText, firstTexts, numberText, shortened, textLanguage } from '../../../report/messageText';
 import { timeText } from '../../../report/timeText';
 import { commandLink } from '../dialogs/commandLink';
 import { StatusBarEntry } from '../dialogs/dialogs';
@@ -61,8 +58,7 @@ const memoryKey = 'keptResults';
  * What checks have found out about the clusters, and one status bar entry for all of them, which names the one that needs somebody
  * first. It never connects.
  */
-export class ClusterStatus implements Disposable {
-  private readonly disposables = new DisposableStore();
+export class ClusterStatus extends DisposableOwner {
   private readonly changes = this.disposables.add(new Emitter<void>());
   private readonly entry = this.disposables.add(
     new StatusBarEntry('etcdscope.clusters', l10n.t('etcd Clusters'), vscode.StatusBarAlignment.Left, priority),
@@ -76,6 +72,7 @@ export class ClusterStatus implements Disposable {
     private readonly connections: Connections,
     private readonly memory?: Pick<vscode.Memento, 'get' | 'update'>,
   ) {
+    super();
     const timer = setInterval(() => this.refresh(), ageInterval);
     this.disposables.add({ dispose: () => clearInterval(timer) });
     this.disposables.add(connections.onDidChangeList(() => this.refresh()));
@@ -114,10 +111,6 @@ export class ClusterStatus implements Disposable {
     // If it cannot be written, the next window says that this was not checked.
     this.memory?.update(memoryKey, stored).then(undefined, () => undefined);
     this.changes.fire();
-  }
-
-  dispose(): void {
-    this.disposables.dispose();
   }
 
   private summaryOfCluster(connection: Connection): RankedCluster {

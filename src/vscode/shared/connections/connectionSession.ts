@@ -1,7 +1,6 @@
 import type { Source } from '../../../capabilities/source';
 import type { Disposable } from '../../../core/base/disposable';
-import { EtcdscopeError, hasCode, isEtcdscopeError, isOutage } from '../../../core/base/errors';
-import { throwIfAborted } from '../../../core/base/limiter';
+import { EtcdscopeError, hasCode, isEtcdscopeError, isOutage, throwIfAborted } from '../../../core/base/errors';
 import type { HistoryMark } from '../../../core/etcd';
 import type { ClusterCondition } from '../../../core/health/members/quorum';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';

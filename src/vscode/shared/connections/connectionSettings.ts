@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { type Disposable, DisposableStore } from '../../../core/base/disposable';
+import { DisposableOwner } from '../../../core/base/disposable';
 import { Emitter } from '../../../core/base/emitter';
 import { EtcdscopeError } from '../../../core/base/errors';
 import { isRecord } from '../../../core/base/isRecord';
@@ -16,12 +16,12 @@ export type ConnectionPatch = {
  * Reads and writes the setting `etcdscope.connections`. It belongs to the user: every change keeps the other entries
  * and all unrelated fields, whatever their content, and a setting that is not a list is never overwritten.
  */
-export class ConnectionSettings implements Disposable {
-  private readonly disposables = new DisposableStore();
+export class ConnectionSettings extends DisposableOwner {
   private readonly changes = this.disposables.add(new Emitter<ParsedConnections>());
   readonly onDidChange = this.changes.event;
 
   constructor() {
+    super();
     this.disposables.add(
       vscode.workspace.onDidChangeConfiguration(event => {
         if (event.affectsConfiguration(`${settings.section}.${settings.connections}`)) {
@@ -65,10 +65,6 @@ export class ConnectionSettings implements Disposable {
   async remove(id: string): Promise<void> {
     const position = this.position(id);
     await this.write(this.entries().filter((_, index) => index !== position));
-  }
-
-  dispose(): void {
-    this.disposables.dispose();
   }
 
   private setting(): unknown {

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { hasCode } from '../../../core/base/errors';
+import { hasCode, throwUnless } from '../../../core/base/errors';
 import { isCluster } from '../../../report/connectionConfiguration';
 import type { Connections } from './connection';
 import type { ConnectionLog } from './connectionManager';
@@ -15,9 +15,7 @@ export async function resumeConnection(connections: Connections, id: string): Pr
   const isLeftOpen = state?.kind === 'disconnected' && intent === 'open' && vscode.workspace.isTrusted;
   if (isLeftOpen || state?.kind === 'connecting') {
     await connections.connect(id, { mayAsk: false }).catch(error => {
-      if (!hasCode(error, 'cancelled')) {
-        throw error;
-      }
+      throwUnless(error, 'cancelled');
     });
   }
 }

@@ -8,14 +8,12 @@ import {
 } from '../../../capabilities/history/resolveRevision';
 import { timesSince } from '../../../capabilities/history/revisionTimes';
 import { momentText } from '../../../capabilities/history/timeSpanTexts';
-import { hasCode } from '../../../core/base/errors';
+import { hasCode, throwUnless } from '../../../core/base/errors';
 import { errorSentence } from '../../../report/errors/errorSentences';
-import { shortened } from '../../../report/messageText';
-import { numberText } from '../../../report/numberText';
+import { numberText, shortened } from '../../../report/messageText';
 import { connectedSource } from '../connections/connectedSource';
 import type { Connections } from '../connections/connection';
-import { showInformationMessage, showInputBox } from './dialogs';
-import { withCancellableProgress } from './progress';
+import { showInformationMessage, showInputBox, withCancellableProgress } from './dialogs';
 
 /** The maximum time to find out how far the history goes back, in milliseconds. */
 const maxWait = 1500;
@@ -96,9 +94,7 @@ export async function askRevision(
     }
     void showInformationMessage(problem);
   } catch (error) {
-    if (!hasCode(error, 'input.badTime')) {
-      throw error;
-    }
+    throwUnless(error, 'input.badTime');
     void showInformationMessage(errorSentence(error, connections));
   }
   return askRevision(connections, connectionId, title);

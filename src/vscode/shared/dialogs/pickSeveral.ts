@@ -31,19 +31,17 @@ export function pickSeveral<T extends vscode.QuickPickItem>(
   pick.canSelectMany = true;
   pick.busy = true;
   const answer = new Promise<readonly T[] | undefined>((resolve, reject) => {
-    disposables.add(
+    disposables.addAll(
       pick.onDidChangeSelection(selected => {
         pick.busy &&= selected.length === 0;
       }),
-    );
-    disposables.add(
       pick.onDidAccept(() => {
         if (!pick.busy) {
           resolve(pick.items.filter(item => pick.selectedItems.includes(item)));
         }
       }),
+      pick.onDidHide(() => resolve(undefined)),
     );
-    disposables.add(pick.onDidHide(() => resolve(undefined)));
     Promise.resolve(items).then(listed => {
       const picked = listed.filter(item => item.picked === true);
       pick.items = listed;

@@ -8,7 +8,7 @@ import { shownSource } from '../connections/connectedSource';
 import type { Connection } from '../connections/connection';
 import { keyCacheOf } from '../connections/keyCacheOf';
 import { chooseConnection } from '../dialogs/chooseConnection';
-import { withCancellableProgress } from '../dialogs/progress';
+import { withCancellableProgress } from '../dialogs/dialogs';
 import type { Services } from '../services';
 import type { ReportKind } from './reportTabs';
 

@@ -8,7 +8,7 @@ import type { Failure } from '../../../protocol/messages';
 import type { PagePlace } from '../../../protocol/navigation';
 import { Peer } from '../../../protocol/peer';
 import { errorSentence } from '../../../report/errors/errorSentences';
-import { textLanguage } from '../../../report/numberText';
+import { textLanguage } from '../../../report/messageText';
 import type { Services } from '../services';
 import type { PanelName } from './pageList';
 import { panelPage } from './panelPage';

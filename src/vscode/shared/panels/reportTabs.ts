@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { DataFormat } from '../../../capabilities/capability';
-import { type Disposable, DisposableStore } from '../../../core/base/disposable';
+import { DisposableOwner } from '../../../core/base/disposable';
 import { Emitter } from '../../../core/base/emitter';
 import { hasCode } from '../../../core/base/errors';
 import { count, optional, record, text } from '../../../core/base/shape';
@@ -9,10 +9,16 @@ import type { StartData } from '../../../protocol/contract';
 import { report } from '../../../protocol/report';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import { errorSentence } from '../../../report/errors/errorSentences';
-import { shortened } from '../../../report/messageText';
-import { textLanguage } from '../../../report/numberText';
-import { againAction, exportAction, pageOfAction } from '../../../report/reportActions';
-import type { ListPage, ListQuery, ReportArea, ReportView } from '../../../report/reportView';
+import { shortened, textLanguage } from '../../../report/messageText';
+import {
+  againAction,
+  exportAction,
+  type ListPage,
+  type ListQuery,
+  pageOfAction,
+  type ReportArea,
+  type ReportView,
+} from '../../../report/reportView';
 import { dateTimeText } from '../../../report/timeText';
 import { unconfirmed } from '../../../report/verdict';
 import { visible } from '../../../report/writers/markdownText';
@@ -89,8 +95,7 @@ interface OpenTab<T> {
 }
 
 /** The reports of one kind, one page per connection. Which pages share a tab is in pageList.ts. */
-export class ReportTabs<T> implements Disposable {
-  private readonly disposables = new DisposableStore();
+export class ReportTabs<T> extends DisposableOwner {
   private readonly changes = this.disposables.add(new Emitter<ReadonlySet<string>>());
   private readonly open = new Map<string, OpenTab<T>>();
 
@@ -102,6 +107,7 @@ export class ReportTabs<T> implements Disposable {
     private readonly panel: PanelName,
     private readonly kind: ReportKind<T>,
   ) {
+    super();
     const { connections } = services;
     if (kind.closesWithConnection) {
       const closeRemoved = () => [...this.open.keys()].filter(id => !connections.find(id)).map(id => this.close(id));
@@ -186,10 +192,6 @@ export class ReportTabs<T> implements Disposable {
       this.add({ connectionId, name, takenAt, content }, { restoredTab });
     }
     return content !== false;
-  }
-
-  dispose(): void {
-    this.disposables.dispose();
   }
 
   private add(

@@ -3,7 +3,7 @@
 import { editModeOf, isKubernetesObject, type ObjectForm } from '../../../capabilities/values/documentFormat';
 import { encodeDocument } from '../../../capabilities/values/encodeDocument';
 import { bytesFromText, equalBytes, textFromBytes } from '../../../core/base/bytes';
-import { hasCode } from '../../../core/base/errors';
+import { throwUnless } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';
 import { startsOfLines } from '../../../core/base/lines';
 import { isEncryptedAtRest } from '../../../core/kubernetes/atRest/atRestNames';
@@ -177,9 +177,7 @@ async function encodeReplaced(
     const decode: typeof decodeValue = (key, bytes) => (bytes === decoded.value ? decoded : decodeValue(key, bytes));
     return { value: await encodeDocument(document, value, etcdPrefixes, { decode }), names: [] };
   } catch (error) {
-    if (!hasCode(error, 'edit.invalid')) {
-      throw error;
-    }
+    throwUnless(error, 'edit.invalid');
     const lines = startsOfLines(text);
     const offsetOf = (line: number, column: number) => (lines[line - 1] ?? 0) + column - 1;
     const problems = (isEditError(error) ? error.problems : [])

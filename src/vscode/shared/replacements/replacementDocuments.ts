@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { DisposableStore } from '../../../core/base/disposable';
+import { DisposableOwner } from '../../../core/base/disposable';
 import type { KeyValue } from '../../../core/base/keyValue';
 import { keyText } from '../../../core/keyspace/keyText';
 import { keyScheme, replacementScheme } from '../../../manifest/ids';
@@ -26,8 +26,7 @@ export interface Review {
 let reviews = 0;
 
 /** The texts of values before and after their changes, which are read when the user compares them. They are read-only. */
-export class ReplacementDocuments implements vscode.TextDocumentContentProvider {
-  private readonly disposables = new DisposableStore();
+export class ReplacementDocuments extends DisposableOwner implements vscode.TextDocumentContentProvider {
   private readonly changes = this.disposables.add(new vscode.EventEmitter<vscode.Uri>());
   private readonly name = `${++reviews}`;
   readonly onDidChange = this.changes.event;
@@ -37,11 +36,8 @@ export class ReplacementDocuments implements vscode.TextDocumentContentProvider 
     private readonly review: Review,
     private readonly leftOut: LeftOut,
   ) {
+    super();
     this.disposables.add(vscode.workspace.registerTextDocumentContentProvider(replacementScheme, this));
-  }
-
-  dispose(): void {
-    this.disposables.dispose();
   }
 
   /** Returns the command that compares the value of a key with what it is to become. */

@@ -1,12 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { hexFromBytes } from '../../../core/base/bytes';
-import { DisposableStore } from '../../../core/base/disposable';
+import { DisposableOwner, DisposableStore } from '../../../core/base/disposable';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { contextKeys, views } from '../../../manifest/ids';
-import { shortened } from '../../../report/messageText';
-import { keysText, numberText } from '../../../report/numberText';
+import { keysText, numberText, shortened } from '../../../report/messageText';
 import { visible } from '../../../report/writers/markdownText';
 import { setContext } from '../commandRegistry';
 import { etcdPrefixesOf } from '../connections/connection';
@@ -97,8 +96,7 @@ export async function reviewReplacements(services: Services, review: Review): Pr
   }
 }
 
-class ReviewList implements vscode.TreeDataProvider<ReviewNode> {
-  private readonly disposables = new DisposableStore();
+class ReviewList extends DisposableOwner implements vscode.TreeDataProvider<ReviewNode> {
   private readonly view: vscode.TreeView<ReviewNode>;
   private readonly changes = this.disposables.add(new vscode.EventEmitter<undefined>());
   private readonly nodes: readonly ValueNode[];
@@ -110,6 +108,7 @@ class ReviewList implements vscode.TreeDataProvider<ReviewNode> {
     private readonly leftOut: Map<string, 'all' | ReadonlySet<number>>,
     private readonly etcdPrefixes: EtcdPrefixes,
   ) {
+    super();
     this.nodes = review.planned.values.map(value => ({ kind: 'value', value }));
     this.view = this.disposables.add(
       vscode.window.createTreeView(views.replacements, {
@@ -128,10 +127,6 @@ class ReviewList implements vscode.TreeDataProvider<ReviewNode> {
       }),
     );
     this.update();
-  }
-
-  dispose(): void {
-    this.disposables.dispose();
   }
 
   async show(): Promise<void> {

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { quoted } from '../../../report/keyInput';
-import { keysText } from '../../../report/numberText';
+import { keysText } from '../../../report/messageText';
 import type { KeyGroup, PlannedReplacements } from './planReplacements';
 
 /** Says in which keys a text is not replaced, and why. */

@@ -15,7 +15,7 @@ import {
   type RewriteRequest,
   rewriteValues,
 } from '../../../core/writes/rewriteValues';
-import { keysText, numberText } from '../../../report/numberText';
+import { keysText, numberText } from '../../../report/messageText';
 import { skippedSentences } from './skippedSentences';
 
 export interface ConfirmedReplacements extends RewriteRequest {

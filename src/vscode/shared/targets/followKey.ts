@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { hasCode } from '../../../core/base/errors';
+import { hasCode, throwUnless } from '../../../core/base/errors';
 import type { EtcdStore } from '../../../core/etcd';
 
 /** Milliseconds between a change and the next read, so that a key that changes constantly is not read constantly. */
@@ -36,9 +36,7 @@ export async function followKey(
       if (hasCode(error, 'cluster.replaced', 'connection.closed', 'cancelled')) {
         return;
       }
-      if (!hasCode(error, 'revision.compacted')) {
-        throw error;
-      }
+      throwUnless(error, 'revision.compacted');
       await sleep(retryTime, undefined, { signal }).catch(() => undefined);
     }
   }

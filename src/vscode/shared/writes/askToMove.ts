@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import type { ChangedCluster } from '../../../capabilities/keys/changedCluster';
 import { type ChangedCopies, keyMove, type MoveOutcome } from '../../../capabilities/keys/keyMoves';
 import type { MoveRequest } from '../../../core/writes/moveKeys';
-import { withCancellableProgress } from '../dialogs/progress';
+import { withCancellableProgress } from '../dialogs/dialogs';
 import type { Services } from '../services';
 import { confirmAndApply } from './clusterChanges';
 

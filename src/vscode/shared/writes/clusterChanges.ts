@@ -14,8 +14,7 @@ import { connectedCluster, liveStore } from '../connections/connectedSource';
 import type { Connections } from '../connections/connection';
 import { requireWritable, writerOf } from '../connections/writePermissions';
 import { confirmByTyping } from '../dialogs/confirmation';
-import { showInformationMessage, showWarningMessage } from '../dialogs/dialogs';
-import { withCancellableProgress } from '../dialogs/progress';
+import { showInformationMessage, showWarningMessage, withCancellableProgress } from '../dialogs/dialogs';
 import type { Services } from '../services';
 import type { RecentWrite } from './recentWrites';
 

@@ -1,5 +1,5 @@
 import { Emitter } from '../../../core/base/emitter';
-import { hasCode } from '../../../core/base/errors';
+import { throwUnless } from '../../../core/base/errors';
 import type { KeyRange } from '../../../core/base/keyValue';
 
 export interface KeyChange extends KeyRange {
@@ -28,9 +28,7 @@ export async function untilUnchanged<Outcome>(askAndWrite: (isRetry: boolean) =>
     try {
       return await askAndWrite(isRetry);
     } catch (error) {
-      if (!hasCode(error, 'key.conflict')) {
-        throw error;
-      }
+      throwUnless(error, 'key.conflict');
     }
   }
 }

@@ -15,10 +15,9 @@ import { sampleKeys } from '../../../core/keyspace/countKeys';
 import { readPast } from '../../../core/keyspace/readKey';
 import { knownStatesOf } from '../../../core/writes/knownStates';
 import { quoted } from '../../../report/keyInput';
-import { keysText } from '../../../report/numberText';
+import { keysText } from '../../../report/messageText';
 import type { Connection } from '../connections/connection';
-import { showInformationMessage, showWarningMessage } from '../dialogs/dialogs';
-import { withCancellableProgress } from '../dialogs/progress';
+import { showInformationMessage, showWarningMessage, withCancellableProgress } from '../dialogs/dialogs';
 import type { Services } from '../services';
 import type { RecentWrite } from './recentWrites';
 

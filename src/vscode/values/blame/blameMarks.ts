@@ -3,10 +3,10 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type FieldWrite, fieldWrites, lineText } from '../../../capabilities/history/blame/blameTexts';
 import type { KeyStates } from '../../../capabilities/history/blame/keyStates';
-import { type Disposable, DisposableStore } from '../../../core/base/disposable';
+import { DisposableOwner } from '../../../core/base/disposable';
 import { yieldIfDue } from '../../../core/base/yieldIfDue';
 import { keyScheme } from '../../../manifest/ids';
-import { durationText } from '../../../report/durationText';
+import { durationText } from '../../../report/messageText';
 import { showInformationMessage } from '../../shared/dialogs/dialogs';
 import type { Log } from '../../shared/log';
 import { showsBlame } from '../../shared/settings';
@@ -28,8 +28,7 @@ const ages = [
 
 const quiet = new vscode.ThemeColor('editorCodeLens.foreground');
 
-export class BlameMarks implements Disposable {
-  private readonly disposables = new DisposableStore();
+export class BlameMarks extends DisposableOwner {
   private readonly ends = this.disposables.add(
     vscode.window.createTextEditorDecorationType({ after: { color: quiet, margin: '0 0 0 3ch' } }),
   );
@@ -48,6 +47,7 @@ export class BlameMarks implements Disposable {
     private readonly documents: BlamedDocuments,
     private readonly log: Log,
   ) {
+    super();
     const { window, workspace } = vscode;
     const listeners = [
       window.onDidChangeVisibleTextEditors(() => this.redraw()),
@@ -68,10 +68,6 @@ export class BlameMarks implements Disposable {
       this.disposables.add(listener);
     }
     this.redraw();
-  }
-
-  dispose(): void {
-    this.disposables.dispose();
   }
 
   isWhole({ uri }: vscode.TextDocument): boolean {

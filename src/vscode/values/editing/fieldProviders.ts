@@ -17,8 +17,7 @@ import {
 } from '../../../core/kubernetes/editing/proposals';
 import { type QuickFix, quickFixesAt } from '../../../core/kubernetes/editing/quickFixes';
 import type { JsonValue } from '../../../core/kubernetes/json';
-import { firstNames } from '../../../report/firstTexts';
-import { shortened, withoutControls } from '../../../report/messageText';
+import { firstNames, shortened, withoutControls } from '../../../report/messageText';
 import { etcdPrefixesOf } from '../../shared/connections/connection';
 import { readerIfAvailable } from '../../shared/connections/readerIfAvailable';
 import { appendPlainText } from '../../shared/dialogs/inertText';

@@ -3,7 +3,7 @@ import type { FileStat } from 'vscode';
 import * as vscode from 'vscode';
 import { singleWrite } from '../../../capabilities/keys/undoableWrite';
 import { RecentMap } from '../../../core/base/collections';
-import { type Disposable, DisposableStore } from '../../../core/base/disposable';
+import { DisposableOwner } from '../../../core/base/disposable';
 import { hasCode } from '../../../core/base/errors';
 import { keyText } from '../../../core/keyspace/keyText';
 import { isEditError } from '../../../core/kubernetes/encode/editError';
@@ -37,8 +37,7 @@ export interface WriteOptions {
 }
 
 /** Writes files: the text of open documents, and files that other extensions write. */
-export class FileWriter implements Disposable {
-  private readonly disposables = new DisposableStore();
+export class FileWriter extends DisposableOwner {
   private readonly automaticSaves = this.disposables.add(new AutomaticSaves());
   private readonly statsAfterSave = new StatsAfterSave();
   /** Documents being saved that show a different text than their key has. */
@@ -49,6 +48,7 @@ export class FileWriter implements Disposable {
     private readonly parts: KeyFileSystemParts,
     fireChanges: (changes: readonly vscode.FileChangeEvent[]) => void,
   ) {
+    super();
     // VS Code does not reload a document before its save is complete.
     this.disposables.add(
       vscode.workspace.onDidSaveTextDocument(({ uri }) => {
@@ -57,10 +57,6 @@ export class FileWriter implements Disposable {
         }
       }),
     );
-  }
-
-  dispose(): void {
-    this.disposables.dispose();
   }
 
   /** Returns the stat that VS Code must associate with its own text, see {@link StatsAfterSave}. */

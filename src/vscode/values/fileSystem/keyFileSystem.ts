@@ -2,8 +2,8 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { errorAbout } from '../../../capabilities/errorAbout';
 import { RecentMap } from '../../../core/base/collections';
-import { type Disposable, DisposableStore } from '../../../core/base/disposable';
-import { hasCode, isOutage } from '../../../core/base/errors';
+import { type Disposable, DisposableOwner } from '../../../core/base/disposable';
+import { hasCode, isOutage, throwUnless } from '../../../core/base/errors';
 import { isEditError } from '../../../core/kubernetes/encode/editError';
 import type { Connections } from '../../shared/connections/connection';
 import { FollowedConnections } from '../../shared/connections/followedConnections';
@@ -264,9 +264,7 @@ export class KeyFileSystem implements LoadedFileSystem, Disposable {
  * folder.
  */
 function ignoreRefusal(error: unknown): undefined {
-  if (!hasCode(error, 'auth.permissionDenied')) {
-    throw error;
-  }
+  throwUnless(error, 'auth.permissionDenied');
 }
 
 /** Maximum number of folders to remember. */
@@ -276,8 +274,7 @@ const maxFolders = 100;
  * Remembers folders that could not be read, because their cluster was not connected or did not respond. VS Code shows them as empty until it
  * learns of a new file in them. Never connects.
  */
-class UnreadFolders implements Disposable {
-  private readonly disposables = new DisposableStore();
+class UnreadFolders extends DisposableOwner {
   private readonly folders = new RecentMap<string, vscode.Uri>(maxFolders);
   /** The condition of a connection is known only while something follows it. */
   private readonly followed: FollowedConnections;
@@ -287,13 +284,10 @@ class UnreadFolders implements Disposable {
     private readonly connections: Connections,
     private readonly becameReadable: (folder: vscode.Uri) => void,
   ) {
+    super();
     this.followed = this.disposables.add(new FollowedConnections(connections));
     this.disposables.add(connections.onDidChangeState(({ configuration }) => this.update(configuration.id)));
     this.disposables.add(connections.onDidChangeCondition(({ configuration }) => this.update(configuration.id)));
-  }
-
-  dispose(): void {
-    this.disposables.dispose();
   }
 
   add(folder: vscode.Uri): void {

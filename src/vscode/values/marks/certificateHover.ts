@@ -1,8 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { durationText } from '../../../report/durationText';
-import { shortened } from '../../../report/messageText';
+import { durationText, shortened } from '../../../report/messageText';
 import { appendPlainText } from '../../shared/dialogs/inertText';
 
 /** Maximum number of lines of a certificate in PEM. One with 100 names has about 80. */

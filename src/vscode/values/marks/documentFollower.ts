@@ -41,15 +41,13 @@ export function followKeys(services: Services, fileSystem: KeyFileSystem, bases:
       await afterDeletion?.(uri);
     }
   };
-  disposables.add(
+  disposables.addAll(
     keyChanges.event(({ connectionId, isByOtherClient, ...range }) =>
       checkDocuments(
         uri => uri.authority === connectionId && isInRange(targetFromUri(uri).key, range),
         isByOtherClient ? undefined : closeEditors,
       ),
     ),
-  );
-  disposables.add(
     connections.onDidChangeState(({ configuration: { id }, state, generation }) => {
       if (state.kind !== 'connected') {
         return;
@@ -71,24 +69,20 @@ export function followKeys(services: Services, fileSystem: KeyFileSystem, bases:
     }),
   );
   const reopen = (connection: Connection) => reopenUnavailable(fileSystem, connection);
-  disposables.add(connections.onDidChangeState(reopen));
-  disposables.add(connections.onDidChangeCondition(reopen));
-  disposables.add(
+  disposables.addAll(
+    connections.onDidChangeState(reopen),
+    connections.onDidChangeCondition(reopen),
     watchVisibleKeys(services, target => {
       const id = uriFromKey(target).toString();
       checkDocuments(uri => uri.with({ query: '' }).toString() === id);
     }),
-  );
-  disposables.add(
     vscode.workspace.onDidChangeTextDocument(({ document }) => {
       // VS Code does not reload a document with unsaved changes, nor one whose changes are undone.
       if (isKeyDocument(document) && !document.isDirty && bases.newsOf(document.uri.toString())?.kind === 'changed') {
         fileSystem.fireChanges([{ type: vscode.FileChangeType.Changed, uri: document.uri }]);
       }
     }),
-  );
-  // If a connection becomes read-only, its documents do as well, but only when VS Code requests their stats.
-  disposables.add(
+    // If a connection becomes read-only, its documents do as well, but only when VS Code requests their stats.
     connections.onDidChangeList(() =>
       fileSystem.fireChanges(
         openDocuments()

@@ -7,7 +7,7 @@ import { type EtcdscopeError, isOutage } from '../../../core/base/errors';
 import { hasEntries } from '../../../core/kubernetes/dataEntries';
 import { commands } from '../../../manifest/commands';
 import { keyScheme } from '../../../manifest/ids';
-import { numberText } from '../../../report/numberText';
+import { numberText } from '../../../report/messageText';
 import type { Connection, Connections } from '../../shared/connections/connection';
 import { FollowedConnections } from '../../shared/connections/followedConnections';
 import { targetFromUri } from '../../shared/targets/keyUri';

@@ -4,7 +4,7 @@ import { type Disposable, DisposableStore } from '../../../core/base/disposable'
 import { leaseText } from '../../../core/base/keyValue';
 import type { Lease } from '../../../core/etcd/leases';
 import { commands } from '../../../manifest/commands';
-import { durationText } from '../../../report/durationText';
+import { durationText } from '../../../report/messageText';
 import { StatusBarEntry } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';
 import type { DocumentStates } from '../documentStates';

@@ -19,8 +19,7 @@ import { isHelmConfigMap, isSecretObject } from '../../../core/kubernetes/secret
 import { mayBeEncodedText } from '../../../core/kubernetes/text/encodedText';
 import { renderInThread } from '../../../core/kubernetes/thread';
 import { binaryLanguage } from '../../../manifest/ids';
-import { nameText, shortened } from '../../../report/messageText';
-import { numberTexts } from '../../../report/numberText';
+import { nameText, numberTexts, shortened } from '../../../report/messageText';
 import { fromEncoding } from '../../shared/values/textEncoding';
 import { identityMismatches } from '../problems/identityMismatches';
 import type { RenderedValue } from './loadedDocument';

@@ -8,7 +8,7 @@ import { type Remark, reviewWrite } from '../../../capabilities/values/reviewWri
 import { bytesFromText } from '../../../core/base/bytes';
 import { RecentMap } from '../../../core/base/collections';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
-import { type ErrorFacts, hasCode } from '../../../core/base/errors';
+import { type ErrorFacts, throwUnless } from '../../../core/base/errors';
 import { readKey } from '../../../core/keyspace/readKey';
 import type { EditProblem } from '../../../core/kubernetes';
 import { ObjectText } from '../../../core/kubernetes/editing/objectText';
@@ -168,9 +168,7 @@ function problemsOf(error: unknown): readonly vscode.Diagnostic[] {
   if (isEditError(error)) {
     return editDiagnostics(error.problems);
   }
-  if (!hasCode(error, 'edit.invalid', 'key.notFound')) {
-    throw error;
-  }
+  throwUnless(error, 'edit.invalid', 'key.notFound');
   return error.facts.line === undefined ? [] : [entryDiagnostic(error.facts)];
 }
 

@@ -1,15 +1,15 @@
 import * as vscode from 'vscode';
-import { type Disposable, DisposableStore } from '../../../core/base/disposable';
+import { DisposableOwner } from '../../../core/base/disposable';
 import { keyScheme } from '../../../manifest/ids';
 import { isKeyDocument } from '../openDocuments';
 import { linesMoved } from './linesMoved';
 
 /** Lists in the Problems view why documents cannot be saved. Only documents with unsaved changes have such problems. */
-export class EditProblems implements Disposable {
-  private readonly disposables = new DisposableStore();
+export class EditProblems extends DisposableOwner {
   private readonly collection = this.disposables.add(vscode.languages.createDiagnosticCollection(`${keyScheme}.edits`));
 
   constructor() {
+    super();
     this.disposables.add(
       vscode.workspace.onDidChangeTextDocument(({ document, contentChanges }) => {
         const shown = this.collection.get(document.uri) ?? [];
@@ -23,10 +23,6 @@ export class EditProblems implements Disposable {
       }),
     );
     this.disposables.add(vscode.workspace.onDidCloseTextDocument(({ uri }) => this.clear(uri)));
-  }
-
-  dispose(): void {
-    this.disposables.dispose();
   }
 
   show(uri: vscode.Uri, problems: readonly vscode.Diagnostic[]): void {

@@ -7,7 +7,7 @@ import { decodeValue } from '../../../core/kubernetes/decodeValue';
 import { ObjectText } from '../../../core/kubernetes/editing/objectText';
 import { renderInThread } from '../../../core/kubernetes/thread';
 import { quoted } from '../../../report/keyInput';
-import { withCancellableProgress } from '../../shared/dialogs/progress';
+import { withCancellableProgress } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';
 import type { KeyTarget } from '../../shared/targets/keyTarget';
 import { uriFromKey } from '../../shared/targets/keyUri';

@@ -4,8 +4,7 @@ import type { ObjectDetails } from '../../../capabilities/keys/objectDetails';
 import { detailSentences } from '../../../capabilities/keys/objectDetailTexts';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { Reference } from '../../../core/kubernetes/references/referencesOf';
-import { shortened } from '../../../report/messageText';
-import { numberText } from '../../../report/numberText';
+import { numberText, shortened } from '../../../report/messageText';
 import { appendPlainText } from '../../shared/dialogs/inertText';
 
 /** A reference, and what is known about the key that it refers to. */

@@ -10,7 +10,7 @@ import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { readKey } from '../../../core/keyspace/readKey';
 import { keyScheme } from '../../../manifest/ids';
 import { errorSummary } from '../../../report/errors/errorSentences';
-import { signalOf } from '../../shared/dialogs/progress';
+import { signalOf } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';
 import { uriFromKey } from '../../shared/targets/keyUri';
 import { type PointedReferences, referencesAtPosition } from './documentReferences';

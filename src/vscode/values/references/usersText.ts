@@ -1,8 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { ObjectUsers } from '../../../core/inspection/objectUsers';
-import { firstNames } from '../../../report/firstTexts';
 import { kindText } from '../../../report/kindText';
-import { numberText } from '../../../report/numberText';
+import { firstNames, numberText } from '../../../report/messageText';
 
 /** Maximum number of kinds in the text. */
 const maxNamed = 4;

@@ -1,9 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { keyText } from '../../../core/keyspace/keyText';
-import { firstNames } from '../../../report/firstTexts';
-import { shortened } from '../../../report/messageText';
-import { numberText } from '../../../report/numberText';
+import { firstNames, numberText, shortened } from '../../../report/messageText';
 import type { Connection, Connections } from '../../shared/connections/connection';
 import { showWarningMessage } from '../../shared/dialogs/dialogs';
 import { uriFromKey } from '../../shared/targets/keyUri';

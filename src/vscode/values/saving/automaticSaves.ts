@@ -1,14 +1,13 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { type Disposable, DisposableStore } from '../../../core/base/disposable';
+import { DisposableOwner } from '../../../core/base/disposable';
 import { isKeyDocument } from '../openDocuments';
 
 /**
  * Detects saves that the user did not start, so that they are not written to a cluster. A workspace can turn on Auto Save, and
  * unfinished text would then be live while the user is still typing.
  */
-export class AutomaticSaves implements Disposable {
-  private readonly disposables = new DisposableStore();
+export class AutomaticSaves extends DisposableOwner {
   /** By URI of a document that VS Code is about to write. */
   private readonly reasons = new Map<string, vscode.TextDocumentSaveReason>();
   /**
@@ -18,30 +17,23 @@ export class AutomaticSaves implements Disposable {
   private readonly refused = new Set<string>();
 
   constructor() {
-    this.disposables.add(
+    super();
+    this.disposables.addAll(
       vscode.workspace.onWillSaveTextDocument(({ document, reason }) => {
         if (isKeyDocument(document)) {
           this.reasons.set(document.uri.toString(), reason);
         }
       }),
-    );
-    this.disposables.add(
       vscode.workspace.onDidChangeTextDocument(({ document }) => {
         if (!document.isDirty) {
           this.refused.delete(document.uri.toString());
         }
       }),
-    );
-    this.disposables.add(
       vscode.workspace.onDidCloseTextDocument(({ uri }) => {
         this.reasons.delete(uri.toString());
         this.refused.delete(uri.toString());
       }),
     );
-  }
-
-  dispose(): void {
-    this.disposables.dispose();
   }
 
   /** @throws vscode.FileSystemError if the document is being written without the user having saved it. */

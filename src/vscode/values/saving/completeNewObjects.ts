@@ -3,7 +3,7 @@ import { isObjectKey, type ObjectForm } from '../../../capabilities/values/docum
 import { encodeDocument } from '../../../capabilities/values/encodeDocument';
 import { bytesFromText } from '../../../core/base/bytes';
 import type { Disposable } from '../../../core/base/disposable';
-import { hasCode } from '../../../core/base/errors';
+import { throwUnless } from '../../../core/base/errors';
 import { decodeValue } from '../../../core/kubernetes/decodeValue';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { renderInThread } from '../../../core/kubernetes/thread';
@@ -56,9 +56,7 @@ async function completion(
     return completed === text ? [] : [vscode.TextEdit.replace(range, completed)];
   } catch (error) {
     // The save reports what is wrong with the text.
-    if (!hasCode(error, 'edit.invalid')) {
-      throw error;
-    }
+    throwUnless(error, 'edit.invalid');
     return [];
   }
 }

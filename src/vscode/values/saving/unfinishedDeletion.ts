@@ -5,7 +5,7 @@ import * as vscode from 'vscode';
 import { errorAbout } from '../../../capabilities/errorAbout';
 import { isPartlyReadable } from '../../../capabilities/sourceGaps';
 import { bytesFromText, textFromBytes } from '../../../core/base/bytes';
-import { hasCode } from '../../../core/base/errors';
+import { hasCode, throwUnless } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';
 import { type NamespaceContent, namespaceContent } from '../../../core/inspection/namespaceContent';
 import { countKeys } from '../../../core/keyspace/countKeys';
@@ -15,12 +15,10 @@ import { finalizeCommand, objectCommands } from '../../../core/kubernetes/kubect
 import { describeStoredKey } from '../../../core/kubernetes/registryObjects';
 import { commands } from '../../../manifest/commands';
 import { quoted } from '../../../report/keyInput';
-import { nameText } from '../../../report/messageText';
-import { keysText, numberText } from '../../../report/numberText';
+import { keysText, nameText, numberText } from '../../../report/messageText';
 import { showError } from '../../shared/commandRegistry';
 import { etcdPrefixesOf } from '../../shared/connections/connection';
-import { showInformationMessage, showWarningMessage } from '../../shared/dialogs/dialogs';
-import { withCancellableProgress } from '../../shared/dialogs/progress';
+import { showInformationMessage, showWarningMessage, withCancellableProgress } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';
 import { askAndDelete } from '../../shared/writes/askAndDelete';
 import { clusterToChange, requireGeneration } from '../../shared/writes/clusterChanges';
@@ -126,9 +124,7 @@ async function offerDeletion(services: Services, { saved, write }: SavedObject):
   try {
     await askAndDelete(services, cluster, saved);
   } catch (error) {
-    if (!hasCode(error, 'key.conflict')) {
-      throw error;
-    }
+    throwUnless(error, 'key.conflict');
     void showInformationMessage(
       l10n.t('{0} was not deleted: it was changed or deleted after you saved it.', quoted(saved.key)),
     );

@@ -11,8 +11,7 @@ import { commands } from '../../../manifest/commands';
 import type { StartData } from '../../../protocol/contract';
 import { type SecretEntryView, type SecretView, secretData } from '../../../protocol/secretData';
 import { errorSentence } from '../../../report/errors/errorSentences';
-import { shortened } from '../../../report/messageText';
-import { numberText, textLanguage } from '../../../report/numberText';
+import { numberText, shortened, textLanguage } from '../../../report/messageText';
 import { quantityText } from '../../../report/quantityText';
 import { resumeConnection } from '../../shared/connections/resumeConnection';
 import { setStatusBarMessage } from '../../shared/dialogs/dialogs';
@@ -86,22 +85,20 @@ export class SecretPanel implements Disposable {
     );
     this.onDidDispose = this.panel.onDidDispose;
     this.panel.onDidDispose(() => this.dispose());
-    this.disposables.add(
+    this.disposables.addAll(
       keyChanges.event(({ connectionId, ...range }) => {
         if (connectionId === target.connectionId && isInRange(target.key, range)) {
           this.refreshIfVisible();
         }
       }),
-    );
-    this.disposables.add(
       connections.onDidChangeState(({ configuration, state }) => {
         if (configuration.id === target.connectionId && state.kind === 'connected' && this.problem !== undefined) {
           this.refreshIfVisible();
         }
         this.followIfVisible();
       }),
+      this.panel.onDidChangeVisibility(() => this.followIfVisible()),
     );
-    this.disposables.add(this.panel.onDidChangeVisibility(() => this.followIfVisible()));
     this.followIfVisible();
   }
 

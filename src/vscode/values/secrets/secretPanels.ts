@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { type Disposable, DisposableStore } from '../../../core/base/disposable';
+import { DisposableOwner } from '../../../core/base/disposable';
 import { EtcdscopeError } from '../../../core/base/errors';
 import type { Services } from '../../shared/services';
 import { givenTarget } from '../../shared/targets/commandTarget';
@@ -8,12 +8,13 @@ import { targetFromUri, uriFromKey } from '../../shared/targets/keyUri';
 import { SecretPanel } from './secretPanel';
 
 /** The tabs with decoded data, one per Secret and revision. */
-export class SecretPanels implements Disposable {
-  private readonly disposables = new DisposableStore();
+export class SecretPanels extends DisposableOwner {
   /** By the URI of the document. Each belongs to an open tab. */
   private readonly panels = new Map<string, SecretPanel>();
 
-  constructor(private readonly services: Services) {}
+  constructor(private readonly services: Services) {
+    super();
+  }
 
   /** Shows the decoded data of a Secret: that of an editor's title, or that of the active editor. */
   show(given: unknown): void {
@@ -37,10 +38,6 @@ export class SecretPanels implements Disposable {
     }
     this.open(target, tab);
     return true;
-  }
-
-  dispose(): void {
-    this.disposables.dispose();
   }
 
   private open({ connectionId, key, revision }: KeyTarget, restoredTab?: vscode.WebviewPanel): void {

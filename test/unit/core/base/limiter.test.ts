@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { setImmediate as turn } from 'node:timers/promises';
-import { hasCode } from '../../../../src/core/base/errors';
-import { Limiter, throwIfAborted } from '../../../../src/core/base/limiter';
+import { hasCode, throwIfAborted } from '../../../../src/core/base/errors';
+import { Limiter } from '../../../../src/core/base/limiter';
 
 interface Gate {
   readonly passed: Promise<void>;

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { UnusableAddress } from '../../../../core/etcd';
 import type { CheckMeasures, CheckOf, MemberFinding } from '../../../../core/health/healthReport';
-import { numberText, numberTexts } from '../../../../report/numberText';
+import { numberText, numberTexts } from '../../../../report/messageText';
 import { forceNewClusterAdvice, onlyEndpointAdvice, quorumText } from '../../../../report/quorumText';
 import type { TextsOf } from './checkText';
 import { failing, inspectMembers } from './operatorCommands';

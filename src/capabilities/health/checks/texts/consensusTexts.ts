@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { numberText } from '../../../../report/numberText';
+import { numberText } from '../../../../report/messageText';
 import type { TextsOf } from './checkText';
 import { quantityText } from './measureText';
 

@@ -1,6 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { nameText } from '../../../../report/messageText';
-import { numberText } from '../../../../report/numberText';
+import { nameText, numberText } from '../../../../report/messageText';
 import type { Cluster, TextsOf } from './checkText';
 
 /** Texts about differences between the members, and about their versions. */

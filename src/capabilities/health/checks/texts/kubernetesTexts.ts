@@ -1,6 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { nameText } from '../../../../report/messageText';
-import { numberText, numberTexts } from '../../../../report/numberText';
+import { nameText, numberText, numberTexts } from '../../../../report/messageText';
 import type { TextsOf } from './checkText';
 import { bytesText, quantityText, shareText } from './measureText';
 

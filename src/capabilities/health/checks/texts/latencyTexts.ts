@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { millisecondsText } from '../../../../report/durationText';
+import { millisecondsText } from '../../../../report/messageText';
 import type { TextsOf } from './checkText';
 import { quantityText } from './measureText';
 

@@ -1,7 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { Limit, Unit } from '../../../../core/health/healthReport';
-import { durationText, millisecondsText } from '../../../../report/durationText';
-import { numberText, textLanguage } from '../../../../report/numberText';
+import { durationText, millisecondsText, numberText, textLanguage } from '../../../../report/messageText';
 import * as quantity from '../../../../report/quantityText';
 
 /** Returns a value with its unit, rounded for readability: `12.4 ms`, `1.9 GiB`, `37 %`. */

@@ -1,6 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { millisecondsText } from '../../../../report/durationText';
-import { numberText } from '../../../../report/numberText';
+import { millisecondsText, numberText } from '../../../../report/messageText';
 import type { TextsOf } from './checkText';
 
 /** Texts about access, certificates and clocks. */

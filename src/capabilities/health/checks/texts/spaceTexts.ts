@@ -1,8 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { CheckMeasures, SpaceUse } from '../../../../core/health/healthReport';
-import { durationText } from '../../../../report/durationText';
 import { patient } from '../../../../report/etcdctlCommand';
-import { numberText } from '../../../../report/numberText';
+import { durationText, numberText } from '../../../../report/messageText';
 import type { CheckItem, Cluster, TextsOf } from './checkText';
 import { bytesText, quantityText, shareText } from './measureText';
 import { defragmentOneByOne, failing } from './operatorCommands';
