@@ -2,9 +2,8 @@
 import * as l10n from '@vscode/l10n';
 import type { KeyValue } from '../core/base/keyValue';
 import { type KeyspaceReader, readerAtRevision } from '../core/keyspace/keyspaceReader';
-import type { DescribedChange } from '../core/kubernetes';
 import { isEncryptedAtRest } from '../core/kubernetes/atRest/atRestNames';
-import { describeChange, describeDecryptedChange } from '../core/kubernetes/diff/describeChange';
+import { type DescribedChange, describeChange, describeDecryptedChange } from '../core/kubernetes/diff/describeChange';
 import type { EtcdPrefixes } from '../core/kubernetes/registryPath';
 import { field, type RunContext } from './capability';
 import { resolveRevision } from './history/resolveRevision';

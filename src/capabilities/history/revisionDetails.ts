@@ -5,8 +5,9 @@ import { decodeValue } from '../../core/kubernetes/decodeValue';
 import { describeChange, describeDecryptedChange } from '../../core/kubernetes/diff/describeChange';
 import { writeOrigin } from '../../core/kubernetes/diff/writeOrigin';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
+import type { ConnectionKey } from '../../report/connectionConfiguration';
 import type { AtRestValues } from '../encryption/atRest/atRestValues';
-import type { ConnectionKey, RevisionDetails, RevisionRow, SourcedRevision } from './revisionRow';
+import type { RevisionDetails, RevisionRow, SourcedRevision } from './revisionRow';
 
 /** Maximum number of rows with details. These are the newest rows, which users view most. */
 const maxRows = 100;

@@ -1,11 +1,7 @@
 import type { KeyRevision } from '../../core/keyspace/history/liveHistory';
 import type { TimeSpan } from '../../core/keyspace/history/revisionClock';
 import type { FieldChange, ValueChange, WriteOrigin } from '../../core/kubernetes/diff';
-
-export interface ConnectionKey {
-  readonly connectionId: string;
-  readonly key: Uint8Array;
-}
+import type { ConnectionKey } from '../../report/connectionConfiguration';
 
 /** What the value of a revision shows about its write. */
 export interface RevisionDetails {

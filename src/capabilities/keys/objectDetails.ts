@@ -1,8 +1,7 @@
-import type { JsonValue } from '../../core/kubernetes';
 import { isReadableAtRest } from '../../core/kubernetes/atRest/atRestLabel';
 import { corruptedObjectAt, looksCutOff } from '../../core/kubernetes/corruption';
 import { decodeValue, decodeValueMetadata } from '../../core/kubernetes/decodeValue';
-import { objectsAt, textAt } from '../../core/kubernetes/json';
+import { type JsonValue, objectsAt, textAt } from '../../core/kubernetes/json';
 import { describeRegistryKey, type EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import type { ConnectionKey } from '../../report/connectionConfiguration';
 import type { AtRestValues, OpenOptions } from '../encryption/atRest/atRestValues';

@@ -90,3 +90,19 @@ export function batchesOf<T>(items: readonly T[], { maxItems, maxSize, sizeOf }:
   }
   return batches;
 }
+
+/** Returns the runs of neighbors that have the same group. An item without a group is a run by itself. */
+export function runsOf<T>(items: readonly T[], groupOf: (item: T) => unknown): T[][] {
+  const runs: T[][] = [];
+  let last: unknown;
+  for (const item of items) {
+    const group = groupOf(item);
+    if (group !== undefined && group === last) {
+      runs.at(-1)?.push(item);
+    } else {
+      runs.push([item]);
+    }
+    last = group;
+  }
+  return runs;
+}

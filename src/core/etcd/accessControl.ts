@@ -3,7 +3,7 @@ import { EtcdscopeError, hasCode, throwUnless } from '../base/errors';
 import type { CallOptions, KeyRange } from '../base/keyValue';
 import type { Cluster } from './cluster';
 import { authStatusMethod } from './members/memberMessages';
-import { type KeyPermission, namesMethod, roleGetMethod, rootRole, userGetMethod } from './userPermissions';
+import { namesMethod, roleGetMethod, rootRole, userGetMethod } from './userPermissions';
 import { BinaryWriter, type Method, writeBytes, writeFlag, writeMessage, writeNumber, writeText } from './wire';
 
 export interface Access {

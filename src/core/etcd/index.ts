@@ -1,3 +1,4 @@
+export type { KeyPermission } from '../keyspace/readableKeyspace';
 export type { MemberCallOptions } from './abort';
 export type { Access, AccessStep } from './accessControl';
 export type { Credentials } from './authentication';
@@ -28,5 +29,5 @@ export type { SnapshotChunk, SnapshotStreamOptions } from './members/snapshotStr
 export { type EtcdOptions, openEtcd } from './openEtcd';
 export type { TlsOptions } from './tlsMaterial';
 export type { LocalAddress, Route, Transport } from './transport';
-export type { KeyPermission, UserPermissions } from './userPermissions';
+export type { UserPermissions } from './userPermissions';
 export type { WatchEvent, WatchOptions, WatchStateChange, WatchUpdate } from './watch/watchUpdate';

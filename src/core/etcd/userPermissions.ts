@@ -4,13 +4,7 @@
  */
 import { emptyBytes } from '../base/bytes';
 import { EtcdscopeError } from '../base/errors';
-import type { KeyRange } from '../base/keyValue';
 import { BinaryWriter, type Method, readBytesToKeep, readFields, readFieldsAndItems, writeText } from './wire';
-
-export interface KeyPermission extends KeyRange {
-  readonly canRead: boolean;
-  readonly canWrite: boolean;
-}
 
 export interface UserPermissions {
   readonly user: string;

@@ -1,13 +1,6 @@
 import { batchesOf } from '../base/collections';
 import type { CallOptions, KeyValue } from '../base/keyValue';
-import { type KeyspaceReader, maxKeyBytesTogether, maxRangesTogether } from './keyspaceReader';
-
-/** The keys that are read in one request. */
-const together = {
-  maxItems: maxRangesTogether,
-  maxSize: maxKeyBytesTogether,
-  sizeOf: ({ key }: KeyValue) => key.length,
-};
+import { type KeyspaceReader, keysTogether } from './keyspaceReader';
 
 /**
  * Returns keys that were read with `keysOnly` from a range, with their leases: since 3.7, etcd omits these (see `RangeRequest`). A key
@@ -23,7 +16,7 @@ export async function addLeases<Item extends KeyValue | undefined>(
   const unknown = keyValues.filter(keyValue => keyValue?.lease === 0n) as KeyValue[];
   const leases = new Map<KeyValue | undefined, bigint>();
   await Promise.all(
-    Array.from(batchesOf(unknown, together), async batch => {
+    Array.from(batchesOf(unknown, keysTogether), async batch => {
       const requests = batch.map(({ key }) => ({ key, revision, keysOnly: true }));
       const results = await reader.ranges(requests, { signal });
       for (const [index, keyValue] of batch.entries()) {

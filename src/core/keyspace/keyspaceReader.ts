@@ -1,3 +1,4 @@
+import type { BatchLimits } from '../base/collections';
 import type { CallOptions, KeyRange, KeyValue, RangeRequest, RangeResult } from '../base/keyValue';
 import type { RevisionClock } from './history/revisionClock';
 
@@ -142,3 +143,10 @@ export function readerAtRevision(reader: KeyspaceReader, revision: bigint): Keys
     },
   };
 }
+
+/** The limits of the keys that one call of `ranges` reads. */
+export const keysTogether: BatchLimits<{ readonly key: Uint8Array }> = {
+  maxItems: maxRangesTogether,
+  maxSize: maxKeyBytesTogether,
+  sizeOf: ({ key }) => key.length,
+};

@@ -1,5 +1,5 @@
 import { equalBytes } from '../base/bytes';
-import { type BatchLimits, batchesOf } from '../base/collections';
+import { type BatchLimits, batchesOf, runsOf } from '../base/collections';
 import { type EtcdscopeError, isEtcdscopeError, throwIfAborted } from '../base/errors';
 import type { KeyValue } from '../base/keyValue';
 import type { EtcdStore, GuardedWrite } from '../etcd';
@@ -197,18 +197,7 @@ function groupedBatches<T>(
   groupOf: (item: T) => unknown,
 ): (readonly T[])[] {
   const sizeOfAll = (group: readonly T[]) => group.reduce((sum, item) => sum + sizeOf(item), 0);
-  const groups: T[][] = [];
-  let last: unknown;
-  for (const item of items) {
-    const group = groupOf(item);
-    if (group !== undefined && group === last) {
-      groups.at(-1)?.push(item);
-    } else {
-      groups.push([item]);
-    }
-    last = group;
-  }
-  const fitting = groups.flatMap(group => batchesOf(group, { maxItems, maxSize, sizeOf }));
+  const fitting = runsOf(items, groupOf).flatMap(group => batchesOf(group, { maxItems, maxSize, sizeOf }));
   const batches: T[][] = [];
   let size = 0;
   for (const group of fitting) {

@@ -7,7 +7,7 @@ import { isRecord } from '../base/isRecord';
 import { type CallOptions, type KeyValue, nextKey, prefixRange } from '../base/keyValue';
 import { leftNotes, type Note, sharedFolder, writeNote } from '../base/workNotes';
 import type { EtcdStore, HistoryMark } from '../etcd';
-import { maxKeyBytesTogether, maxRangesTogether } from '../keyspace/keyspaceReader';
+import { keysTogether } from '../keyspace/keyspaceReader';
 import type { MoveRequest } from './moveKeys';
 
 type KeyState = Pick<KeyValue, 'key' | 'modRevision'>;
@@ -110,12 +110,6 @@ function isChange(content: unknown): content is InterruptedChange {
   );
 }
 
-/** The keys that are read together. */
-const together: BatchLimits<KeyState> = {
-  maxItems: maxRangesTogether,
-  maxSize: maxKeyBytesTogether,
-  sizeOf: ({ key }) => key.length,
-};
 /** The number of keys that are read at once below a prefix, and the maximum number of such pages. */
 const pageSize = 5000;
 const maxPages = 100;
@@ -136,7 +130,7 @@ export async function writtenKeys(
   options: CallOptions = {},
 ): Promise<WrittenKeys> {
   const written: Uint8Array[] = [];
-  for (const batch of batchesOf(keys, together)) {
+  for (const batch of batchesOf(keys, keysTogether)) {
     const states = await store.ranges(
       batch.map(({ key }) => ({ key, keysOnly: true })),
       options,

@@ -2,7 +2,7 @@ import { hexFromBytes } from '../base/bytes';
 import { batchesOf } from '../base/collections';
 import type { CallOptions, KeyValue } from '../base/keyValue';
 import type { EtcdStore } from '../etcd';
-import { type KeyspaceReader, maxKeyBytesTogether, maxRangesTogether } from '../keyspace/keyspaceReader';
+import { type KeyspaceReader, keysTogether } from '../keyspace/keyspaceReader';
 import type { AppliedChange } from './applyChanges';
 import { changePages, type LeftReason, type PagesOptions, type PagesReport, pagesBelow, pagesOf } from './changePages';
 import { type PlannedChange, withoutValue } from './changePlan';
@@ -132,13 +132,8 @@ async function currentStates(
   keyValues: readonly KeyValue[],
   options: CallOptions,
 ): Promise<Map<string, KeyValue>> {
-  const limits = {
-    maxItems: maxRangesTogether,
-    maxSize: maxKeyBytesTogether,
-    sizeOf: ({ key }: KeyValue) => key.length,
-  };
   const found = new Map<string, KeyValue>();
-  for (const part of batchesOf(keyValues, limits)) {
+  for (const part of batchesOf(keyValues, keysTogether)) {
     const results = await reader.ranges(
       part.map(({ key }) => ({ key, keysOnly: true })),
       options,

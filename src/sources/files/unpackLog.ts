@@ -2,8 +2,7 @@ import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { EtcdscopeError } from '../../core/base/errors';
 import { makeOwnFolder } from '../../core/base/ownNames';
-import type { JobOptions } from '../../core/snapshot';
-import { runInThread } from '../../core/snapshot/jobs/runJob';
+import { type JobOptions, runInThread } from '../../core/snapshot/jobs/runJob';
 import { type UnpackedSnapshot, unpackedAt } from './unpackSnapshot';
 
 /**

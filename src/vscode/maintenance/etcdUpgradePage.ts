@@ -12,9 +12,12 @@ import { EtcdscopeError, hasCode } from '../../core/base/errors';
 import { readRegularFile } from '../../core/base/regularFile';
 import type { ClusterFacts } from '../../core/health/healthFacts';
 import { collectMembers } from '../../core/health/members/collectMembers';
-import type { MemberConfiguration, MemberRecords } from '../../core/operations';
-import { clusterRelease, upgradeTargets } from '../../core/operations/etcdUpgrade/checkEtcdUpgrade';
-import { readMemberRecords } from '../../core/operations/etcdUpgrade/memberRecords';
+import {
+  clusterRelease,
+  type MemberConfiguration,
+  upgradeTargets,
+} from '../../core/operations/etcdUpgrade/checkEtcdUpgrade';
+import { type MemberRecords, readMemberRecords } from '../../core/operations/etcdUpgrade/memberRecords';
 import { commandOfAction } from '../../manifest/commands';
 import { shortened } from '../../report/messageText';
 import { temporaryFolder } from '../../sources/files/temporaryFolder';

@@ -40,3 +40,6 @@ export interface Selection {
   /** Selects the row that has the focus, unless it is one of several selected ones, and returns what is selected then. */
   focused?: () => Promise<readonly ConnectionTarget[]>;
 }
+
+/** The storage of an extension that VS Code keeps across windows. */
+export type Memory = Pick<vscode.Memento, 'get' | 'update'>;

@@ -1,4 +1,4 @@
-import type { Memory } from './saving/saveWarning';
+import type { Memory } from '../shared/services';
 
 /** Remembers that an explanation was displayed; without a memory, for this window only. */
 export class OnceNotice {

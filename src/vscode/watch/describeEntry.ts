@@ -1,9 +1,8 @@
 import type { OpenedValue, OpenOptions } from '../../capabilities/encryption/atRest/atRestValues';
 import { hasCode, isEtcdscopeError } from '../../core/base/errors';
-import type { describeDecryptedChange } from '../../core/kubernetes';
 import { isEncryptedAtRest } from '../../core/kubernetes/atRest/atRestNames';
 import type { DescribedChange, WriteOrigin } from '../../core/kubernetes/diff';
-import { describeChange } from '../../core/kubernetes/diff/describeChange';
+import { describeChange, type describeDecryptedChange } from '../../core/kubernetes/diff/describeChange';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import type { EventEntry } from './listEntry';
 

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
-import { type Memory, VerdictMemory } from '../../../src/vscode/encryption/audit/verdictMemory';
+import { VerdictMemory } from '../../../src/vscode/encryption/audit/verdictMemory';
+import { type Memory } from '../../../src/vscode/shared/services';
 
 const verdict = {
   level: 'bad',

@@ -1,8 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { EtcdStore } from '../../../core/etcd';
 import { collectFacts } from '../../../core/health/collectFacts';
-import type { FreeSpaceOptions, FreeSpacePlan } from '../../../core/operations';
-import { planFreeSpace } from '../../../core/operations/planFreeSpace';
+import { type FreeSpaceOptions, type FreeSpacePlan, planFreeSpace } from '../../../core/operations/planFreeSpace';
 import { field, inputOf } from '../../capability';
 import { changeOfPlan, type MadePlan, type OperationTexts, planCapability } from './changeOfPlan';
 import { freeSpaceView, isAlarmOnly } from './freeSpaceView';

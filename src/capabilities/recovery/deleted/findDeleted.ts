@@ -8,6 +8,7 @@ import {
   deletedKeys,
   keysDeletedLater,
 } from '../../../core/keyspace/history/deletedKeys';
+import type { TimeSpan } from '../../../core/keyspace/history/revisionClock';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { limitedReader } from '../../../core/keyspace/limitedReader';
 import { isReadable } from '../../../core/keyspace/readableKeyspace';
@@ -17,7 +18,6 @@ import { prefixesOfSources } from '../../knownRegistries';
 import type { Source } from '../../source';
 import { readableOnBoth } from '../compare/compareSources';
 import type { ListedDifference } from '../compare/differenceList';
-import type { TimeSpan } from '../logActivity/logActivity';
 
 export interface FindDeletedOptions extends CallOptions {
   /** The keyspace in which the keys are missing: the cluster to which a file belongs. Defaults to the source itself. */

@@ -2,6 +2,7 @@ import { emptyBytes } from '../../../core/base/bytes';
 import type { CallOptions } from '../../../core/base/keyValue';
 import { type Delimiters, parentOf } from '../../../core/keyspace/delimiters';
 import type { Deletion } from '../../../core/keyspace/history/deletedKeys';
+import type { TimeSpan } from '../../../core/keyspace/history/revisionClock';
 import { isShortLived } from '../../../core/kubernetes/registryObjects';
 import { describeRegistryKey, type EtcdPrefixes, resourceNameOf } from '../../../core/kubernetes/registryPath';
 import type { SnapshotStore, WriteAheadLog } from '../../../core/snapshot';
@@ -11,12 +12,6 @@ import { type KnownTime, readKnownTimes } from './knownTimes';
 export interface RevisionSpan {
   readonly from: bigint;
   readonly to: bigint;
-}
-
-/** Milliseconds since 1970. */
-export interface TimeSpan {
-  readonly from: number;
-  readonly to: number;
 }
 
 /** A bar of the timeline. */

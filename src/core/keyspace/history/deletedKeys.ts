@@ -1,9 +1,9 @@
 import { emptyBytes } from '../../base/bytes';
-import { type BatchLimits, batchesOf } from '../../base/collections';
+import { batchesOf } from '../../base/collections';
 import { throwIfAborted } from '../../base/errors';
 import { type CallOptions, type KeyRange, nextKey } from '../../base/keyValue';
 import { type CompareOptions, compareKeyspaces, differenceOf, type KeyDifference } from '../compare/compareKeyspaces';
-import { type KeyspaceReader, maxKeyBytesTogether } from '../keyspaceReader';
+import { type KeyspaceReader, keysTogether } from '../keyspaceReader';
 import { readPastKeys } from '../readKey';
 
 /** The last deletion of a key. The key can exist again. */
@@ -46,13 +46,6 @@ export interface DeletedKey extends KeyDifference {
   readonly isRemnant?: boolean;
 }
 
-/** The keys to read together, without values. */
-const together: BatchLimits<Deletion> = {
-  maxItems: 128,
-  maxSize: maxKeyBytesTogether,
-  sizeOf: ({ key }) => key.length,
-};
-
 export interface DeletedKeysOptions extends CallOptions {
   /** The keyspace in which the keys are missing, if it is not that of the deletions: the cluster to which a file belongs. */
   readonly current?: KeyspaceReader;
@@ -64,7 +57,7 @@ export async function* deletedKeys(
   deletions: readonly Deletion[],
   { signal, current: now = reader }: DeletedKeysOptions = {},
 ): AsyncGenerator<DeletedKey, void, undefined> {
-  for (const part of batchesOf(deletions, together)) {
+  for (const part of batchesOf(deletions, keysTogether)) {
     throwIfAborted(signal);
     const requests = part.map(({ key }) => ({ key, countOnly: true }));
     // A key that a file has again at its end has a later value than this deletion: see `keysDeletedLater`.

@@ -3,7 +3,7 @@
  * deleted by the garbage collector; written after it, its controller would create new ones at once: claims with empty volumes, Secrets with
  * new passwords. So those that do not fit are written without their owners first. The report says which of them have stayed so.
  */
-import { batchesOf } from '../../base/collections';
+import { batchesOf, runsOf } from '../../base/collections';
 import type { EtcdStore } from '../../etcd';
 import { decodeValue, isEditError, isJsonObject, renderJson } from '../../kubernetes';
 import { objectAt } from '../../kubernetes/json';
@@ -68,19 +68,8 @@ interface Section {
 
 function sectionsOf({ changes, groupOf = () => undefined }: ChangePlan): readonly Section[] {
   const limits = transactionLimits(changes);
-  const groups: PlannedChange[][] = [];
-  let last: unknown;
-  for (const change of changes) {
-    const group = groupOf(change);
-    if (group !== undefined && group === last) {
-      groups.at(-1)?.push(change);
-    } else {
-      groups.push([change]);
-    }
-    last = group;
-  }
   const sections: Section[] = [];
-  for (const group of groups) {
+  for (const group of runsOf(changes, groupOf)) {
     const isLarge = group.length > 1 && batchesOf(group, limits).length > 1;
     const section = sections.at(-1);
     if (isLarge || !section || section.isLarge) {

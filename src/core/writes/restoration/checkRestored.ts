@@ -4,12 +4,12 @@
  */
 
 import { emptyBytes } from '../../base/bytes';
-import { type BatchLimits, batchesOf } from '../../base/collections';
+import { batchesOf } from '../../base/collections';
 import { type EtcdscopeError, isEtcdscopeError, throwIfAborted } from '../../base/errors';
 import type { CallOptions, KeyValue } from '../../base/keyValue';
 import { yieldIfDue } from '../../base/yieldIfDue';
 import type { EtcdStore } from '../../etcd';
-import { type KeyspaceReader, maxKeyBytesTogether } from '../../keyspace/keyspaceReader';
+import { type KeyspaceReader, keysTogether } from '../../keyspace/keyspaceReader';
 import { keyText } from '../../keyspace/keyText';
 import { readPastKeys } from '../../keyspace/readKey';
 import { decodeValue, isJsonObject } from '../../kubernetes';
@@ -64,13 +64,6 @@ const shortLived: ReadonlySet<string> = new Set([
   'endpoints',
   'endpointslices',
 ]);
-
-/** The keys that are read together, without values. */
-const together: BatchLimits<{ readonly key: Uint8Array }> = {
-  maxItems: 128,
-  maxSize: maxKeyBytesTogether,
-  sizeOf: ({ key }) => key.length,
-};
 
 /** The maximum number of losses to explain. Whatever deletes more than these usually has one cause. */
 const maxExplained = 500;
@@ -132,7 +125,7 @@ export async function checkRestored(
   const kept: Uint8Array[] = [];
   const lost: ChangedKey[] = [];
   try {
-    for (const part of batchesOf(restored, together)) {
+    for (const part of batchesOf(restored, keysTogether)) {
       throwIfAborted(options.signal);
       const { unchanged, changed } = await readAgain(store, part, options);
       const judged = await withProblems(store, changed, options);
@@ -281,7 +274,7 @@ async function lastRevisions(
   { signal }: CallOptions = {},
 ): Promise<readonly bigint[]> {
   const found: bigint[] = [];
-  for (const part of batchesOf(keys, together)) {
+  for (const part of batchesOf(keys, keysTogether)) {
     const spans = part.map(key => ({ key, from: key.from, to: key.to }));
     for (let open = spans; open.length > 0; ) {
       open = open.filter(({ from, to }) => to - from > 1n);

@@ -1,8 +1,7 @@
 /** Finds out what will not be as it was when deleted Kubernetes objects return. */
 import type { CallOptions } from '../../base/keyValue';
 import { keyText } from '../../keyspace/keyText';
-import type { JsonObject } from '../../kubernetes';
-import { objectAt, objectsAt } from '../../kubernetes/json';
+import { type JsonObject, objectAt, objectsAt } from '../../kubernetes/json';
 import { placeOfStoredKey } from '../../kubernetes/registryObjects';
 import { type AddressConflict, addressesOf, findConflicts } from './addresses';
 import { type ClaimedVolumes, claimFacts, findReclaimed, findVolumes, volumeFacts } from './claimedVolumes';

@@ -1,14 +1,11 @@
-import type * as vscode from 'vscode';
 import { type SavedVerdict } from '../../../capabilities/encryption';
 import { memoryKeys } from '../../../manifest/ids';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import type { Level } from '../../../report/verdict';
+import type { Memory } from '../../shared/services';
 
 /** The maximum number of figures to keep. Clusters have about a hundred resources. */
 const maxFigures = 500;
-
-/** The storage that VS Code keeps for an extension between windows. */
-export type Memory = Pick<vscode.Memento, 'get' | 'update'>;
 
 /** The maximum number of connections. The one with the oldest audit is dropped first. */
 const maxKept = 100;

@@ -2,7 +2,6 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type Story, type StoryInput, whatChangedCapability, whatChangedView } from '../../../capabilities/history';
 import { emptyBytes } from '../../../core/base/bytes';
-import { EtcdscopeError } from '../../../core/base/errors';
 import { prefixRange } from '../../../core/base/keyValue';
 import type { StoryLine, StoryWrite } from '../../../core/inspection/whatChanged/changeStory';
 import { keyText } from '../../../core/keyspace/keyText';
@@ -18,6 +17,7 @@ import { withCancellableProgress } from '../../shared/dialogs/dialogs';
 import type { ReportKind } from '../../shared/panels/reportTabs';
 import type { Services } from '../../shared/services';
 import { missingUri, uriFromKey } from '../../shared/targets/keyUri';
+import { requireGeneration } from '../../shared/writes/clusterChanges';
 import { askFilter, askSpan } from './whatChangedQuestions';
 
 interface ShownStory {
@@ -151,9 +151,7 @@ async function openWrite(
   { input: { from }, story, generation }: ShownStory,
   { key, revision, action }: StoryWrite,
 ): Promise<void> {
-  if (connections.find(connectionId)?.generation !== generation) {
-    throw new EtcdscopeError('cluster.replaced', { connectionId });
-  }
+  requireGeneration(connections, connectionId, generation);
   const side = async (id: string, at: bigint, exists: boolean) => {
     // This read fails if the revision has been compacted since, which a diff editor would not report.
     await (await connections.reader(id)).range({ key, revision: at, keysOnly: true });

@@ -47,14 +47,8 @@ export class DifferencesView extends DisposableOwner implements vscode.TreeDataP
 
   constructor(private readonly connections: Connections) {
     super();
-    this.view = this.disposables.add(
-      vscode.window.createTreeView(views.differences, {
-        treeDataProvider: this,
-        showCollapseAll: true,
-        canSelectMany: true,
-        ...keepsFocus,
-      }),
-    );
+    const options = { treeDataProvider: this, showCollapseAll: true, canSelectMany: true, ...keepsFocus };
+    this.view = this.disposables.add(vscode.window.createTreeView(views.differences, options));
   }
 
   get selection(): readonly DifferenceTreeNode[] {

@@ -48,14 +48,8 @@ export class ResultsView extends DisposableOwner implements vscode.TreeDataProvi
 
   constructor(readonly connections: Connections) {
     super();
-    this.view = this.disposables.add(
-      vscode.window.createTreeView(views.search, {
-        treeDataProvider: this,
-        showCollapseAll: true,
-        canSelectMany: true,
-        ...keepsFocus,
-      }),
-    );
+    const options = { treeDataProvider: this, showCollapseAll: true, canSelectMany: true, ...keepsFocus };
+    this.view = this.disposables.add(vscode.window.createTreeView(views.search, options));
   }
 
   get tree(): Selection<ResultNode> {

@@ -13,11 +13,10 @@ import { type Disposable, DisposableStore } from '../../../core/base/disposable'
 import { Emitter } from '../../../core/base/emitter';
 import { hasCode } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';
-import type { JsonValue } from '../../../core/kubernetes';
 import { fieldHistory, isCurrentField, storedPathOf } from '../../../core/kubernetes/blame/fieldHistory';
 import { type FieldLine, fieldLines } from '../../../core/kubernetes/blame/fieldLines';
 import { valueOfNode } from '../../../core/kubernetes/encode/textNode';
-import { fieldAt } from '../../../core/kubernetes/json';
+import { fieldAt, type JsonValue } from '../../../core/kubernetes/json';
 import { readNodesInThread } from '../../../core/kubernetes/thread';
 import { otherFiles } from '../../shared/connections/connectedSource';
 import type { Services } from '../../shared/services';

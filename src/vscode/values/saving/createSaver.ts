@@ -11,7 +11,7 @@ import { shortened } from '../../../report/messageText';
 import { connectedSource } from '../../shared/connections/connectedSource';
 import type { Connections } from '../../shared/connections/connection';
 import { showWarningMessage } from '../../shared/dialogs/dialogs';
-import type { Services } from '../../shared/services';
+import type { Memory, Services } from '../../shared/services';
 import type { KeyTarget } from '../../shared/targets/keyTarget';
 import { loadMessageType } from '../../shared/values/messageTypes';
 import { toEncoding } from '../../shared/values/textEncoding';
@@ -20,7 +20,7 @@ import { createAskToReplace } from './askToReplace';
 import { EncryptionChooser } from './chooseEncryption';
 import { DocumentSaver } from './documentSaver';
 import { connectionLineOf } from './saveLines';
-import { type Memory, SaveWarning } from './saveWarning';
+import { SaveWarning } from './saveWarning';
 
 /** Creates the saver of this window with its questions to the user. */
 export function createSaver({ atRest, connections, log }: Services, memory: Memory | undefined): DocumentSaver {

@@ -1,14 +1,11 @@
 import * as l10n from '@vscode/l10n';
-import type * as vscode from 'vscode';
 import type { Remark } from '../../../capabilities/values/reviewWrite';
 import { EtcdscopeError } from '../../../core/base/errors';
 import { type Connections, etcdPrefixesOf } from '../../shared/connections/connection';
 import { showWarningMessage } from '../../shared/dialogs/dialogs';
+import type { Memory } from '../../shared/services';
 import type { KeyTarget } from '../../shared/targets/keyTarget';
 import { bypassLines, connectionLineOf } from './saveLines';
-
-/** The storage of an extension that VS Code keeps across windows. */
-export type Memory = Pick<vscode.Memento, 'get' | 'update'>;
 
 const memoryKey = 'savesPastApiServer';
 /** Maximum number of connections. The user is asked again about one that is evicted. */
