@@ -82,11 +82,7 @@ const commonJsNames =
  */
 const extension = {
   ...bundle,
-  entryPoints: {
-    extension: 'src/extension.ts',
-    etcdscope: 'src/etcdscope.ts',
-    folderGuard: 'src/folderGuard.ts',
-  },
+  entryPoints: { extension: 'src/extension.ts', etcdscope: 'src/etcdscope.ts', folderGuard: 'src/folderGuard.ts' },
   format: 'esm',
   splitting: true,
   outdir: 'dist',

@@ -37,9 +37,7 @@ const {
   onError: problem.show,
 });
 
-const heading = createHeading({
-  continue: () => host.post('continue'),
-});
+const heading = createHeading({ continue: () => host.post('continue') });
 const toolbar = createToolbar({
   filter: filter => host.post('filter', filter),
   pause: () => host.post('pause'),
@@ -112,10 +110,7 @@ function drawPin({ id, key, count, latest }: PinView): HTMLElement {
   setCutText(name, key);
   return element(
     'li',
-    {
-      class: `pin ${event ? `change-${event.change}` : ''}`,
-      attributes: { 'data-vscode-context': menuContext(id) },
-    },
+    { class: `pin ${event ? `change-${event.change}` : ''}`, attributes: { 'data-vscode-context': menuContext(id) } },
     icon(icons.pin),
     name,
     element('span', { class: 'pin-what', text: what, title: what }),

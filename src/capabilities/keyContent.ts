@@ -49,9 +49,7 @@ export async function describeWrite(
   etcdPrefixes: EtcdPrefixes,
   context: RunContext,
 ): Promise<DescribedChange> {
-  const stored = describing(context)({ key, before, after }, etcdPrefixes, {
-    most: maxFields,
-  });
+  const stored = describing(context)({ key, before, after }, etcdPrefixes, { most: maxFields });
   const [old, current] = await Promise.all(
     [before, after].map(value => (value && isEncryptedAtRest(value) ? context.decrypt?.({ key, value }) : undefined)),
   );

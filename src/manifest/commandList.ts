@@ -495,10 +495,7 @@ export const commandList = {
       inConnection('1_open@1', is('connection snapshot connected')),
     ],
   },
-  saveSnapshot: {
-    title: 'Save Snapshot…',
-    menus: [keyspace.row('4_audit@3', is('connected'), is('live'), notKine)],
-  },
+  saveSnapshot: { title: 'Save Snapshot…', menus: [keyspace.row('4_audit@3', is('connected'), is('live'), notKine)] },
   openLog: {
     title: 'Open Write-Ahead Log…',
     menus: [
@@ -672,15 +669,9 @@ export const commandList = {
     palette: [hasSnapshots],
     menus: [keyspace.row('4_audit@4', is('connection snapshot'), not(is('log')))],
   },
-  freeSpace: {
-    title: 'Free Space…',
-    menus: [inCheck('4_maintain@1', is('connection live'), notKine)],
-  },
+  freeSpace: { title: 'Free Space…', menus: [inCheck('4_maintain@1', is('connection live'), notKine)] },
   compact: { title: 'Compact…', palette: [hasConnections] },
-  defragment: {
-    title: 'Defragment…',
-    menus: [member('1_keep@1', 'memberRole =~ /leader|follower/')],
-  },
+  defragment: { title: 'Defragment…', menus: [member('1_keep@1', 'memberRole =~ /leader|follower/')] },
   moveLeader: {
     title: 'Move Leader…',
     palette: [hasConnections],
@@ -705,11 +696,7 @@ export const commandList = {
       editorTab('2_files@3', isKeyDocument),
     ],
   },
-  showBlame: {
-    title: 'Show Blame',
-    palette: [isKeyDocument],
-    menus: [editorTitle('1_open@5', isKeyDocument)],
-  },
+  showBlame: { title: 'Show Blame', palette: [isKeyDocument], menus: [editorTitle('1_open@5', isKeyDocument)] },
   compareField: { title: 'Compare', palette: false },
   restoreField: { title: 'Restore This Field', palette: false },
   refreshHistory: { title: 'Refresh', icon: 'refresh', palette: false, menus: [history.title('navigation@1')] },

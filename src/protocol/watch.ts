@@ -166,9 +166,7 @@ const byId = record({ id: count });
 
 export const watch = contract({
   toHost: {
-    requests: {
-      details: { params: byId, result: unchecked<{ readonly details?: DetailsView }>() },
-    },
+    requests: { details: { params: byId, result: unchecked<{ readonly details?: DetailsView }>() } },
     events: {
       ready: nothing,
       /** The visible rows: the newest ones, or those from a number on. */

@@ -110,9 +110,7 @@ const units = [
   ['minute', minute],
 ] as const;
 
-/**
- * Returns a text such as "5 minutes" or "5m", without smaller units. Clocks can differ, so a negative age is 0.
- */
+/** Returns a text such as "5 minutes" or "5m", without smaller units. Clocks can differ, so a negative age is 0. */
 export function durationText(milliseconds: number, unitDisplay: 'narrow' | 'long' = 'long'): string {
   const [unit, length] = units.find(([, size]) => milliseconds >= 2 * size) ?? ['second', 1000];
   const count = Math.max(0, Math.floor(milliseconds / length));

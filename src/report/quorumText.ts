@@ -59,9 +59,7 @@ export function onlyEndpointAdvice(): string {
   return l10n.t('The cluster may still be healthy. Add the endpoints of its other members to this connection.');
 }
 
-/**
- * Returns the remedy for a single member that has lost its quorum to a second member that was added but never started. Backticks mark code.
- */
+/** Returns the remedy for a single member that has lost its quorum to a second member that was added but never started. Backticks mark code. */
 export function forceNewClusterAdvice(): string {
   return l10n.t(
     'Stop the member that has the data, copy its data directory, and start it once with `--force-new-cluster`: it keeps its keys, and is the only member again. Remove the flag afterwards. Never do this if the other member has run.',

@@ -232,11 +232,7 @@ export const workOnTexts: readonly HostileWork<string>[] = [
     run: text => readMemberMetrics(Buffer.from(`etcd_network_active_peers{Remote="${text}"} 1\n`), 0),
   },
   { name: 'value of a metric', run: text => readMemberMetrics(Buffer.from(`process_open_fds ${text}\n`), 0) },
-  {
-    name: 'encryption configuration',
-    limit: refused,
-    run: text => attempt(() => parseEncryptionConfiguration(text)),
-  },
+  { name: 'encryption configuration', limit: refused, run: text => attempt(() => parseEncryptionConfiguration(text)) },
   {
     name: 'timeout in an encryption configuration',
     limit: refused,
@@ -263,18 +259,11 @@ export const workOnTexts: readonly HostileWork<string>[] = [
     name: 'the flags in a manifest of etcd',
     run: text => refusedFlags(text, { from: '3.6', to: '3.7', isDowngrade: false }),
   },
-  {
-    name: 'Markdown',
-    limit: cut,
-    run: text => [markdownText(text), markdownCode(text), markdownCodeBlock([text])],
-  },
+  { name: 'Markdown', limit: cut, run: text => [markdownText(text), markdownCode(text), markdownCodeBlock([text])] },
 ];
 
 export const workOnValues: readonly HostileWork<Uint8Array>[] = [
-  {
-    name: 'document',
-    run: value => identityMismatches(key, decodeValue(key, value), registryPrefixes),
-  },
+  { name: 'document', run: value => identityMismatches(key, decodeValue(key, value), registryPrefixes) },
   {
     name: 'document, rendered',
     limit: rendered,
@@ -311,10 +300,7 @@ export const workOnValues: readonly HostileWork<Uint8Array>[] = [
     name: 'change',
     run: value => describeChange({ key, before: value, after: value.subarray(0, value.length - 1) }, registryPrefixes),
   },
-  {
-    name: 'entry of a write-ahead log',
-    run: value => new RequestReader(Buffer.from(value)).read(0, value.length),
-  },
+  { name: 'entry of a write-ahead log', run: value => new RequestReader(Buffer.from(value)).read(0, value.length) },
   { name: 'incremental backup', run: value => [...eventsIn(Buffer.from(value))] },
   { name: 'raw bytes', run: value => labelledPlaintext(value, decodeValue(emptyBytes, value)) },
 ];

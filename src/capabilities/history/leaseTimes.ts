@@ -72,11 +72,9 @@ async function leasesAt(
   options: CallOptions,
 ): Promise<readonly RenewedLease[]> {
   const registries = await knownRegistries(reader).catch(() => registryPrefixes);
-  const ranges = registries.slice(0, maxRegistries).map(prefix => ({
-    ...prefixRange(bytesFromText(`${prefix}/leases/`)),
-    limit: maxLeases,
-    revision,
-  }));
+  const ranges = registries
+    .slice(0, maxRegistries)
+    .map(prefix => ({ ...prefixRange(bytesFromText(`${prefix}/leases/`)), limit: maxLeases, revision }));
   const results = await reader.ranges(ranges, options);
   const latest = Date.now() + maxAhead;
   return results

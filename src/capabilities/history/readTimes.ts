@@ -3,9 +3,7 @@ import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { type RevisionRow, recordedTime } from './revisionRow';
 import { timeOfRevision } from './revisionTimes';
 
-/**
- * The maximum number of rows whose times are searched, beginning with the newest. In a Kubernetes cluster, each search can read its Leases.
- */
+/** The maximum number of rows whose times are searched, beginning with the newest. In a Kubernetes cluster, each search can read its Leases. */
 const maxRows = 20;
 
 /**

@@ -3,9 +3,7 @@ import type { MessageType } from '../../core/kubernetes/messages/messageType';
 import { describeRegistryKey, type EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { isHelmConfigMap } from '../../core/kubernetes/secrets/secretContent';
 
-/**
- * Maximum size of a value that is shown completely, in bytes. Editors are slow with larger ones; etcd accepts 1.5 MiB by default.
- */
+/** Maximum size of a value that is shown completely, in bytes. Editors are slow with larger ones; etcd accepts 1.5 MiB by default. */
 export const maxShown = 8 * 1024 * 1024;
 
 /** How a value that is not text is written as text: a Kubernetes object, or any other value. */

@@ -48,9 +48,7 @@ export interface DocumentText {
    * intend.
    */
   readonly isFromEditor?: boolean;
-  /**
-   * True if a different client wrote the value since the text was rendered. It may be a different object, whose uid is then kept.
-   */
+  /** True if a different client wrote the value since the text was rendered. It may be a different object, whose uid is then kept. */
   readonly isConflict?: boolean;
   /** True if the user wants to write a configuration file that is not valid. */
   readonly mayBeBroken?: boolean;

@@ -80,9 +80,7 @@ function lastChange(stored: string, edited: string, start: LineStart): LineStart
   return isStart ? { stored: a, edited: b } : { stored: endOfSame, edited: endOfSameEdited };
 }
 
-/**
- * Returns true if the characters are equal and not part of a line ending. This avoids calling `lineEndAt` for most characters.
- */
+/** Returns true if the characters are equal and not part of a line ending. This avoids calling `lineEndAt` for most characters. */
 function isSameWithinLine(stored: string, a: number, edited: string, b: number): boolean {
   const code = stored.charCodeAt(a);
   return code === edited.charCodeAt(b) && code !== 0x0a && code !== 0x0d;

@@ -175,10 +175,7 @@ async function encoded(
     before && !decodeContent(key, content, etcdPrefixes).layers
       ? decodeContent(key, before.value, etcdPrefixes).layers
       : undefined;
-  return {
-    plaintext: await encodeDocument({ target, content, layers }, before?.value, etcdPrefixes),
-    layers,
-  };
+  return { plaintext: await encodeDocument({ target, content, layers }, before?.value, etcdPrefixes), layers };
 }
 
 /** Maximum number of problems that are named. */

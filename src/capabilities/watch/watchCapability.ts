@@ -131,10 +131,7 @@ export const watchCapability: Capability<'cluster', Input, Watched> = {
   report: watchedReport,
   formats: [{ ending: 'json', description: l10n.t('the writes, with their changed fields'), write: jsonText }],
   preferredStream: 'text',
-  streams: {
-    text: streamOf(write => `${cellsOf(write).join('\t').trimEnd()}\n`),
-    jsonl: streamOf(jsonLine),
-  },
+  streams: { text: streamOf(write => `${cellsOf(write).join('\t').trimEnd()}\n`), jsonl: streamOf(jsonLine) },
 };
 
 function cellsOf({ type, key, revision, change, kind, origin }: Write): readonly string[] {

@@ -67,12 +67,7 @@ function parseEndpoint(text: string, hasTls: boolean): Endpoint {
     throw invalid('port', text);
   }
   const host = (match[2] ?? '').toLowerCase();
-  return {
-    url: `${scheme}://${host}:${port}`,
-    isSecure: scheme === 'https',
-    host: host.replace(/^\[|\]$/g, ''),
-    port,
-  };
+  return { url: `${scheme}://${host}:${port}`, isSecure: scheme === 'https', host: host.replace(/^\[|\]$/g, ''), port };
 }
 
 function invalid(reason: string, endpoint?: string): EtcdscopeError {

@@ -19,9 +19,7 @@ const dialMilliseconds = 1000;
  */
 const proofMilliseconds = 500;
 
-/**
- * The order in which calls try the members: first the one that responded last, and at the end learners and those that did not respond.
- */
+/** The order in which calls try the members: first the one that responded last, and at the end learners and those that did not respond. */
 export class MemberOrder {
   private order: readonly MemberChannel[];
   private proof: { readonly member: MemberChannel; readonly time: number } | undefined;

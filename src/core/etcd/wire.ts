@@ -132,9 +132,7 @@ export function readBytesToKeep(reader: BinaryReader): Uint8Array {
   return view.length * 2 > view.buffer.byteLength ? view : view.slice();
 }
 
-/**
- * The maximum size of a name, an address or a sentence, in bytes. The longest valid ones are addresses with a DNS name of 253.
- */
+/** The maximum size of a name, an address or a sentence, in bytes. The longest valid ones are addresses with a DNS name of 253. */
 const maxTextBytes = 500;
 
 /** Reads text from a server that is displayed to users. Truncates it if it is longer than any valid text. */

@@ -59,12 +59,7 @@ export async function collectFacts(store: EtcdStore, options: CollectFactsOption
   const deadline = new Deadline(deadlineMilliseconds);
   const chosen = new FirstOne<ReachedMember>();
   const standings = new FirstOne<readonly MemberStanding[]>();
-  const probing = new MemberProbing({
-    access: store.memberAccess,
-    deadline,
-    signal,
-    onMember,
-  });
+  const probing = new MemberProbing({ access: store.memberAccess, deadline, signal, onMember });
   const sample = (endpoint: string) => {
     const reader = store.memberAccess.reader(endpoint, () => ({ timeoutMilliseconds: deadline.left, signal }));
     return sampleKeyspace(reader, deadline, signal, isLight ? maxLightBytes : undefined);

@@ -199,11 +199,7 @@ export interface KubernetesFacts {
   readonly resources: readonly ResourceFacts[];
   /** Whether every resource was counted and sampled; false if a limit was reached before. */
   readonly isComplete: boolean;
-  readonly secrets: {
-    readonly count: number;
-    readonly sampled: number;
-    readonly plaintext: number;
-  };
+  readonly secrets: { readonly count: number; readonly sampled: number; readonly plaintext: number };
   /** Whether any sampled object is encrypted, of whichever resource. Then the API servers have an EncryptionConfiguration. */
   readonly hasEncrypted: boolean;
   /** Set if the search for API servers ended early, so that there can be objects of further ones. */

@@ -33,9 +33,7 @@ export interface LevelPage {
 const defaultLimit = 500;
 const maxChildren = 10_000;
 
-/**
- * The maximum number of attempts to list a page if its revision is compacted during each. After that, something else is wrong.
- */
+/** The maximum number of attempts to list a page if its revision is compacted during each. After that, something else is wrong. */
 const maxAttempts = 3;
 
 /**

@@ -62,10 +62,7 @@ export async function findLocks(
 ): Promise<Locks> {
   const locks = new Map<string, KeyValue[]>();
   let bytes = 0;
-  for await (const { keyValues, walked, total } of walkValues(reader, [prefix], {
-    ...options,
-    keysOnly: true,
-  })) {
+  for await (const { keyValues, walked, total } of walkValues(reader, [prefix], { ...options, keysOnly: true })) {
     const candidates = keyValues.filter(
       ({ key }) => leaseEnding.test(textOf(key.subarray(-maxEndingLength))) || isSingle(key),
     );

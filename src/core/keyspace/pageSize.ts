@@ -1,9 +1,7 @@
 /** The target size of all values of a page, in bytes. A busy etcd server hardly notices a request of this size. */
 const wantedBytes = 2 * 1024 * 1024;
 const firstLimit = 64;
-/**
- * The maximum number of keys of a page. etcd accepts values of up to 1.5 MiB, so no limit on keys can fully prevent huge pages.
- */
+/** The maximum number of keys of a page. etcd accepts values of up to 1.5 MiB, so no limit on keys can fully prevent huge pages. */
 const maxKeys = 1000;
 /** The maximum growth from one page to the next: large values can follow small ones. */
 const maxGrowth = 4;

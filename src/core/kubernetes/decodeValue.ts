@@ -176,11 +176,7 @@ function decodeMarked(value: Uint8Array, text: string): DecodedValue | undefined
 
 function asObject(object: JsonValue): Partial<DecodedValue> {
   const { apiVersion, kind } = isJsonObject(object) ? object : {};
-  return {
-    object,
-    ...(typeof apiVersion === 'string' && { apiVersion }),
-    ...(typeof kind === 'string' && { kind }),
-  };
+  return { object, ...(typeof apiVersion === 'string' && { apiVersion }), ...(typeof kind === 'string' && { kind }) };
 }
 
 function decodeBinary(value: Uint8Array): DecodedValue {

@@ -17,9 +17,7 @@ import { snapshotSources } from './snapshotSources';
 export interface SaveSnapshotOptions {
   readonly signal?: AbortSignal;
   readonly onProgress?: (progress: SaveProgress) => void;
-  /**
-   * The endpoint of the member to save from, as in `MemberFacts`. Defaults to the first of `snapshotSources`.
-   */
+  /** The endpoint of the member to save from, as in `MemberFacts`. Defaults to the first of `snapshotSources`. */
   readonly member?: string;
   /**
    * Called with the path of the verified, uncompressed database before the file gets its name. The database can be
@@ -118,13 +116,7 @@ class Saving {
       await this.checkName();
       await rename(isPacked ? this.packed : this.temporary, this.path);
       await syncFolder(dirname(this.path));
-      return {
-        path: this.path,
-        size: fileSize,
-        digest,
-        status,
-        disagreement,
-      };
+      return { path: this.path, size: fileSize, digest, status, disagreement };
     } catch (error) {
       throw this.describeError(error);
     } finally {

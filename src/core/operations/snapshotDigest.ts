@@ -2,9 +2,7 @@ import { createHash } from 'node:crypto';
 import { concatBytes, equalBytes, hexFromBytes } from '../base/bytes';
 import { digestBytes } from '../snapshot';
 
-/**
- * Checks a stream whose last 32 bytes are the SHA-256 digest of all bytes before them, wherever the stream is divided.
- */
+/** Checks a stream whose last 32 bytes are the SHA-256 digest of all bytes before them, wherever the stream is divided. */
 export class SnapshotDigest {
   private readonly hash = createHash('sha256');
   /** The last bytes so far, which can be the digest. */

@@ -36,11 +36,7 @@ export interface InterruptedChange extends JournaledChange {
 }
 
 /** The keys that a note names. Each needs about 60 bytes besides its name. */
-const noted: BatchLimits<KeyState> = {
-  maxItems: 20_000,
-  maxSize: 1024 * 1024,
-  sizeOf: ({ key }) => key.length,
-};
+const noted: BatchLimits<KeyState> = { maxItems: 20_000, maxSize: 1024 * 1024, sizeOf: ({ key }) => key.length };
 /** The maximum number of interrupted changes that wait for their clusters. */
 const maxWaiting = 100;
 

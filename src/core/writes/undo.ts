@@ -259,10 +259,12 @@ async function* restoreDeleted(
     const isExisting = new Set(existing);
     const missing = changes.filter(change => !isExisting.has(change));
     objects.push(
-      ...missing.filter(isObject).map(({ key, lease, before: current }) => ({
-        ...{ key, lease, revision: before },
-        expectedModRevision: current?.modRevision ?? 0n,
-      })),
+      ...missing
+        .filter(isObject)
+        .map(({ key, lease, before: current }) => ({
+          ...{ key, lease, revision: before },
+          expectedModRevision: current?.modRevision ?? 0n,
+        })),
     );
     const others = missing.filter(change => !isObject(change));
     yield { restored: 0, failed: 0, unknown: 0, conflicts: existing.length, ...conflictOf(existing[0]?.key) };

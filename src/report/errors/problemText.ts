@@ -31,9 +31,7 @@ export function problemText(
   if (code === 'call.unsupported' && facts.metric !== undefined) {
     return {
       summary: l10n.t('metric not reported'),
-      sentence: l10n.t('The members do not report the metric {metric}.', {
-        metric: String(facts.metric),
-      }),
+      sentence: l10n.t('The members do not report the metric {metric}.', { metric: String(facts.metric) }),
     };
   }
   if (/^connection\.(notEtcd|lost)$/.test(code) && httpRefusal.test(String(facts.reason))) {
@@ -62,18 +60,12 @@ export function problemText(
 /** Returns the texts of all reasons for not asking. A reason without texts does not compile. */
 function notAskedTexts(): Readonly<Record<NotAskedReason, ProblemText>> {
   return {
-    memberUnreachable: {
-      summary: l10n.t('not reached'),
-      sentence: l10n.t('No member was reachable to answer this.'),
-    },
+    memberUnreachable: { summary: l10n.t('not reached'), sentence: l10n.t('No member was reachable to answer this.') },
     noAddress: {
       summary: l10n.t('no address'),
       sentence: l10n.t('The member advertises no client URL, and no endpoint of this connection leads to it.'),
     },
-    notStarted: {
-      summary: l10n.t('not started'),
-      sentence: l10n.t('The member was added but has not started yet.'),
-    },
+    notStarted: { summary: l10n.t('not started'), sentence: l10n.t('The member was added but has not started yet.') },
     unspecifiedAddress: {
       summary: l10n.t('advertises an unspecified address'),
       sentence: l10n.t(
@@ -122,9 +114,6 @@ function notAskedTexts(): Readonly<Record<NotAskedReason, ProblemText>> {
       summary: l10n.t('too few operations'),
       sentence: l10n.t('The members have handled too few operations to calculate a percentile.'),
     },
-    notWanted: {
-      summary: l10n.t('not checked'),
-      sentence: l10n.t('This was not checked.'),
-    },
+    notWanted: { summary: l10n.t('not checked'), sentence: l10n.t('This was not checked.') },
   };
 }

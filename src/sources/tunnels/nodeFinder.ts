@@ -83,10 +83,12 @@ export async function findOnHost(
       const [caFile, certificateFile, keyFile] = files.map(file => `${root}${folder}/${file.replace('NODE', node)}`);
       return { system, reach: { endpoints: [`https://127.0.0.1:${port}`], tls: { caFile, certificateFile, keyFile } } };
     });
-  return (servers.length > 0 ? servers : known).slice(0, maxFound).map(({ reach: { endpoints, tls }, ...found }) => ({
-    ...found,
-    reach: { endpoints, ssh: host, ...(tls && { tls: { source: 'ssh', ...tls } }) },
-  }));
+  return (servers.length > 0 ? servers : known)
+    .slice(0, maxFound)
+    .map(({ reach: { endpoints, tls }, ...found }) => ({
+      ...found,
+      reach: { endpoints, ssh: host, ...(tls && { tls: { source: 'ssh', ...tls } }) },
+    }));
 }
 
 /** Returns the cluster in the command line of kube-apiserver, or in its manifest. Undefined without an endpoint over TCP. */

@@ -45,9 +45,7 @@ const outdatedCodes = [
   'auth.failed',
 ] as const;
 
-/**
- * Opens a cluster through its tunnels. Closing the result also ends them. Throws `cancelled` if a question is declined, or cannot be asked.
- */
+/** Opens a cluster through its tunnels. Closing the result also ends them. Throws `cancelled` if a question is declined, or cannot be asked. */
 export async function openRemote(
   configuration: ConnectionConfiguration,
   { signal, mayAsk }: { readonly signal: AbortSignal; mayAsk(): boolean },

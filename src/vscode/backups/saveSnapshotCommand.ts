@@ -29,10 +29,7 @@ type Source = ReturnType<typeof snapshotSources>[number];
 /** Saves a snapshot of a live cluster to a file that the user chooses, and reports what is in it. */
 export async function save(services: Services, target: unknown): Promise<void> {
   const title = l10n.t('Save Snapshot');
-  const connection = await chooseConnection(services, target, {
-    title,
-    applies: isCluster,
-  });
+  const connection = await chooseConnection(services, target, { title, applies: isCluster });
   if (!connection) {
     return;
   }

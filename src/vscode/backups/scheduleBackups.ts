@@ -20,10 +20,7 @@ import type { Services } from '../shared/services';
 /** Asks how and when to back up a cluster, and opens the files for it as unsaved documents. */
 export async function scheduleBackups(services: Services, target: unknown): Promise<void> {
   const title = l10n.t('Schedule Backups');
-  const connection = await chooseConnection(services, target, {
-    title,
-    applies: isCluster,
-  });
+  const connection = await chooseConnection(services, target, { title, applies: isCluster });
   if (!connection) {
     return;
   }

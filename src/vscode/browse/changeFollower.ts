@@ -82,9 +82,7 @@ export class ChangeFollower {
   }
 }
 
-/**
- * Returns the directories that contain all of the changed keys, outermost first. Only the level of the last one may not be loaded.
- */
+/** Returns the directories that contain all of the changed keys, outermost first. Only the level of the last one may not be loaded. */
 function directoriesAround(tree: ConnectionTree, { key, rangeEnd = nextKey(key) }: KeyRange): PrefixNode[] {
   const path: PrefixNode[] = [];
   for (let level = tree.loadedLevel(tree.root); level; ) {

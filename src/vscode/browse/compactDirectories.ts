@@ -5,9 +5,7 @@ import { type KeyspaceReader, maxRangesTogether } from '../../core/keyspace/keys
 /** Maximum number of directories in a level that are compacted. A level with more directories is shown unchanged. */
 const maxDirectories = 8;
 
-/**
- * Maximum number of segments that are added to a row. Each requires two ranges, and all ranges of a level share one transaction.
- */
+/** Maximum number of segments that are added to a row. Each requires two ranges, and all ranges of a level share one transaction. */
 const maxSegments = Math.floor(maxRangesTogether / (2 * maxDirectories));
 
 /**
@@ -64,9 +62,7 @@ function chainOf(directory: Uint8Array, key: Uint8Array | undefined, delimiters:
   return chain;
 }
 
-/**
- * Returns the ranges in `outer` before and after its directory `inner`. The first one includes the key that is equal to `outer`.
- */
+/** Returns the ranges in `outer` before and after its directory `inner`. The first one includes the key that is equal to `outer`. */
 function beside(outer: Uint8Array, inner: Uint8Array): RangeRequest[] {
   return [
     { key: outer, rangeEnd: inner, countOnly: true },

@@ -32,9 +32,7 @@ export function connectionItem(node: ConnectionNode, connection: Connection, pro
     ...(way ? ['tunneled'] : []),
     ...(configuration.production ? ['production'] : []),
   ].join(' ');
-  item.accessibilityInformation = {
-    label: [configuration.name, l10n.t('connection'), ...marks].join(', '),
-  };
+  item.accessibilityInformation = { label: [configuration.name, l10n.t('connection'), ...marks].join(', ') };
   return item;
 }
 

@@ -47,9 +47,7 @@ export function prefixItem(node: PrefixNode, traits: RowTraits, etcdPrefixes: Et
   item.tooltip = tooltipOf(node.prefix, ...sentences);
   item.contextValue = tokens('prefix', traits);
   item.resourceUri = decorationUri(node, plaintext > 0);
-  item.accessibilityInformation = {
-    label: [label, l10n.t('directory'), ...sentences].join(', '),
-  };
+  item.accessibilityInformation = { label: [label, l10n.t('directory'), ...sentences].join(', ') };
   return item;
 }
 
@@ -97,9 +95,7 @@ export function keyItem(node: KeyNode, traits: RowTraits, etcdPrefixes: EtcdPref
       ],
     };
   }
-  item.accessibilityInformation = {
-    label: [shortened(node.name), note ?? l10n.t('key'), ...sentences].join(', '),
-  };
+  item.accessibilityInformation = { label: [shortened(node.name), note ?? l10n.t('key'), ...sentences].join(', ') };
   return item;
 }
 

@@ -98,9 +98,7 @@ export async function startAround(
   return hasMore ? from : undefined;
 }
 
-/**
- * Adds a page to the rows of a level. If there are too many rows, those at the other end are removed, and can be loaded again.
- */
+/** Adds a page to the rows of a level. If there are too many rows, those at the other end are removed, and can be loaded again. */
 export function extendLevel(
   level: LoadedLevel,
   page: AdjacentPage,

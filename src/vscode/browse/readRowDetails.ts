@@ -19,9 +19,7 @@ const wantedBytes = 512 * 1024;
 const maxBytes = 8 * 1024 * 1024;
 /** Maximum number of ranges for one page. If directories and keys alternate in a level, each key requires its own range. */
 const maxCalls = 64;
-/**
- * Maximum number of calls to KMS plugins for one page. A current API server has one seed for all values written since it started.
- */
+/** Maximum number of calls to KMS plugins for one page. A current API server has one seed for all values written since it started. */
 const maxPluginCalls = 16;
 
 /**

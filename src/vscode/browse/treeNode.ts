@@ -39,9 +39,7 @@ export type RowMark = 'new' | 'changed';
 
 export interface ConnectionNode extends NodeOfConnection {
   readonly kind: 'connection';
-  /**
-   * Number of times that it was disconnected. VS Code keeps rows with the same ID expanded, and expanding would connect again.
-   */
+  /** Number of times that it was disconnected. VS Code keeps rows with the same ID expanded, and expanding would connect again. */
   disconnects: number;
 }
 

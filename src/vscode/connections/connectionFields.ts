@@ -76,11 +76,7 @@ export async function askColor(
     placeholder: l10n.t('Color of the icon in the view'),
     active: current ?? 'none',
     choices: [
-      {
-        label: l10n.t('Default'),
-        description: l10n.t('Red for production, none otherwise'),
-        value: 'none',
-      },
+      { label: l10n.t('Default'), description: l10n.t('Red for production, none otherwise'), value: 'none' },
       ...connectionColors.map(color => ({
         label: names[color],
         iconPath: new vscode.ThemeIcon('circle-filled', new vscode.ThemeColor(`charts.${color}`)),

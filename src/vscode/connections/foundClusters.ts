@@ -16,9 +16,7 @@ export interface FoundCluster {
 /** Where the copies belong. */
 const copiesFolder = '~/.etcd-certificates';
 
-/**
- * The folder in which kubeadm keeps the certificates of a stacked etcd member (kubernetes/kubernetes, cmd/kubeadm constants.go).
- */
+/** The folder in which kubeadm keeps the certificates of a stacked etcd member (kubernetes/kubernetes, cmd/kubeadm constants.go). */
 const kubeadmFolder = '/etc/kubernetes/pki/etcd';
 
 /**

@@ -3,9 +3,7 @@ import type { ChangeQuestion } from '../../capabilities/clusterChange';
 import { firstNames, firstTexts, nameText, numberText, quotedText, shortened } from '../../report/messageText';
 import type { ConnectionImport, SharedConnection } from '../../sources/settings/connectionsFile';
 
-/**
- * Fields that use no files or programs of this machine. The question points out every other field, including any that a later version adds.
- */
+/** Fields that use no files or programs of this machine. The question points out every other field, including any that a later version adds. */
 const harmless: ReadonlySet<string> = new Set([
   'name',
   'endpoints',

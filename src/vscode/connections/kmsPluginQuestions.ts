@@ -27,16 +27,8 @@ export async function askWhetherToCall(title: string, { name, endpoint }: KmsPro
         name,
       ),
       choices: [
-        {
-          label: l10n.t('Use {0}', shortened(path)),
-          iconPath: new vscode.ThemeIcon('plug'),
-          value: 'here',
-        },
-        {
-          label: l10n.t('Use a Different Socket…'),
-          iconPath: new vscode.ThemeIcon('edit'),
-          value: 'elsewhere',
-        },
+        { label: l10n.t('Use {0}', shortened(path)), iconPath: new vscode.ThemeIcon('plug'), value: 'here' },
+        { label: l10n.t('Use a Different Socket…'), iconPath: new vscode.ThemeIcon('edit'), value: 'elsewhere' },
         { label: l10n.t('Do Not Use It'), iconPath: new vscode.ThemeIcon('circle-slash'), value: 'not' },
       ],
     }),
@@ -97,9 +89,7 @@ export async function askPluginName(title: string, names: readonly string[]): Pr
   return typed?.trim();
 }
 
-/**
- * Returns the plugins after changing the socket of one, or removing it if the socket is empty. Undefined if no plugin remains.
- */
+/** Returns the plugins after changing the socket of one, or removing it if the socket is empty. Undefined if no plugin remains. */
 export function withPlugin(plugins: KmsPlugins | undefined, name: string, socket: string): KmsPlugins | undefined {
   const others = Object.entries(plugins ?? {}).filter(([known]) => known !== name);
   const all = socket === '' ? others : [...others, [name, socket] as const];

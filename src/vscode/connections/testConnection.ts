@@ -92,10 +92,7 @@ async function examine(
     ...failed,
     l10n.t('Version: {0}', versionsOf(facts.members, version)),
   ];
-  return {
-    isHealthy: hasQuorum && failed.length === 0,
-    lines: lines.filter(line => line !== undefined),
-  };
+  return { isHealthy: hasQuorum && failed.length === 0, lines: lines.filter(line => line !== undefined) };
 }
 
 /** Returns the reasons why members, and endpoints that lead to no member, are not reachable. */

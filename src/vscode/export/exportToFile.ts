@@ -144,10 +144,7 @@ function formats(): readonly FormatItem[] {
       format: 'yaml',
       ending: 'yaml',
     },
-    {
-      label: l10n.t('Folder'),
-      detail: l10n.t('A file for each key, decoded and decrypted.'),
-    },
+    { label: l10n.t('Folder'), detail: l10n.t('A file for each key, decoded and decrypted.') },
     {
       label: l10n.t('Script'),
       detail: l10n.t('Commands for bash that write the keys with etcdctl.'),

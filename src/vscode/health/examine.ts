@@ -36,8 +36,5 @@ export async function examine(
     }
     return { kind: 'unreached', configuration: connection.configuration, error, takenAt: Date.now(), ...known };
   }
-  return {
-    ...(await healthCapability.run(source, { thresholds: changes, isLight }, { signal })),
-    ...known,
-  };
+  return { ...(await healthCapability.run(source, { thresholds: changes, isLight }, { signal })), ...known };
 }

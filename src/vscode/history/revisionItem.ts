@@ -43,9 +43,7 @@ export function revisionItem(row: RevisionRow, source?: string): vscode.TreeItem
   item.command = isComparable
     ? { command: commands.compareWithPrevious, title: l10n.t('Compare with Previous'), arguments: [row] }
     : { command: commands.openRevision, title: l10n.t('Open This Revision'), arguments: [row] };
-  item.accessibilityInformation = {
-    label: [revision, ...(when ? [when] : []), what, ...notes].join(', '),
-  };
+  item.accessibilityInformation = { label: [revision, ...(when ? [when] : []), what, ...notes].join(', ') };
   return item;
 }
 

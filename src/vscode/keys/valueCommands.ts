@@ -105,11 +105,7 @@ export async function saveValue({ connections }: Services, row: unknown): Promis
   const shown = await vscode.workspace.fs.readFile(uriFromKey(target, { revision }));
   const formats = [
     { label: l10n.t('As in the Editor'), description: l10n.t('decoded text'), bytes: shown },
-    {
-      label: l10n.t('As Stored'),
-      description: l10n.t('every byte, for etcdctl put'),
-      bytes: stored.value,
-    },
+    { label: l10n.t('As Stored'), description: l10n.t('every byte, for etcdctl put'), bytes: stored.value },
   ];
   const format = equalBytes(stored.value, shown)
     ? formats[1]

@@ -95,10 +95,7 @@ async function chosenFiles(): Promise<readonly MemberConfiguration[]> {
       canSelectMany: true,
     })) ?? [];
   return Promise.all(
-    files.map(async ({ fsPath }) => ({
-      source: basename(fsPath),
-      text: textOf(await reading(fsPath)),
-    })),
+    files.map(async ({ fsPath }) => ({ source: basename(fsPath), text: textOf(await reading(fsPath)) })),
   );
 }
 

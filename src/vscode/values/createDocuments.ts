@@ -112,16 +112,9 @@ export function createDocuments(
     vscode.languages.registerDocumentSymbolProvider(
       // VS Code has its own outline for JSON.
       ['yaml', 'etcd-secret-yaml', 'etcd-secret-json'].map(language => ({ scheme: keyScheme, language })),
-      {
-        provideDocumentSymbols: documentSymbols,
-      },
+      { provideDocumentSymbols: documentSymbols },
     ),
-    vscode.languages.registerHoverProvider(
-      { scheme: keyScheme },
-      {
-        provideHover: certificateHover,
-      },
-    ),
+    vscode.languages.registerHoverProvider({ scheme: keyScheme }, { provideHover: certificateHover }),
     showUsers(services),
     warnAboutMissingObjects(services),
   );

@@ -167,9 +167,7 @@ export class DocumentStates implements Disposable {
     this.changes.fire(uri);
   }
 
-  /**
-   * Returns what happened to the key since the document's text was read; undefined if the text is up to date, as far as is known.
-   */
+  /** Returns what happened to the key since the document's text was read; undefined if the text is up to date, as far as is known. */
   newsOf(uri: string): KeyNews | undefined {
     return this.states.get(uri)?.news;
   }

@@ -207,10 +207,7 @@ export function markText(mark: Mark): string {
         ? l10n.t('Gap: events up to revision {to} were compacted', { to: numberText(Number(mark.to)) })
         : l10n.t(
             'Gap: events of revisions {from} to {to} were compacted',
-            numberTexts({
-              from: Number(mark.from),
-              to: Number(mark.to),
-            }),
+            numberTexts({ from: Number(mark.from), to: Number(mark.to) }),
           );
     case 'replaced':
       return l10n.t(

@@ -61,9 +61,6 @@ function compactedText(error: unknown, oldestLeft: bigint): string {
     ? l10n.t('The next revisions were compacted. The oldest revision is {oldest}.', { oldest: numberText(oldest) })
     : l10n.t(
         'Revision {revision} was compacted. The oldest revision is {oldest}.',
-        numberTexts({
-          revision: Number(revision),
-          oldest,
-        }),
+        numberTexts({ revision: Number(revision), oldest }),
       );
 }

@@ -89,17 +89,11 @@ export class WatchPanel implements Disposable {
         title: l10n.t('Watch: {0}', scopeName(scope) || this.connectionName),
         icon: 'eye',
         contract: watch,
-        startData: {
-          language: textLanguage,
-          translations: vscode.l10n.bundle,
-          watch: number,
-        } satisfies StartData,
+        startData: { language: textLanguage, translations: vscode.l10n.bundle, watch: number } satisfies StartData,
         kept: () => savedWatch(scope, this.run.next),
         restoredTab,
         handlers: {
-          requests: {
-            details: ({ id }) => this.details(id),
-          },
+          requests: { details: ({ id }) => this.details(id) },
           events: {
             ready: () => this.begin(),
             viewport: viewport => {
@@ -323,9 +317,7 @@ export class WatchPanel implements Disposable {
   private async details(id: number) {
     const entry = this.model.find(id);
     return entry?.kind === 'event' && this.tools
-      ? {
-          details: await eventDetails(entry, this.model.isPinned(entry.key), this.tools, this.model.etcdPrefixes),
-        }
+      ? { details: await eventDetails(entry, this.model.isPinned(entry.key), this.tools, this.model.etcdPrefixes) }
       : {};
   }
 

@@ -178,9 +178,7 @@ export class WatchRun implements Disposable {
     }
   }
 
-  /**
-   * Resets the revisions, because the cluster has a new history. Returns false if the cluster was already replaced a moment ago.
-   */
+  /** Resets the revisions, because the cluster has a new history. Returns false if the cluster was already replaced a moment ago. */
   private beginHistory(): boolean {
     const now = this.options.clock();
     const isFirst = now - this.replacedAt > minReplacementInterval;

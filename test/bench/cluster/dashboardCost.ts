@@ -49,11 +49,7 @@ async function hostCost(store: EtcdStore) {
   });
   watch.onDidSample(sample => {
     if (watch.state.phase === 'live') {
-      const context = {
-        connections: { all: [] },
-        now: Date.now(),
-        thresholds: thresholdsWith({}),
-      };
+      const context = { connections: { all: [] }, now: Date.now(), thresholds: thresholdsWith({}) };
       const view = clusterView(watch.state.facts, { leaderChanges: 0, intervalSeconds: interval / 1000 }, context);
       samples.push(sample);
       rounds.push([eventOf('view', { phase: 'live', name: 'bench', ...view }), eventOf('sample', sample)]);

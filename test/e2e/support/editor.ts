@@ -57,9 +57,9 @@ export async function replaceLine(page: Page, find: string, text: string): Promi
 
 /** Waits until the active tab has a title. */
 export async function waitForActiveTab(page: Page, title: string | RegExp): Promise<void> {
-  const label = page.locator('.monaco-icon-label-container').filter({
-    hasText: typeof title === 'string' ? exactly(title) : title,
-  });
+  const label = page
+    .locator('.monaco-icon-label-container')
+    .filter({ hasText: typeof title === 'string' ? exactly(title) : title });
   await activeTabElement(page).filter({ has: label }).waitFor();
 }
 

@@ -62,10 +62,7 @@ describe('comparing and restoring', function () {
   const row = (name: string, connectionId = 'writable'): DifferenceNode => {
     const key = bytes(`/compare/${name}`);
     const numbers = { createRevision: 1n, modRevision: 1n, version: 1n, lease: 0n };
-    const sides = {
-      ...(name !== 'created' && { left: numbers }),
-      ...(name !== 'deleted' && { right: numbers }),
-    };
+    const sides = { ...(name !== 'created' && { left: numbers }), ...(name !== 'deleted' && { right: numbers }) };
     const kind = name === 'created' ? 'created' : name === 'deleted' ? 'deleted' : 'changed';
     const difference: ListedDifference = { kind, key, ...sides, leftRevision: revision, rightRevision: revision + 1n };
     return { kind: 'difference', connectionId, key, name, difference };

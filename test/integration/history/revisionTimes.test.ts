@@ -35,10 +35,7 @@ describe('the times of revisions in a cluster without Kubernetes @anyEtcd', func
   /** Connects as a window does, and waits until it knows what earlier ones have seen. */
   const connect = async (): Promise<EtcdStore> => {
     const store = await openEtcd({ endpoints: etcd.endpoints });
-    const opened = keepClock(memory, 'a', {
-      source: sourceOver(store),
-      close: () => store.close(),
-    });
+    const opened = keepClock(memory, 'a', { source: sourceOver(store), close: () => store.close() });
     open.push(opened);
     const before = JSON.stringify(memory.get('revisionClocks'));
     await eventually('the clock to be saved', () => JSON.stringify(memory.get('revisionClocks')) !== before);

@@ -93,12 +93,7 @@ describe('changing the members of a cluster', function () {
     ChangingCluster.use({ members: 3 }, async cluster => {
       const member = await cluster.idOf(2);
       await cluster.etcd.members[2]?.kill();
-      const report = await cluster.change({
-        kind: 'replace',
-        member,
-        name: 'member3',
-        peerUrls: await newPeerUrls(),
-      });
+      const report = await cluster.change({ kind: 'replace', member, name: 'member3', peerUrls: await newPeerUrls() });
       assert.deepEqual([report.outcome, report.reason], ['done', undefined]);
       assert.deepEqual(outcomes(report), [
         'removeMember done',
@@ -218,10 +213,7 @@ describe('changing the members of a cluster', function () {
     ChangingCluster.use(
       { members: 1, auth: { rootPassword: 'r', users: [{ name: 'u', password: 'u', permissions: [] }] } },
       async cluster => {
-        const store = await openEtcd({
-          endpoints: cluster.etcd.endpoints,
-          auth: { username: 'u', password: 'u' },
-        });
+        const store = await openEtcd({ endpoints: cluster.etcd.endpoints, auth: { username: 'u', password: 'u' } });
         const plan = await cluster.plan({ kind: 'add', name: 'n', peerUrls: await newPeerUrls(), isLearner: true });
         const { outcome, steps } = await runPlan(store, plan);
         store.close();

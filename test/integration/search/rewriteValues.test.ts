@@ -39,11 +39,9 @@ describe('rewriting values @anyEtcd', function () {
   async function fill(keys: readonly string[]): Promise<void> {
     for (let from = 0; from < keys.length; from += 100) {
       await store.writeTogether(
-        keys.slice(from, from + 100).map(key => ({
-          key: bytesFromText(key),
-          value: bytesFromText(`old ${key}`),
-          expectedModRevision: 0n,
-        })),
+        keys
+          .slice(from, from + 100)
+          .map(key => ({ key: bytesFromText(key), value: bytesFromText(`old ${key}`), expectedModRevision: 0n })),
       );
     }
   }

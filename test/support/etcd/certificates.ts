@@ -92,10 +92,7 @@ export function makeCertificates(): TestCertificates {
 }
 
 function pemPair(issued: { certificate: string; privateKey: KeyObject }): CertificateAndKey {
-  return {
-    certificate: issued.certificate,
-    key: issued.privateKey.export({ type: 'pkcs8', format: 'pem' }) as string,
-  };
+  return { certificate: issued.certificate, key: issued.privateKey.export({ type: 'pkcs8', format: 'pem' }) as string };
 }
 
 function makeAuthority(commonName: string): Authority {

@@ -26,26 +26,11 @@ const releases: Readonly<Record<EtcdVersion, Readonly<Record<string, Release>>>>
   '3.6': {},
   '3.7': {},
   '3.5': {
-    'linux-amd64': {
-      version: '3.5.27',
-      sha256: '0aad9a9e4e0817a021e933f9806a2b2960a62f949ad5a3d6436d8886945cb1bc',
-    },
-    'linux-arm64': {
-      version: '3.5.27',
-      sha256: '1277309f540c5a0329c428f95455c9f76d24f768c8d28fd2753e891c379053fa',
-    },
-    'darwin-amd64': {
-      version: '3.5.27',
-      sha256: '7e1655623b7c14cb5f3a20be7ff7bed1a61109aed4398b8be677fd9fc016c2e0',
-    },
-    'darwin-arm64': {
-      version: '3.5.27',
-      sha256: '1b00a9739b8874e310d799a5cad1fae41a3af9387752fb4211946ee08b267ab4',
-    },
-    'windows-amd64': {
-      version: '3.5.30',
-      sha256: 'b79bafe87112c607ca95cb059edbd31fab7624371a8a0be11eef24bbafb3f33f',
-    },
+    'linux-amd64': { version: '3.5.27', sha256: '0aad9a9e4e0817a021e933f9806a2b2960a62f949ad5a3d6436d8886945cb1bc' },
+    'linux-arm64': { version: '3.5.27', sha256: '1277309f540c5a0329c428f95455c9f76d24f768c8d28fd2753e891c379053fa' },
+    'darwin-amd64': { version: '3.5.27', sha256: '7e1655623b7c14cb5f3a20be7ff7bed1a61109aed4398b8be677fd9fc016c2e0' },
+    'darwin-arm64': { version: '3.5.27', sha256: '1b00a9739b8874e310d799a5cad1fae41a3af9387752fb4211946ee08b267ab4' },
+    'windows-amd64': { version: '3.5.30', sha256: 'b79bafe87112c607ca95cb059edbd31fab7624371a8a0be11eef24bbafb3f33f' },
   },
 };
 

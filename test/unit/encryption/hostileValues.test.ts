@@ -27,11 +27,7 @@ const encrypted = (name: string): KeyChange => [keyOf(name), encryptAtRest(keyOf
 async function audited(values: readonly KeyChange[], given?: EncryptionConfiguration) {
   const reader = new MemoryReader();
   reader.put(...values);
-  const run = new AuditRun(async () => ({
-    reader,
-    options: {},
-    ...(given && { configuration: given }),
-  }));
+  const run = new AuditRun(async () => ({ reader, options: {}, ...(given && { configuration: given }) }));
   const state = await run.run({ connectionId: 'a', prefixes: [keyOf('')] });
   assert.equal(state.phase, 'done');
   const { report, isExpected } = state;

@@ -7,11 +7,7 @@ import { defaultThresholds } from '../../../src/core/health/thresholds';
 
 export const takenAt = Date.UTC(2026, 10, 21, 3, 0, 0);
 
-export const context: ViewContext = {
-  connections: { all: [] },
-  now: takenAt,
-  thresholds: defaultThresholds,
-};
+export const context: ViewContext = { connections: { all: [] }, now: takenAt, thresholds: defaultThresholds };
 
 const noMetrics = { problem: { code: 'connection.refused', facts: {} } } as const;
 

@@ -7,9 +7,7 @@ import { healthFacts, memberFacts, timeout, unreachable } from '../../support/he
 
 function reportWith(code: ErrorCode, first = memberFacts(1n, { linearizableRead: { problem: timeout } })): string {
   const refused = (id: bigint) => ({ ...unreachable(id), status: { problem: { code, facts: {} } } });
-  const facts = healthFacts({
-    members: [first, refused(2n), refused(3n)],
-  });
+  const facts = healthFacts({ members: [first, refused(2n), refused(3n)] });
   const configuration = { id: 'a', name: 'production', endpoints: facts.configuredEndpoints };
   const outcome = { kind: 'examined', configuration, facts, report: evaluateHealth(facts) } as const;
   return markdownOfReport(healthReport(outcome, { wording: { connections: { all: [] } } }));

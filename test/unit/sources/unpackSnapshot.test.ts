@@ -164,10 +164,7 @@ describe('compressed snapshots', () => {
   it('stop when they are cancelled', async () => {
     const controller = new AbortController();
     const path = await packedFile(gzipSync(content, { level: 0 }));
-    const unpacking = unpackSnapshot(path, parent, {
-      signal: controller.signal,
-      onProgress: () => controller.abort(),
-    });
+    const unpacking = unpackSnapshot(path, parent, { signal: controller.signal, onProgress: () => controller.abort() });
     await assert.rejects(unpacking, error => hasCode(error, 'cancelled'));
     assert.deepEqual(await readdir(parent), []);
   });

@@ -144,10 +144,7 @@ function lossSection({ cluster, description }: ClusterRestoreGuide): ReportSecti
     cluster === undefined
       ? l10n.t('Everything that was written after revision {revision}.', { revision: numberText(revision) })
       : lost > 0n && !cluster.isOther
-        ? l10n.t('The {count} revisions that {name} has written since.', {
-            count: numberText(lost),
-            name,
-          })
+        ? l10n.t('The {count} revisions that {name} has written since.', { count: numberText(lost), name })
         : isSame
           ? l10n.t('Nothing: {name} is still at the revision of the snapshot.', { name })
           : l10n.t('{name} has a different history than the snapshot.', { name });

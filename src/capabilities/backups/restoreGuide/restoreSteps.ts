@@ -221,9 +221,7 @@ function restoreMembers(facts: RestoreFacts): readonly RestoreStep[] {
       title: l10n.t('Restore the member {name}', { name: nameText(member.name) }),
       text: l10n.t(
         'Only on the machine {host}, in the home folder of root. This needs etcdutl 3.5.10 or newer, also for an older etcd.',
-        {
-          host: nameText(hostOf(member.peerUrls)),
-        },
+        { host: nameText(hostOf(member.peerUrls)) },
       ),
       commands: restoreMemberCommands(member, { ...facts, isService: system === 'systemd' }),
     })),

@@ -224,10 +224,7 @@ function accessSection({ isAuthEnabled, authRevision, users, roles, leases }: Sn
       ? state
       : l10n.t('{state}, at revision {revision}', { state, revision: numberText(authRevision) });
   const leaseNames = leases.map(({ id, timeToLive }) =>
-    l10n.t('{id} (TTL {time})', {
-      id: BigInt.asUintN(64, id).toString(16),
-      time: spanText(Number(timeToLive)),
-    }),
+    l10n.t('{id} (TTL {time})', { id: BigInt.asUintN(64, id).toString(16), time: spanText(Number(timeToLive)) }),
   );
   return {
     title: l10n.t('Authentication and Leases'),

@@ -385,11 +385,7 @@ function texts(): Texts {
           : l10n.t('Not all of these objects were audited. Audit all of them before you remove the key.'),
     }),
     missingKey: ({ provider, key, objects }) => ({
-      title: l10n.t('Missing key {key} of {provider}, used by {objects}', {
-        objects,
-        key,
-        provider,
-      }),
+      title: l10n.t('Missing key {key} of {provider}, used by {objects}', { objects, key, provider }),
       explanation: l10n.t('Put the key back into the configuration and rewrite the objects. Only then remove it.'),
     }),
     severalKeyIds: ({ key, resource, rewrite }) => ({

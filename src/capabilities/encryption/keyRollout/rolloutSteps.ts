@@ -66,10 +66,7 @@ export const rolloutActions = {
 } as const;
 
 /** Returns the number of objects with the new key, and of all that should have it. */
-export function objectCounts({ use }: Pick<RolloutFacts, 'use'>): {
-  readonly fresh: number;
-  readonly total: number;
-} {
+export function objectCounts({ use }: Pick<RolloutFacts, 'use'>): { readonly fresh: number; readonly total: number } {
   const sum = (uses: KeyUseReport['uses']) => uses.reduce((total, { count }) => total + count, 0);
   const uses = (use?.uses ?? []).filter(({ isRotated }) => isRotated);
   return { fresh: sum(uses.filter(({ isNew }) => isNew)), total: sum(uses) };

@@ -61,10 +61,7 @@ function serverSentence(members: readonly MemberFacts[], context: ViewContext): 
     ? l10n.t('All server certificates have expired: new connections fail.')
     : l10n.t(
         'The server certificates of {expired} of {members} members have expired.',
-        numberTexts({
-          expired,
-          members: members.length,
-        }),
+        numberTexts({ expired, members: members.length }),
       );
 }
 

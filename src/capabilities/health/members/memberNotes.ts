@@ -97,10 +97,7 @@ function endpointNotes(
     : [
         {
           level: 'warning',
-          text: l10n.t('{address} leads to a different member, {id}.', {
-            address,
-            id: memberIdText(answeredBy.value),
-          }),
+          text: l10n.t('{address} leads to a different member, {id}.', { address, id: memberIdText(answeredBy.value) }),
         },
       ];
 }
@@ -130,10 +127,7 @@ export function metricsNotes({ members }: ClusterFacts, context: ViewContext): r
           )
         : l10n.t(
             'The /metrics of {members} cannot be read: {reason}. The charts from WAL Fsync on do not include them.',
-            {
-              members: lacking.map(memberName).join(', '),
-              reason: summary,
-            },
+            { members: lacking.map(memberName).join(', '), reason: summary },
           );
     return { level: 'information', text };
   });

@@ -79,10 +79,7 @@ export function roleText(role: MemberView['role']): string {
 export function reachOf(member: MemberFacts, context: ViewContext): Pick<MemberView, 'reach' | 'reachText'> {
   if (member.endpoint === undefined) {
     const summary = member.status.problem && problemText(member.status.problem, context).summary;
-    return {
-      reach: 'unreachable',
-      reachText: summary === undefined ? l10n.t('Not reachable') : capitalized(summary),
-    };
+    return { reach: 'unreachable', reachText: summary === undefined ? l10n.t('Not reachable') : capitalized(summary) };
   }
   if (member.status.problem) {
     return {
@@ -172,16 +169,11 @@ function latencyFact(member: MemberFacts, context: ViewContext): FactView {
       };
 }
 
-/**
- * Returns the storage version, which is reported since 3.6. It differs from the server version during an upgrade or a downgrade.
- */
+/** Returns the storage version, which is reported since 3.6. It differs from the server version during an upgrade or a downgrade. */
 function storageFact({ storageVersion, downgrade }: NonNullable<MemberFacts['status']['value']>): FactView {
   if (downgrade?.isEnabled) {
     const target = shortened(downgrade.targetVersion);
-    return {
-      text: l10n.t('{version}, to {target}', { version: storageVersion ?? '', target }),
-      level: 'warning',
-    };
+    return { text: l10n.t('{version}, to {target}', { version: storageVersion ?? '', target }), level: 'warning' };
   }
   if (storageVersion === undefined || storageVersion === '') {
     return unknown;

@@ -64,24 +64,14 @@ function unreachableView(facts: ClusterFacts): QuorumView {
           detail: l10n.t('The servers respond, but a certificate has expired or is not accepted.'),
         }
       : hasOneEndpoint
-        ? {
-            sentence: l10n.t('The only endpoint of this connection is not reachable.'),
-            detail: onlyEndpointAdvice(),
-          }
+        ? { sentence: l10n.t('The only endpoint of this connection is not reachable.'), detail: onlyEndpointAdvice() }
         : {
             sentence: l10n.t('No member is reachable.'),
             detail: l10n.t(
               'Check that the members are running, that this machine can reach them, and that they can reach each other. After its start, a member does not answer until there is a quorum.',
             ),
           };
-  return {
-    level: 'bad',
-    ...headline,
-    needed: 0,
-    voters: [],
-    learners: [],
-    notes: [],
-  };
+  return { level: 'bad', ...headline, needed: 0, voters: [], learners: [], notes: [] };
 }
 
 /**
@@ -208,10 +198,7 @@ function quorumNotes(
         ? l10n.t('Two voting members tolerate no failures, like one. Use three.')
         : l10n.t(
             '{voters} voting members tolerate no more failures than {fewer}. Use an odd number.',
-            numberTexts({
-              voters,
-              fewer: voters - 1,
-            }),
+            numberTexts({ voters, fewer: voters - 1 }),
           );
     notes.push({ level: 'warning', text });
   }

@@ -69,10 +69,7 @@ function largestTile(members: readonly MemberFacts[], { thresholds }: ViewContex
   return {
     label,
     value: quantityText(found.value, 'bytes', textLanguage),
-    detail: l10n.t('{share}, at {member}', {
-      share: quotaText(share, found.member),
-      member: memberName(found.member),
-    }),
+    detail: l10n.t('{share}, at {member}', { share: quotaText(share, found.member), member: memberName(found.member) }),
     ...(quotaSource !== 'assumed' && concernOf(share, thresholds.quotaUse)),
   };
 }

@@ -42,11 +42,7 @@ export function whatChangedView(story: Story, look: StoryViewOptions = {}): Repo
       ...filters.map(filter => l10n.t('only {0}', nameText(filter))),
     ],
     ...(notice !== '' && { notice: [notice] }),
-    verdict: {
-      level: 'information',
-      sentence: sentenceOf(story),
-      detail: detail.join(' '),
-    },
+    verdict: { level: 'information', sentence: sentenceOf(story), detail: detail.join(' ') },
     sections:
       lines.length === 0
         ? []

@@ -53,9 +53,7 @@ export function unreadableFinding(group: VersionGroup, { stored, current }: Upgr
     paragraphs: [
       {
         text: prose(
-          l10n.t('The API server of Kubernetes {release} and later cannot read them.', {
-            release: unreadableIn,
-          }),
+          l10n.t('The API server of Kubernetes {release} and later cannot read them.', { release: unreadableIn }),
         ),
       },
       advice,

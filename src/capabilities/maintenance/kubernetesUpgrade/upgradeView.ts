@@ -29,10 +29,7 @@ export function upgradeView(check: UpgradeCheck): ReportView {
     ...(parts.unknown.length > 0 ? [unknownFinding(parts.unknown)] : []),
     ...groups.outdated.map(each => outdatedFinding(each, check)),
     ...groups.unservedVersions.map(each => unservedFinding(each, check)),
-  ].map((finding, index) => ({
-    ...finding,
-    action: { id: String(index), label: l10n.t('Show Objects…') },
-  }));
+  ].map((finding, index) => ({ ...finding, action: { id: String(index), label: l10n.t('Show Objects…') } }));
   const omitted = findings.length - maxFindings;
   // Objects that the user cannot read may have any version.
   const unused = stored.customResources.filter(({ unusedVersions }) => unusedVersions.length > 0 && !isPartial);

@@ -197,9 +197,7 @@ function textsOf(leftover: Leftover): Texts {
         ),
       };
     case 'stuckDeletion':
-      return {
-        title: stuckTitle(count, resource, leftover.cause && cause),
-      };
+      return { title: stuckTitle(count, resource, leftover.cause && cause) };
     case 'ownerGone':
       return {
         title: counted(count, l10n.t('{resource}: 1 object has lost its owner ({cause})', { resource, cause }), more =>
@@ -277,15 +275,17 @@ function finalizerParagraphs(lists: readonly string[]): ReportFinding['paragraph
     'The controller that added it removes it after it has cleaned up. Check whether that controller still runs. If it was uninstalled, clean up what it managed, then remove the finalizer yourself.',
   );
   const names = new Set(lists.flatMap(list => list.split(', ')));
-  return [...names].slice(0, maxMessages).map(name =>
-    name === ''
-      ? {
-          text: prose(
-            l10n.t(
-              'A deleted Pod remains until its node confirms that its containers have ended. If the node no longer exists, `kubectl delete pod --force` removes the Pod.',
+  return [...names]
+    .slice(0, maxMessages)
+    .map(name =>
+      name === ''
+        ? {
+            text: prose(
+              l10n.t(
+                'A deleted Pod remains until its node confirms that its containers have ended. If the node no longer exists, `kubectl delete pod --force` removes the Pod.',
+              ),
             ),
-          ),
-        }
-      : { label: nameText(name), text: prose((Object.hasOwn(usual, name) && usual[name]) || other) },
-  );
+          }
+        : { label: nameText(name), text: prose((Object.hasOwn(usual, name) && usual[name]) || other) },
+    );
 }

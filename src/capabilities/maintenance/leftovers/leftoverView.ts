@@ -76,10 +76,7 @@ export function leftoverView(check: LeftoverCheck): ReportView {
     // Since then, other objects can have got these names.
     ...(!check.isCurrent && { commands: [] }),
     ...(entry.keys.length > 0 && {
-      action: {
-        id: String(index),
-        label: isCorrupted(entry) ? l10n.t('Show History…') : l10n.t('Show Objects…'),
-      },
+      action: { id: String(index), label: isCorrupted(entry) ? l10n.t('Show History…') : l10n.t('Show Objects…') },
     }),
   }));
   const omitted = entriesOf(check).length - findings.length;

@@ -300,9 +300,7 @@ function resultVerdict(plan: FreeSpacePlan, report: PlanReport): ReportView['ver
   const time = l10n.t('It took {time}.', { time: millisecondsText(report.endedAt - report.startedAt) });
   const sentence = isAlarmOnly(plan)
     ? l10n.t('The alarm is disarmed. Writes work.')
-    : l10n.t('Freed {amount}. Writes work.', {
-        amount: quantityText(Math.max(0, freed), 'bytes', textLanguage),
-      });
+    : l10n.t('Freed {amount}. Writes work.', { amount: quantityText(Math.max(0, freed), 'bytes', textLanguage) });
   const learner = uses.find(each => isLearner(each.member) && each.use >= nearlyFull);
   const dead = report.members.find(({ isAbsent }) => isAbsent);
   if (use < nearlyFull && (dead || learner)) {

@@ -180,11 +180,7 @@ export function logActivityView(content: LogActivityContent): ReportView {
               title: l10n.t('What Is Not Shown'),
               items: [
                 ...(expired > 0
-                  ? [
-                      l10n.t('Deleted Events, leases and other keys that expire: {count}.', {
-                        count: number(expired),
-                      }),
-                    ]
+                  ? [l10n.t('Deleted Events, leases and other keys that expire: {count}.', { count: number(expired) })]
                   : []),
                 ...limits,
               ].map(prose),

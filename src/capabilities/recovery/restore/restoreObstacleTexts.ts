@@ -58,10 +58,7 @@ export function restoreObstacleTexts(obstacles: Obstacles, etcdPrefixes: EtcdPre
       ? l10n.t('Not checked for conflicts, because a value is encrypted or corrupted: {0}.', namesOf(unknown))
       : undefined,
   ];
-  return {
-    lines: lines.filter(line => line !== undefined),
-    conflicting: [...keysOf(conflicts), ...reclaimed],
-  };
+  return { lines: lines.filter(line => line !== undefined), conflicting: [...keysOf(conflicts), ...reclaimed] };
 }
 
 function volumeLines({ claims }: Obstacles): readonly (string | undefined)[] {

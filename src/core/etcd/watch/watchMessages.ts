@@ -57,9 +57,7 @@ export interface WatchAnswer {
   readonly watchId: bigint;
   readonly isCreated: boolean;
   readonly isCanceled: boolean;
-  /**
-   * Above 0n if the watch was canceled because its start revision was compacted. This is the oldest revision that is available.
-   */
+  /** Above 0n if the watch was canceled because its start revision was compacted. This is the oldest revision that is available. */
   readonly compactRevision: bigint;
   readonly cancelReason: string;
   /** True if the next message has more events of the same response, possibly of the same revision. */

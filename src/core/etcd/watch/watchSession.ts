@@ -54,9 +54,7 @@ export class WatchSession {
   private isBehind = false;
   /** The revision up to which events are read without the previous state of their keys, although recent events must have it. */
   private bareUntil: bigint | undefined;
-  /**
-   * True during the change from one working stream to another, to start or stop reading previous states. This is not reported.
-   */
+  /** True during the change from one working stream to another, to start or stop reading previous states. This is not reported. */
   private isChangingStreams = false;
 
   constructor(

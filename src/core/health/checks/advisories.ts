@@ -66,11 +66,7 @@ export const advisories: readonly Advisory[] = [
   // Any later restart can fail, not only the promotion (etcd-io/etcd#20387).
   { id: 'learnerPromotion', severity: 'warning', affected: ['3.6.0-3.6.3'], needsSeveralMembers: true },
   // Occurs if the member's database is ahead of its write-ahead log, as after a crash (etcd-io/etcd#22646).
-  {
-    id: 'forceNewCluster',
-    severity: 'note',
-    affected: ['3.5.0-3.5.35', '3.6.0-3.6.16', '3.7.0-3.7.3'],
-  },
+  { id: 'forceNewCluster', severity: 'note', affected: ['3.5.0-3.5.35', '3.6.0-3.6.16', '3.7.0-3.7.3'] },
   // Several calls do not check permissions (GHSA-q8m4-xhhv-38mg).
   {
     id: 'CVE-2026-33413',

@@ -154,10 +154,7 @@ const reportGroups = /(^|\.)(wgpolicyk8s\.io|openreports\.io|reports\.kyverno\.i
 function directoryOf(
   key: Uint8Array,
   etcdPrefixes: EtcdPrefixes,
-): {
-  readonly prefix: Uint8Array;
-  readonly cause: SpaceCause | 'secrets' | undefined;
-} {
+): { readonly prefix: Uint8Array; readonly cause: SpaceCause | 'secrets' | undefined } {
   const end = key.indexOf(slash, key.indexOf(slash, 1) + 1);
   const prefix = key.slice(0, end < 1 ? key.length : end + 1);
   const { resource, group = '', what } = describeRegistryKey(key, etcdPrefixes) ?? {};

@@ -47,14 +47,7 @@ export function takeHot(draft: StoryDraft, subject: Subject, write: Write): bool
     const writer =
       described.writer ?? earlier.find(({ cause }) => cause.writer === described.lastManager)?.cause.writer;
     const weight = burstStart === undefined ? weights.minor : weights.overload;
-    const opening = {
-      ...described,
-      writer,
-      action: 'hot',
-      weight,
-      time: undefined,
-      earliest: burstStart,
-    } as const;
+    const opening = { ...described, writer, action: 'hot', weight, time: undefined, earliest: burstStart } as const;
     const group = `hot ${place?.resource ?? write.id.slice(0, write.id.lastIndexOf('/') + 1)} ${writer ?? described.lastManager}`;
     subject.hot = draft.join(group, subject, write, () => opening, described.kind);
     subject.hot.absorb(earlier);

@@ -1,6 +1,4 @@
-/**
- * The names of hosts in a text: what differs between two environments, and is wrong in a value that was copied from one to the other.
- */
+/** The names of hosts in a text: what differs between two environments, and is wrong in a value that was copied from one to the other. */
 
 /** Characters of a text that are read. */
 const maxRead = 64 * 1024;

@@ -114,15 +114,8 @@ const fieldsOfCreation: Readonly<Record<string, FieldsOfCreation>> = {
   }),
   'core.PersistentVolume': protectedBy('kubernetes.io/pv-protection'),
   'core.PersistentVolumeClaim': protectedBy('kubernetes.io/pvc-protection'),
-  'core.Pod': () => ({
-    metadata: { generation: 1 },
-    spec: { enableServiceLinks: true },
-    status: { phase: 'Pending' },
-  }),
-  'resource.DeviceTaintRule': (_, { time }) => ({
-    metadata: { generation: 1 },
-    spec: { taint: { timeAdded: time } },
-  }),
+  'core.Pod': () => ({ metadata: { generation: 1 }, spec: { enableServiceLinks: true }, status: { phase: 'Pending' } }),
+  'resource.DeviceTaintRule': (_, { time }) => ({ metadata: { generation: 1 }, spec: { taint: { timeAdded: time } } }),
   'storage.VolumeAttributesClass': protectedBy('kubernetes.io/vac-protection'),
 };
 

@@ -39,9 +39,7 @@ function versionOf(version: JsonObject, spec: JsonObject): JsonObject {
   const root = 'openAPIV3Schema' in schema ? objectAt(schema, 'openAPIV3Schema') : { type: 'object' };
   return {
     ...without(version, 'additionalPrinterColumns'),
-    schema: {
-      openAPIV3Schema: spec.preserveUnknownFields === true ? { ...root, [keepsUnknownFields]: true } : root,
-    },
+    schema: { openAPIV3Schema: spec.preserveUnknownFields === true ? { ...root, [keepsUnknownFields]: true } : root },
     ...(subresources !== undefined && { subresources }),
     ...(selectable !== undefined && { selectableFields: selectable }),
     ...(columns && { additionalPrinterColumns: columns.map(columnOf) }),

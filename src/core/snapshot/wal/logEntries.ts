@@ -59,11 +59,7 @@ export class LoggedEntries {
   /** Returns the file and the position of an entry's request, which is empty for entries that have none. */
   requestAt(index: number): Span & { readonly segment: number } {
     const at = index - this.first;
-    return {
-      segment: this.segment[at] as number,
-      start: this.start[at] as number,
-      end: this.end[at] as number,
-    };
+    return { segment: this.segment[at] as number, start: this.start[at] as number, end: this.end[at] as number };
   }
 
   add(index: number, term: number, segment: number, { start, end }: Span): void {

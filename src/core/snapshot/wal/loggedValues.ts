@@ -37,9 +37,7 @@ export class LoggedValues implements RowReader {
     return this.index.rows.isDeletion(row) || this.log.source[row] !== noSource;
   }
 
-  /**
-   * @throws EtcdscopeError `log.valueMissing` if no file has the value; `snapshot.changed`, `snapshot.unreadable`, `cancelled`.
-   */
+  /** @throws EtcdscopeError `log.valueMissing` if no file has the value; `snapshot.changed`, `snapshot.unreadable`, `cancelled`. */
   async record(row: number, signal?: AbortSignal): Promise<KeyValue> {
     const { rows, keys } = this.index;
     const value = rows.isDeletion(row) ? noValue : await this.value(row, signal);

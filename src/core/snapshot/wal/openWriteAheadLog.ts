@@ -11,9 +11,7 @@ import type { ReplayedLog } from './replayLog';
 import { type DatedRevision, WriteAheadLog } from './writeAheadLog';
 
 export interface WriteAheadLogOptions extends Omit<JobOptions, 'isSequential'> {
-  /**
-   * Snapshots, or `db` files of members, for what was written before the log begins. The `db` file beside the log is always used.
-   */
+  /** Snapshots, or `db` files of members, for what was written before the log begins. The `db` file beside the log is always used. */
   readonly databases?: readonly string[];
   /** Logs of other members of the cluster, for what the log itself has lost. Their `db` files are used as well. */
   readonly logs?: readonly string[];

@@ -39,9 +39,7 @@ export interface LogReport {
   };
 }
 
-/**
- * The keyspace of a member at any revision that its write-ahead log reaches, and the history of each key. Use `openWriteAheadLog`.
- */
+/** The keyspace of a member at any revision that its write-ahead log reaches, and the history of each key. Use `openWriteAheadLog`. */
 export class WriteAheadLog extends IndexedStore {
   protected readonly records: LoggedValues;
   readonly report: LogReport;
@@ -91,10 +89,7 @@ export class WriteAheadLog extends IndexedStore {
   }
 
   protected override marksOf(row: number): Pick<KeyRevision, 'isLikely' | 'isValueMissing'> {
-    return {
-      ...(this.isLikely(row) && { isLikely: true }),
-      ...(this.lacksValue(row) && { isValueMissing: true }),
-    };
+    return { ...(this.isLikely(row) && { isLikely: true }), ...(this.lacksValue(row) && { isValueMissing: true }) };
   }
 
   protected override isLikely(row: number): boolean {

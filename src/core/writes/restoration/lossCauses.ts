@@ -138,11 +138,7 @@ function explain(
     return { cause: 'definition' };
   }
   const byOwner = place && causeByOwners(object, place, surroundings);
-  return (
-    byOwner ?? {
-      cause: hasExpired(object) ? 'finishedJob' : object.isBeingDeleted ? 'requested' : 'client',
-    }
-  );
+  return byOwner ?? { cause: hasExpired(object) ? 'finishedJob' : object.isBeingDeleted ? 'requested' : 'client' };
 }
 
 /** Returns why the garbage collector deletes an object; undefined if one of its owners keeps it. */

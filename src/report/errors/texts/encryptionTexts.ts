@@ -58,9 +58,7 @@ export function encryptionTexts(): ErrorTexts<'encryption'> {
       summary: l10n.t('invalid encrypted value'),
       sentence: ({ fact }) =>
         sentences(
-          l10n.t('The value is labeled as encrypted with {key}, but does not have that format.', {
-            key: keyOf(fact),
-          }),
+          l10n.t('The value is labeled as encrypted with {key}, but does not have that format.', { key: keyOf(fact) }),
           ending(fact('offset'), offset => l10n.t('The first error is at byte {offset}.', { offset })),
           l10n.t(
             'Check with `kubectl get` whether the API server can read it. If not, restore an earlier revision of the object.',
@@ -149,17 +147,11 @@ function kmsFailure(key: string, { fact }: ErrorSubject): string {
     case 'refused':
       return l10n.t('Nothing listens on {socket}: {key} is not running. Start it.', { socket, key });
     case 'timeout':
-      return l10n.t('No answer came from {key} on {socket} in time. Try again, or check its log.', {
-        key,
-        socket,
-      });
+      return l10n.t('No answer came from {key} on {socket} in time. Try again, or check its log.', { key, socket });
     case 'notKms':
       return l10n.t(
         'The process that listens on {socket} is not a KMS v2 plugin such as {key}. Choose a different socket.',
-        {
-          socket,
-          key,
-        },
+        { socket, key },
       );
     case 'answer':
       return (

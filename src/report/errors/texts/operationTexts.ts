@@ -30,9 +30,7 @@ export function surpriseText(reason: string, member: string | undefined): string
     ),
     quotaUnknown: l10n.t(
       '{name} does not report its quota, so the alarm was not disarmed. Run Free Space to enter it.',
-      {
-        name,
-      },
+      { name },
     ),
     endpointShared: l10n.t(
       'The endpoint of {name} leads to different members, as behind a load balancer. Add the endpoint of each member to the connection.',

@@ -178,18 +178,12 @@ export function reachingTexts(): ErrorTexts<'connection' | 'tls' | 'auth'> {
           case 'noCertificate':
             return l10n.t(
               '{file} does not contain a certificate in PEM format. Edit {cluster} and choose another file.',
-              {
-                file,
-                cluster,
-              },
+              { file, cluster },
             );
           case 'noKey':
             return l10n.t(
               '{file} does not contain a private key in PEM format. Edit {cluster} and choose another file.',
-              {
-                file,
-                cluster,
-              },
+              { file, cluster },
             );
           case 'missing':
             return l10n.t(
@@ -219,9 +213,7 @@ export function reachingTexts(): ErrorTexts<'connection' | 'tls' | 'auth'> {
           ? l10n.t('The client key of {cluster} is encrypted. Connect again and enter its passphrase.', { cluster })
           : l10n.t(
               'This passphrase does not decrypt the client key of {cluster}. Connect again and enter another one.',
-              {
-                cluster,
-              },
+              { cluster },
             ),
     },
     'tls.other': {
@@ -240,10 +232,7 @@ export function reachingTexts(): ErrorTexts<'connection' | 'tls' | 'auth'> {
       sentence: ({ cluster, fact }) =>
         l10n.t(
           '{cluster} does not accept this password for user {user}. Connect again and enter another one, or edit the connection.',
-          {
-            cluster,
-            user: fact('username') ?? l10n.t('of the connection'),
-          },
+          { cluster, user: fact('username') ?? l10n.t('of the connection') },
         ),
     },
     'auth.tokenExpired': {
@@ -254,9 +243,7 @@ export function reachingTexts(): ErrorTexts<'connection' | 'tls' | 'auth'> {
     'auth.required': {
       summary: l10n.t('login required'),
       sentence: ({ cluster }) =>
-        l10n.t('{cluster} requires a user name. Edit the connection and enter one.', {
-          cluster,
-        }),
+        l10n.t('{cluster} requires a user name. Edit the connection and enter one.', { cluster }),
     },
     'auth.unknownUser': {
       summary: l10n.t('unknown user'),
@@ -271,9 +258,7 @@ export function reachingTexts(): ErrorTexts<'connection' | 'tls' | 'auth'> {
       sentence: ({ cluster }) =>
         l10n.t(
           'Authentication is off in {cluster}, but the connection has a user name. Edit the connection and remove it.',
-          {
-            cluster,
-          },
+          { cluster },
         ),
     },
     'auth.permissionDenied': {

@@ -79,9 +79,7 @@ export function snapshotTexts(): ErrorTexts<'snapshot'> {
           case 'deleted':
             return l10n.t(
               '{path} was deleted or moved after it was opened. It remains readable here until you close it.',
-              {
-                path,
-              },
+              { path },
             );
           case 'replaced':
             return l10n.t(
@@ -119,10 +117,7 @@ export function snapshotTexts(): ErrorTexts<'snapshot'> {
           case 'tooLarge':
             return l10n.t(
               '{path} unpacks to more than {limit} GiB, which is too large for an etcd database. The unpacked data was deleted.',
-              {
-                path,
-                limit: numberText(Number(fact('limit') ?? 0) / 1024 ** 3),
-              },
+              { path, limit: numberText(Number(fact('limit') ?? 0) / 1024 ** 3) },
             );
           case 'sparse':
             return l10n.t('{path} was packed with the option --sparse of tar. Pack the files again without it.', {
@@ -142,9 +137,7 @@ export function snapshotTexts(): ErrorTexts<'snapshot'> {
           case 'unknownMethod':
             return l10n.t(
               '{path} is packed with a method that is not supported. Unpack it, and open the file inside.',
-              {
-                path,
-              },
+              { path },
             );
           case 'noSnapshot':
             return l10n.t(

@@ -24,18 +24,13 @@ export function storeTexts(): ErrorTexts<
             ? kineSentence(cluster)
             : l10n.t(
                 'Nothing was written: the connection {cluster} is read-only. To allow writes, run Edit Connection.',
-                {
-                  cluster,
-                },
+                { cluster },
               ),
     },
     'key.notFound': {
       summary: l10n.t('key not found'),
       sentence: ({ cluster, key }) =>
-        l10n.t('{key} no longer exists in {cluster}. Refresh the view.', {
-          key,
-          cluster,
-        }),
+        l10n.t('{key} no longer exists in {cluster}. Refresh the view.', { key, cluster }),
     },
     'key.conflict': {
       summary: l10n.t('changed by someone else'),
@@ -49,10 +44,7 @@ export function storeTexts(): ErrorTexts<
         ending(fact('changed'), changed =>
           l10n.t(
             'Nothing was deleted: {changed} keys with this prefix were added or changed in {cluster} in the meantime. Review them before you delete.',
-            {
-              cluster,
-              changed,
-            },
+            { cluster, changed },
           ),
         ) ??
         sentences(
@@ -90,10 +82,7 @@ export function storeTexts(): ErrorTexts<
       sentence: ({ cluster, key }) =>
         l10n.t(
           'Nothing was written: the lease of {key} in {cluster} has expired, and the key was deleted with it. Refresh the view.',
-          {
-            key,
-            cluster,
-          },
+          { key, cluster },
         ),
     },
     'revision.compacted': {
@@ -129,9 +118,7 @@ export function storeTexts(): ErrorTexts<
       sentence: ({ cluster }) =>
         l10n.t(
           '{cluster} has used up its space quota and refuses to create or update keys (alarm NOSPACE). Deletions still work. Run Free Space.',
-          {
-            cluster,
-          },
+          { cluster },
         ),
     },
     'cluster.corrupt': {

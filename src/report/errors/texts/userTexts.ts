@@ -25,16 +25,12 @@ export function userTexts(): ErrorTexts<'configuration' | 'file' | 'edit' | 'sea
           case 'mixedSchemes':
             return l10n.t(
               'The endpoints of {cluster} mix http:// and https://. Edit the connection and use one of them for all endpoints.',
-              {
-                cluster,
-              },
+              { cluster },
             );
           case 'tlsOverHttp':
             return l10n.t(
               '{cluster} has certificates, but its endpoints begin with http://, so everything would be sent unencrypted. Edit the connection: use https://, or remove the certificates.',
-              {
-                cluster,
-              },
+              { cluster },
             );
           default:
             return sentences(
@@ -50,9 +46,7 @@ export function userTexts(): ErrorTexts<'configuration' | 'file' | 'edit' | 'sea
       sentence: ({ fact }) =>
         l10n.t(
           'Line {line} is not a complete key, or its key was in the file before. Choose a file that Export Keys has written as JSON Lines.',
-          {
-            line: fact('line') ?? '1',
-          },
+          { line: fact('line') ?? '1' },
         ),
     },
     'file.unreadable': {
@@ -68,9 +62,7 @@ export function userTexts(): ErrorTexts<'configuration' | 'file' | 'edit' | 'sea
         if (fact('file') === 'etcdConfiguration') {
           return l10n.t(
             '{path} cannot be read as a manifest or a configuration file of etcd. Choose a different one.',
-            {
-              path,
-            },
+            { path },
           );
         }
         switch (fact('reason')) {
@@ -86,34 +78,23 @@ export function userTexts(): ErrorTexts<'configuration' | 'file' | 'edit' | 'sea
           case 'emptyLog':
             return l10n.t(
               'The write-ahead log {path} has no readable entry: its files are empty or corrupted. Copy it again.',
-              {
-                path,
-              },
+              { path },
             );
           case 'ENOENT':
             return l10n.t(
               '{path} does not exist on the machine where the extension runs. Edit {cluster} and choose a different file.',
-              {
-                path,
-                cluster,
-              },
+              { path, cluster },
             );
           case 'EACCES':
           case 'EPERM':
             return l10n.t(
               'The user that runs VS Code cannot read {path}. Change its permissions, or edit {cluster} and choose a different file.',
-              {
-                path,
-                cluster,
-              },
+              { path, cluster },
             );
           case 'tooLarge':
             return l10n.t(
               '{path} is too large to be a certificate or a key. Edit {cluster} and choose a different file.',
-              {
-                path,
-                cluster,
-              },
+              { path, cluster },
             );
           default:
             return l10n.t('{path} cannot be read. Edit {cluster} and choose a different file.', { path, cluster });
@@ -137,10 +118,7 @@ export function userTexts(): ErrorTexts<'configuration' | 'file' | 'edit' | 'sea
           ending(fact('reason'), reason => l10n.t('The reason is: {reason}.', { reason: withoutFullStop(reason) })),
         ),
     },
-    cancelled: {
-      summary: l10n.t('canceled'),
-      sentence: () => l10n.t('Canceled. Nothing was changed.'),
-    },
+    cancelled: { summary: l10n.t('canceled'), sentence: () => l10n.t('Canceled. Nothing was changed.') },
   };
 }
 

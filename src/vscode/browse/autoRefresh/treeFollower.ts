@@ -38,9 +38,7 @@ const markTime = 4000;
 const listingTimePerRow = 2;
 const maxListingTime = 10_000;
 
-/**
- * Maximum number of changes that are collected individually. Beyond it, everything visible is listed again, after a longer time.
- */
+/** Maximum number of changes that are collected individually. Beyond it, everything visible is listed again, after a longer time. */
 const maxGathered = 5000;
 const floodTime = 5000;
 

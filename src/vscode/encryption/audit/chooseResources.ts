@@ -70,11 +70,7 @@ function itemsOf(
   const custom = rest.filter(({ isCustom }) => isCustom);
   const builtIn = rest.filter(resource => !resource.isCustom && !isFirst(resource));
   return [
-    {
-      label: 'secrets',
-      description: numberText(count),
-      prefixes: secretsPrefixes(registries),
-    },
+    { label: 'secrets', description: numberText(count), prefixes: secretsPrefixes(registries) },
     ...rest.filter(isFirst).map(item),
     ...(custom.length > 0 ? [separator(l10n.t('Custom Resources'))] : []),
     ...custom.map(item),

@@ -253,9 +253,7 @@ async function isInUse(
   return false;
 }
 
-/**
- * Returns the draft for one or for several API servers. Asks which, unless the cluster shows it. Undefined if the user closed the list.
- */
+/** Returns the draft for one or for several API servers. Asks which, unless the cluster shows it. Undefined if the user closed the list. */
 async function draftOf(
   { text, firstText, keyName }: CreatedConfiguration,
   own: Connection | undefined,

@@ -75,10 +75,7 @@ export class KeyRollouts extends DisposableOwner {
 
   /** Shows the rollout of a connection. If there is none, asks for a new key, or for the file that is being rolled out. */
   async rotate(target: unknown): Promise<void> {
-    const connection = await chooseConnection(this.services, target, {
-      title: title(),
-      applies: isCluster,
-    });
+    const connection = await chooseConnection(this.services, target, { title: title(), applies: isCluster });
     if (!connection) {
       return;
     }

@@ -10,9 +10,7 @@ import { ClusterMemory, GapMemory, type KnownMembers, MeasuresMemory } from './c
 import type { Sampler } from './memberSampler';
 
 export interface ClusterWatchOptions {
-  /**
-   * Checks all members, and calls `onMember` for each as soon as it has answered. A brief check omits what takes the most time.
-   */
+  /** Checks all members, and calls `onMember` for each as soon as it has answered. A brief check omits what takes the most time. */
   readonly collect: (sample: Sample) => Promise<ClusterFacts>;
   readonly intervalMilliseconds: () => number;
   /** Returns the generation of the connection, see `Connection.generation`. */

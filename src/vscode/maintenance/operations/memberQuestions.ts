@@ -67,11 +67,7 @@ async function askToContinue(
   const nameOf = ({ name, peerUrls: [url], id }: MemberFacts) => nameText(name || url || id.toString(16));
   const added = nameOf(learner);
   const items = [
-    {
-      label: l10n.t('Promote {0}', added),
-      description: l10n.t('no other member has to go'),
-      old: undefined,
-    },
+    { label: l10n.t('Promote {0}', added), description: l10n.t('no other member has to go'), old: undefined },
     ...members
       .filter(({ isLearner }) => !isLearner)
       .map(old => ({

@@ -23,9 +23,7 @@ import { delimiterOf } from '../../shared/settings';
 import { isConnectionTarget, isPrefixTarget } from '../../shared/targets/keyTarget';
 import { nameOf } from './openDifference';
 
-/**
- * Asks for everything that a comparison needs beyond the row it was called on. Returns undefined if the user dismisses a prompt.
- */
+/** Asks for everything that a comparison needs beyond the row it was called on. Returns undefined if the user dismisses a prompt. */
 export async function askComparison(connections: Connections, target: unknown): Promise<ComparisonRequest | undefined> {
   const own = isConnectionTarget(target)
     ? connections.find(target.connectionId)

@@ -165,11 +165,7 @@ export class DifferencesView extends DisposableOwner implements vscode.TreeDataP
       searched && searched.since > 0n && !request.deleted
         ? l10n.t('since revision {0}', revisionAndTime(searched.since, searched.time))
         : '';
-    const counts = {
-      created: list.count('created'),
-      changed: list.count('changed'),
-      deleted: list.count('deleted'),
-    };
+    const counts = { created: list.count('created'), changed: list.count('changed'), deleted: list.count('deleted') };
     const found = countsText(counts, this.placesOf(request));
     const filtered = list.isFiltered
       ? l10n.t('{0} of {1} pass the filter', numberText(list.visible.length), numberText(list.listed.length))

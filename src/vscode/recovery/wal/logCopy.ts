@@ -51,11 +51,7 @@ export async function describeLogCopy(store: EtcdStore, options: CallOptions = {
       : [],
   );
   const name = members.find(member => member.name)?.name;
-  return {
-    home,
-    command: copyCommand(home, name),
-    ...(rates.length > 0 && { reach: keptBytes / Math.max(...rates) }),
-  };
+  return { home, command: copyCommand(home, name), ...(rates.length > 0 && { reach: keptBytes / Math.max(...rates) }) };
 }
 
 /**

@@ -236,9 +236,7 @@ class KeySearch {
     return this.keyspace as Source;
   }
 
-  /**
-   * Returns the title, including which keys are searched if the user can read only some. That is unknown before the first search.
-   */
+  /** Returns the title, including which keys are searched if the user can read only some. That is unknown before the first search. */
   private titleOfRange(): string {
     const connection = this.services.connections.find(this.connectionId);
     const parts = connection?.source?.readable?.knownParts;
@@ -312,9 +310,5 @@ function moreItem(): SearchItem {
 }
 
 function nothingItem(): SearchItem {
-  return {
-    label: l10n.t('No key matches'),
-    iconPath: new vscode.ThemeIcon('info'),
-    alwaysShow: true,
-  };
+  return { label: l10n.t('No key matches'), iconPath: new vscode.ThemeIcon('info'), alwaysShow: true };
 }

@@ -11,11 +11,7 @@ export async function showPreview(text: string, title: string): Promise<void> {
     provideTextDocumentContent: () => text,
   });
   try {
-    const uri = vscode.Uri.from({
-      scheme: previewScheme,
-      path: title,
-      query: String(Date.now()),
-    });
+    const uri = vscode.Uri.from({ scheme: previewScheme, path: title, query: String(Date.now()) });
     await vscode.window.showTextDocument(uri, { preview: true });
   } finally {
     provider.dispose();

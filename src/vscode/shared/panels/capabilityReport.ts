@@ -36,10 +36,7 @@ export function capabilityReport<T>(
     view: ({ content, takenAt }) => ({ ...capability.report(content), takenAt }),
     exported: { title: l10n.t('Export the Report'), suffix: 'report', formats, ...exported },
     run: async target => {
-      const connection = await chooseConnection(services, target, {
-        title,
-        ...(needs === 'cluster' && clusters),
-      });
+      const connection = await chooseConnection(services, target, { title, ...(needs === 'cluster' && clusters) });
       const content = connection && (await inspect(await inspectedKeyspace(services, connection)));
       if (!connection || content === undefined) {
         return undefined;

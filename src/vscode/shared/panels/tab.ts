@@ -74,11 +74,7 @@ export class Tab {
         type,
         title,
         { viewColumn: vscode.ViewColumn.Active, preserveFocus },
-        {
-          enableScripts: true,
-          localResourceRoots: [mediaFolder(services)],
-          enableFindWidget: true,
-        },
+        { enableScripts: true, localResourceRoots: [mediaFolder(services)], enableFindWidget: true },
       );
     return shared ?? new Tab(services, connectionId, create());
   }

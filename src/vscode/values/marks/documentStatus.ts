@@ -259,9 +259,5 @@ function sizeText(size: number): string {
 
 function revealCommand(uri: vscode.Uri): vscode.Command {
   const { connectionId, key } = targetFromUri(uri);
-  return {
-    command: commands.revealInTree,
-    title: l10n.t('Reveal in etcd View'),
-    arguments: [{ connectionId, key }],
-  };
+  return { command: commands.revealInTree, title: l10n.t('Reveal in etcd View'), arguments: [{ connectionId, key }] };
 }

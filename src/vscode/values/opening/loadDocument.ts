@@ -62,10 +62,7 @@ export async function renderKey(
         message.lostField && !message.mayBePacked && decoded.structure
           ? `\n${await renderInThread(decoded, 'yaml')}`
           : '';
-      return {
-        ...renderMessage({ ...message, text: message.text + stored }, type, form),
-        ...(layers && { layers }),
-      };
+      return { ...renderMessage({ ...message, text: message.text + stored }, type, form), ...(layers && { layers }) };
     }
     const otherType = type && l10n.t('It cannot be read as {0}, the type of its prefix.', shortened(type.name));
     return renderValue(key, decoded, form, etcdPrefixes, locked ?? otherType);
@@ -183,10 +180,7 @@ function renderMessage(
       ? type
       : l10n.t(
           'Read-only: saving as {type} would lose the field {field}. Is the type right, and its file up to date?',
-          {
-            type,
-            field: shortened(lostField),
-          },
+          { type, field: shortened(lostField) },
         );
   return {
     content: bytesFromText(`# ${comment}${text}`),

@@ -131,11 +131,7 @@ function messagePackItem(): FormatItem {
 /** Switches between the content of a packed value and the stored bytes. */
 function layersItem(layers: string, isStored: boolean): FormatItem {
   return isStored
-    ? {
-        label: l10n.t('Content'),
-        description: l10n.t('unpacked from {0}', layers),
-        form: { isStored: false },
-      }
+    ? { label: l10n.t('Content'), description: l10n.t('unpacked from {0}', layers), form: { isStored: false } }
     : { label: l10n.t('As Stored'), description: layers, form: { isStored: true } };
 }
 

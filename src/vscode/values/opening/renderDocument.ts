@@ -180,9 +180,7 @@ async function dump(decoded: DecodedValue, limit: number, notice?: string, title
   return `${head}\n\n${fields}${renderHex(value, { limit })}`;
 }
 
-/**
- * Maximum number of characters per line above a hex dump. This is the width of the dump, so the editor does not wrap the text.
- */
+/** Maximum number of characters per line above a hex dump. This is the width of the dump, so the editor does not wrap the text. */
 const textWidth = 80;
 
 function wrapped(text: string): string {

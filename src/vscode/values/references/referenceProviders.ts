@@ -121,9 +121,7 @@ type Result<T> =
   | { readonly kind: 'failure'; readonly summary: string }
   | { readonly kind: 'cancelled' };
 
-/**
- * Runs a task until the token cancels it. Errors are logged and not thrown, because the user did not start the task explicitly.
- */
+/** Runs a task until the token cancels it. Errors are logged and not thrown, because the user did not start the task explicitly. */
 async function lookingUp<T>(
   { log }: Services,
   token: vscode.CancellationToken,

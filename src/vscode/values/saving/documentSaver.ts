@@ -1,6 +1,4 @@
-/**
- * Saves documents: decides what is written, if it may be written, and what happens if a different client wrote in the meantime.
- */
+/** Saves documents: decides what is written, if it may be written, and what happens if a different client wrote in the meantime. */
 
 import type { AtRestValues, OpenedValue, Protection } from '../../../capabilities/encryption/atRest/atRestValues';
 import { decrypted } from '../../../capabilities/encryption/atRest/connectionCodec';
@@ -253,15 +251,10 @@ export class DocumentSaver {
     const replaced = current && (await atRest.open(to, current.value));
     await confirmWrite(to, { edited: plaintext, stored: replaced?.plaintext });
     const value = await this.seal(to, plaintext, protection);
-    await writer.put(to.key, value, {
-      expectedModRevision: current?.modRevision ?? 0n,
-      expectedValue: current?.value,
-    });
+    await writer.put(to.key, value, { expectedModRevision: current?.modRevision ?? 0n, expectedValue: current?.value });
   }
 
-  /**
-   * Returns the bytes to store, encrypted with the first key of the configuration, or with the current key if the user keeps it.
-   */
+  /** Returns the bytes to store, encrypted with the first key of the configuration, or with the current key if the user keeps it. */
   private async seal(target: KeyTarget, plaintext: Uint8Array, current: Protection | undefined): Promise<Uint8Array> {
     const { atRest, chooseEncryption } = this.options;
     const { value, encryption: next } = await atRest.seal(target, plaintext, { replaces: current });

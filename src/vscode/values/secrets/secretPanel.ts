@@ -193,12 +193,14 @@ export class SecretPanel implements Disposable {
         ...(revision === undefined ? [] : [l10n.t('revision {0}', numberText(revision))]),
       ],
       ...(problem !== undefined && { problem }),
-      entries: entries.slice(0, maxEntries).map((entry, index) => ({
-        id: firstId + index,
-        name: shortened(entry.name),
-        canEdit: this.editable.has(entry.name),
-        ...noteOf(entry),
-      })),
+      entries: entries
+        .slice(0, maxEntries)
+        .map((entry, index) => ({
+          id: firstId + index,
+          name: shortened(entry.name),
+          canEdit: this.editable.has(entry.name),
+          ...noteOf(entry),
+        })),
       omitted: Math.max(0, entries.length - maxEntries),
     };
   }

@@ -31,10 +31,7 @@ describe('authentication', function () {
   };
 
   before(async () => {
-    etcd = await startEtcd({
-      auth: { rootPassword, users: [reader] },
-      arguments: [`--auth-token-ttl=${tokenLife}`],
-    });
+    etcd = await startEtcd({ auth: { rootPassword, users: [reader] }, arguments: [`--auth-token-ttl=${tokenLife}`] });
   });
   afterEach(() => {
     for (const store of stores.splice(0)) {
@@ -92,10 +89,7 @@ describe('authentication', function () {
     const store = await open({ auth: { username: reader.name, password: reader.password } });
     await etcd.etcdctl(['user', 'delete', reader.name]);
     await etcd.etcdctl(['user', 'add', `${reader.name}:other`]);
-    await rejectsWith(store.get(bytes('/a/1')), 'auth.failed', {
-      endpoint: etcd.endpoints[0],
-      username: reader.name,
-    });
+    await rejectsWith(store.get(bytes('/a/1')), 'auth.failed', { endpoint: etcd.endpoints[0], username: reader.name });
   });
 
   it('goes on after the server forgot its tokens in a restart', async () => {
@@ -113,10 +107,7 @@ describe('authentication, in other settings', function () {
 
   it('takes a user although the cluster asks for none, and tells', async () => {
     const etcd = await startEtcd();
-    const store = await openEtcd({
-      endpoints: etcd.endpoints,
-      auth: { username: 'root', password: 'any' },
-    });
+    const store = await openEtcd({ endpoints: etcd.endpoints, auth: { username: 'root', password: 'any' } });
     try {
       await store.put(bytes('/a'), bytes('1'));
       assert.equal(store.isAuthenticationDisabled, true);

@@ -86,11 +86,7 @@ describe('a member that fails @anyEtcd', function () {
     memberOf(etcd).pause();
     const endpoint = etcd.endpoints[0];
     await rejectsWith(store.get(key), 'call.timeout', { endpoint, milliseconds: 300, outcome: undefined });
-    await rejectsWith(store.put(key, bytes('1')), 'call.timeout', {
-      endpoint,
-      milliseconds: 300,
-      outcome: 'unknown',
-    });
+    await rejectsWith(store.put(key, bytes('1')), 'call.timeout', { endpoint, milliseconds: 300, outcome: 'unknown' });
     await rejectsWith(store.ranges([{ key }]), 'call.timeout', { endpoint, milliseconds: 500 });
     await rejectsWith(open({ timeouts: { connect: 400 } }), 'connection.timeout', { endpoint, stage: 'http2' });
     memberOf(etcd).resume();

@@ -311,9 +311,7 @@ async function watchedEvents(etcd: RunningEtcd, revision: bigint, most: number) 
   const controller = new AbortController();
   const response = await fetch(`${endpoint}/v3/watch`, {
     method: 'POST',
-    body: JSON.stringify({
-      create_request: { key: 'AA==', range_end: 'AA==', start_revision: String(revision) },
-    }),
+    body: JSON.stringify({ create_request: { key: 'AA==', range_end: 'AA==', start_revision: String(revision) } }),
     signal: controller.signal,
   });
   const events: { type: string; key: string; modRevision: bigint }[] = [];

@@ -143,10 +143,7 @@ describe('the audit of encryption at rest', () => {
     });
 
     it('tells types of Secrets apart, and namespaces', async () => {
-      const report = await auditEncryption(realReader(), {
-        configuration: realConfiguration,
-        verify: 'all',
-      });
+      const report = await auditEncryption(realReader(), { configuration: realConfiguration, verify: 'all' });
       const [secrets] = report.resources;
       const types = secrets?.secretTypes ?? [];
       // Those under a plugin's key cannot be read.

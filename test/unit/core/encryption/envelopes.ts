@@ -42,10 +42,7 @@ export function oneOfEach(etcdKey: Uint8Array, plaintext: Uint8Array): readonly 
     { name: 'aescbc', value: value('k8s:enc:aescbc:v1:cbc:', sealAesCbc(secret32, plaintext)) },
     { name: 'aesgcm', value: value('k8s:enc:aesgcm:v1:gcm:', sealAesGcm(secret32, plaintext, etcdKey)) },
     { name: 'secretbox', value: value('k8s:enc:secretbox:v1:box:', sealSecretbox(secret32, plaintext)) },
-    {
-      name: 'kms v1',
-      value: value('k8s:enc:kms:v1:old:', length, encryptedDek, sealAesGcm(dek, plaintext, etcdKey)),
-    },
+    { name: 'kms v1', value: value('k8s:enc:kms:v1:old:', length, encryptedDek, sealAesGcm(dek, plaintext, etcdKey)) },
     {
       name: 'kms v1 of an old server',
       value: value('k8s:enc:kms:v1:old:', length, encryptedDek, sealAesCbc(dek, plaintext)),

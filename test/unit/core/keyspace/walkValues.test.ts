@@ -169,10 +169,7 @@ describe('walking over values', () => {
     };
     assert.deepEqual((await walk(reader, ['/registry/'])).keys, keys);
     assert.ok(refused > 0);
-    const never: KeyspaceReader = {
-      ...reader,
-      range: () => Promise.reject(new EtcdscopeError('message.tooLarge')),
-    };
+    const never: KeyspaceReader = { ...reader, range: () => Promise.reject(new EtcdscopeError('message.tooLarge')) };
     await assert.rejects(walk(never, ['/registry/']), error => hasCode(error, 'message.tooLarge'));
   });
 

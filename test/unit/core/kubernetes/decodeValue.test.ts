@@ -132,11 +132,7 @@ describe('kubernetes: objects in their envelope', () => {
         .finish(),
     );
     const { object } = decode(envelope('apps/v1', 'Deployment', field(2, spec)));
-    assert.deepEqual(object, {
-      apiVersion: 'apps/v1',
-      kind: 'Deployment',
-      spec: { replicas: 0, selector: null },
-    });
+    assert.deepEqual(object, { apiVersion: 'apps/v1', kind: 'Deployment', spec: { replicas: 0, selector: null } });
   });
 
   it('keeps every name of a map, even one that JavaScript has a use for', () => {

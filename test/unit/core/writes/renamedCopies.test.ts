@@ -30,10 +30,7 @@ describe('copies with a different prefix', () => {
     const keys = [state('/registry/configmaps/a/x'), state('/registry/secrets/a/y', 'k8s:enc:aesgcm:v1:key1:abc')];
     const toNamespace = renamedCopies(
       keys.slice(0, 1),
-      {
-        from: bytes('/registry/configmaps/a/'),
-        to: bytes('/registry/configmaps/b/'),
-      },
+      { from: bytes('/registry/configmaps/a/'), to: bytes('/registry/configmaps/b/') },
       registryPrefixes,
     );
     assert.deepEqual([toNamespace.copies, names(toNamespace.kubernetes)], [[], ['/registry/configmaps/a/x']]);

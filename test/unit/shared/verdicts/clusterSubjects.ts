@@ -154,10 +154,9 @@ export const etcdUpgrade: Subject = {
       [1n, 2n, 3n, 4n],
     );
     const facts = running(factsOf(situation, missing));
-    const configurations = facts.members.slice(missing.has('the flags of a member') ? 1 : 0).map(({ id }) => ({
-      source: `${id}.yaml`,
-      text: '- --data-dir=/var/lib/etcd',
-    }));
+    const configurations = facts.members
+      .slice(missing.has('the flags of a member') ? 1 : 0)
+      .map(({ id }) => ({ source: `${id}.yaml`, text: '- --data-dir=/var/lib/etcd' }));
     const report = checkEtcdUpgrade(facts, { to: isFirstWithoutV2 ? '3.6' : '3.5', configurations });
     return etcdUpgradeView({ configuration, report, time: 'now', checkedOn: '2026-12-17' }).verdict;
   },

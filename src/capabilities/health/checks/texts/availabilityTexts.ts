@@ -118,10 +118,7 @@ export const availabilityTexts: TextsOf<
         ? l10n.t('All advertised client URLs lead to their members')
         : l10n.t(
             '{failed} of {tried} advertised client URLs do not lead to their member from this machine',
-            numberTexts({
-              failed,
-              tried,
-            }),
+            numberTexts({ failed, tried }),
           ),
     why: l10n.t('Clients that discover the members, such as `etcdctl --cluster`, connect to these URLs.'),
     advice: (check, { etcdctl }) => ({
@@ -310,10 +307,7 @@ function unknownHealth(unknown: readonly MemberFinding[], members: number): stri
   if (unknown.some(({ problem }) => problem?.code !== 'notAsked')) {
     return l10n.t(
       'The health of {count} of {members} members is unknown: they are not reachable from this machine.',
-      numberTexts({
-        count,
-        members,
-      }),
+      numberTexts({ count, members }),
     );
   }
   return count === 1

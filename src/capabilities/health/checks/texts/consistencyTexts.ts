@@ -86,9 +86,7 @@ export const consistencyTexts: TextsOf<
       why: l10n.t(
         'Different versions are supported only during an upgrade. Until it is complete, the cluster is limited to the features of the oldest version.',
       ),
-      advice: () => ({
-        text: l10n.t('Complete the upgrade, one member at a time, while all members are healthy.'),
-      }),
+      advice: () => ({ text: l10n.t('Complete the upgrade, one member at a time, while all members are healthy.') }),
     },
     versionSupported: {
       name: l10n.t('Supported version'),

@@ -165,9 +165,7 @@ export const admissionRules: RuleTable = {
     spec: required,
   },
   'admissionregistration.ValidatingAdmissionPolicyBindingSpec admissionregistration.MutatingAdmissionPolicyBindingSpec':
-    {
-      policyName: [required, dnsSubdomain],
-    },
+    { policyName: [required, dnsSubdomain] },
   'admissionregistration.ValidatingAdmissionPolicyBindingSpec': {
     validationActions: [
       required,

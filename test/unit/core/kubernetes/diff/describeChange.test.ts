@@ -9,11 +9,7 @@ const key = bytesFromText('/registry/lab.example.com/widgets/shop/first');
 
 function changed(before: unknown, after: unknown, at = key): DescribedChange {
   return describeChange(
-    {
-      key: at,
-      before: bytesFromText(JSON.stringify(before)),
-      after: bytesFromText(JSON.stringify(after)),
-    },
+    { key: at, before: bytesFromText(JSON.stringify(before)), after: bytesFromText(JSON.stringify(after)) },
     registryPrefixes,
   );
 }
