@@ -1,6 +1,8 @@
 /** Users, roles and authentication. Field numbers: etcd-io/etcd, api/etcdserverpb/rpc.proto and api/authpb/auth.proto. */
+
 import { EtcdscopeError, hasCode, throwUnless } from '../base/errors';
 import type { CallOptions, KeyRange } from '../base/keyValue';
+import { type KeyPermission } from '../keyspace/readableKeyspace';
 import type { Cluster } from './cluster';
 import { authStatusMethod } from './members/memberMessages';
 import { namesMethod, roleGetMethod, rootRole, userGetMethod } from './userPermissions';

@@ -2,8 +2,10 @@
  * Reads the permissions of a user from its roles. etcd lets every user read the names of its own roles, and their
  * permissions. Field numbers: etcd-io/etcd, api/etcdserverpb/rpc.proto and api/authpb/auth.proto.
  */
+
 import { emptyBytes } from '../base/bytes';
 import { EtcdscopeError } from '../base/errors';
+import { type KeyPermission } from '../keyspace/readableKeyspace';
 import { BinaryWriter, type Method, readBytesToKeep, readFields, readFieldsAndItems, writeText } from './wire';
 
 export interface UserPermissions {

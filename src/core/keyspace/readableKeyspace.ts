@@ -20,7 +20,7 @@ export interface PermittingReader extends KeyspaceReader {
   permissions(options?: CallOptions): Promise<Permissions | undefined>;
 }
 
-interface KeyPermission extends KeyRange {
+export interface KeyPermission extends KeyRange {
   readonly canRead: boolean;
   readonly canWrite: boolean;
 }
