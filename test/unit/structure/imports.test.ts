@@ -147,11 +147,15 @@ interface Import {
 
 const importStatement = /^(import|export) (type )?[^;'"]*?from '([^']+)';|^import '([^']+)';|\bimport\('([^']+)'\)/gm;
 
-const imports = ['src', 'media'].flatMap(top =>
-  readdirSync(join(repositoryRoot, top), { recursive: true, encoding: 'utf8' })
-    .filter(name => name.endsWith('.ts'))
-    .flatMap(name => importsOf(join(top, name).replaceAll(sep, '/'))),
-);
+const imports = importsBelow('src', 'media');
+
+function importsBelow(...tops: readonly string[]): readonly Import[] {
+  return tops.flatMap(top =>
+    readdirSync(join(repositoryRoot, top), { recursive: true, encoding: 'utf8' })
+      .filter(name => name.endsWith('.ts'))
+      .flatMap(name => importsOf(join(top, name).replaceAll(sep, '/'))),
+  );
+}
 
 function importsOf(from: string): readonly Import[] {
   const text = readFileSync(join(repositoryRoot, from), 'utf8');
@@ -243,6 +247,20 @@ describe('the imports', () => {
       const places = importersOfPackage[specifier];
       return places && !places.some(place => from.startsWith(place));
     });
+    assert.deepEqual(wrong.map(described), []);
+  });
+
+  it('lead from no unit test to vscode, which would stop the whole run', () => {
+    const reached = new Set(importsBelow('test/unit').flatMap(({ to, isType }) => (isType ? [] : (to ?? []))));
+    const wrong: Import[] = [];
+    for (const file of reached) {
+      for (const each of imports.filter(
+        ({ from, isType }) => !isType && (from === `${file}.ts` || from === `${file}/index.ts`),
+      )) {
+        wrong.push(...(each.specifier === 'vscode' ? [each] : []));
+        reached.add(each.to ?? file);
+      }
+    }
     assert.deepEqual(wrong.map(described), []);
   });
 

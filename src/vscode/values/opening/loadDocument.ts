@@ -18,6 +18,7 @@ import { readWritePermissions } from '../../shared/connections/writePermissions'
 import type { Services } from '../../shared/services';
 import { type DocumentOptions, targetFromUri } from '../../shared/targets/keyUri';
 import { loadMessageType } from '../../shared/values/messageTypes';
+import { fromEncoding } from '../../shared/values/textEncoding';
 import { fileReader } from '../fileSystem/fileReader';
 import { findOpenDocument, hasEditor } from '../openDocuments';
 import type { LoadedDocument, RenderedValue } from './loadedDocument';
@@ -65,7 +66,7 @@ export async function renderKey(
       return { ...renderMessage({ ...message, text: message.text + stored }, type, form), ...(layers && { layers }) };
     }
     const otherType = type && l10n.t('It cannot be read as {0}, the type of its prefix.', shortened(type.name));
-    return renderValue(key, decoded, form, etcdPrefixes, locked ?? otherType);
+    return renderValue(key, decoded, form, etcdPrefixes, locked ?? otherType, fromEncoding);
   };
   const rendered = await withoutManyBrackets(await render(), decoded);
   const isEditable = rendered.isEditable && (protection?.kind !== 'opened' || protection.canSeal);

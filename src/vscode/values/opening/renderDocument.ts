@@ -20,7 +20,7 @@ import { mayBeEncodedText } from '../../../core/kubernetes/text/encodedText';
 import { renderInThread } from '../../../core/kubernetes/thread';
 import { binaryLanguage } from '../../../manifest/ids';
 import { nameText, numberTexts, shortened } from '../../../report/messageText';
-import { fromEncoding } from '../../shared/values/textEncoding';
+import type { fromEncoding } from '../../shared/values/textEncoding';
 import { identityMismatches } from '../problems/identityMismatches';
 import type { RenderedValue } from './loadedDocument';
 import { hasTooManyBrackets } from './manyBrackets';
@@ -35,6 +35,7 @@ const maxDumpedOfLarge = 256 * 1024;
  * else as a hex dump whose first line describes the value.
  *
  * @param notice A sentence below the first line of a hex dump, such as why a value was not decrypted.
+ * @param decodeText Required for a form with an encoding. Only VS Code can decode those.
  */
 export async function renderValue(
   key: Uint8Array,
@@ -42,6 +43,7 @@ export async function renderValue(
   form: ObjectForm,
   etcdPrefixes: EtcdPrefixes,
   notice?: string,
+  decodeText?: typeof fromEncoding,
 ): Promise<RenderedValue> {
   const { format, value } = decoded;
   const mode = editModeOf(key, decoded, etcdPrefixes);
@@ -70,7 +72,8 @@ export async function renderValue(
       mismatches,
     };
   }
-  const asChosen = notice || corruption || !isEditableAsBytes(decoded) ? undefined : await renderChosen(value, form);
+  const asChosen =
+    notice || corruption || !isEditableAsBytes(decoded) ? undefined : await renderChosen(value, form, decodeText);
   if (asChosen) {
     return { ...about, ...asChosen, form };
   }
@@ -82,9 +85,10 @@ export async function renderValue(
 async function renderChosen(
   value: Uint8Array,
   { notation, encoding }: ObjectForm,
+  decodeText: typeof fromEncoding | undefined,
 ): Promise<Pick<RenderedValue, 'content' | 'isEditable' | 'language'> | undefined> {
-  if (encoding) {
-    const { content, isExact } = await fromEncoding(value, encoding);
+  if (encoding && decodeText) {
+    const { content, isExact } = await decodeText(value, encoding);
     return { content, isEditable: isExact };
   }
   if (notation === 'messagePack') {
