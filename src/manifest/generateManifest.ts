@@ -3,7 +3,7 @@ import { commandList } from './commandList';
 import type { CommandName } from './commands';
 import { panels, twinSuffix } from './ids';
 import { type CommandEntry, keyspace, type MenuPlace, submenus } from './menuPlaces';
-import { onlyInAllTasks, userWords } from './paletteList';
+import { inPalette, userWords } from './paletteList';
 
 export interface MenuItem {
   readonly command?: string;
@@ -16,7 +16,7 @@ const entries = (Object.entries(commandList) as [CommandName, CommandEntry][])
   .flatMap(([name, entry]): readonly (CommandEntry & { readonly name: string })[] => {
     const words = userWords[name];
     if (words === undefined) {
-      return [{ ...entry, name, ...(onlyInAllTasks.includes(name) && { palette: false }) }];
+      return [{ ...entry, name, ...(!inPalette.includes(name) && { palette: false }) }];
     }
     const twin = { name: name + twinSuffix, title: `${entry.title} (${words})`, palette: entry.palette };
     return [{ ...entry, name, palette: false }, twin];

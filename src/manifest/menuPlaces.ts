@@ -9,7 +9,7 @@ export interface CommandEntry {
   readonly category?: string;
   /** The name of one of VS Code's icons. */
   readonly icon?: string;
-  /** The conditions under which the Command Palette and All Tasks… offer the command: by default always, with `false` never. */
+  /** The conditions under which All Tasks… offers the command, and the Command Palette if paletteList.ts has it: by default always, with `false` never. */
   readonly palette?: false | readonly string[];
   /** A capability that reads and requires no input. The command then needs no code: it shows the report in a tab. */
   readonly capability?: CapabilityName;

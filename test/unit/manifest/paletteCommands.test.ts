@@ -2,10 +2,11 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { commandList } from '../../../src/manifest/commandList';
+import type { CommandName } from '../../../src/manifest/commands';
 import { commands } from '../../../src/manifest/commands';
 import { contextKeys } from '../../../src/manifest/ids';
 import type { CommandEntry } from '../../../src/manifest/menuPlaces';
-import { onlyInAllTasks } from '../../../src/manifest/paletteList';
+import { inPalette } from '../../../src/manifest/paletteList';
 import { offeredTasks } from '../../../src/vscode/tasks/taskList';
 import { declaredCommands, paletteCommands, taskOf } from '../../support/declaredCommands';
 import { repositoryRoot } from '../../support/repositoryRoot';
@@ -38,7 +39,7 @@ function matchesIn(folders: readonly string[], pattern: RegExp): readonly (reado
 }
 
 describe('the command palette', () => {
-  it('has at most 45 commands; `onlyInAllTasks` takes the others', () => {
+  it('has at most 45 commands; the others are in All Tasks…', () => {
     assert.ok(paletteCommands.length <= 45, `${paletteCommands.length} commands`);
   });
 
@@ -85,8 +86,10 @@ describe('All Tasks…', () => {
       resource: 'etcd://a/b',
       resourceScheme: 'etcd',
     };
-    for (const name of onlyInAllTasks) {
-      const { palette }: CommandEntry = commandList[name];
+    for (const [name, { palette }] of Object.entries(commandList) as [CommandName, CommandEntry][]) {
+      if (palette === false || name === 'allTasks' || inPalette.includes(name)) {
+        continue;
+      }
       const conditions = palette || [];
       const context = {
         ...everything,
