@@ -26,7 +26,7 @@ const undoPrefix = 'undo:';
 
 /** The Overview tabs of clusters. A tab stores no content: it shows what is currently known about its cluster. */
 export class Overviews extends DisposableOwner {
-  private readonly tabs: ReportTabs<undefined>;
+  readonly tabs: ReportTabs<undefined>;
   private readonly live: LiveMembers;
   readonly health: Health;
 
@@ -115,11 +115,6 @@ export class Overviews extends DisposableOwner {
     if (connectionId !== undefined) {
       await this.show({ connectionId });
     }
-  }
-
-  /** Restores a tab of an earlier window. Returns false if its connection no longer exists. */
-  restore(tab: vscode.WebviewPanel, kept: unknown): boolean {
-    return this.tabs.restore(tab, kept);
   }
 
   private async chooseCluster(target: unknown, title: string): Promise<ConnectionConfiguration | undefined> {

@@ -31,7 +31,7 @@ import type { VerdictMemory } from './verdictMemory';
 
 /** The audits of this window, one tab per connection. */
 export class Audits implements Disposable {
-  private readonly tabs: ReportTabs<TabAudit>;
+  readonly tabs: ReportTabs<TabAudit>;
 
   constructor(
     private readonly services: Services,
@@ -86,11 +86,6 @@ export class Audits implements Disposable {
         this.services.plaintextSecrets.set(connection.id, kept.plaintextSecrets);
       }
     }
-  }
-
-  /** Restores a tab of an earlier window, without running the audit again. Returns false if its connection no longer exists. */
-  restore(tab: vscode.WebviewPanel, kept: unknown): boolean {
-    return this.tabs.restore(tab, kept);
   }
 
   dispose(): void {

@@ -42,7 +42,7 @@ const title = () => l10n.t('Rotate Encryption Key');
 
 /** The rollouts that this window follows, one tab per connection. */
 export class KeyRollouts extends DisposableOwner {
-  private readonly tabs: ReportTabs<void>;
+  readonly tabs: ReportTabs<void>;
   private readonly runs = new Map<string, RolloutRun>();
   private readonly remembered = new WeakMap<RolloutRun, Rollout>();
 
@@ -114,11 +114,6 @@ export class KeyRollouts extends DisposableOwner {
     await this.memory.noteFile(rollout);
     this.start(connection.configuration.id, cleanSince);
     this.tabs.show(connection.configuration, undefined);
-  }
-
-  /** Restores a tab of an earlier window. Returns false if its connection or its rollout no longer exists. */
-  restore(tab: vscode.WebviewPanel, kept: unknown): boolean {
-    return this.tabs.restore(tab, kept);
   }
 
   private start(connectionId: string, cleanSince?: bigint): RolloutRun | undefined {

@@ -1,5 +1,4 @@
 import * as l10n from '@vscode/l10n';
-import type * as vscode from 'vscode';
 import {
   type FreeSpaceChoices,
   freeSpaceActions,
@@ -21,7 +20,7 @@ const gibibyte = 1024 ** 3;
 
 /** Plans how to free space in a cluster, shows the plan in a tab, and carries it out there. */
 export class FreeSpace implements Disposable {
-  private readonly tabs: OperationTabs<FreeSpacePlan>;
+  readonly tabs: OperationTabs<FreeSpacePlan>;
   /** What the user has entered, by connection ID. */
   private readonly options = new Map<string, FreeSpaceChoices>();
 
@@ -57,10 +56,6 @@ export class FreeSpace implements Disposable {
       this.options.delete(connection.configuration.id);
       await this.plan(connection.configuration.id, connection.configuration.name);
     }
-  }
-
-  restore(tab: vscode.WebviewPanel, kept: unknown): boolean {
-    return this.tabs.restore(tab, kept);
   }
 
   dispose(): void {

@@ -24,7 +24,7 @@ import { OperationTabs } from './operationTabs';
 
 /** Adds, replaces, promotes and removes members: asks what to change, shows the plan in a tab, and carries it out there. */
 export class MemberChanges implements Disposable {
-  private readonly tabs: OperationTabs<MemberPlan>;
+  readonly tabs: OperationTabs<MemberPlan>;
 
   constructor(private readonly services: Services) {
     this.tabs = new OperationTabs(services, {
@@ -68,10 +68,6 @@ export class MemberChanges implements Disposable {
     if (change) {
       await this.plan(id, name, change);
     }
-  }
-
-  restore(tab: vscode.WebviewPanel, kept: unknown): boolean {
-    return this.tabs.restore(tab, kept);
   }
 
   dispose(): void {

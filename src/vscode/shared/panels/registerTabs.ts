@@ -11,14 +11,16 @@ import type { Services } from '../services';
 import type { PanelName } from './pageList';
 import type { ReportKind } from './reportTabs';
 
-/** The object that manages the tabs of one kind. */
-interface TabOwner extends Disposable {
+interface RestorableTabs {
   /**
    * Takes over a tab that VS Code reopens after a reload, when it is first shown. If this returns false, the tab closes.
    * @param kept The state that the panel has saved. It is not validated.
    */
   restore(tab: vscode.WebviewPanel, kept: unknown): boolean | Promise<boolean>;
 }
+
+/** The object that manages the tabs of one kind, directly or through `tabs`. */
+type TabOwner = Disposable & (RestorableTabs | { readonly tabs: RestorableTabs });
 
 /** Loads the owner of each page, by the name of the page. */
 const owners = new Map<unknown, () => Promise<TabOwner>>();
@@ -57,8 +59,11 @@ export function registerTabs<Owner extends TabOwner>(
 
 /** Restores the tabs of an earlier window, each with the page that it showed last. */
 export function restoreTabs({ log }: Pick<Services, 'log'>): Disposable {
-  const restore = async (tab: vscode.WebviewPanel, state: unknown) =>
-    isRecord(state) && (await owners.get(state.page)?.())?.restore(tab, state.kept);
+  const restore = async (tab: vscode.WebviewPanel, state: unknown) => {
+    const { page, kept } = isRecord(state) ? state : {};
+    const owner = await owners.get(page)?.();
+    return owner && ('restore' in owner ? owner : owner.tabs).restore(tab, kept);
+  };
   const deserializeWebviewPanel = async (tab: vscode.WebviewPanel, state: unknown) => {
     if (!(await restore(tab, state).catch(error => log.error('Restoring a tab', error)))) {
       const title = shortened(tab.title);
