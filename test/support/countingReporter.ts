@@ -50,6 +50,16 @@ export default class CountingReporter extends Mocha.reporters.Spec {
       errors.push({ title: test.fullTitle(), error, waits: abandonWaits() });
       noteFailures();
     });
+    if (options.reporterOptions?.watchLeaks) {
+      // Mocha 12 emits these a second time, and otherwise ignores them. They would end the command line.
+      process.on('unhandledRejection', (error: unknown) => {
+        if (!errors.some(each => each.error === error)) {
+          errors.push({ title: `An unhandled rejection, during or after: ${this.report.running}`, error, waits: [] });
+          noteFailures();
+          writeSuiteReport(this.report);
+        }
+      });
+    }
     runner.on(EVENT_TEST_PENDING, test => {
       this.report.skipped.push({ title: test.fullTitle(), reason: skipReason(test) });
     });
