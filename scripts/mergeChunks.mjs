@@ -34,7 +34,7 @@ export function mergeChunks({ outputs }, { entryPoints, absWorkingDir }, { maxFi
 }
 
 /** How much longer a byte of a package takes to load than one of ours: most packages run their code, while ours only defines functions. */
-const packageWeight = 5;
+const packageWeight = 2;
 
 /**
  * Returns the files that each entry point must also import. Repeatedly merges the two chunks that enlarge the entry points least, in
@@ -52,6 +52,7 @@ function planImports(outputs, lean, maxFiles) {
       entryPoint,
       loaded: new Set(needs),
       weight: weightOf(needs),
+      growth: 0,
       isFixed: lean.includes(entryPoint) || !isOwn(entryPoint),
       hasVsCode: needsVsCode(needs),
       added: [],
@@ -63,10 +64,11 @@ function planImports(outputs, lean, maxFiles) {
       [...shared].filter(({ files }) => files.length > 0),
       entries,
     );
-    for (const { loaded, added } of entries.filter(({ loaded }) => loaded.has(kept) || loaded.has(merged))) {
-      for (const chunk of [...kept.needs, ...merged.needs].filter(each => !loaded.has(each))) {
-        loaded.add(chunk);
-        added.push(...chunk.files);
+    for (const entry of entries.filter(({ loaded }) => loaded.has(kept) || loaded.has(merged))) {
+      for (const chunk of new Set([...kept.needs, ...merged.needs].filter(each => !entry.loaded.has(each)))) {
+        entry.loaded.add(chunk);
+        entry.added.push(...chunk.files);
+        entry.growth += chunk.weight / entry.weight;
       }
     }
     shared.delete(merged);
@@ -127,13 +129,14 @@ function cheapestPair(chunks, entries) {
   return best.pair;
 }
 
-/** Returns by what share an entry point grows if it also loads a chunk. Code of the command line must never import `vscode`. */
-function costOfLoading({ loaded, weight, isFixed, hasVsCode }, chunk) {
+/** The cost grows with the square of the size, so that no entry point takes all additions. The command line must never import `vscode`. */
+function costOfLoading({ loaded, weight, growth, isFixed, hasVsCode }, chunk) {
   if (loaded.has(chunk)) {
     return 0;
   }
   const more = [...chunk.needs].filter(each => !loaded.has(each));
-  return isFixed || (!hasVsCode && needsVsCode(more)) ? Number.POSITIVE_INFINITY : weightOf(more) / weight;
+  const isForbidden = isFixed || (!hasVsCode && needsVsCode(more));
+  return isForbidden ? Number.POSITIVE_INFINITY : (growth + weightOf(more) / weight) ** 2 - growth ** 2;
 }
 
 const isOwn = file => file.startsWith('src/');
