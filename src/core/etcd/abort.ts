@@ -15,6 +15,8 @@ export function onAbort(signal: AbortSignal | undefined, listener: () => void): 
 
 /** Waits for work that other callers can also wait for. The signal ends the waiting (code `cancelled`), not the work. */
 export async function withSignal<T>(work: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
+  // If this caller has already stopped, nobody else may handle a failure of the work, which would end the process.
+  work.catch(() => undefined);
   throwIfAborted(signal);
   return new Promise<T>((resolve, reject) => {
     const forget = onAbort(signal, () => reject(new EtcdscopeError('cancelled')));

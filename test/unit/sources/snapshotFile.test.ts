@@ -58,9 +58,7 @@ describe('checking an open snapshot for corruption', () => {
     const closing = new AbortController();
     const checks = [findCorruption(store, closing.signal), findCorruption(store, closing.signal)];
     closing.abort();
-    for (const check of checks) {
-      await assert.rejects(check, error => hasCode(error, 'cancelled'));
-    }
+    await Promise.all(checks.map(check => assert.rejects(check, error => hasCode(error, 'cancelled'))));
     await store.close();
   });
 });
