@@ -6,5 +6,5 @@ export { expiryNote } from './expiryNote';
 export { keyItem, keyTooltip, prefixItem } from './levelItem';
 export { locateRow, notFoundText } from './locateRow';
 export { conditionItem, extraItem, groupItem, problemItem } from './otherItems';
-export { otherRows, rowsOfScope } from './otherRows';
+export { rowsOfScope } from './otherRows';
 export { snapshotItem } from './snapshotItem';
