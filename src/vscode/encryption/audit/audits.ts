@@ -23,6 +23,7 @@ import { saveResult } from '../../shared/dialogs/saveReport';
 import { ReportTabs } from '../../shared/panels/reportTabs';
 import type { Services } from '../../shared/services';
 import { isConnectionTarget } from '../../shared/targets/keyTarget';
+import { createConfiguration } from '../keyRollout/createConfiguration';
 import { auditInputs, chooseConfiguration } from './chooseConfiguration';
 import { chooseResources } from './chooseResources';
 import { auditOf, savedAudit } from './savedAudit';
@@ -139,7 +140,7 @@ export class Audits implements Disposable {
       case 'includeLog':
         return this.start(await withLog(request));
       case 'createConfiguration':
-        return vscode.commands.executeCommand(commands.createEncryptionConfiguration);
+        return createConfiguration(this.services);
       case 'openKey':
       case 'showRawBytes': {
         const key = run?.rows.row(row ?? -1)?.key;

@@ -6,11 +6,11 @@ import { hexFromBytes } from '../../../core/base/bytes';
 import { leaseText } from '../../../core/base/keyValue';
 import type { Lease } from '../../../core/etcd/leases';
 import { keyText } from '../../../core/keyspace/keyText';
-import { commands } from '../../../manifest/commands';
 import { durationText, keysText, numberText, shortened } from '../../../report/messageText';
 import { showInformationMessage, showQuickPick, withCancellableProgress } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';
 import { clusterToChange, confirmAndApply } from '../../shared/writes/clusterChanges';
+import { openKey } from '../openKey';
 import { chooseCluster, type LiveCluster } from './liveCluster';
 
 /** The maximum number of keys of a lease in a list. */
@@ -91,7 +91,7 @@ async function showKeys(services: Services, cluster: LiveCluster, lease: Lease):
         : l10n.t('Choose a key to open it'),
   });
   if (chosen?.key) {
-    await vscode.commands.executeCommand(commands.openKey, { connectionId: configuration.id, key: chosen.key });
+    await openKey(services, { connectionId: configuration.id, key: chosen.key });
   } else if (chosen) {
     await confirmAndApply(
       services,

@@ -5,7 +5,6 @@ import { connectionLine } from '../../../capabilities/keys/changeLines';
 import { leaseText } from '../../../core/base/keyValue';
 import { keyText } from '../../../core/keyspace/keyText';
 import { findLocks, isElection, type Lock } from '../../../core/keyspace/locks';
-import { commands } from '../../../manifest/commands';
 import { quoted } from '../../../report/keyInput';
 import { durationText, numberText, shortened } from '../../../report/messageText';
 import { readableReader } from '../../shared/connections/connectedSource';
@@ -13,6 +12,7 @@ import { showInformationMessage, showQuickPick, withCancellableProgress } from '
 import type { Services } from '../../shared/services';
 import { isPrefixTarget } from '../../shared/targets/keyTarget';
 import { clusterToChange, confirmAndApply } from '../../shared/writes/clusterChanges';
+import { openKey } from '../openKey';
 import { chooseCluster, type LiveCluster } from './liveCluster';
 import { clientText, type LockClient, readClients } from './lockClients';
 
@@ -142,7 +142,7 @@ async function showClients(services: Services, cluster: LiveCluster, held: HeldL
     matchOnDetail: true,
   });
   if (chosen?.key) {
-    await vscode.commands.executeCommand(commands.openKey, { connectionId, key: chosen.key });
+    await openKey(services, { connectionId, key: chosen.key });
   } else if (chosen) {
     await confirmAndApply(
       services,

@@ -13,6 +13,7 @@ import type { Services } from '../../shared/services';
 import { isKeyTarget, isPrefixTarget, type KeyTarget, type PrefixTarget } from '../../shared/targets/keyTarget';
 import { isObjectSearch, type SearchTarget } from '../../shared/targets/objectSearch';
 import { KeyPathPick } from './keyPathPick';
+import { searchKeys } from './keySearch';
 
 /**
  * Asks for a key, written in the way keys are displayed, and completes it level by level. Opens the key if it exists; otherwise selects the row of the directory,
@@ -37,8 +38,7 @@ export async function goToKey(services: Services, target: unknown): Promise<void
     return;
   }
   if (await isObjectSearch(reader, keyText(key))) {
-    const search: SearchTarget = { connectionId, query: keyText(key) };
-    await vscode.commands.executeCommand(commands.searchKeys, search);
+    await searchKeys(services, { connectionId, query: keyText(key) } satisfies SearchTarget);
     return;
   }
   const directory: PrefixTarget = { connectionId, prefix: key };
