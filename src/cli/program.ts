@@ -2,11 +2,14 @@
 
 import { Command, CommanderError } from 'commander';
 import { version } from '../../package.json';
+import { agentsMayUse } from '../agents/agentAccess';
 import { capabilities, capabilityNames } from '../capabilities';
+import type { ConnectionConfiguration } from '../report/connectionConfiguration';
+import { textOfReport } from '../report/writers/reportText';
 import { collect, type Definitions, defineCommand } from './capabilityCommand';
 import { complete, completionScript } from './completion';
-import { listConnections } from './listConnections';
 import { exitCodes, type Session } from './session';
+import { settingsOf } from './sourceOptions';
 import { UsageError } from './terminal';
 
 const groups: Readonly<Record<string, string>> = {
@@ -150,4 +153,36 @@ export async function runProgram(given: readonly string[], session: Session): Pr
   } finally {
     await session.end();
   }
+}
+
+export async function listConnections({ options, terminal }: Session): Promise<void> {
+  const { connections, path, agentAccess } = await settingsOf(options);
+  const notesOf = (each: ConnectionConfiguration) =>
+    [
+      each.production && 'production',
+      each.readOnly && 'read-only',
+      !agentsMayUse(each, agentAccess) && 'not for agents',
+      each.username && 'asks for the password that VS Code stores',
+    ].filter(Boolean);
+  const rows = connections.map(each => [
+    [each.id],
+    [each.name],
+    [each.endpoints.join(',')],
+    [notesOf(each).join(', ')],
+  ]);
+  const sentence =
+    path === undefined ? 'No settings with connections were found. Name the file with --settings.' : path;
+  const table = { head: [['ID'], ['Name'], ['Endpoints'], ['Notes']], rows };
+  await terminal.print(
+    textOfReport(
+      {
+        title: 'Settings of VS Code',
+        facts: [],
+        verdict: { level: 'information', sentence, detail: '' },
+        sections: rows.length > 0 ? [{ title: 'Connections', table }] : [],
+        actions: [],
+      },
+      terminal.text,
+    ),
+  );
 }

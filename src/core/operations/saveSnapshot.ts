@@ -1,8 +1,10 @@
+import { createHash } from 'node:crypto';
 import type { ReadStream } from 'node:fs';
 import { type FileHandle, lstat, rename, rm, stat, statfs } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
+import { concatBytes, equalBytes, hexFromBytes } from '../base/bytes';
 import { EtcdscopeError, hasCode, isEtcdscopeError, throwIfAborted } from '../base/errors';
 import { partialPath, removeWithProcess } from '../base/partialFiles';
 import { createPrivateFile, fullPath, openRegularFile, syncFolder } from '../base/regularFile';
@@ -11,7 +13,6 @@ import { collectMembers } from '../health/members/collectMembers';
 import { describeSnapshot, digestBytes, type SnapshotStatus, snapshotStatus } from '../snapshot';
 import { BlockWriter } from './blockWriter';
 import { beginSnapshot } from './runningSnapshots';
-import { SnapshotDigest } from './snapshotDigest';
 import { snapshotSources } from './snapshotSources';
 
 export interface SaveSnapshotOptions {
@@ -289,5 +290,29 @@ class Saving {
       { path: this.path, endpoint: this.endpoint, reason: code === 'ENOSPC' || code === 'EDQUOT' ? 'noSpace' : code },
       { cause: error },
     );
+  }
+}
+
+/** Checks a stream whose last 32 bytes are the SHA-256 digest of all bytes before them, wherever the stream is divided. */
+export class SnapshotDigest {
+  private readonly hash = createHash('sha256');
+  /** The last bytes so far, which can be the digest. */
+  private end = new Uint8Array(0);
+
+  update(bytes: Uint8Array): void {
+    if (bytes.length >= digestBytes) {
+      this.hash.update(this.end);
+      this.hash.update(bytes.subarray(0, -digestBytes));
+      this.end = bytes.slice(-digestBytes);
+    } else {
+      const end = concatBytes(this.end, bytes);
+      this.hash.update(end.subarray(0, -digestBytes));
+      this.end = end.slice(-digestBytes);
+    }
+  }
+
+  /** Returns the digest in hexadecimal digits; undefined if it is missing or wrong. */
+  finish(): string | undefined {
+    return equalBytes(this.hash.digest(), this.end) ? hexFromBytes(this.end) : undefined;
   }
 }

@@ -1,13 +1,13 @@
 /** Opens a cluster that has tunnels, or certificates that are not on this machine. Loaded by the first such connection. */
+
 import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../core/base/errors';
 import type { Transport } from '../../core/etcd';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import type { OpenedCluster } from '../openedConnection';
 import { kubectlForwarder, readReferences } from './kubectl';
 import { type Reach, readOnHost } from './nodeFinder';
-import type { ProgramTools } from './programs';
-import { sshForwarder } from './ssh';
-import { readFromTalos } from './talos';
+import { checkedName, type Invocation, jsonOf, type ProgramTools, programError, textOrEmpty } from './programs';
+import { memberHostGrammar, sshForwarder } from './ssh';
 import { Tunnels } from './tunnels';
 
 /** What a program has read for a connection. The certificates and the key are in PEM format. */
@@ -133,4 +133,30 @@ async function readCredentials(
     ? readReferences(kubectl, paths, tools, signal)
     : readOnHost(ssh, paths, tools, signal));
   return Object.fromEntries(wanted.map(([name], index) => [name, contents[index]]));
+}
+
+const reasons: Invocation['reasons'] = [
+  [/PermissionDenied|not authorized/, 'forbidden'],
+  [/failed to (determine endpoints|resolve configuration context)|talos config file is empty/, 'noContext'],
+  [/authentication handshake failed|Unauthenticated/, 'signIn'],
+  [/Unavailable|connection refused|i\/o timeout/, 'unreachable'],
+];
+
+/** Returns the CA certificate, the client certificate and its key, from a control plane node of the current talosctl context. */
+export async function readFromTalos(
+  node: string,
+  tools: ProgramTools,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  const destination = { program: 'talosctl', target: checkedName('talosctl', node, memberHostGrammar) } as const;
+  const get = (type: string) =>
+    jsonOf({ ...destination, reasons, args: () => ['get', `--nodes=${node}`, '--output=json', type] }, tools, signal);
+  // This resource also contains the private key of the CA, which is discarded.
+  const ca = textOrEmpty(await get('etcdrootsecrets'), 'spec', 'etcdCA', 'crt');
+  const secrets = await get('etcdsecrets');
+  const contents = [ca, ...['crt', 'key'].map(part => textOrEmpty(secrets, 'spec', 'etcdAdmin', part))];
+  if (contents.includes('')) {
+    throw programError(destination, 'notFound', 'etcdsecrets');
+  }
+  return contents.map(content => Buffer.from(content, 'base64').toString());
 }

@@ -2,19 +2,21 @@ import { equalBytes } from '../../base/bytes';
 import { EtcdscopeError } from '../../base/errors';
 import { noValue } from '../../base/keyValue';
 import type { KeyIndexData } from '../keyIndex/keyIndexData';
+import { keyHash } from '../keyIndex/keyTable';
 import { hasNewTransaction } from '../pages/databaseLayout';
 import { type JobFile, readExactly } from '../pages/fileReads';
 import { matchDatabase } from './databaseMatch';
 import { isWithin, readIfPossible, startFromDatabase } from './databaseStart';
 import { EntryRequests } from './entryRequests';
 import { EntryRevisions } from './entryRevisions';
-import { KnownRevisions } from './knownRevisions';
 import { type EntryGap, type LoggedEntries, readEntries } from './logEntries';
-import { type LoggedDatabase, readDatabaseValue } from './loggedDatabase';
+import { type DatabaseRow, type LoggedDatabase, readDatabaseValue, visitRows } from './loggedDatabase';
+import type { Span } from './loggedRequest';
 import { findMissingValues } from './missingValues';
 import { buildRecordedIndex } from './recordedIndex';
 import { earlierRow, RecordedRows } from './recordedRows';
 import { Replay } from './replay';
+import type { KeyBytes } from './replayedKeys';
 import { SegmentMemory } from './segmentMemory';
 import { findUnconfirmedWrites, type UnconfirmedWrites } from './unconfirmedWrites';
 import { replayUnknownStart } from './unknownStart';
@@ -284,4 +286,58 @@ function* scaled<T>(steps: Generator<number, T>, from: number, to: number): Gene
     }
     yield from + step.value * (to - from);
   }
+}
+
+/** More changes than any transaction of Kubernetes makes. Further ones are not compared. */
+const maxChanges = 1024;
+/** More than any cluster has. Further ones are not compared. */
+const maxRows = 2 ** 23;
+/** Bytes. Most objects differ near their end, where their status is. */
+const comparedBytes = 256;
+
+/**
+ * What a database has at each revision, to compare others with. In one history, this never changes; after a cluster was restored, the same
+ * revisions are written anew.
+ */
+export class KnownRevisions {
+  /** The revisions with the number of the change, ascending, and a hash of what each has written. */
+  private readonly places: number[] = [];
+  private readonly hashes: number[] = [];
+
+  *read(database: LoggedDatabase): Generator<number, void> {
+    yield* visitRows(database, row => {
+      if (row.change < maxChanges && this.places.length < maxRows) {
+        this.places.push(placeOf(row));
+        this.hashes.push(hashOfRow(row));
+      }
+    });
+  }
+
+  /** Returns true if another database has something else at one of the revisions. */
+  *contradict(database: LoggedDatabase): Generator<number, boolean> {
+    const { places, hashes } = this;
+    let next = 0;
+    let isDifferent = false;
+    yield* visitRows(database, row => {
+      const place = placeOf(row);
+      while ((places[next] ?? Number.POSITIVE_INFINITY) < place) {
+        next++;
+      }
+      isDifferent ||= row.change < maxChanges && places[next] === place && hashes[next] !== hashOfRow(row);
+    });
+    return isDifferent;
+  }
+}
+
+function placeOf({ revision, change }: DatabaseRow): number {
+  return Number(revision) * maxChanges + change;
+}
+
+function hashOfRow({ source, key, value }: DatabaseRow): number {
+  const end = { start: Math.max(value.start, value.end - comparedBytes), end: value.end };
+  return hashOf(key, source) ^ (31 * hashOf(end, source) + value.end - value.start);
+}
+
+function hashOf({ start, end }: Span, { bytes }: KeyBytes): number {
+  return keyHash(bytes, start, end, 1, 1);
 }
