@@ -6,6 +6,7 @@ import { readRegularFile } from '../../core/base/regularFile';
 import { type ShapeType, text } from '../../core/base/shape';
 import { readKey } from '../../core/keyspace/readKey';
 import { isEditError } from '../../core/kubernetes/encode/editError';
+import { textAt } from '../../core/kubernetes/json';
 import { decodeContent } from '../../core/kubernetes/layers/decodeContent';
 import { layersText } from '../../core/kubernetes/layers/layer';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
@@ -74,6 +75,23 @@ async function keyWrite(
   const before = await readKey(store, key);
   const stored = before && (await decrypted(atRest, target, before.value));
   const given = await decrypted(atRest, target, content);
+  // kubectl prints the revision of an object, and the API server refuses to replace a later one.
+  const version = textAt(decodeContent(key, given.plaintext, store.etcdPrefixes).object, 'metadata', 'resourceVersion');
+  if (
+    before &&
+    version &&
+    version !== String(before.modRevision) &&
+    !skipValidation &&
+    isObjectKey(key, store.etcdPrefixes)
+  ) {
+    return refusedChange(
+      l10n.t(
+        'Nothing was written: {0} was changed since the resourceVersion in this text. Read it again.',
+        quoted(key),
+      ),
+      l10n.t('To write it anyway, use {0}.', optionName('skipValidation')),
+    );
+  }
   const { plaintext, layers } = await encoded(
     target,
     given.plaintext,

@@ -7,10 +7,15 @@ import { corruptedObjectAt } from '../../core/kubernetes/corruption';
 import type { DecodedValue } from '../../core/kubernetes/decodedValue';
 import { decodeValue } from '../../core/kubernetes/decodeValue';
 import { type Omission, omissionsOf } from '../../core/kubernetes/editing/omissions';
-import { type FieldPath, isJsonObject, type JsonObject } from '../../core/kubernetes/json';
+import { placeOfKey } from '../../core/kubernetes/encode/checkIdentity';
+import { isEditError } from '../../core/kubernetes/encode/editError';
+import { type FieldPath, isJsonObject, type JsonObject, textAt } from '../../core/kubernetes/json';
 import { pathText } from '../../core/kubernetes/problem';
+import { kindOfResource } from '../../core/kubernetes/references/objectKinds';
+import type { RegistryKey } from '../../core/kubernetes/registryPath';
 import { describeRegistryKey, type EtcdPrefixes } from '../../core/kubernetes/registryPath';
-import { validateInThread } from '../../core/kubernetes/thread';
+import { renderJson } from '../../core/kubernetes/render/renderValue';
+import { encodeNewInThread, validateInThread } from '../../core/kubernetes/thread';
 import type { Validation } from '../../core/kubernetes/validation';
 import type { ConnectionKey } from '../../report/connectionConfiguration';
 import { firstTexts, shortened } from '../../report/messageText';
@@ -50,22 +55,51 @@ export async function reviewWrite(
   const { key } = target;
   const edited = decodeValue(key, values.edited);
   const isObject = isKubernetesObject(edited);
+  const stored = values.stored && objectOf(decodeValue(key, values.stored));
+  const described = describeRegistryKey(key, etcdPrefixes);
   if (
     isListedByApiServer(key, etcdPrefixes) &&
-    (!isObject || corruptedObjectAt(describeRegistryKey(key, etcdPrefixes), edited) !== undefined)
+    (!isObject || corruptedObjectAt(described, edited) !== undefined || (await hasWrongType(key, edited, etcdPrefixes)))
   ) {
     return { objection: 'undecodable', remarks: [], isKubernetes: true };
   }
-  const object = isObjectKey(key, etcdPrefixes) ? objectOf(edited) : undefined;
+  // Only an API server writes this protobuf, even if its prefix was not recognized.
+  const object =
+    isObjectKey(key, etcdPrefixes) || edited.format === 'kubernetes-protobuf' ? objectOf(edited) : undefined;
   const remarks = object
-    ? await remarksAbout(
-        object,
-        values.stored && objectOf(decodeValue(key, values.stored)),
-        await readDefinition(source, target),
-      )
+    ? [
+        ...misplaced(described, object, stored),
+        ...(await remarksAbout(object, stored, await readDefinition(source, target))),
+      ]
     : [];
   const objection = (['refused', 'omitted'] as const).find(level => remarks.some(remark => remark.level === level));
   return { objection, remarks, isKubernetes: isObject };
+}
+
+/** Returns true for an object of a built-in resource that has a different kind, or a field that its kind cannot hold. */
+async function hasWrongType(key: Uint8Array, edited: DecodedValue, etcdPrefixes: EtcdPrefixes): Promise<boolean> {
+  const { what, resource = '' } = describeRegistryKey(key, etcdPrefixes) ?? {};
+  const kind = what === 'customResource' ? undefined : kindOfResource(resource);
+  if (kind === undefined || kind !== edited.kind || edited.format === 'kubernetes-protobuf') {
+    return kind !== undefined && kind !== edited.kind;
+  }
+  return encodeNewInThread(key, renderJson(edited), 'json', etcdPrefixes).then(
+    () => false,
+    error => isEditError(error) && error.problems.some(({ code }) => code === 'wrongType'),
+  );
+}
+
+/** Returns the refusals of a name or a namespace that is not that of the key. Bytes that are written as they are had no such check. */
+function misplaced(described: RegistryKey | undefined, object: JsonObject, stored?: JsonObject): readonly Remark[] {
+  // The key of an unknown resource may have a different structure.
+  const place = described?.what === 'other' ? undefined : placeOfKey(described);
+  return (['name', 'namespace'] as const).flatMap(name => {
+    const [given, before] = [object, stored].map(each => each && (textAt(each, 'metadata', name) ?? ''));
+    const sentence =
+      name === 'name' ? l10n.t('The name must match the key.') : l10n.t('The namespace must match the key.');
+    const isWrong = place && given !== (place[name] ?? '') && given !== before;
+    return isWrong ? { level: 'refused', code: 'mismatch', path: ['metadata', name], sentence } : [];
+  });
 }
 
 function objectOf({ kind, object }: DecodedValue): JsonObject | undefined {

@@ -124,6 +124,39 @@ describe('the capabilities that change keys, without VS Code @anyEtcd', () => {
     assert.match(await refusal('put', { key, value: 'hello', exact: true }), /could not decode/);
   });
 
+  it('refuse an object that does not belong at its key, also as exact bytes', async () => {
+    const [key, other] = ['/registry/configmaps/shop/web', '/registry/configmaps/ci/web'];
+    const json = (fields: object) => JSON.stringify({ ...object('ConfigMap', 'web', 'shop'), ...fields });
+    await change('put', { key, value: json({}) });
+    const file = join(folder, 'web.bin');
+    await writeFile(file, (await stored(key)) ?? emptyBytes);
+    assert.match(said(await plan('put', { key: other, file })), /would refuse.*The namespace must match the key/s);
+    assert.match(await refusal('put', { key: '/registry/pods/shop/web', file }), /could not decode/);
+    assert.match(await refusal('put', { key: '/registry/deployments/shop/web', value: json({}) }), /could not decode/);
+    assert.match(await refusal('put', { key, value: json({ data: ['list'] }), exact: true }), /could not decode/);
+    await change('put', { key, value: json({ data: { a: 'text' } }), exact: true });
+  });
+
+  it('validate an object below a prefix that was not recognized', async () => {
+    const value = 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: web, namespace: shop}\n';
+    const key = '/unknown/configmaps/shop/web';
+    await change('put', { key: '/registry/configmaps/shop/web', value });
+    await store.put(bytes(key), (await stored('/registry/configmaps/shop/web')) ?? emptyBytes);
+    assert.match(await refusal('put', { key, value: `${value}data: {"no name": a}` }), /would refuse/);
+  });
+
+  it('refuse the output of kubectl if the object was changed since', async () => {
+    const key = '/registry/configmaps/shop/web';
+    const { metadata, ...type } = object('ConfigMap', 'web', 'shop');
+    const textAt = (version: bigint, data: object) =>
+      JSON.stringify({ ...type, metadata: { ...metadata, resourceVersion: String(version) }, data });
+    await change('put', { key, value: textAt(0n, {}) });
+    const read = await revision();
+    await change('put', { key, value: textAt(read, { theirs: '1' }) });
+    assert.match(await refusal('put', { key, value: textAt(read, { mine: '1' }) }), /was changed since/);
+    await change('put', { key, value: textAt(read, { mine: '1' }), skipValidation: true });
+  });
+
   it('never write plaintext where values are encrypted', async () => {
     const file = join(folder, 'encryption.json');
     const providers = [{ secretbox: { keys: [{ name: 'one', secret: Buffer.alloc(32, 1).toString('base64') }] } }];
