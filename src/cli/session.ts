@@ -2,7 +2,9 @@ import { setMaxListeners } from 'node:events';
 import type { Capability, RunContext } from '../capabilities/capability';
 import type { AtRest } from '../capabilities/encryption/atRest/atRestValues';
 import { decrypting } from '../capabilities/encryption/atRest/decrypting';
+import { errorAbout } from '../capabilities/errorAbout';
 import type { Source } from '../capabilities/source';
+import { emptyBytes } from '../core/base/bytes';
 import { type ErrorCode, hasCode, isEtcdscopeError } from '../core/base/errors';
 import { plainSentence } from '../report/errors/plainSentence';
 import { OpenedSources } from './openedSources';
@@ -87,8 +89,11 @@ export class Session {
       return;
     }
     const code = isEtcdscopeError(error) ? error.code : error instanceof UsageError ? 'usage' : 'internal';
-    const sentence =
-      error instanceof UsageError ? error.message : plainSentence(error, { all: this.opened?.all ?? [] });
+    const all = this.opened?.all ?? [];
+    // A file has no endpoint by which its error could name it.
+    const connectionId = all.length === 1 && code.startsWith('revision.') ? all[0]?.configuration.id : undefined;
+    const named = connectionId === undefined ? error : errorAbout(error, { connectionId, prefix: emptyBytes });
+    const sentence = error instanceof UsageError ? error.message : plainSentence(named, { all });
     const message = [sentence, hints[code as ErrorCode]].join(' ').trim();
     this.terminal.warn(this.isJson ? JSON.stringify({ error: { code, message } }) : message);
     this.exitCode =

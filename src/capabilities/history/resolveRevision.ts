@@ -23,7 +23,9 @@ const units = { s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 } as const;
 export function parseTime(given: string, now = Date.now()): number | undefined {
   const text = given.trim();
   if (/^\d{4}-\d\d-\d\d/.test(text)) {
-    return Date.parse(text) <= now ? Date.parse(text) : undefined;
+    // JavaScript reads November 31 as December 1.
+    const isDate = new Date(text.slice(0, 10)).getUTCDate() === Number(text.slice(8, 10));
+    return isDate && Date.parse(text) <= now ? Date.parse(text) : undefined;
   }
   const [, count, unit] = /^(\d{1,6}) ?(s|m|h|d)(?:ec|in|econds?|inutes?|ours?|ays?)?(?: ago)?$/i.exec(text) ?? [];
   if (count !== undefined && unit !== undefined) {

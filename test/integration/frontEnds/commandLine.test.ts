@@ -28,6 +28,7 @@ import { putTogether } from '../../support/putTogether';
 import { repositoryRoot } from '../../support/repositoryRoot';
 
 const incident = (name: string) => join(repositoryRoot, 'test/fixtures/incidents', `${name}.tar.gz`);
+const sample = join(repositoryRoot, 'dist/sample-cluster.db.gz');
 const web = '/registry/deployments/shop/web';
 
 describe('the command line @anyEtcd', function () {
@@ -72,6 +73,9 @@ describe('the command line @anyEtcd', function () {
       [2, /refused the connection/, 'health', '--endpoints', '127.0.0.1:1'],
       [2, /is encrypted at rest.+--encryption-configuration/, 'get', '/registry/secrets/shop/cbc-opaque'],
       [2, /requires a snapshot or a write-ahead log/, 'wal'],
+      [2, /has not reached revision 99,999/, 'changes', '--since', '99999'],
+      [2, /ends before it begins/, 'changes', '--since', '20', '--until', '10'],
+      [2, /of 'sample-cluster.db.gz' was compacted/, 'changes', '--until', '5', '--snapshot', sample],
       [2, /Unknown command 'helth'\n\(Did you mean health\?\)/, 'helth'],
       [2, /Use: etcdscope members/, 'alarm', 'list'],
       [2, /Use: etcdscope list PREFIX/, 'get', '--prefix', '/a'],

@@ -20,7 +20,7 @@ describe('a time that a user enters', () => {
   });
 
   it('is no revision, and nothing else', () => {
-    for (const text of ['1400', '', 'now', '25:00', '2:7', 'minutes', '20 m3']) {
+    for (const text of ['1400', '', 'now', '25:00', '2:7', 'minutes', '20 m3', '2025-11-31T00:00:00Z']) {
       assert.equal(parseTime(text, +now), undefined, text);
     }
   });

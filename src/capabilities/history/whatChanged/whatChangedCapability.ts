@@ -1,8 +1,10 @@
 import * as l10n from '@vscode/l10n';
+import { emptyBytes } from '../../../core/base/bytes';
 import { EtcdscopeError, hasCode } from '../../../core/base/errors';
 import type { ShapeType } from '../../../core/base/shape';
 import { differenceHistory } from '../../../core/inspection/whatChanged/differenceHistory';
 import { whatChanged } from '../../../core/inspection/whatChanged/whatChanged';
+import { countKeys } from '../../../core/keyspace/countKeys';
 import { hasWriteHistory } from '../../../core/keyspace/history/writeHistory';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { prefixFromInput } from '../../../report/keyInput';
@@ -62,6 +64,11 @@ export const whatChangedCapability: Capability<'keyspace', StoryInput, Story> = 
       limit: Math.min(limit, maxLines),
       conceal: conceal && ((key, value) => conceal(key, value, false)),
     });
+    if (!earlier && story.since > story.until) {
+      // An empty story would be an all-clear. A read says which of the revisions is compacted or not reached.
+      await Promise.all([story.since, story.until].map(revision => countKeys(source.reader, emptyBytes, { revision })));
+      throw new EtcdscopeError('input.badTime', { reason: 'reversed' });
+    }
     const { namespace, resource, writer } = asked;
     return {
       ...story,

@@ -14,6 +14,9 @@ export function inputTexts(): ErrorTexts<'input'> {
             time,
           );
         }
+        if (fact('reason') === 'reversed') {
+          return l10n.t('The span ends before it begins.');
+        }
         const newest = fact('newest');
         if (newest !== undefined) {
           return l10n.t(
