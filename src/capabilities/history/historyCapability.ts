@@ -129,6 +129,6 @@ function writeText({ type, version, change, kind, size }: Write): string {
   if (type === 'delete') {
     return l10n.t('deleted');
   }
-  const words = change && changeWords({ change, ...(kind !== undefined && { kind }) });
+  const words = change && changeWords({ change, kind });
   return words || (version === 1n ? l10n.t('created') : size === undefined ? l10n.t('not read') : unreadText());
 }

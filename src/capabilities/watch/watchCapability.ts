@@ -135,7 +135,7 @@ export const watchCapability: Capability<'cluster', Input, Watched> = {
 };
 
 function cellsOf({ type, key, revision, change, kind, origin }: Write): readonly string[] {
-  const words = change ? changeWords({ change, ...(kind !== undefined && { kind }) }) : '';
+  const words = change ? changeWords({ change, kind }) : '';
   return [String(revision), type, keyText(key), writerWords(origin), words];
 }
 

@@ -77,7 +77,7 @@ async function askPlugin(
   signal: AbortSignal | undefined,
 ): Promise<KmsEncrypted> {
   try {
-    return await kmsEncrypt(plugin, seed, signal ? { signal } : {});
+    return await kmsEncrypt(plugin, seed, { signal });
   } catch (error) {
     if (isEtcdscopeError(error)) {
       throw error;

@@ -437,9 +437,7 @@ export class EtcdStore {
     for (const { key } of writes) {
       checkKey(key);
     }
-    return writes.length === 0
-      ? { conflicts: [] }
-      : this.guardedWrites.write(writes, { isReported: true, ...(signal && { signal }) });
+    return writes.length === 0 ? { conflicts: [] } : this.guardedWrites.write(writes, { isReported: true, signal });
   }
 
   /** Returns the status of a member. */
@@ -505,7 +503,7 @@ export class EtcdStore {
   }
 
   private async writeExpected(write: GuardedWrite, { signal }: CallOptions): Promise<bigint> {
-    const { revision, conflicts } = await this.guardedWrites.write([write], signal ? { signal } : {});
+    const { revision, conflicts } = await this.guardedWrites.write([write], { signal });
     if (revision === undefined) {
       throw new EtcdscopeError('key.conflict', {
         expected: write.expectedModRevision,

@@ -200,7 +200,7 @@ export class GuardedWrites {
   ): Promise<{ readonly states: readonly (KeyValue | undefined)[]; readonly revision: bigint }> {
     const results = await this.reader.ranges(
       keys.map(({ key }) => ({ key, ...request })),
-      signal ? { signal } : {},
+      { signal },
     );
     return { states: results.map(({ keyValues }) => keyValues[0]), revision: results[0]?.revision ?? 0n };
   }

@@ -48,7 +48,7 @@ async function countSince(
     }
   };
   if (compactRevision > 0n) {
-    const walk = { revision: compactRevision, sharesMemory: true, ...(signal && { signal }) };
+    const walk = { revision: compactRevision, sharesMemory: true, signal };
     for await (const { keyValues } of walkValues(source, prefixes, walk)) {
       keyValues.forEach(count);
     }

@@ -54,11 +54,7 @@ export async function objectUsers(
   const name = bytesFromText(describeRegistryKey(used, reader.etcdPrefixes)?.name ?? '');
   const prefixes = registry === undefined || name.length === 0 ? [] : prefixesOfRegistry(registry);
   const below = (directory: string) => prefixes.map(prefix => bytesFromText(`${prefix}/${directory}`));
-  const walk = {
-    except: below('events/'),
-    ...(wanted !== undefined && { revision: wanted }),
-    ...(signal && { signal }),
-  };
+  const walk = { except: below('events/'), revision: wanted, signal };
   // A custom resource refers to its definition by its key, so its value is not searched for the name.
   const isDefinition = describeRegistryKey(used, reader.etcdPrefixes)?.resource === 'customresourcedefinitions';
   const users: ObjectUser[] = [];

@@ -12,9 +12,7 @@ import {
 } from './registryPath';
 
 const knownNames = new Set(
-  [...knownResources].map(([directory, { resource = directory, group }]) =>
-    resourceNameOf({ resource, ...(group !== undefined && { group }) }),
-  ),
+  [...knownResources].map(([directory, { resource = directory, group }]) => resourceNameOf({ resource, group })),
 );
 
 /** The prefix of the API servers that OpenShift has beside the one of Kubernetes. */

@@ -167,7 +167,7 @@ export async function* pagesBelow(
   prefix: Uint8Array,
   { signal, revision, sharesMemory = false }: ReadOptions & Pick<WalkValuesOptions, 'sharesMemory'>,
 ): AsyncGenerator<readonly KeyValue[]> {
-  const options = { signal, sharesMemory, wholePages: true, ...(revision !== undefined && { revision }) };
+  const options = { signal, sharesMemory, wholePages: true, revision };
   for await (const { keyValues } of walkValues(reader, [prefix], options)) {
     yield keyValues;
   }

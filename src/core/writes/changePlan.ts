@@ -65,7 +65,7 @@ export async function planChanges(
     throwIfAborted(signal);
     const results = await reader.ranges(
       part.map(({ key }) => ({ key })),
-      signal ? { signal } : {},
+      { signal },
     );
     for (const change of part.flatMap((each, index) => changeOf(each, results[index]?.keyValues[0]))) {
       const { before } = change;

@@ -22,7 +22,7 @@ export async function planDeletion(
   for (const keysOnly of maxValueBytes > 0 ? [false, true] : [true]) {
     const found: KeyValue[] = [];
     let bytes = 0;
-    for await (const { keyValues, total } of walkValues(reader, prefixes, { keysOnly, ...(signal && { signal }) })) {
+    for await (const { keyValues, total } of walkValues(reader, prefixes, { keysOnly, signal })) {
       if (total > maxKeys) {
         return undefined;
       }

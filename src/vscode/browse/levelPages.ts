@@ -62,7 +62,7 @@ async function listChildren(
   { parent, start: from, next }: Pick<LoadedLevel, 'parent' | 'start' | 'next'>,
 ): Promise<LevelPage> {
   const { reader, delimiter, limit, signal } = source;
-  const options = { delimiter, limit, from, signal, ...(next && { next }) };
+  const options = { delimiter, limit, from, signal, next };
   if (parent.kind === 'prefix') {
     return listLevel(reader, parent.prefix, { ...options, expectedKeys: parent.count });
   }

@@ -167,7 +167,7 @@ export async function compareWithCurrent(services: Services, view: HistoryView, 
 }
 
 async function compare(before: vscode.Uri, after: vscode.Uri, title: string, selection?: vscode.Range): Promise<void> {
-  const options = { preview: true, preserveFocus: true, ...(selection && { selection }) };
+  const options = { preview: true, preserveFocus: true, selection };
   await vscode.commands.executeCommand('vscode.diff', before, after, title, options);
 }
 

@@ -65,7 +65,7 @@ function iconOf({ written }: RevisionRow): string {
 
 function changeOf({ written, previous, details }: RevisionRow, change: ValueChange | undefined): string {
   const kind = details?.kind;
-  const words = change && changeWords({ change, ...(kind !== undefined && { kind }) }, true);
+  const words = change && changeWords({ change, kind }, true);
   return words || whatHappened(written, previous);
 }
 

@@ -65,7 +65,7 @@ export async function copyAsCommand({ connections }: Services, row: unknown): Pr
   const value = current && current.value.length <= maxValueInCommand ? current.value : undefined;
   const shell = wayText(configuration) ? 'posix' : shellOf(vscode.env.shell);
   const item = (verb: KeyCommand['verb'], description: string, written?: Uint8Array) => {
-    const command = etcdctlForKey({ verb, key, isPrefix, ...(written && { value: written }) }, configuration, shell);
+    const command = etcdctlForKey({ verb, key, isPrefix, value: written }, configuration, shell);
     return command === undefined ? [] : [{ label: verb, description, command }];
   };
   const put = value ? item('put', l10n.t('write the current value'), value) : [];

@@ -147,7 +147,7 @@ async function auditSecrets(
         signal,
         registries,
         prefixes: registries.found.map(registry => `${registry}/secrets/`),
-        ...(keys && { configuration: keys }),
+        configuration: keys,
       });
     } finally {
       await database.close();

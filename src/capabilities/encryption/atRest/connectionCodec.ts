@@ -19,7 +19,7 @@ export function valueCodec(
     plaintextOf: async (key, value) => (isEncryptedAtRest(value) ? (await open(key, value)).plaintext : value),
     stored: async (key, plaintext, former) => {
       const { protection } = await open(key, former);
-      const options = { keepsKey: true, ...(protection && { replaces: protection }) };
+      const options = { keepsKey: true, replaces: protection };
       return (await atRest.seal({ connectionId, key }, plaintext, options)).value;
     },
   };

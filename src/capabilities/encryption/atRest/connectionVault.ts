@@ -115,7 +115,7 @@ export class ConnectionVault implements Disposable {
         }
         budget.pluginCalls--;
       }
-      return socket.decrypt(request, signal ? { signal } : {});
+      return socket.decrypt(request, { signal });
     };
   }
 

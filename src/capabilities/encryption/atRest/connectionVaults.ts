@@ -84,8 +84,8 @@ export class ConnectionVaults implements Omit<AtRestValues, 'onDidChange'>, Disp
       const resource = resourceOf(key, etcdPrefixes) ?? storedResourceOf(key, etcdPrefixes);
       const opened = await decryptAtRest(key, value, found.configuration, {
         kmsDecrypt: vault.kmsDecrypt(budget),
-        ...(resource && { resource }),
-        ...(signal && { signal }),
+        resource,
+        signal,
       });
       const { plaintext, authenticated, looksStored, isStale, writesPlain } = opened;
       const used = { provider: opened.provider, version: opened.version, keyName: opened.keyName };
@@ -121,11 +121,7 @@ export class ConnectionVaults implements Omit<AtRestValues, 'onDidChange'>, Disp
       return { value: plaintext };
     }
     const configuration = keepsKey && replaces ? withFirstKey(found.configuration, replaces) : found.configuration;
-    const sealed = await sealAtRest(key, plaintext, configuration, {
-      resource,
-      kmsEncrypt: vault.kmsEncrypt,
-      ...(signal && { signal }),
-    });
+    const sealed = await sealAtRest(key, plaintext, configuration, { resource, kmsEncrypt: vault.kmsEncrypt, signal });
     const { value, provider, version, keyName } = sealed;
     return provider === 'identity' ? { value } : { value, encryption: { provider, version, keyName } };
   }

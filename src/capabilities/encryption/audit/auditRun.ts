@@ -97,7 +97,7 @@ export class AuditRun {
         ...options,
         prefixes,
         verify: decryptsAll ? 'all' : 'sample',
-        ...(configuration && { configuration }),
+        configuration,
         onProgress: this.createProgress(),
         onObjects: objects => {
           for (const object of objects) {

@@ -91,7 +91,7 @@ async function ownValues(
   const reader = source.wholeReader;
   const history = await source.file?.historyOf(key, { signal });
   const estimates = new Set(history?.revisions.filter(each => each.isLikely).map(each => each.modRevision));
-  const first = await reader.range({ key, ...(revision !== undefined && { revision }) }, { signal });
+  const first = await reader.range({ key, revision }, { signal });
   const values: FoundValue[] = [];
   let [keyValue]: readonly (KeyValue | undefined | 'compacted')[] = first.keyValues;
   let [at, bytes] = [revision ?? first.revision, 0];

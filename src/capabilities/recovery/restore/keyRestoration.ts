@@ -121,11 +121,7 @@ export async function keyRestoration(
       extent: { existingKeys: current ? 1 : 0, isFromOtherCluster: isOther },
     }),
     apply: async () => {
-      const { revision } = await store.put(key, value, {
-        expectedModRevision,
-        expectedValue: current?.value,
-        ...(lease !== undefined && { lease }),
-      });
+      const { revision } = await store.put(key, value, { expectedModRevision, expectedValue: current?.value, lease });
       const sentence = l10n.t(
         'Restored {0} on {1}, at revision {2}.',
         quoted(key),

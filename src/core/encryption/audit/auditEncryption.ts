@@ -146,12 +146,7 @@ export async function auditEncryption(reader: KeyspaceReader, options: AuditOpti
   const earlier =
     options.includesOlderRevisions === false
       ? undefined
-      : await countEarlierPlaintext(reader, all, {
-          prefixes,
-          revision: state.revision,
-          resourceOf,
-          ...(signal && { signal }),
-        });
+      : await countEarlierPlaintext(reader, all, { prefixes, revision: state.revision, resourceOf, signal });
   const registries = new Set(
     all.flatMap(({ directories }) => directories.flatMap(key => registryOf(key, found) ?? [])),
   );

@@ -43,7 +43,7 @@ export async function countEarlierPlaintext(
   const { revision, signal } = options;
   try {
     const prefixes = ranges.map(({ prefix }) => prefix);
-    const values = await reader.countPastValues({ prefixes, revision, ...(signal && { signal }) });
+    const values = await reader.countPastValues({ prefixes, revision, signal });
     return { revision, ...summary(values), resources: countsOf(values, ranges, tallies) };
   } catch (error) {
     if (hasCode(error, 'cancelled') || !isEtcdscopeError(error)) {

@@ -171,7 +171,7 @@ export async function currentKeyIds(
   const keyIds = new Map<string, string>();
   for (const plugin of plugins.values()) {
     try {
-      const keyId = await kmsKeyId(plugin, signal ? { signal } : {});
+      const keyId = await kmsKeyId(plugin, { signal });
       if (keyId !== '') {
         keyIds.set(plugin.name, keyId);
       }

@@ -222,7 +222,7 @@ export class MemberAccess {
       try {
         await reach(
           await this.routed(target),
-          { ...(ca && { ca }), ...(serverName && { serverName }) },
+          { ca, ...(serverName && { serverName }) },
           { timeoutMilliseconds, signal },
         );
         return true;

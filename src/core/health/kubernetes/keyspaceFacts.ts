@@ -75,7 +75,7 @@ export async function withKeyspace(
   const [registry] = kubernetes.value.prefixes;
   const [{ value: withoutNode }, compaction] = await Promise.all([
     // Not permitted for every user.
-    factOf(membersWithoutNode(reader, known.members, { ...(registry && { registry }), ...(signal && { signal }) })),
+    factOf(membersWithoutNode(reader, known.members, { ...(registry && { registry }), signal })),
     withAge(facts.compaction, reader, kubernetes.value.prefixes, signal),
   ]);
   return {

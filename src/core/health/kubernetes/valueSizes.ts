@@ -73,7 +73,7 @@ async function readSizes(
   let [examined, bytes] = [0, 0];
   let count: number | undefined;
   let largest: readonly Sized[] = [];
-  const walk = walkValues(reader, prefixes, { sharesMemory: true, ...(signal && { signal }), except });
+  const walk = walkValues(reader, prefixes, { sharesMemory: true, signal, except });
   try {
     for await (const { keyValues, walked, total } of walk) {
       [count, examined] = [total, walked];

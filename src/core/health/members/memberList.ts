@@ -132,6 +132,6 @@ export class EndpointAnswers {
   }
 
   private get options(): MemberCallOptions {
-    return { timeoutMilliseconds: this.deadline.left, ...(this.signal && { signal: this.signal }) };
+    return { timeoutMilliseconds: this.deadline.left, signal: this.signal };
   }
 }

@@ -9,7 +9,7 @@ export async function confirmDanger(question: {
   readonly confirmLabel: string;
 }): Promise<boolean> {
   const { message, detail, confirmLabel } = question;
-  const options: vscode.MessageOptions = { modal: true, ...(detail !== undefined && { detail }) };
+  const options: vscode.MessageOptions = { modal: true, detail };
   return (await showWarningMessage(message, options, confirmLabel)) === confirmLabel;
 }
 

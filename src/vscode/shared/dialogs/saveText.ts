@@ -35,7 +35,7 @@ export function askForFile({
     title,
     filters: { [format]: [ending], ...otherFormats },
     ...(folder && { defaultUri: vscode.Uri.joinPath(folder, fileName) }),
-    ...(saveLabel !== undefined && { saveLabel }),
+    saveLabel,
   });
 }
 

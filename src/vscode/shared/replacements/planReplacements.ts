@@ -74,7 +74,7 @@ export async function planReplacements(
   const wanted = 'keys' in source ? source.keys.map(key => ({ key })) : [];
   const first = prefix ? prefixRange(prefix) : { key: wanted[0]?.key ?? Uint8Array.of(0) };
   const { revision } = await reader.range({ ...first, countOnly: true }, { signal });
-  const options = { revision, sharesMemory: true, ...(signal && { signal }) };
+  const options = { revision, sharesMemory: true, signal };
   const values: PlannedValue[] = [];
   const keys: Pick<KeyValue, 'key' | 'modRevision'>[] = [];
   const kept = new Map<SkipReason | 'denied', KeyGroup>();

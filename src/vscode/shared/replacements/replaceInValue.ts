@@ -105,11 +105,7 @@ export function valueReplacer(
       const copied = form ? copiedNames(text, decoded.object) : [];
       const found = matches.filter(each => !copied.some(({ start, end }) => each.start < end && each.end > start));
       const encode = (replacements: readonly Replacement[]) =>
-        encodeReplaced(
-          { connectionId, keyValue, content, layers, text, replacements, ...(form && { form }) },
-          decoded,
-          etcdPrefixes,
-        );
+        encodeReplaced({ connectionId, keyValue, content, layers, text, replacements, form }, decoded, etcdPrefixes);
       const all = await encode(found);
       const replacements = found.filter(each => !all.names.includes(each));
       const wanted = replacements.filter((_, place) => isWanted(place));

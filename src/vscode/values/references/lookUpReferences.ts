@@ -34,7 +34,7 @@ export async function lookUpReferences(
   const requests = asked.flatMap(({ keys }) =>
     keys.map(key => ({ key, countOnly: true, ...(revision !== undefined && { revision }) })),
   );
-  const answers = requests.length === 0 ? [] : await reader.ranges(requests, { ...(signal && { signal }) });
+  const answers = requests.length === 0 ? [] : await reader.ranges(requests, { signal });
   let at = 0;
   return asked.map(reference => {
     const first = at;

@@ -43,7 +43,7 @@ async function provideDefinition(
           ? []
           : {
               originSelectionRange,
-              targetUri: uriFromKey({ connectionId, key }, { ...(revision !== undefined && { revision }) }),
+              targetUri: uriFromKey({ connectionId, key }, { revision }),
               targetRange: new vscode.Range(0, 0, 0, 0),
             },
       )
