@@ -242,6 +242,11 @@ export interface ReportView {
   readonly actions: readonly ReportAction[];
 }
 
+/** Returns a paragraph of a finding, from a text as {@link prose} takes it. */
+export function paragraph(text: string, label?: string): ReportFinding['paragraphs'][number] {
+  return { ...(label !== undefined && { label }), text: prose(text) };
+}
+
 /** Returns one of our own texts, in which backticks mark code and two asterisks strong words. Not for text from a cluster. */
 export function prose(text: string): Prose {
   return text

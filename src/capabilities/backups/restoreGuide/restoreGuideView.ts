@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { SnapshotDescription } from '../../../core/snapshot';
 import { nameText, numberText } from '../../../report/messageText';
-import { againAction, prose, type ReportSection, type ReportView } from '../../../report/reportView';
+import { againAction, paragraph, type ReportSection, type ReportView } from '../../../report/reportView';
 import { isCutOff } from '../status/statusReport';
 import type { RestoredMember } from './restoreCommands';
 import { type Compression, type RestoreFacts, type RestoreSystem, restoreSteps } from './restoreSteps';
@@ -156,11 +156,9 @@ function lossSection({ cluster, description }: ClusterRestoreGuide): ReportSecti
         title: text,
         items: [],
         paragraphs: [
-          {
-            text: prose(
-              l10n.t('To see which keys differ, compare the snapshot with the cluster while a member still answers.'),
-            ),
-          },
+          paragraph(
+            l10n.t('To see which keys differ, compare the snapshot with the cluster while a member still answers.'),
+          ),
         ],
         commands: [],
         action: { id: restoreActions.compare, label: l10n.t('Compare With…') },

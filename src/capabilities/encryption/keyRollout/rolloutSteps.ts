@@ -4,7 +4,7 @@ import type { KeyUseReport } from '../../../core/encryption/rollout/followKeyUse
 import type { RolloutStage } from '../../../core/encryption/rollout/rolloutStage';
 import { shellWord } from '../../../report/etcdctlCommand';
 import { numberTexts } from '../../../report/messageText';
-import { prose, type ReportAction, type ReportFinding, type ReportStep } from '../../../report/reportView';
+import { paragraph, type ReportAction, type ReportFinding, type ReportStep } from '../../../report/reportView';
 import { rewriteCommands } from '../../../report/rewriteCommands';
 
 /** A file that is being rolled out. It contains no keys. */
@@ -250,7 +250,7 @@ function finding(
     level: 'information',
     title,
     items: [],
-    paragraphs: paragraphs.map(text => ({ text: prose(text) })),
+    paragraphs: paragraphs.map(text => paragraph(text)),
     commands,
     ...(action && { action }),
   };

@@ -5,7 +5,14 @@ import { etcdctlCommand } from '../../../report/etcdctlCommand';
 import { levelOfStatus } from '../../../report/levels';
 import { andMore, millisecondsText, numberText, textLanguage } from '../../../report/messageText';
 import { forceNewClusterAdvice, onlyEndpointAdvice } from '../../../report/quorumText';
-import { type Prose, prose, type ReportFinding, type ReportSection, type ReportView } from '../../../report/reportView';
+import {
+  type Prose,
+  paragraph,
+  prose,
+  type ReportFinding,
+  type ReportSection,
+  type ReportView,
+} from '../../../report/reportView';
 import { sentencesOf, withoutPeriod } from '../../../report/sentences';
 import { dateTimeText } from '../../../report/timeText';
 import { goodIfSeen } from '../../../report/verdict';
@@ -125,7 +132,7 @@ function findingSection({ facts }: HealthResult, views: readonly CheckView[]): r
       title: found,
       items: shortList(named),
       paragraphs: [
-        { text: prose(why) },
+        paragraph(why),
         { label: l10n.t('What to do'), text: prose(advice.text) },
         ...(limit === undefined ? [] : [{ label: l10n.t('Limits'), text: [limit] }]),
       ],
@@ -194,7 +201,7 @@ function noteSection(views: readonly CheckView[]): readonly ReportSection[] {
       level: 'information',
       title: found,
       items: items.slice(0, maxNamed).map(itemLine),
-      paragraphs: [{ text: prose(advice.text) }],
+      paragraphs: [paragraph(advice.text)],
       commands: [],
     }),
   );

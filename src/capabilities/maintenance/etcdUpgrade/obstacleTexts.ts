@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import type { RefusedFlag, UpgradeObstacle } from '../../../core/operations';
 import { counted } from '../../../report/foundObjects';
 import { nameText, numberText } from '../../../report/messageText';
-import { type Prose, prose, type ReportFinding } from '../../../report/reportView';
+import { type Prose, paragraph, prose, type ReportFinding } from '../../../report/reportView';
 import type { Level } from '../../../report/verdict';
 
 /** The releases of an upgrade or a downgrade. */
@@ -23,7 +23,7 @@ interface Texts {
 /** Returns the finding for an obstacle. */
 export function obstacleFinding(obstacle: UpgradeObstacle, change: Change): ReportFinding {
   const { level, title, text, items = [], action } = textsOf(obstacle, change);
-  return { level, title, items, paragraphs: [{ text: prose(text) }], commands: [], ...(action && { action }) };
+  return { level, title, items, paragraphs: [paragraph(text)], commands: [], ...(action && { action }) };
 }
 
 function textsOf(obstacle: UpgradeObstacle, { to, isDowngrade }: Change): Texts {

@@ -5,7 +5,7 @@ import { isResourceName } from '../../../core/kubernetes/registryObjects';
 import { shellWord } from '../../../report/etcdctlCommand';
 import { type FoundObjects, keyItems, maxNamed } from '../../../report/foundObjects';
 import { andMore, numberText } from '../../../report/messageText';
-import { type Prose, prose, type ReportFinding } from '../../../report/reportView';
+import { type Prose, paragraph, type ReportFinding } from '../../../report/reportView';
 import { rewriteCommands } from '../../../report/rewriteCommands';
 import { shownKey } from '../../../report/shownKey';
 import { type Removed, together, type UpgradeCheck, type VersionGroup } from './upgradeConcerns';
@@ -16,46 +16,33 @@ export function unreadableFinding(group: VersionGroup, { stored, current }: Upgr
   const [{ unreadableIn = '', replacement }] = group;
   const { release } = stored;
   const isAlreadyUnreadable = current !== undefined && minorOf(current) >= minorOf(unreadableIn);
-  const paragraph = (label: string, text: string) => ({ label, text: prose(text) });
-  const before = l10n.t('Before the upgrade');
-  const now = l10n.t('What to do');
-  const advice = isAlreadyUnreadable
-    ? replacement === undefined
-      ? paragraph(
-          now,
-          l10n.t('`kubectl` can no longer read them. Save their values if you need them, and delete the keys here.'),
-        )
-      : paragraph(
-          now,
-          l10n.t(
-            '`kubectl` can no longer read them. Open them here, change `apiVersion` to `{version}`, adapt the fields that have changed, and save.',
-            { version: replacement },
-          ),
-        )
-    : replacement === undefined
-      ? paragraph(
-          before,
-          l10n.t(
-            'Save the objects and delete them: they cannot be converted to a newer version. After the upgrade, create them again in a version that Kubernetes {release} serves. Check again before you upgrade: an object with finalizers stays until these are removed.',
-            { release },
-          ),
-        )
-      : paragraph(
-          before,
-          l10n.t('Rewrite the objects. The API server then stores them in a newer version, such as `{version}`.', {
-            version: replacement,
-          }),
+  const whenUnreadable =
+    replacement === undefined
+      ? l10n.t('`kubectl` can no longer read them. Save their values if you need them, and delete the keys here.')
+      : l10n.t(
+          '`kubectl` can no longer read them. Open them here, change `apiVersion` to `{version}`, adapt the fields that have changed, and save.',
+          { version: replacement },
         );
+  const beforeUpgrade =
+    replacement === undefined
+      ? l10n.t(
+          'Save the objects and delete them: they cannot be converted to a newer version. After the upgrade, create them again in a version that Kubernetes {release} serves. Check again before you upgrade: an object with finalizers stays until these are removed.',
+          { release },
+        )
+      : l10n.t('Rewrite the objects. The API server then stores them in a newer version, such as `{version}`.', {
+          version: replacement,
+        });
+  const advice = isAlreadyUnreadable
+    ? paragraph(whenUnreadable, l10n.t('What to do'))
+    : paragraph(beforeUpgrade, l10n.t('Before the upgrade'));
   const commands = replacement === undefined ? deletionBlocks(group) : migrationBlocks(group, current);
   return {
     level: 'bad',
     ...subjectOf(group),
     paragraphs: [
-      {
-        text: prose(
-          l10n.t('The API server of Kubernetes {release} and later cannot read them.', { release: unreadableIn }),
-        ),
-      },
+      paragraph(
+        l10n.t('The API server of Kubernetes {release} and later cannot read them.', { release: unreadableIn }),
+      ),
       advice,
     ],
     commands: isAlreadyUnreadable ? [] : commands,
@@ -67,14 +54,12 @@ export function outdatedFinding(group: VersionGroup, { stored, current }: Upgrad
     level: 'information',
     ...subjectOf(group),
     paragraphs: [
-      {
-        text: prose(
-          l10n.t(
-            'Kubernetes {release} no longer serves their API version. It still reads such objects, and stores them in a newer version when they are next written. You can rewrite them now, so that every later release can read them.',
-            { release: stored.release },
-          ),
+      paragraph(
+        l10n.t(
+          'Kubernetes {release} no longer serves their API version. It still reads such objects, and stores them in a newer version when they are next written. You can rewrite them now, so that every later release can read them.',
+          { release: stored.release },
         ),
-      },
+      ),
     ],
     commands: migrationBlocks(group, current),
   };
@@ -96,13 +81,11 @@ export function unknownFinding(concerns: readonly FoundObjects[]): Finding {
         : l10n.t('{count} objects have no readable API version', { count: numberText(count) }),
     items: rest > 0 ? [...items, [l10n.t('and {count} more resources', { count: numberText(rest) })]] : items,
     paragraphs: [
-      {
-        text: prose(
-          l10n.t(
-            'They cannot be decoded, or are encrypted at rest with a key that this connection does not have. If they are encrypted, set the EncryptionConfiguration of the connection and check again.',
-          ),
+      paragraph(
+        l10n.t(
+          'They cannot be decoded, or are encrypted at rest with a key that this connection does not have. If they are encrypted, set the EncryptionConfiguration of the connection and check again.',
         ),
-      },
+      ),
     ],
     commands: [],
   };
@@ -113,13 +96,11 @@ export function undefinedFinding(group: VersionGroup): Finding {
     level: 'bad',
     ...subjectOf(group),
     paragraphs: [
-      {
-        text: prose(
-          l10n.t(
-            'Their CustomResourceDefinition no longer has their API version, so every list of the resource fails. Add the version to the definition again, rewrite the objects, then remove it.',
-          ),
+      paragraph(
+        l10n.t(
+          'Their CustomResourceDefinition no longer has their API version, so every list of the resource fails. Add the version to the definition again, rewrite the objects, then remove it.',
         ),
-      },
+      ),
     ],
     commands: blocksOf(group.flatMap(({ resource }) => rewriteCommands(resource))),
   };
@@ -130,13 +111,11 @@ export function unservedFinding(group: VersionGroup, { current }: UpgradeCheck):
     level: 'information',
     ...subjectOf(group),
     paragraphs: [
-      {
-        text: prose(
-          l10n.t(
-            'Their CustomResourceDefinition no longer serves their API version. Rewrite the objects before a new release of the definition removes it.',
-          ),
+      paragraph(
+        l10n.t(
+          'Their CustomResourceDefinition no longer serves their API version. Rewrite the objects before a new release of the definition removes it.',
         ),
-      },
+      ),
     ],
     commands: migrationBlocks(group, current),
   };

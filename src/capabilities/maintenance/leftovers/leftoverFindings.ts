@@ -12,7 +12,7 @@ import { describeStoredKey } from '../../../core/kubernetes/registryObjects';
 import { type EtcdPrefixes, resourceNameOf } from '../../../core/kubernetes/registryPath';
 import { counted, keyItems } from '../../../report/foundObjects';
 import { nameText, numberText, quotedText } from '../../../report/messageText';
-import { type Prose, prose, type ReportFinding } from '../../../report/reportView';
+import { type Prose, paragraph, prose, type ReportFinding } from '../../../report/reportView';
 import type { Level } from '../../../report/verdict';
 
 type Finding = Omit<ReportFinding, 'action'>;
@@ -34,7 +34,7 @@ export function leftoverFinding(leftover: Leftover): Finding {
     level: levelOf[leftover.reason],
     title,
     items: keyItems(leftover),
-    paragraphs: isStuck ? finalizerParagraphs([leftover.cause]) : [{ text: prose(text ?? '') }],
+    paragraphs: isStuck ? finalizerParagraphs([leftover.cause]) : [paragraph(text ?? '')],
     commands: isStuck ? editCommands([leftover]) : command === undefined ? [] : [command],
   };
 }
@@ -65,15 +65,13 @@ export function terminatingFinding(
     paragraphs: [
       ...(isStuck
         ? [
-            {
-              text: prose(
-                unconverted
-                  ? l10n.t(
-                      'The API server cannot read the custom resources in it, because their conversion webhook does not answer. `kubectl get` and `kubectl delete` fail for the same reason. Start the webhook again. If it is gone for good, for example because it was in this namespace, turn the conversion off with the command below. After that, Kubernetes completes the deletion.',
-                    )
-                  : stateText(namespace, { isWhole, untouched: untouchedCount }),
-              ),
-            },
+            paragraph(
+              unconverted
+                ? l10n.t(
+                    'The API server cannot read the custom resources in it, because their conversion webhook does not answer. `kubectl get` and `kubectl delete` fail for the same reason. Start the webhook again. If it is gone for good, for example because it was in this namespace, turn the conversion off with the command below. After that, Kubernetes completes the deletion.',
+                  )
+                : stateText(namespace, { isWhole, untouched: untouchedCount }),
+            ),
             ...finalizerParagraphs([...waiting.map(({ cause }) => cause), ...finalizers]),
           ]
         : [{ text: [l10n.t('This can take a few minutes. Search again later.')] }]),
