@@ -2,7 +2,8 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { timeOfRevision } from '../../capabilities/history/revisionTimes';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
-import { EtcdscopeError, hasCode } from '../../core/base/errors';
+import { EtcdscopeError, hasCode, throwIfAborted } from '../../core/base/errors';
+import { yieldIfDue } from '../../core/base/yieldIfDue';
 import { describeDecryptedChange } from '../../core/kubernetes/diff/describeChange';
 import { commands } from '../../manifest/commands';
 import { maxRows, type WatchStart as StartData, watch } from '../../protocol/watch';
@@ -10,6 +11,8 @@ import { textLanguage } from '../../report/messageText';
 import { showError } from '../shared/commandRegistry';
 import { type Connection, etcdPrefixesOf } from '../shared/connections/connection';
 import { resumeConnection } from '../shared/connections/resumeConnection';
+import { withCancellableProgress } from '../shared/dialogs/dialogs';
+import { saveText } from '../shared/dialogs/saveText';
 import { Panel } from '../shared/panels/panel';
 import type { Services } from '../shared/services';
 import { watchEvents } from '../shared/settings';
@@ -26,7 +29,6 @@ import { LeaseWords } from './leaseWords';
 import type { EventEntry } from './listEntry';
 import { readBefore } from './readBefore';
 import { savedWatch } from './savedWatch';
-import { saveEvents } from './saveEvents';
 import { WatchModel } from './watchModel';
 import { type RunState, WatchRun, type WatchStart } from './watchRun';
 import { isWithinLeases, prefixTargetOf, rangeOfScope, scopeName, scopeText, type WatchScope } from './watchScope';
@@ -358,4 +360,41 @@ export class WatchPanel implements Disposable {
     // VS Code does not always return the focus to a webview after a dialog.
     this.attempt(action, action === 'delete' ? work.then(() => this.panel.reveal()) : work);
   }
+}
+
+/** The number of lines between two progress reports. */
+const linesAtOnce = 100;
+
+export interface EventLines {
+  readonly lines: AsyncIterable<string>;
+  readonly count: number;
+  /** The scope of the events, for the file name. */
+  readonly name: string;
+}
+
+/**
+ * Asks for a file, writes the lines to it and opens it. Does nothing if the user closes the dialog.
+ * @throws EtcdscopeError `cancelled`; then nothing was written.
+ */
+export async function saveEvents({ lines, count, name }: EventLines): Promise<void> {
+  const question = {
+    title: l10n.t('Export Events'),
+    name: `watch-${name}`,
+    ending: 'jsonl',
+    format: l10n.t('JSON lines'),
+  };
+  await saveText(question, () =>
+    withCancellableProgress(l10n.t('Exporting events'), undefined, async (report, signal) => {
+      const made: string[] = [];
+      for await (const line of lines) {
+        throwIfAborted(signal);
+        made.push(line);
+        await yieldIfDue();
+        if (made.length % linesAtOnce === 0) {
+          report({ share: made.length / count, step: l10n.t('Finding out what changed…') });
+        }
+      }
+      return made.join('');
+    }),
+  );
 }

@@ -16,30 +16,34 @@ import {
 import { hexFromBytes } from '../../../core/base/bytes';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { hasCode } from '../../../core/base/errors';
+import { keyText } from '../../../core/keyspace/keyText';
 import { isInNamespace, namespaceOfKey } from '../../../core/kubernetes/registryObjects';
 import { commands } from '../../../manifest/commands';
-import { numberText } from '../../../report/messageText';
+import { lastSegment } from '../../../report/keyInput';
+import { numberText, shortened } from '../../../report/messageText';
 import { showError } from '../../shared/commandRegistry';
 import { connectedSource } from '../../shared/connections/connectedSource';
+import { etcdPrefixesOf } from '../../shared/connections/connection';
 import { pickWritableConnection } from '../../shared/dialogs/chooseConnection';
 import { showInformationMessage, withCancellableProgress } from '../../shared/dialogs/dialogs';
 import { saveText } from '../../shared/dialogs/saveText';
 import type { Services } from '../../shared/services';
 import { givenTarget } from '../../shared/targets/commandTarget';
 import type { CopyTarget } from '../../shared/targets/copyTarget';
-import { isDeletionTarget, type KeysTarget, rowsOf } from '../../shared/targets/keyTarget';
+import { isDeletionTarget, isKeyTarget, type KeysTarget, type KeyTarget, rowsOf } from '../../shared/targets/keyTarget';
+import { uriFromKey } from '../../shared/targets/keyUri';
 import type { KeyChange } from '../../shared/writes/keyChanges';
 import { askDeletedKeys, askRestoration } from '../restore/formerKeys';
 import { restoreKey } from '../restore/restoreKey';
 import { restoreKeys } from '../restore/restoreKeys';
 import { askComparison, askKinds, askText } from './askComparison';
 import { placeName } from './comparedPlaces';
-import { compareSelected } from './compareSelected';
 import { Comparison } from './comparison';
 import { differenceDecorations, kindText } from './differenceItem';
 import { DifferencesView } from './differencesView';
 import type { DifferenceNode, DirectoryNode } from './differenceTree';
-import { openDifference } from './openDifference';
+import { offerMessageType } from './offerMessageType';
+import { nameOf, openDifference } from './openDifference';
 
 /** The number of calls of KMS plugins that a comparison can make for each side, to recognize restored objects. */
 const maxPluginCalls = 100;
@@ -394,4 +398,27 @@ async function exportDifferences({ visible, listed, unlisted }: DifferenceList):
       );
     }
   }
+}
+
+/** Opens a diff of the values of two selected keys. */
+export async function compareSelected(services: Services, row: unknown, selected: unknown): Promise<void> {
+  const [left, right, ...others] = rowsOf(row, selected).filter(isKeyTarget);
+  if (!left || !right || others.length > 0) {
+    void showInformationMessage(l10n.t('Select two keys to compare their values.'));
+    return;
+  }
+  const uris = [left, right].map(target => uriFromKey(target, { revision: target.revision }));
+  await vscode.commands.executeCommand('vscode.diff', ...uris, titleOf(services, left, right), { preview: true });
+  void offerMessageType([left.key, right.key], etcdPrefixesOf(services.connections, right.connectionId));
+}
+
+/** Names the keys by what distinguishes them: their last segment, the whole key, or the connection. */
+function titleOf({ connections }: Services, left: KeyTarget, right: KeyTarget): string {
+  const namings = [
+    ({ key }: KeyTarget) => lastSegment(key),
+    ({ key }: KeyTarget) => shortened(keyText(key)),
+    ({ key, connectionId }: KeyTarget) => `${lastSegment(key)} (${nameOf(connections, connectionId)})`,
+  ];
+  const naming = namings.find(name => name(left) !== name(right)) ?? (({ key }) => lastSegment(key));
+  return `${naming(left)} ↔ ${naming(right)}`;
 }

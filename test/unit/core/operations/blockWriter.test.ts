@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { type FileHandle, mkdtemp, open, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { BlockWriter } from '../../../../src/core/operations/blockWriter';
+import { BlockWriter } from '../../../../src/core/operations/saveSnapshot';
 
 describe('BlockWriter', () => {
   let folder: string;
