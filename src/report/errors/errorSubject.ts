@@ -51,7 +51,7 @@ function clusterText(fact: ErrorSubject['fact'], connection: KnownConnection | u
   const endpoint = fact('endpoint');
   const name = connection && shortened(connection.configuration.name);
   const where = endpoint ?? (connection && placeOf(connection.configuration));
-  if (name !== undefined && where !== undefined) {
+  if (name !== undefined && where !== undefined && where !== connection?.configuration.name) {
     return l10n.t("'{name}' ({endpoint})", { name, endpoint: shortened(where) });
   }
   return where ?? l10n.t('The cluster');
