@@ -17,6 +17,8 @@ export class AnchoredReplay {
   private readonly rows: RecordedRows;
   /** Leases that were used, but not granted in the log. */
   private readonly assumedLeases = new Set<bigint>();
+  /** etcd refuses a write with one of these, as happens when a client is slow. */
+  private readonly revokedLeases = new Set<bigint>();
   private nextAnchor = 0;
   /** The first row after the last anchor, and the rows before which there can be another revision. */
   private settledRows: number;
@@ -74,8 +76,11 @@ export class AnchoredReplay {
   }
 
   private assumeLeases(request: LoggedRequest): void {
+    if (request.kind === 'revoke') {
+      this.revokedLeases.add(request.lease);
+    }
     for (const { lease } of putsIn(request)) {
-      if (lease !== 0n && !this.replay.leases.has(lease)) {
+      if (lease !== 0n && !this.replay.leases.has(lease) && !this.revokedLeases.has(lease)) {
         this.replay.leases.grant(lease);
         this.assumedLeases.add(lease);
       }

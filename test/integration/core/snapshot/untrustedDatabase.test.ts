@@ -81,6 +81,24 @@ describe('a write-ahead log with a database that does not fit', function () {
       await log.close();
     }));
 
+  it('has no write that etcd refused because its lease had expired', () =>
+    withEtcd({}, async ({ etcd, open }) => {
+      const [endpoint = ''] = etcd.endpoints;
+      const store = await open();
+      await fillLogFile(endpoint);
+      await sendAll(new RegistryRequests(seededRandom(5)), endpoint, 50);
+      const lease = await store.leases.grant(60);
+      await store.leases.revoke(lease);
+      const key = bytesFromText('/registry/events/default/late');
+      await assert.rejects(store.put(key, bytesFromText('event'), { lease, expectedModRevision: 0n }));
+      await cp(join(etcd.members[0]?.dataDirectory ?? '', 'member/wal'), join(folder, 'wal'), { recursive: true });
+      await deleteFirstFile(join(folder, 'wal'));
+      const log = await openWriteAheadLog(folder);
+      const { count } = await log.range({ key, countOnly: true });
+      await log.close();
+      assert.equal(count, 0);
+    }));
+
   it('does not use a backup from before the cluster was restored, although all IDs are the same @slow', async () => {
     const etcd = await startRestorableEtcd();
     try {
