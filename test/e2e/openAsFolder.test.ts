@@ -7,7 +7,7 @@ import { type RunningEtcd, startEtcd } from '../support/etcd';
 import { useWorkbench } from './support/journey';
 import { dialogText, pressDialogButton, waitForNotification } from './support/messages';
 import { panelPage } from './support/panel';
-import { enterText, quickInput } from './support/quickInput';
+import { enterText, quickInput, runCommand } from './support/quickInput';
 import {
   chooseFromContextMenu,
   contextMenuTitles,
@@ -127,7 +127,10 @@ describe('a directory that is opened as a folder', function () {
     await page.goto(url('folder', folder));
     await untilRestored();
     await openViewContainer(page, 'etcd');
-    await expandRow(treeRow(page, 'Laboratory'));
+    // The connection can resume and expand automatically, and a click would then collapse it.
+    await runCommand(page, 'etcd: Go to Key…');
+    await enterText(page, '/shop/');
+    await treeRow(page, 'orders').waitFor();
     await chooseFromContextMenu(treeRow(page, '/shop'), 'Open as Folder');
     // It opens instead of the workspace that VS Code has made.
     const headers = { location: url('workspace', prepared) };
