@@ -1,11 +1,18 @@
 import type { Capability, RunContext } from '../capabilities/capability';
 import type { ChangeOutcome, ClusterChange } from '../capabilities/clusterChange';
+import { interruptedProgress } from '../capabilities/keys/interruptedProgress';
+import { type EtcdStore } from '../core/etcd';
+import { interruptedChanges } from '../core/writes/changeJournal';
 import { shellWord } from '../report/etcdctlCommand';
 import { levelSymbols } from '../report/levels';
+import { shortened, textLanguage } from '../report/messageText';
+import { dateTimeText } from '../report/timeText';
 import { jsonText } from '../report/writers/dataFormats';
 import { markdownOfReport } from '../report/writers/reportMarkdown';
 import { terminalText, textOfReport } from '../report/writers/reportText';
 import { exitCodes, type Session } from './session';
+
+const repeatAdvice = 'To finish the change, repeat its command. That is safe: it skips what is done.';
 
 interface Answers {
   readonly output: string;
@@ -30,6 +37,10 @@ export async function applyChange(
   }
   const isConfirmed = yes && (mustType === undefined || confirm === mustType);
   let outcome: ChangeOutcome | undefined;
+  if (terminal.failure) {
+    terminal.warn('Nothing was changed.');
+    return exitCodes.error;
+  }
   if (apply && isConfirmed && !options.dryRun) {
     session.isChanging = true;
     outcome = await apply(context);
@@ -41,6 +52,12 @@ export async function applyChange(
     );
   } else if (outcome) {
     await terminal.print(terminalText(`\n${levelSymbols[level]} ${[sentence, note].join(' ').trim()}\n`));
+  }
+  if (outcome && terminal.failure) {
+    terminal.warn([sentence, note].join(' ').trim());
+  }
+  if (outcome?.resume) {
+    terminal.warn(repeatAdvice);
   }
   if (outcome && level !== 'good' && session.signal.aborted) {
     return exitCodes.interrupted;
@@ -54,4 +71,18 @@ export async function applyChange(
   const confirmation = mustType === undefined ? '' : ` --confirm=${shellWord(mustType)}`;
   terminal.warn(`\nNothing was changed. To make this change, run the command with: --yes${confirmation}`);
   return options.dryRun ? exitCodes.good : exitCodes.error;
+}
+
+/** Says which changes of this cluster a killed run has left incomplete. */
+export async function reportInterrupted(store: EtcdStore, { terminal }: Session): Promise<void> {
+  for await (const change of interruptedChanges(store, ({ isRepeatable }) => isRepeatable === true)) {
+    const progress = await interruptedProgress(store, change);
+    if (progress !== undefined) {
+      const began = dateTimeText(change.startedAt, textLanguage);
+      terminal.warn(
+        `${shortened(change.task)} was interrupted in an earlier run, which began at ${began}. ${progress} ${repeatAdvice}`,
+      );
+    }
+    await change.remove();
+  }
 }

@@ -18,7 +18,8 @@ import { htmlOfReport } from '../report/writers/reportHtml';
 import { junitOfReport } from '../report/writers/reportJunit';
 import { markdownOfReport } from '../report/writers/reportMarkdown';
 import { textOfReport } from '../report/writers/reportText';
-import { applyChange } from './applyChange';
+import { applyChange, reportInterrupted } from './applyChange';
+import { checkOutputs } from './checkOutputs';
 import { exitCodes, type Session } from './session';
 import { type Terminal, UsageError } from './terminal';
 
@@ -156,10 +157,16 @@ async function run(
     return exitCodes.good;
   }
   await checkFiles(invocation);
+  await checkOutputs(capability, { options: session.options, values, files, out: options.out });
+  await session.cleanUp();
   const opened = await (files.length > 0 ? sources.files(files) : sources.main(capability.effect !== 'changes'));
   const source = neededSource(capability.needs, opened);
   if (isCorruptedSnapshot(opened)) {
     terminal.warn(corruptionSentence());
+  }
+  if (capability.effect === 'changes' && opened.store) {
+    // If the cluster cannot be read, the capability reports that.
+    await reportInterrupted(opened.store, session).catch(() => undefined);
   }
   const context: RunContext = {
     signal,

@@ -31,6 +31,7 @@ export async function serveMcp(session: Session): Promise<void> {
   const { options, signal } = session;
   // The standard input carries the protocol, so the server cannot ask for passwords.
   const sources = new OpenedSources(options, { askSecret: async () => undefined }, signal);
+  await session.cleanUp();
   const host = await hostOf(session, sources);
   const annotations = { readOnlyHint: true, openWorldHint: false };
   const definitions = (await toolDefinitions()).map(tool => ({ ...tool, annotations }));

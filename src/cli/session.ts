@@ -7,6 +7,8 @@ import type { Source } from '../capabilities/source';
 import { emptyBytes } from '../core/base/bytes';
 import { type ErrorCode, hasCode, isEtcdscopeError } from '../core/base/errors';
 import { plainSentence } from '../report/errors/plainSentence';
+import { shortened } from '../report/messageText';
+import { removeLeftovers } from '../sources/files/temporaryFolder';
 import { OpenedSources } from './openedSources';
 import type { SourceOptions } from './sourceOptions';
 import { Terminal, UsageError } from './terminal';
@@ -83,6 +85,16 @@ export class Session {
     return atRest;
   }
 
+  /** Deletes what killed runs have left on the disk, and names the files that they did not complete. Never rejects. */
+  async cleanUp(): Promise<void> {
+    // A read-only file system has no leftovers, and must not fail the command.
+    for (const path of await removeLeftovers().catch(() => [])) {
+      this.terminal.warn(
+        `An earlier run was interrupted while it wrote ${shortened(path)}. Any file with this name is an older one.`,
+      );
+    }
+  }
+
   /** Reports the error that ends a command. */
   async fail(error: unknown): Promise<void> {
     if (hasCode(error, 'cancelled') && this.terminal.isClosed) {
@@ -111,7 +123,8 @@ export class Session {
     if (terminal.failure) {
       terminal.warn(`The output cannot be written (${terminal.failure.code}).`);
     }
-    process.exitCode = terminal.failure ? exitCodes.error : this.exitCode;
+    // Once a change has begun, the exit code is about the change.
+    process.exitCode = terminal.failure && !this.isChanging ? exitCodes.error : this.exitCode;
   }
 
   private interrupt(): void {

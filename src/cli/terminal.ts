@@ -1,5 +1,4 @@
 /** The standard streams of a command: results go to the output, everything else to the error stream. */
-import { once } from 'node:events';
 import { EtcdscopeError } from '../core/base/errors';
 import { type TextOptions, terminalText } from '../report/writers/reportText';
 
@@ -18,11 +17,7 @@ export class Terminal {
   private hasProgress = false;
 
   constructor(private readonly onClosed: () => void) {
-    process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-      this.isClosed = true;
-      this.failure ??= error.code === 'EPIPE' ? undefined : error;
-      this.onClosed();
-    });
+    process.stdout.on('error', error => this.close(error));
     // A failure of the error stream cannot be reported anywhere.
     process.stderr.on('error', () => undefined);
   }
@@ -36,12 +31,15 @@ export class Terminal {
     return { hasColors, ...(columns >= 40 && { columns }) };
   }
 
-  /** Writes one of our own texts, which can have colors. Waits while the pipe is full. */
+  /** Writes one of our own texts, which can have colors. Waits until it is written. */
   async print(chunk: string | Uint8Array): Promise<void> {
     this.clearProgress();
-    if (!this.isClosed && !process.stdout.write(chunk)) {
-      // The constructor handles errors of the stream.
-      await once(process.stdout, 'drain').catch(() => undefined);
+    if (!this.isClosed) {
+      // The stream emits its error only after this callback, and the caller must know it before it changes a cluster.
+      const error = await new Promise<Error | null | undefined>(resolve => process.stdout.write(chunk, resolve));
+      if (error) {
+        this.close(error);
+      }
     }
   }
 
@@ -66,6 +64,12 @@ export class Terminal {
       [this.progressAt, this.hasProgress] = [Date.now(), true];
       process.stderr.write(`\r${title}: ${Math.floor(100 * share)}%\x1b[K`);
     }
+  }
+
+  private close(error: NodeJS.ErrnoException): void {
+    this.failure ??= this.isClosed || error.code === 'EPIPE' ? undefined : error;
+    this.isClosed = true;
+    this.onClosed();
   }
 
   clearProgress(): void {

@@ -20,6 +20,8 @@ export function notWrittenSentence(path: string, error: unknown): string {
       return l10n.t('Not enough disk space to write {name}. Free some space, or choose a different disk.', { name });
     case 'EEXIST':
       return l10n.t('{name} already exists. Choose a different name.', { name });
+    case 'EFTYPE':
+      return l10n.t('{name} is a link, a device or a folder, and was not replaced. Choose a different name.', { name });
     default:
       return l10n.t('{name} cannot be written ({code}).', { name, code });
   }

@@ -34,14 +34,14 @@ export function applyingPlan(
   ): Promise<ChangeOutcome> => {
     const store = await cluster.currentStore();
     const keys = plan.changes.map(({ key, before }) => ({ key, modRevision: before?.modRevision ?? 0n }));
-    const { changes, reason, outcome } = await journaled(store, { connectionId, task, keys }, () =>
+    const { changes, reason, outcome } = await journaled(store, { connectionId, task, keys, isRepeatable: true }, () =>
       continueChanges(store, plan, earlier, { signal, onProgress: count => progress?.(count / all) }),
     );
     const count = changes.filter(each => each.outcome === 'done').length;
     const decided = changes.filter(each => each.outcome !== 'notReached');
     const range = rangeAround(plan.changes);
     return {
-      level: count === all ? 'good' : 'warning',
+      level: count === all ? 'good' : reason && !writeOf(changes, range) ? 'bad' : 'warning',
       sentence: withReason(cluster, outcomeSentences(changes, all, done(numberText(count), keysText(all))), reason),
       note: await recoveryNoteOf(changes, store.etcdPrefixes),
       logLine: `Wrote or deleted ${count} of ${all} keys on ${connectionId}`,

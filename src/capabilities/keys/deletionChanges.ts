@@ -154,8 +154,10 @@ async function deleteObjects(
   }
   // Undo starts at this revision, so that it does not restore keys that other clients have deleted before.
   const revision = (store.history.known?.revision ?? sample.revision) + 1n;
-  const { changes, reason } = await journaled(store, { connectionId: configuration.id, task, keys }, () =>
-    applyChanges(store, plan, { signal, onProgress: done => progress?.(done / Math.max(1, keys.length)) }),
+  const { changes, reason } = await journaled(
+    store,
+    { connectionId: configuration.id, task, keys, isRepeatable: true },
+    () => applyChanges(store, plan, { signal, onProgress: done => progress?.(done / Math.max(1, keys.length)) }),
   );
   const deleted = changes.filter(({ outcome }) => outcome === 'done').length;
   const all = selectionText(prefix, changes.length, configuration);

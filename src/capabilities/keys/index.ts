@@ -2,6 +2,7 @@
 export { applyingPlan } from './applyPlan';
 export { deleteCapability } from './deleteCapability';
 export { exportedKeys, importCapability, importTexts } from './importCapability';
+export { interruptedProgress } from './interruptedProgress';
 export { type KeyWrites, keyWrites, maxWrittenBytes, type WritingTexts } from './keyWrites';
 export { type LeaseTimes, leaseWords } from './leaseNotes';
 export { recoveryNote } from './recoveryNote';

@@ -3,7 +3,7 @@
  * the process ends.
  */
 import { randomUUID } from 'node:crypto';
-import { readdir, rename, rm, stat } from 'node:fs/promises';
+import { lstat, readdir, rename, rm, stat } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, resolve } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { isRecord } from './isRecord';
@@ -89,15 +89,28 @@ async function isWrittenSince(path: string, time: number): Promise<boolean> {
 }
 
 /**
+ * Fails if renaming a file to this path would replace something other than a regular file: a link, a device such as /dev/null, or a pipe.
+ * @throws An error like those of Node.js, with the code `EFTYPE`.
+ */
+export async function checkReplaceable(path: string): Promise<void> {
+  const found = await lstat(path).catch(() => undefined);
+  if (found && !found.isFile()) {
+    throw Object.assign(new Error('EFTYPE: not a regular file'), { code: 'EFTYPE', syscall: 'rename', path });
+  }
+}
+
+/**
  * Writes a whole file that only its owner can read, and replaces a file with this name. If that fails, the old file is as it was.
- * @throws The error of Node.js.
+ * @throws The error of Node.js, or that of {@link checkReplaceable}.
  */
 export async function replacePrivateFile(path: string, bytes: Uint8Array | AsyncIterable<Uint8Array>): Promise<void> {
+  await checkReplaceable(path);
   const partial = partialPath(path);
   const cleanup = await removeWithProcess([partial]);
   try {
     const file = await createPrivateFile(partial);
     await pipeline(bytes instanceof Uint8Array ? [bytes] : bytes, file.createWriteStream());
+    await checkReplaceable(path);
     await rename(partial, path);
   } catch (error) {
     await rm(partial, { force: true });

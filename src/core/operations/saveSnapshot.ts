@@ -7,7 +7,7 @@ import { createGunzip, createGzip } from 'node:zlib';
 import { concatBytes, equalBytes, hexFromBytes } from '../base/bytes';
 import { EtcdscopeError, hasCode, isEtcdscopeError, throwIfAborted } from '../base/errors';
 import { free } from '../base/freeMemory';
-import { partialPath, removeWithProcess } from '../base/partialFiles';
+import { checkReplaceable, partialPath, removeWithProcess } from '../base/partialFiles';
 import { createPrivateFile, fullPath, openRegularFile, syncFolder } from '../base/regularFile';
 import type { EtcdStore, MemberAccess, MemberStatus } from '../etcd';
 import { collectMembers } from '../health/members/collectMembers';
@@ -132,6 +132,7 @@ class Saving {
     if (this.options.keepsExisting && (await lstat(this.path).catch(() => undefined))) {
       throw this.notSaved('exists');
     }
+    await checkReplaceable(this.path);
   }
 
   private async receive(): Promise<{ digest: string; size: number; status: SnapshotStatus }> {

@@ -24,6 +24,8 @@ export interface JournaledChange {
   readonly createsBelow?: Uint8Array;
   /** The move or copy, if it can be finished by doing it again. */
   readonly move?: MoveRequest;
+  /** True if the same command completes the change, and skips what is done. */
+  readonly isRepeatable?: boolean;
 }
 
 export interface InterruptedChange extends JournaledChange {
@@ -68,19 +70,19 @@ export async function journaled<T>(
 
 /**
  * Yields the changes of this cluster that were interrupted, each in one window only.
- * @param isConcerned returns true if the caller reports the changes of a connection.
+ * @param isConcerned returns true if the caller reports this change.
  * @throws any error of the store.
  */
 export async function* interruptedChanges(
   store: Pick<EtcdStore, 'history' | 'continues'>,
-  isConcerned: (connectionId: string) => boolean,
+  isConcerned: (change: JournaledChange) => boolean,
   folder = sharedFolder('changes'),
 ): AsyncGenerator<InterruptedChange & Note, void, undefined> {
   let waiting = 0;
   for await (const { content, take, remove } of leftNotes(folder)) {
     if (!isChange(content) || ++waiting > maxWaiting) {
       await remove();
-    } else if (content.history.clusterId === store.history.known?.clusterId && isConcerned(content.connectionId)) {
+    } else if (content.history.clusterId === store.history.known?.clusterId && isConcerned(content)) {
       const key = content.createsBelow ?? content.keys?.[0]?.key ?? Uint8Array.of(0);
       // After a restore from a backup, nothing is left to finish.
       const isSameHistory = await store.continues(content.history, { key });

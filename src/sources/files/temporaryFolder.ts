@@ -1,7 +1,8 @@
 import { lstat, mkdir } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, sep } from 'node:path';
 import { makeOwnFolder, removeLeftFolders, removeOwnFolder } from '../../core/base/ownNames';
+import { removeLeftFiles } from '../../core/base/partialFiles';
 import { removeAtExit } from '../../core/base/regularFile';
 import { sharedFolder } from '../../core/base/workNotes';
 
@@ -37,4 +38,18 @@ export async function temporaryParent(): Promise<string> {
   const path = join(tmpdir(), `etcdscope-${user ?? 'snapshots'}`);
   await mkdir(path, { recursive: true, mode: 0o700 });
   return user === undefined || (await lstat(path)).uid === user ? path : sharedFolder('temporary');
+}
+
+/**
+ * Deletes the incomplete files and the unpacked snapshots of processes that were killed. They can contain Secrets.
+ * @param parents More folders in which such processes have unpacked snapshots.
+ * @returns the files that a user had asked for, and that were not written.
+ */
+export async function removeLeftovers(...parents: readonly string[]): Promise<readonly string[]> {
+  const temporary = await temporaryParent();
+  const unwritten = (await removeLeftFiles()).filter(path => !path.startsWith(`${temporary}${sep}`));
+  for (const parent of [...parents, temporary]) {
+    await removeLeftFolders(parent);
+  }
+  return unwritten;
 }

@@ -1,11 +1,16 @@
 import * as l10n from '@vscode/l10n';
+import { interruptedProgress } from '../../capabilities/keys';
 import { hexFromBytes } from '../../core/base/bytes';
 import type { Note } from '../../core/base/workNotes';
 import type { EtcdStore } from '../../core/etcd';
-import { countKeys } from '../../core/keyspace/countKeys';
 import { keyText } from '../../core/keyspace/keyText';
-import { type InterruptedChange, interruptedChanges, writtenKeys } from '../../core/writes/changeJournal';
-import { firstTexts, keysText, numberText, shortened, textLanguage } from '../../report/messageText';
+import {
+  type InterruptedChange,
+  interruptedChanges,
+  type JournaledChange,
+  writtenKeys,
+} from '../../core/writes/changeJournal';
+import { firstTexts, keysText, shortened, textLanguage } from '../../report/messageText';
 import { dateTimeText } from '../../report/timeText';
 import { showError } from '../shared/commandRegistry';
 import { liveStore } from '../shared/connections/connectedSource';
@@ -24,9 +29,9 @@ export async function reportInterruptedChanges(
   store: EtcdStore,
 ): Promise<void> {
   const { connections, log } = services;
-  const isConcerned = (id: string) => id === connectionId || !connections.find(id);
+  const isConcerned = ({ connectionId: id }: JournaledChange) => id === connectionId || !connections.find(id);
   for await (const change of interruptedChanges(store, isConcerned)) {
-    const progress = await progressOf(store, change);
+    const progress = await interruptedProgress(store, change);
     log.info(`Interrupted on ${connectionId}: ${change.task}. ${progress ?? 'It was complete.'}`);
     if (progress === undefined) {
       await change.remove();
@@ -37,25 +42,6 @@ export async function reportInterruptedChanges(
         .catch(error => showError(services, error));
     }
   }
-}
-
-/** Returns how far a change came; undefined if it was complete. */
-async function progressOf(store: EtcdStore, change: InterruptedChange): Promise<string | undefined> {
-  const { keys, count, move } = change;
-  if (move && !move.isCopy) {
-    const left = await countKeys(store, move.from);
-    return left > 0 ? l10n.t('Not moved yet: {0}.', keysText(left)) : undefined;
-  }
-  if (!keys) {
-    return '';
-  }
-  const { length } = (await writtenKeys(store, change)).written;
-  if (length === count) {
-    return undefined;
-  }
-  return length === keys.length
-    ? l10n.t('Changed: at least {0} of {1}.', numberText(length), keysText(count))
-    : l10n.t('Changed: {0} of {1}.', numberText(length), keysText(count));
 }
 
 interface Offer {

@@ -1,7 +1,5 @@
-import { join, sep } from 'node:path';
-import { removeLeftFolders } from '../../core/base/ownNames';
-import { removeLeftFiles } from '../../core/base/partialFiles';
-import { temporaryParent } from '../../sources/files/temporaryFolder';
+import { join } from 'node:path';
+import { removeLeftovers } from '../../sources/files/temporaryFolder';
 import { reportUnwritten } from './dialogs/reportUnwritten';
 import { writeLauncher } from './launcher';
 import type { Log } from './log';
@@ -14,11 +12,7 @@ import type { Log } from './log';
  */
 export async function cleanUp(log: Log, storage: string, extension: string): Promise<void> {
   await writeLauncher(extension, storage, true);
-  const temporary = await temporaryParent();
-  const unwritten = (await removeLeftFiles()).filter(path => !path.startsWith(`${temporary}${sep}`));
-  for (const parent of [join(storage, 'unpacked'), temporary]) {
-    await removeLeftFolders(parent);
-  }
+  const unwritten = await removeLeftovers(join(storage, 'unpacked'));
   if (unwritten.length > 0) {
     log.info(`Not completed by an earlier window: ${unwritten.join(', ')}`);
     reportUnwritten(unwritten);

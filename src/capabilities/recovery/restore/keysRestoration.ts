@@ -218,13 +218,16 @@ async function restore(
   const parts = restoration.parts.map(part => part.filter(({ key }) => wanted.has(keyText(key))));
   const keys = parts.flat().map(({ key, expectedModRevision: modRevision }) => ({ key, modRevision }));
   const task = l10n.t('Restoring {0}', keysText(wanted.size));
-  const { applied, compacted, reason } = await journaled(store, { connectionId: configuration.id, task, keys }, () =>
-    carryOutRestoration(
-      sidesOf(cluster, source).from,
-      store,
-      { ...restoration, parts, bindings },
-      { signal, onProgress: done => progress?.(done / wanted.size) },
-    ),
+  const { applied, compacted, reason } = await journaled(
+    store,
+    { connectionId: configuration.id, task, keys, isRepeatable: true },
+    () =>
+      carryOutRestoration(
+        sidesOf(cluster, source).from,
+        store,
+        { ...restoration, parts, bindings },
+        { signal, onProgress: done => progress?.(done / wanted.size) },
+      ),
   );
   const range = prefixRange(compared.prefix);
   const write = writeOf(applied, range);
