@@ -1,5 +1,8 @@
 import { isRecord } from '../core/base/isRecord';
+import { type EtcdStore } from '../core/etcd';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
+import { connectionsOfCluster } from '../sources/settings/protection';
+import { type SettingsFile } from '../sources/settings/userSettings';
 
 /**
  * Returns true if agents may read a connection. A production connection must be allowed by its id or name. An invalid setting denies
@@ -7,10 +10,36 @@ import type { ConnectionConfiguration } from '../report/connectionConfiguration'
  * @param setting `etcdscope.agents.connections`: true or false for the id or the name of a connection, or for `*`, which means all others
  * except production.
  */
-export function agentsMayUse({ id, name, production }: ConnectionConfiguration, setting: unknown = {}): boolean {
+export function agentsMayUse(connection: ConnectionConfiguration, setting: unknown = {}): boolean {
   if (!isRecord(setting)) {
     return false;
   }
-  const given = [id, name].filter(each => each !== '*' && Object.hasOwn(setting, each)).map(each => setting[each]);
-  return given.length > 0 ? given.every(value => value === true) : !production && (setting['*'] ?? true) === true;
+  return namedAccess(connection, setting) ?? (!connection.production && (setting['*'] ?? true) === true);
+}
+
+/** Returns what the setting says about a connection by its id or name; undefined if it does not name it. */
+export function namedAccess({ id, name }: ConnectionConfiguration, setting: unknown): boolean | undefined {
+  const named = isRecord(setting) ? [id, name].filter(each => each !== '*' && Object.hasOwn(setting, each)) : [];
+  return named.length === 0 ? undefined : named.every(each => isRecord(setting) && setting[each] === true);
+}
+
+/**
+ * Returns true if agents must not use a connection because a different one to its cluster is production, or is excluded by its name. A
+ * connection that the user has allowed by its own name stays allowed: it can have a user with fewer permissions.
+ * @param setting The one that applies to `connection`.
+ * @param store Its open cluster, to recognize the endpoints of other members.
+ */
+export async function isOfExcludedCluster(
+  connection: ConnectionConfiguration,
+  setting: unknown,
+  files: readonly SettingsFile[],
+  store?: EtcdStore,
+): Promise<boolean> {
+  if (connection.file || namedAccess(connection, setting) === true) {
+    return false;
+  }
+  const excluded = files.flatMap(({ entries, agentAccess }) =>
+    entries.filter(each => !(namedAccess(each, agentAccess) ?? !each.production)),
+  );
+  return (await connectionsOfCluster(connection, excluded, store)).length > 0;
 }

@@ -1,4 +1,5 @@
 /** Runs a tool for an agent. Nothing here can write to a cluster, and every value passes `concealValue`. */
+
 import { createHmac, randomBytes } from 'node:crypto';
 import { capabilities } from '../capabilities';
 import { type Capability, neededSource, type RunContext } from '../capabilities/capability';
@@ -11,22 +12,32 @@ import { corruptionSentence } from '../capabilities/sourceFacts';
 import { isCorruptedSnapshot } from '../capabilities/sourceGaps';
 import { isRecord } from '../core/base/isRecord';
 import { count } from '../core/base/shape';
+import { type EtcdStore } from '../core/etcd';
 import { concealValue } from '../core/kubernetes/secrets/concealValue';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import { plainSentence } from '../report/errors/plainSentence';
 import { shortened } from '../report/messageText';
 import { textOfReport } from '../report/writers/reportText';
 import { connectionNamed } from '../sources/settings/connectionNamed';
+import { type SettingsFile } from '../sources/settings/userSettings';
+import { isOfExcludedCluster } from './agentAccess';
 import { agentFields, connectionsTool, maxBytes, tools, usualBytes } from './toolList';
 
 /** The connections of the front end that serves the agent: VS Code, or the MCP server of the command line. */
 export interface AgentHost {
-  /** Returns the connections that agents may use now. */
-  connections(): Promise<readonly ConnectionConfiguration[]>;
+  /** Returns the connections that are offered to agents now, and the settings that can exclude some of them. */
+  connections(): Promise<OfferedConnections>;
   open(configuration: ConnectionConfiguration): Promise<Source>;
   atRestOf(source: Source): Promise<AtRest>;
   /** Returns the program, and the options that select the connection. */
   commandFor(configuration: ConnectionConfiguration): Promise<readonly [program: string, source: string]>;
+}
+
+export interface OfferedConnections {
+  readonly connections: readonly ConnectionConfiguration[];
+  /** The setting `etcdscope.agents.connections` that applies to them. */
+  readonly agentAccess?: unknown;
+  readonly files: readonly SettingsFile[];
 }
 
 export interface ToolAnswer {
@@ -59,9 +70,21 @@ export async function callTool(
   const input = isRecord(given) ? given : {};
   let connections: readonly ConnectionConfiguration[] = [];
   try {
-    connections = await host.connections();
+    const { connections: offered, agentAccess, files } = await host.connections();
+    const isExcluded = (connection: ConnectionConfiguration, store?: EtcdStore) =>
+      isOfExcludedCluster(connection, agentAccess, files, store);
+    const excluded = await Promise.all(offered.map(each => isExcluded(each)));
+    connections = offered.filter((_, index) => !excluded[index]);
+    const open = async (configuration: ConnectionConfiguration) => {
+      const source = await host.open(configuration);
+      // Only the cluster itself knows its other members.
+      if (await isExcluded(configuration, source.store)) {
+        throw new ToolError('This connection leads to a cluster that agents may not use.');
+      }
+      return source;
+    };
     const [data, advice] =
-      name === connectionsTool ? listOf(connections) : await run(host, connections, name, input, signal);
+      name === connectionsTool ? listOf(connections) : await run({ ...host, open }, connections, name, input, signal);
     return { text: answerOf(data, advice, input), isError: false };
   } catch (error) {
     const all = connections.map(configuration => ({ configuration }));

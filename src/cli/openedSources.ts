@@ -5,14 +5,15 @@ import { hasCode } from '../core/base/errors';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import type { KnownConnection } from '../report/errors/knownConnections';
 import { openClusterSource } from '../sources/openCluster';
+import { withProtection } from '../sources/settings/protection';
 import {
   flagConnection,
   namesCluster,
   passwordFor,
   type SourceOptions,
   settingsConnection,
+  settingsOf,
   timeoutOf,
-  withKnownMarks,
 } from './sourceOptions';
 import { type Terminal, UsageError } from './terminal';
 
@@ -23,11 +24,15 @@ interface ClusterUse {
   readonly isMain: boolean;
 }
 
+/** A source that can be closed before the command ends. */
+export type OpenedSource = Source & { close(): Promise<void> };
+
 /** The clusters and files that a command has opened. */
 export class OpenedSources {
   /** The connections that error messages can name. */
-  readonly all: KnownConnection[] = [];
-  private readonly closers: (() => unknown)[] = [];
+  all: readonly KnownConnection[] = [];
+  private readonly closers = new Set<() => Promise<void>>();
+  private count = 0;
 
   constructor(
     private readonly options: SourceOptions,
@@ -46,11 +51,10 @@ export class OpenedSources {
       return this.files(files);
     }
     const [name] = connection;
-    if (name !== undefined) {
-      return this.cluster(await settingsConnection(name, this.options), { isReadOnly, isMain: true });
-    }
-    const given = await flagConnection(this.options, this.signal);
-    return this.cluster(isReadOnly ? given : await withKnownMarks(given, this.options), { isReadOnly, isMain: true });
+    const given = await (name === undefined
+      ? flagConnection(this.options, this.signal)
+      : settingsConnection(name, this.options));
+    return this.cluster(given, { isReadOnly, isMain: true });
   }
 
   /** Opens what an input field of the type `source` names. Several files are one write-ahead log, with snapshots and logs that complete it. */
@@ -60,7 +64,7 @@ export class OpenedSources {
       : this.cluster(await settingsConnection(name, this.options), { isReadOnly: true, isMain: false });
   }
 
-  async files(paths: readonly string[]): Promise<Source> {
+  async files(paths: readonly string[]): Promise<OpenedSource> {
     const { openFileSource, looksLikeLog } = await import('../sources/openFileSource');
     const { wal = [] } = this.options;
     const areLogs = await Promise.all(paths.map(async path => wal.includes(path) || looksLikeLog(resolve(path))));
@@ -77,49 +81,68 @@ export class OpenedSources {
       logs: logs.map(path => resolve(path)),
       databases: databases.map(path => resolve(path)),
     });
-    this.closers.push(() => opened.close());
-    return { ...opened, configuration: this.known({ ...opened.configuration, id: `file-${this.all.length}`, name }) };
+    return this.own({
+      ...opened,
+      configuration: this.known({ ...opened.configuration, id: `file-${++this.count}`, name }),
+    });
   }
 
-  async cluster(given: ConnectionConfiguration, { isReadOnly, isMain }: ClusterUse): Promise<Source> {
-    const configuration = this.known(given);
-    const { name, kubectl } = configuration;
-    const username = kubectl?.passwordFrom === undefined ? configuration.username : undefined;
+  async cluster(given: ConnectionConfiguration, { isReadOnly, isMain }: ClusterUse): Promise<OpenedSource> {
+    const { name, kubectl } = given;
+    const username = kubectl?.passwordFrom === undefined ? given.username : undefined;
     const password =
       username &&
-      ((isMain ? passwordFor(configuration, this.options) : undefined) ??
+      ((isMain ? passwordFor(given, this.options) : undefined) ??
         (await this.terminal.askSecret(`Password of ${username} on ${name}:`)));
     if (username && password === undefined) {
       const advice = isMain ? 'Set ETCDCTL_PASSWORD.' : 'ETCDCTL_PASSWORD applies only to a single --connection.';
       throw new UsageError(`'${name}' requires the password of ${username}. ${advice}`);
     }
-    const open = (passphrase: string | undefined) =>
-      openClusterSource(
+    let passphrase = process.env.ETCDSCOPE_KEY_PASSPHRASE;
+    const open = async (wanted: ConnectionConfiguration) => {
+      const configuration = this.known(wanted);
+      const opened = await openClusterSource(
         isReadOnly ? { ...configuration, readOnly: true } : configuration,
         { password, passphrase },
         { signal: this.signal, callTimeoutSeconds: timeoutOf(this.options) },
       );
-    const opened = await open(process.env.ETCDSCOPE_KEY_PASSPHRASE).catch(async (error: unknown) => {
-      const passphrase =
-        hasCode(error, 'tls.badPassphrase') && (await this.terminal.askSecret('Passphrase of the key:'));
+      return this.own({ ...opened, configuration });
+    };
+    const entries = isReadOnly ? [] : (await settingsOf(this.options)).files.flatMap(file => file.entries);
+    const first = await open(given).catch(async (error: unknown) => {
+      passphrase = hasCode(error, 'tls.badPassphrase')
+        ? await this.terminal.askSecret('Passphrase of the key:')
+        : undefined;
       if (!passphrase) {
         throw error;
       }
-      return open(passphrase);
+      return open(given);
     });
-    this.closers.push(() => opened.close());
-    return { ...opened, configuration };
+    const configuration = await withProtection(given, entries, first.store);
+    if (configuration === given) {
+      return first;
+    }
+    // The client itself refuses writes only if it is opened as read-only.
+    await first.close();
+    return open(configuration);
   }
 
   /** Closes all sources, and deletes the files that were unpacked for them. */
   async close(): Promise<void> {
-    await Promise.all(this.closers.splice(0).map(close => close()));
+    await Promise.all([...this.closers].map(close => close()));
+  }
+
+  private own(source: Source & { close(): unknown }): OpenedSource {
+    const close = async () => void (this.closers.delete(close) && (await source.close()));
+    this.closers.add(close);
+    return { ...source, close };
   }
 
   private known(given: ConnectionConfiguration): ConnectionConfiguration {
     const { encryptionConfiguration: file } = this.options;
     const configuration = file === undefined ? given : { ...given, encryptionConfigurationFile: resolve(file) };
-    this.all.push({ configuration });
+    // A connection that is opened again replaces its entry.
+    this.all = [...this.all.filter(each => each.configuration.id !== given.id), { configuration }];
     return configuration;
   }
 }

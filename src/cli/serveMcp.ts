@@ -1,10 +1,12 @@
 /** Serves the tools for agents with the Model Context Protocol, on the standard streams. */
+
 import { once } from 'node:events';
-import { basename, resolve } from 'node:path';
+import { readdir, stat } from 'node:fs/promises';
+import { basename, join, resolve } from 'node:path';
 import { Server } from '@modelcontextprotocol/server';
 import { serveStdio } from '@modelcontextprotocol/server/stdio';
 import { version } from '../../package.json';
-import { agentsMayUse } from '../agents/agentAccess';
+import { agentsMayUse, namedAccess } from '../agents/agentAccess';
 import { type AgentHost, callTool, ToolError } from '../agents/callTool';
 import { toolDefinitions } from '../agents/toolList';
 import { optionName, sourceWords } from '../capabilities/commandText';
@@ -13,17 +15,11 @@ import type { ConnectionConfiguration } from '../report/connectionConfiguration'
 import { shellWord } from '../report/etcdctlCommand';
 import { connectionNamed } from '../sources/settings/connectionNamed';
 import { makeConnectionId } from '../sources/settings/parseConnections';
-import { OpenedSources } from './openedSources';
+import { connectionsOfCluster } from '../sources/settings/protection';
+import { type SettingsFile } from '../sources/settings/userSettings';
+import { type OpenedSource, OpenedSources } from './openedSources';
 import type { Session } from './session';
-import {
-  connectionsAt,
-  flagConnection,
-  hasEndpoints,
-  namesCluster,
-  type SourceOptions,
-  settingsConnection,
-  settingsOf,
-} from './sourceOptions';
+import { flagConnection, namesCluster, type SourceOptions, settingsConnection, settingsOf } from './sourceOptions';
 import { UsageError } from './terminal';
 
 /** Serves the tools until the client closes the input. */
@@ -35,18 +31,31 @@ export async function serveMcp(session: Session): Promise<void> {
   const host = await hostOf(session, sources);
   const annotations = { readOnlyHint: true, openWorldHint: false };
   const definitions = (await toolDefinitions()).map(tool => ({ ...tool, annotations }));
-  const served = serveStdio(() => {
-    const server = new Server({ name: 'etcdscope', version }, { capabilities: { tools: {} } });
-    server.setRequestHandler('tools/list', () => ({ tools: definitions as never }));
-    server.setRequestHandler('tools/call', async ({ params }, { mcpReq }) => {
-      const { text, isError } = await callTool(host, params.name, params.arguments, mcpReq.signal);
-      return { content: [{ type: 'text', text }], isError };
-    });
-    return server;
-  });
-  await Promise.race([once(process.stdin, 'end'), once(process.stdin, 'close'), once(signal, 'abort')]);
+  // The transport closes without an event after a message that is too large.
+  const broken = new AbortController();
+  const served = serveStdio(
+    () => {
+      const server = new Server({ name: 'etcdscope', version }, { capabilities: { tools: {} } });
+      server.setRequestHandler('tools/list', () => ({ tools: definitions as never }));
+      server.setRequestHandler('tools/call', async ({ params }, { mcpReq }) => {
+        const { text, isError } = await callTool(host, params.name, params.arguments, mcpReq.signal);
+        return { content: [{ type: 'text', text }], isError };
+      });
+      return server;
+    },
+    { onerror: error => /exceeded maximum size/.test(error.message) && broken.abort() },
+  );
+  await Promise.race([
+    once(process.stdin, 'end'),
+    once(process.stdin, 'close'),
+    once(signal, 'abort'),
+    once(broken.signal, 'abort'),
+  ]);
   await served.close();
   await sources.close();
+  if (broken.signal.aborted) {
+    throw new UsageError('The server has stopped, because its client sent a message that is too large.');
+  }
 }
 
 /** Returns the connections that the options name, or else those of VS Code. The settings are read again for each call. */
@@ -55,43 +64,57 @@ async function hostOf(session: Session, sources: OpenedSources): Promise<AgentHo
   const { connection: names = [] } = options;
   await Promise.all(names.map(name => settingsConnection(name, options)));
   const files = filesOf(options);
-  const isFromFlags = namesCluster(options) || (hasEndpoints(options) && files.length + names.length === 0);
+  // ETCDCTL_ENDPOINTS does not count: an agent passes on the environment of whichever shell has started it.
+  const isFromFlags = namesCluster(options);
   const own = [...(isFromFlags ? [await flagConnection(options, session.signal)] : []), ...files];
-  const opened = new Map<string, Promise<Source>>();
+  const opened = new Map<string, Promise<{ readonly source: OpenedSource; readonly version: string }>>();
   const encryptions = new Map<string, ReturnType<Session['atRestOf']>>();
+  const forget = (configuration: ConnectionConfiguration, source: Source) => {
+    opened.delete(JSON.stringify(configuration));
+    encryptions.delete(JSON.stringify(source.configuration));
+  };
+  const openNew = async (configuration: ConnectionConfiguration): Promise<OpenedSource> => {
+    if (configuration.file) {
+      return sources.files(pathsOf(configuration));
+    }
+    const isMain = isFromFlags ? own.includes(configuration) : names.length === 1;
+    // The client is not read-only, because changes cannot be planned with such a client. No tool applies a plan.
+    const source = await sources.cluster(configuration, { isReadOnly: false, isMain });
+    // If the cluster is restored or replaced, the next call connects again.
+    source.store?.history.onDidEnd(() => forget(configuration, source));
+    return source;
+  };
+  const open = async (configuration: ConnectionConfiguration, mayRenew = true): Promise<Source> => {
+    const version = (await Promise.all(pathsOf(configuration).map(contentVersion))).join();
+    const entry = await remembered(opened, configuration, async () => ({
+      source: await openNew(configuration),
+      version,
+    }));
+    if (entry.version !== version && mayRenew) {
+      // A nightly backup has replaced the file, for example.
+      forget(configuration, entry.source);
+      await entry.source.close();
+      return open(configuration, false);
+    }
+    // A denied read shows that a permission was removed, but nothing shows that one was added.
+    await (entry.source.readable?.knownParts && entry.source.readable.parts());
+    return entry.source;
+  };
   return {
     connections: async () => {
       if (!isFromFlags && files.length > 0 && names.length === 0) {
-        return files;
+        return { connections: files, files: [] };
       }
-      const { connections, agentAccess } = await settingsOf(options);
-      const excluded = connections.filter(each => !agentsMayUse(each, agentAccess));
+      const { connections, agentAccess, files: all } = await settingsOf(options);
       const named =
         own.length + names.length === 0 ? connections : names.flatMap(name => connectionNamed(connections, name) ?? []);
-      const others = named.filter(each => !excluded.includes(each) && !own.some(({ id }) => id === each.id));
-      const [flagged] = own;
-      const isExcluded = isFromFlags && flagged && (await connectionsAt(flagged, excluded)).length > 0;
-      return [...(isExcluded ? files : own), ...others];
+      const others = named.filter(each => agentsMayUse(each, agentAccess) && !own.some(({ id }) => id === each.id));
+      const isAllowed = isFromFlags && (await isFlagClusterAllowed(own[0] as ConnectionConfiguration, all));
+      return { connections: [...(isAllowed ? own : files), ...others], agentAccess, files: all };
     },
     open: configuration =>
-      remembered(opened, configuration, async () => {
-        const { file } = configuration;
-        try {
-          if (file) {
-            return await sources.files([file.path, ...(file.kind === 'log' ? file.databases : [])]);
-          }
-          const isMain = isFromFlags ? own.includes(configuration) : names.length === 1;
-          // The client is not read-only, because changes cannot be planned with such a client. No tool applies a plan.
-          const source = await sources.cluster(configuration, { isReadOnly: false, isMain });
-          // If the cluster is restored or replaced, the next call connects again.
-          source.store?.history.onDidEnd(() => {
-            opened.delete(JSON.stringify(configuration));
-            encryptions.delete(JSON.stringify(source.configuration));
-          });
-          return source;
-        } catch (error) {
-          throw error instanceof UsageError ? new ToolError(error.message) : error;
-        }
+      open(configuration).catch((error: unknown) => {
+        throw error instanceof UsageError ? new ToolError(error.message) : error;
       }),
     atRestOf: source => remembered(encryptions, source.configuration, () => session.atRestOf(source)),
     commandFor: async configuration => {
@@ -106,6 +129,41 @@ async function hostOf(session: Session, sources: OpenedSources): Promise<AgentHo
       ];
     },
   };
+}
+
+/** Returns false if settings allow only the connections that they name, and none of those leads to the cluster of the options. */
+async function isFlagClusterAllowed(
+  cluster: ConnectionConfiguration,
+  files: readonly SettingsFile[],
+): Promise<boolean> {
+  const named = files.flatMap(({ entries, agentAccess }) => entries.filter(each => namedAccess(each, agentAccess)));
+  return (
+    files.every(({ agentAccess }) => agentsMayUse(cluster, agentAccess)) ||
+    (await connectionsOfCluster(cluster, named)).length > 0
+  );
+}
+
+function pathsOf({ file }: ConnectionConfiguration): readonly string[] {
+  return file ? [file.path, ...(file.kind === 'log' ? file.databases : [])] : [];
+}
+
+/** The maximum number of files that are checked in a folder, and the depth of `member/snap/db` in a data directory. */
+const [maxChecked, maxDepth] = [500, 3];
+
+/** Returns a text that changes when a file does, or one of the files in a folder. */
+async function contentVersion(root: string): Promise<string> {
+  const found = [{ path: root, depth: 0 }];
+  const versions: string[] = [];
+  // The loop also visits the entries that it adds.
+  for (const { path, depth } of found) {
+    const stats = await stat(path).catch(() => undefined);
+    versions.push(`${stats?.ino} ${stats?.size} ${stats?.mtimeMs}`);
+    const names = stats?.isDirectory() && depth < maxDepth ? await readdir(path).catch(() => []) : [];
+    found.push(
+      ...names.slice(0, maxChecked - found.length).map(name => ({ path: join(path, name), depth: depth + 1 })),
+    );
+  }
+  return versions.join();
 }
 
 /** Returns a connection for each file. Each write-ahead log is completed with the snapshots that match it. */

@@ -1,9 +1,8 @@
 /** Turns the options and variables of a command into connections. Their names are those of etcdctl (etcdctl/ctlv3/ctl.go). */
 
 import { resolve } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { parseEndpoints } from '../core/etcd/endpoint';
-import { type ConnectionConfiguration, wayText } from '../report/connectionConfiguration';
+import { type ConnectionConfiguration } from '../report/connectionConfiguration';
 import { shortened } from '../report/messageText';
 import { connectionNamed } from '../sources/settings/connectionNamed';
 import { readUserSettings, type UserSettings } from '../sources/settings/userSettings';
@@ -31,10 +30,6 @@ type EtcdctlFlag = 'endpoints' | 'cacert' | 'cert' | 'key' | 'user' | 'password'
 
 function flagOf(options: SourceOptions, name: EtcdctlFlag): string | undefined {
   return options[name] ?? (process.env[`ETCDCTL_${name.toUpperCase()}`] || undefined);
-}
-
-export function hasEndpoints(options: SourceOptions): boolean {
-  return flagOf(options, 'endpoints') !== undefined;
 }
 
 export async function settingsOf({ settings = process.env.ETCDSCOPE_SETTINGS }: SourceOptions): Promise<UserSettings> {
@@ -72,61 +67,6 @@ export async function flagConnection(options: SourceOptions, signal: AbortSignal
   return context === undefined
     ? { id: 'cluster', name, endpoints, ...given }
     : (await finders()).connectionThroughKubectl({ context, ...(namespace && { namespace }) }, { given, signal });
-}
-
-/** Returns the connections that share an endpoint with the given one, even if they use a different name for its host. */
-export async function connectionsAt(
-  given: ConnectionConfiguration,
-  all: readonly ConnectionConfiguration[],
-): Promise<readonly ConnectionConfiguration[]> {
-  if (wayText(given) !== undefined) {
-    // Tunnels are compared by their remote host, because their endpoints are relative to it, and often just 127.0.0.1.
-    const placeOf = ({ ssh, kubectl }: ConnectionConfiguration) =>
-      ssh?.replace(/^.*@/, '') ?? `${kubectl?.context} ${kubectl?.namespace}`;
-    return all.filter(each => placeOf(each) === placeOf(given));
-  }
-  const direct = all.filter(each => wayText(each) === undefined);
-  const own = new Set(direct.length > 0 ? await addressesOf(given) : []);
-  const addresses = await Promise.all(direct.map(addressesOf));
-  return direct.filter((_, index) => addresses[index]?.some(address => own.has(address)));
-}
-
-/** The time limit of a DNS lookup, in milliseconds. Other connections can belong to a network that is not reachable now. */
-const maxLookup = 2000;
-
-async function addressesOf({ endpoints }: ConnectionConfiguration): Promise<readonly string[]> {
-  const { lookup } = await import('node:dns/promises');
-  const ofEndpoints = parseEndpoints(endpoints, false).map(async ({ host, port }) => {
-    const found = await Promise.race([
-      lookup(host, { all: true }).catch(() => []),
-      sleep(maxLookup, [], { ref: false }),
-    ]);
-    return [host.toLowerCase(), ...found.map(({ address }) => address)].map(
-      address => `${address.replace(/^::ffff:/, '').replace(/^(0\.0\.0\.0|::1?)$/, '127.0.0.1')} ${port}`,
-    );
-  });
-  return (await Promise.all(ofEndpoints)).flat();
-}
-
-/**
- * Adds `production` and `readOnly` from the connections in the settings that share an endpoint, so that these marks protect a cluster
- * however it is addressed.
- */
-export async function withKnownMarks(
-  given: ConnectionConfiguration,
-  options: SourceOptions,
-): Promise<ConnectionConfiguration> {
-  const { connections } = await settingsOf(options);
-  const same = await connectionsAt(
-    given,
-    connections.filter(({ production, readOnly }) => production || readOnly),
-  );
-  const [production, readOnly] = [same.find(each => each.production), same.find(each => each.readOnly)];
-  return {
-    ...given,
-    ...(production && { name: production.name, production: true }),
-    ...(readOnly && { name: readOnly.name, readOnly: true }),
-  };
 }
 
 /** Returns the password for a connection. A password that was given together with a user name applies only to that user. */

@@ -68,6 +68,8 @@ export type ConnectionFields = Omit<ConnectionConfiguration, 'id'> & { readonly 
 export interface ParsedEntry {
   /** Absent if the entry cannot be used. */
   readonly fields?: ConnectionFields;
+  /** What can be read of an entry that cannot be used. It still protects its cluster. */
+  readonly remains?: ConnectionFields;
   readonly problems: readonly ConfigurationProblem[];
 }
 
@@ -114,9 +116,6 @@ export function parseEntry(entry: unknown, path: string): ParsedEntry {
   const askBeforeFirstChange = reader.mark('askBeforeFirstChange', true);
   const production = reader.mark('production', true) || misspelled.includes('production');
 
-  if (problems.some(problem => problem.isIgnored)) {
-    return { problems };
-  }
   const fields: ConnectionFields = {
     ...(id !== undefined && { id }),
     name,
@@ -137,7 +136,15 @@ export function parseEntry(entry: unknown, path: string): ParsedEntry {
     ...(Object.keys(encryptionPolicy).length > 0 && { encryptionPolicy }),
     ...(connectOnStart && { connectOnStart }),
   };
-  return { fields, problems };
+  return problems.some(problem => problem.isIgnored)
+    ? { remains: { ...fields, endpoints: guessEndpoints(entry) }, problems }
+    : { fields, problems };
+}
+
+/** Returns the endpoints that a broken entry seems to mean, also if they are one text instead of a list. */
+function guessEndpoints({ endpoints, endpoint }: Readonly<Record<string, unknown>>): readonly string[] {
+  const texts = [endpoints, endpoint].flat().flatMap(item => (typeof item === 'string' ? item.split(/[\s,]+/) : []));
+  return texts.map(text => parseEndpoint(text, 'http')).flatMap(result => ('problem' in result ? [] : result.endpoint));
 }
 
 /** Reads the fields of one object in the setting, and reports those with a wrong type. */

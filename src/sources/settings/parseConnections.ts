@@ -5,6 +5,8 @@ import { type ConfigurationProblem, parseEntry } from './connectionEntry';
 export interface ParsedConnections {
   /** In the order of the setting, with unique ids. */
   readonly connections: readonly ConnectionConfiguration[];
+  /** What can be read of the entries that are ignored. Their ids are not unique. */
+  readonly ignored: readonly ConnectionConfiguration[];
   readonly problems: readonly ConfigurationProblem[];
   /** The index of each connection in the setting, by id. */
   readonly positions: ReadonlyMap<string, number>;
@@ -21,11 +23,11 @@ const maxIdLength = 63;
  */
 export function parseConnections(setting: unknown): ParsedConnections {
   if (setting === undefined || setting === null) {
-    return { connections: [], problems: [], positions: new Map() };
+    return { connections: [], ignored: [], problems: [], positions: new Map() };
   }
   if (!Array.isArray(setting)) {
     const problem: ConfigurationProblem = { path: root, kind: 'notAList', isIgnored: true };
-    return { connections: [], problems: [problem], positions: new Map() };
+    return { connections: [], ignored: [], problems: [problem], positions: new Map() };
   }
   const entries: readonly unknown[] = setting;
   const parsed = entries.map((entry, index) => parseEntry(entry, `${root}[${index}]`));
@@ -45,9 +47,11 @@ export function parseConnections(setting: unknown): ParsedConnections {
   });
 
   const connections: ConnectionConfiguration[] = [];
+  const ignored: ConnectionConfiguration[] = [];
   const positions = new Map<string, number>();
-  parsed.forEach(({ fields }, index) => {
+  parsed.forEach(({ fields, remains = fields }, index) => {
     if (fields === undefined || problems[index]?.some(problem => problem.isIgnored)) {
+      ignored.push(...(remains ? [{ ...remains, id: remains.id ?? makeConnectionId(remains.name, () => false) }] : []));
       return;
     }
     const id = fields.id ?? makeConnectionId(fields.name, taken => written.has(taken) || positions.has(taken));
@@ -59,7 +63,7 @@ export function parseConnections(setting: unknown): ParsedConnections {
     const name = isRecord(entry) && typeof entry.name === 'string' ? entry.name.trim() : '';
     return found.map(problem => (name === '' ? problem : { ...problem, name }));
   });
-  return { connections, problems: named, positions };
+  return { connections, ignored, problems: named, positions };
 }
 
 /** Returns an id made from the letters and digits of a name, with a number if the id is already taken. */

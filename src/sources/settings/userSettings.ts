@@ -8,7 +8,15 @@ import { readRegularFile } from '../../core/base/regularFile';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { parseConnections } from './parseConnections';
 
+/** The connections of one settings file, also those that cannot be used, and its setting for agents. */
+export interface SettingsFile {
+  readonly entries: readonly ConnectionConfiguration[];
+  readonly agentAccess: unknown;
+}
+
 export interface UserSettings {
+  /** All files that mention etcdscope. Each of them protects its clusters. */
+  readonly files: readonly SettingsFile[];
   /** Absent if no file has connections. */
   readonly path?: string;
   readonly connections: readonly ConnectionConfiguration[];
@@ -41,6 +49,8 @@ function usualFiles(): readonly string[] {
  * @throws EtcdscopeError `file.unreadable`, also with the reason `notJson`: a mark such as `readOnly` could be lost in a broken file.
  */
 export async function readUserSettings(given?: string): Promise<UserSettings> {
+  const files: SettingsFile[] = [];
+  let first: Omit<UserSettings, 'files'> | undefined;
   for (const path of given === undefined ? usualFiles() : [given]) {
     const bytes = await readRegularFile(path, maxBytes).catch((error: unknown) => {
       if (given !== undefined || !hasCode(error, 'file.unreadable')) {
@@ -48,17 +58,17 @@ export async function readUserSettings(given?: string): Promise<UserSettings> {
       }
     });
     const text = bytes?.toString().replace(/^\uFEFF/, '') ?? '';
-    if (text.includes('etcdscope.connections')) {
+    if (/etcdscope\.(agents\.)?connections/.test(text)) {
       const errors: ParseError[] = [];
       const settings: unknown = parse(text, errors, { allowTrailingComma: true });
       if (errors.length > 0 || !isRecord(settings)) {
         throw new EtcdscopeError('file.unreadable', { path, reason: 'notJson' });
       }
-      const { connections } = parseConnections(settings['etcdscope.connections']);
-      if (connections.length > 0) {
-        return { path, connections, agentAccess: settings['etcdscope.agents.connections'] };
-      }
+      const { connections, ignored } = parseConnections(settings['etcdscope.connections']);
+      const agentAccess = settings['etcdscope.agents.connections'];
+      files.push({ entries: [...connections, ...ignored], agentAccess });
+      first ??= connections.length > 0 ? { path, connections, agentAccess } : undefined;
     }
   }
-  return { connections: [] };
+  return { connections: [], ...first, files };
 }

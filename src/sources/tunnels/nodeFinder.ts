@@ -48,7 +48,9 @@ const mayExist = `may_exist() {
 }`;
 
 /**
- * Returns the clusters that the API servers of a host use; if none runs, those of the known places. Reads no file, and uses no sudo.
+ * Returns the clusters that the API servers of a host use, and those of the known places that none of them uses: the API server of k3s is
+ * no separate process, and one that runs in a pod can belong to a guest cluster.
+ * Reads no file, and uses no sudo.
  * @param root The folder that is searched as if it were `/`.
  */
 export async function findOnHost(
@@ -79,16 +81,24 @@ export async function findOnHost(
     .filter((_, index) => places.has(String(index)))
     // If two systems share a folder, only the first is reported: kubeadm also has the files of Canonical Kubernetes.
     .filter(([, folder], index, all) => all[index - 1]?.[1] !== folder)
+    .filter(([system, folder]) => !servers.some(server => usesPlace(server, system, folder, root)))
     .map(([system, folder, files, port = 2379]): FoundEtcd => {
       const [caFile, certificateFile, keyFile] = files.map(file => `${root}${folder}/${file.replace('NODE', node)}`);
       return { system, reach: { endpoints: [`https://127.0.0.1:${port}`], tls: { caFile, certificateFile, keyFile } } };
     });
-  return (servers.length > 0 ? servers : known)
+  return [...servers, ...known]
     .slice(0, maxFound)
     .map(({ reach: { endpoints, tls }, ...found }) => ({
       ...found,
       reach: { endpoints, ssh: host, ...(tls && { tls: { source: 'ssh', ...tls } }) },
     }));
+}
+
+/** Returns true if an API server belongs to the system that keeps its certificates in a folder. */
+function usesPlace({ reach: { tls } }: FoundEtcd, system: string, folder: string, root: string): boolean {
+  // Kubespray links /etc/kubernetes/pki to /etc/kubernetes/ssl, and runs kubeadm with an etcd of its own.
+  const folders = system === 'kubeadm' || system === 'Kubespray' ? ['/etc/kubernetes', '/etc/ssl/etcd'] : [folder];
+  return folders.some(each => [each, root + each].some(start => tls?.caFile?.startsWith(`${start}/`)));
 }
 
 /** Returns the cluster in the command line of kube-apiserver, or in its manifest. Undefined without an endpoint over TCP. */

@@ -8,9 +8,10 @@ import { type AgentHost, callTool } from '../../agents/callTool';
 import { keyWord, sourceWords } from '../../capabilities/commandText';
 import { isRecord } from '../../core/base/isRecord';
 import { settings } from '../../manifest/ids';
-import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+import { type ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { shellWord } from '../../report/etcdctlCommand';
 import { shortened } from '../../report/messageText';
+import { parseConnections } from '../../sources/settings/parseConnections';
 import { connectedSource } from '../shared/connections/connectedSource';
 import {
   setStatusBarMessage,
@@ -49,7 +50,18 @@ export async function invokeTool(
 function hostOf(services: AgentServices): AgentHost {
   const { connections, atRest } = services;
   return {
-    connections: async () => connections.all.map(({ configuration }) => configuration).filter(isForAgents),
+    connections: async () => {
+      const section = vscode.workspace.getConfiguration(settings.section);
+      const [all, agentAccess] = [
+        connections.all.map(each => each.configuration),
+        section.get(settings.agentConnections),
+      ];
+      const entries = [
+        ...all.filter(({ file }) => !file),
+        ...parseConnections(section.get(settings.connections)).ignored,
+      ];
+      return { connections: all.filter(isForAgents), agentAccess, files: [{ entries, agentAccess }] };
+    },
     open: async configuration => ({
       ...(await connectedSource(connections, configuration.id)),
       configuration: { ...configuration, delimiter: delimiterOf(configuration) },

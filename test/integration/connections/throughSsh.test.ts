@@ -363,6 +363,14 @@ describe('a cluster behind ssh @anyEtcd', function () {
       ]);
       const { store } = await open(await connectionThroughSsh('node', { programs, root }));
       assert.equal((await store.members()).length, 3);
+      // The API server of k3s is no separate process, so this one belongs to a guest cluster.
+      await mkdir(`${root}/var/lib/rancher/k3s/server/tls/etcd`, { recursive: true });
+      await writeFile(`${root}/var/lib/rancher/k3s/server/tls/etcd/client.crt`, '');
+      assert.deepEqual(
+        (await findOnHost('node', programs, signal, root)).map(({ system }) => system),
+        ['kube-apiserver', 'k3s'],
+      );
+      await assert.rejects(connectionThroughSsh('node', { programs, root }));
       const empty = await rootWith();
       assert.equal(
         await failureOf(connectionThroughSsh('node', { programs, root: empty })),

@@ -36,7 +36,8 @@ async function ask(settings: ConnectionSettings, { id, name }: ConnectionConfigu
     'A change in the etcd of Kubernetes bypasses the API server: its permissions, its validation and its audit log. You can change your answer in Edit Connection.',
   );
   const question = l10n.t('Allow changes on {0}?', quotedText(name));
-  const answer = await showWarningMessage(question, { modal: true, detail }, allow, keep);
+  // Enter chooses the first button, and the question can appear while the user is typing.
+  const answer = await showWarningMessage(question, { modal: true, detail }, keep, allow);
   if (answer === undefined) {
     throw new EtcdscopeError('cancelled', {});
   }

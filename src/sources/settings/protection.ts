@@ -1,0 +1,99 @@
+/** Read-only, production and "not for agents" are set on a connection, but protect its cluster, however that is reached. */
+import { lookup } from 'node:dns/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { isLoopback } from '../../core/base/loopback';
+import type { EtcdStore } from '../../core/etcd';
+import { parseEndpoints } from '../../core/etcd/endpoint';
+import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+
+type Place = Pick<ConnectionConfiguration, 'endpoints' | 'ssh' | 'kubectl'>;
+
+/** The time limit of a DNS lookup, in milliseconds. Other connections can belong to a network that is not reachable now. */
+const maxLookup = 2000;
+/** The maximum number of client URLs that are taken from a list of members. */
+const maxMemberUrls = 100;
+
+/**
+ * Returns the connections that lead to the same cluster as `given`: they share an endpoint, also under a different name of its host, or have
+ * the endpoint of one of its members. It connects to none of them.
+ * @param store The open cluster of `given`. Without it, only endpoints are compared.
+ */
+export async function connectionsOfCluster<Entry extends Place>(
+  given: Place,
+  all: readonly Entry[],
+  store?: Pick<EtcdStore, 'members'>,
+): Promise<readonly Entry[]> {
+  if (all.length === 0) {
+    return [];
+  }
+  const [own, ofMembers] = await Promise.all([addressesOf(given), store ? memberAddresses(store) : []]);
+  // A member that advertises 127.0.0.1 means its own machine, which is this one only if the connection leads here.
+  const isHere = own.some(isLocal);
+  const known = new Set([...own, ...ofMembers.filter(address => isHere || !isLocal(address))]);
+  const addresses = await Promise.all(all.map(addressesOf));
+  return all.filter((_, index) => addresses[index]?.some(address => known.has(address)));
+}
+
+/**
+ * Returns a connection with `production` and `readOnly` of all connections to its cluster, or the connection itself if it has them already.
+ * It gets the name of the connection that protects it: messages then name the entry to change, and that name must be typed.
+ */
+export async function withProtection(
+  given: ConnectionConfiguration,
+  all: readonly ConnectionConfiguration[],
+  store?: Pick<EtcdStore, 'members'>,
+): Promise<ConnectionConfiguration> {
+  const stricter = all.filter(each => (each.production && !given.production) || (each.readOnly && !given.readOnly));
+  const same = await connectionsOfCluster(given, stricter, store);
+  const [production, readOnly] = [same.find(each => each.production), same.find(each => each.readOnly)];
+  const name = (readOnly ?? production)?.name || given.name;
+  return same.length === 0
+    ? given
+    : { ...given, name, ...(production && { production: true }), ...(readOnly && { readOnly: true }) };
+}
+
+/** Returns texts that are equal for equal places, such as `10.0.0.1 2379`. */
+async function addressesOf({ endpoints, ssh, kubectl }: Place): Promise<readonly string[]> {
+  if (kubectl) {
+    return [`pods ${kubectl.context} ${kubectl.namespace}`];
+  }
+  const node = ssh?.replace(/^.*@/, '');
+  const ofEndpoints = hostsOf(endpoints).map(async ({ host: given, port }) => {
+    // Behind a tunnel, a loopback address is one of the remote machine.
+    const host = node !== undefined && isLoopback(given) ? node : given;
+    const found = await Promise.race([
+      lookup(host, { all: true }).catch(() => []),
+      sleep(maxLookup, [], { ref: false }),
+    ]);
+    return [host, ...found.map(({ address }) => address)].map(each => addressText(each, port));
+  });
+  return [...(node === undefined ? [] : [`node ${node}`]), ...(await Promise.all(ofEndpoints)).flat()];
+}
+
+/** The names that a server reports are not looked up: it could send data through them. A cluster that does not answer has none. */
+async function memberAddresses(store: Pick<EtcdStore, 'members'>): Promise<readonly string[]> {
+  const urls = (await store.members().catch(() => [])).flatMap(({ clientUrls }) => clientUrls);
+  return hostsOf(urls.slice(0, maxMemberUrls)).map(({ host, port }) => addressText(host, port));
+}
+
+/** Omits URLs that are not valid. */
+function hostsOf(urls: readonly string[]): ReturnType<typeof parseEndpoints> {
+  return urls.flatMap(url => {
+    try {
+      return parseEndpoints([url], url.startsWith('https:'));
+    } catch {
+      return [];
+    }
+  });
+}
+
+function addressText(host: string, port: number): string {
+  return `${host
+    .toLowerCase()
+    .replace(/^::ffff:/, '')
+    .replace(/^(0\.0\.0\.0|::1?|localhost)$/, '127.0.0.1')} ${port}`;
+}
+
+function isLocal(address: string): boolean {
+  return isLoopback(address.split(' ')[0] ?? '');
+}

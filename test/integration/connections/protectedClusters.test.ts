@@ -1,0 +1,110 @@
+import assert from 'node:assert/strict';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { runCommandLine } from '../../support/commandLine';
+import { type RunningEtcd, startEtcd } from '../../support/etcd';
+import { withMcpServer } from '../../support/mcpClient';
+import { skip } from '../../support/skip';
+
+describe('the protection of a cluster @anyEtcd', function () {
+  this.timeout(120_000);
+  let etcd: RunningEtcd;
+  let lab: RunningEtcd;
+  let folder: string;
+  let first: string;
+  let second: string;
+  let count = 0;
+
+  async function settings(connections: readonly object[], agents?: object, path = join(folder, `${count++}.json`)) {
+    await mkdir(dirname(path), { recursive: true });
+    await writeFile(
+      path,
+      JSON.stringify({ 'etcdscope.connections': connections, 'etcdscope.agents.connections': agents }),
+    );
+    return `--settings=${path}`;
+  }
+
+  before(async () => {
+    folder = await mkdtemp(join(tmpdir(), 'etcdscope-protection-'));
+    [etcd, lab] = await Promise.all([startEtcd({ members: 3 }), startEtcd()]);
+    [first = '', second = ''] = etcd.endpoints;
+    await etcd.etcdctl(['put', '/key', 'before']);
+  });
+  after(async () => {
+    await Promise.all([etcd?.stop(), lab?.stop()]);
+    await rm(folder, { recursive: true, force: true });
+  });
+
+  /** Other ways to the cluster of an entry with these marks. */
+  const detours = async (marks: object): Promise<Record<string, readonly string[]>> => {
+    const entry = { name: 'live', endpoints: [first], ...marks };
+    const other = (endpoint: string) => ({ name: 'other', endpoints: [endpoint] });
+    return {
+      'a different member': [await settings([entry]), '--endpoints', second],
+      'a broken entry': [await settings([{ ...entry, tls: { caFile: 'ca.crt' } }]), '--endpoints', first],
+      'endpoints that are no list': [await settings([{ ...entry, endpoints: first }]), '--endpoints', second],
+      'a second connection': [await settings([entry, other(first)]), '-c', 'other'],
+      'a second connection to a different member': [await settings([entry, other(second)]), '-c', 'other'],
+    };
+  };
+
+  it('refuses writes, or requires its name, through any member, connection and broken entry', async () => {
+    for (const [marks, refusal] of [
+      [{ readOnly: true }, /'live' .*is read-only/],
+      [{ production: true }, /--confirm=live/],
+    ] as const) {
+      for (const [detour, options] of Object.entries(await detours(marks))) {
+        const { code, stderr } = await runCommandLine(['put', '/key', 'after', '--yes', ...options]);
+        assert.equal(code, 2, detour);
+        assert.match(stderr, refusal, detour);
+      }
+    }
+    const marked = await settings([{ name: 'live', endpoints: [first], readOnly: true }]);
+    assert.equal((await runCommandLine(['put', '/key', '1', '--yes', marked, `--endpoints=${lab.endpoints}`])).code, 0);
+    assert.match((await runCommandLine(['get', '/key', marked, '--endpoints', second])).stdout, /^before/);
+  });
+
+  it('holds if it is in the settings of a different editor', async function () {
+    if (process.platform !== 'linux') {
+      skip(this, 'the folder of the settings cannot be chosen on this system');
+    }
+    const file = (editor: string) => join(folder, 'editors', editor, 'User/settings.json');
+    await settings([{ name: 'lab', endpoints: lab.endpoints }], undefined, file('Code'));
+    await settings([{ name: 'live', endpoints: [first], readOnly: true }], undefined, file('Cursor'));
+    const environment = { XDG_CONFIG_HOME: join(folder, 'editors') };
+    const { stderr } = await runCommandLine(['put', '/key', 'after', '--yes', '--endpoints', first], environment);
+    assert.match(stderr, /'live' .*is read-only/);
+  });
+
+  const readsKey = (options: readonly string[]) =>
+    withMcpServer(options, async ask => {
+      const connection = options.includes('other') ? 'other' : 'cluster';
+      return (await ask('read', { connection, what: 'get', key: '/key' })).includes('before');
+    });
+
+  it('keeps agents out on the same ways @slow', async () => {
+    for (const [detour, options] of Object.entries(await detours({ production: true }))) {
+      assert.equal(await readsKey(options), false, detour);
+    }
+    for (const [detour, options] of Object.entries(await detours({}))) {
+      assert.equal(await readsKey(options), true, detour);
+    }
+    const both = [
+      { name: 'live', endpoints: [first], production: true },
+      { name: 'other', endpoints: [second] },
+    ];
+    assert.equal(await readsKey([await settings(both, { other: true }), '-c', 'other']), true);
+  });
+
+  it('serves agents what the settings allow, and not what the environment names', async () => {
+    const onlyLab = await settings([{ name: 'lab', endpoints: lab.endpoints }], { '*': false, lab: true });
+    const listed = await withMcpServer([onlyLab], ask => ask('connections'), { ETCDCTL_ENDPOINTS: first });
+    assert.deepEqual(listed.match(/^\w+(?=\tcluster)/gm), ['lab']);
+    assert.equal(await readsKey([onlyLab, '--endpoints', first]), false);
+    assert.match(
+      await withMcpServer([onlyLab, `--endpoints=${lab.endpoints}`], ask => ask('connections')),
+      /^cluster\t/m,
+    );
+  });
+});

@@ -1,0 +1,132 @@
+import assert from 'node:assert/strict';
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, openSync } from 'node:fs';
+import { lstat, mkdtemp, readdir, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import {
+  commandLinePath,
+  type Environment,
+  ended,
+  plainEnvironment,
+  runCommandLine,
+  startCommandLine,
+} from '../../support/commandLine';
+import { type RunningEtcd, startEtcd } from '../../support/etcd';
+import { eventually } from '../../support/eventually';
+import { withMcpServer } from '../../support/mcpClient';
+import { skip } from '../../support/skip';
+
+describe('the files of the command line @anyEtcd', function () {
+  this.timeout(120_000);
+  let etcd: RunningEtcd;
+  let folder: string;
+  let variables: Environment;
+  const path = (name: string) => join(folder, name);
+  const run = (...args: readonly string[]) => runCommandLine(args, variables);
+  const count = async (prefix: string) => JSON.parse((await run('list', prefix, '-o', 'json')).stdout).count;
+
+  before(async () => {
+    folder = await mkdtemp(join(tmpdir(), 'etcdscope-files-'));
+    etcd = await startEtcd();
+    variables = { ETCDCTL_ENDPOINTS: etcd.endpoints.join(), HOME: folder, USERPROFILE: folder, TMPDIR: folder };
+    await etcd.etcdctl(['put', '/key', 'first']);
+    await etcd.etcdctl(['snapshot', 'save', path('a.db')]);
+  });
+  after(async () => {
+    await etcd?.stop();
+    await rm(folder, { recursive: true, force: true });
+  });
+
+  it('replace no link, no pipe and no input', async function () {
+    if (process.platform === 'win32') {
+      skip(this, 'Windows has no named pipes in folders');
+    }
+    await symlink(path('a.db'), path('link'));
+    await symlink(folder, path('same'));
+    execFileSync('mkfifo', [path('pipe')]);
+    const before = await readFile(path('a.db'));
+    for (const [refusal, ...args] of [
+      [/is a link, a device/, 'export', '--out', path('link')],
+      [/is a link, a device/, 'export', '--out', path('pipe')],
+      [/is a link, a device/, 'snapshot', 'save', path('pipe'), '--overwrite'],
+      [/itself uses/, 'list', '--snapshot', path('a.db'), '--out', path('same/a.db')],
+      [/itself uses/, 'diff', path('link'), '--out', path('a.db')],
+      [/itself uses/, 'snapshot', 'status', path('a.db'), '--out', path('a.db')],
+      [/itself uses/, 'snapshot', 'save', path('b.db'), '--out', path('b.db')],
+    ] as const) {
+      const { code, stderr } = await run(...args);
+      assert.equal(code, 2, args.join(' '));
+      assert.match(stderr, refusal);
+    }
+    assert.ok((await lstat(path('link'))).isSymbolicLink() && (await lstat(path('pipe'))).isFIFO());
+    assert.ok(before.equals(await readFile(path('a.db'))) && !existsSync(path('b.db')));
+  });
+
+  it('are removed after a run was killed', async () => {
+    const parts = async () => (await readdir(folder)).filter(name => name.endsWith('.part'));
+    const child = startCommandLine(['watch', '-o', 'jsonl', '--out', path('events.jsonl')], variables);
+    await eventually('an incomplete file', async () => assert.equal((await parts()).length, 1));
+    child.kill('SIGKILL');
+    await once(child, 'close');
+    assert.match((await run('get', '/key')).stderr, /interrupted while it wrote .*events\.jsonl/);
+    assert.deepEqual(await parts(), []);
+    assert.equal((await run('get', '/key')).stderr, '');
+  });
+
+  it('tell the next run that an import was killed, and that it can be repeated @slow', async () => {
+    const lines = Array.from({ length: 20_000 }, (_, index) => JSON.stringify({ key: `/many/${index}`, value: 'a' }));
+    await writeFile(path('many.jsonl'), lines.join('\n'));
+    const child = startCommandLine(['import', path('many.jsonl'), '--yes'], variables);
+    const notes = path('.cache/etcdscope/changes');
+    while (child.exitCode === null && !(await etcd.etcdctl(['get', '/many/0'])).includes('/many/0')) {
+      // The first transaction has not arrived yet.
+    }
+    child.kill('SIGKILL');
+    await once(child, 'close');
+    const { code, stderr } = await run('import', path('many.jsonl'), '--yes');
+    assert.match(stderr, /Importing keys was interrupted.+Changed: .+repeat its command\. That is safe/);
+    assert.deepEqual([code, await count('/many/'), await readdir(notes)], [0, 20_000, []]);
+  });
+
+  it('say what was changed if the output cannot be written', async function () {
+    if (!existsSync('/dev/full')) {
+      skip(this, 'this system has no /dev/full');
+    }
+    const toFullDisk = async (...args: readonly string[]) => {
+      const child = spawn(process.execPath, [commandLinePath, ...args], {
+        env: plainEnvironment(variables),
+        stdio: ['ignore', openSync('/dev/full', 'w'), 'pipe'],
+      });
+      const [stderr, [code]] = await Promise.all([child.stderr?.toArray(), once(child, 'close')]);
+      return [code, String(stderr), await count('/full')];
+    };
+    await etcd.etcdctl(['put', '/full', '1']);
+    assert.match((await toFullDisk('delete', '/full', '--yes')).join(), /^2,Nothing was changed.*,1$/s);
+    assert.match((await toFullDisk('delete', '/full', '--yes', '-o', 'json')).join(), /^0,Deleted '\/full'.*,0$/s);
+  });
+
+  it('are opened again by a running MCP server if they are replaced', async () => {
+    await etcd.etcdctl(['snapshot', 'save', path('nightly.db')]);
+    await withMcpServer(['--snapshot', path('nightly.db')], async ask => {
+      const get = () => ask('read', { connection: 'nightly-db', what: 'get', key: '/key' });
+      assert.match(await get(), /first/);
+      await etcd.etcdctl(['put', '/key', 'second']);
+      await etcd.etcdctl(['snapshot', 'save', path('next.db')]);
+      await rename(path('next.db'), path('nightly.db'));
+      assert.match(await get(), /second/);
+    });
+  });
+
+  it('include the input of the MCP server, which says why a huge message ends it', async () => {
+    const child = startCommandLine(['mcp', '--snapshot', path('a.db')]);
+    child.stdin.on('error', () => undefined);
+    child.stdin.write(' '.repeat(20_000_000));
+    const { code, stderr } = await ended(child);
+    assert.deepEqual(
+      [code, stderr],
+      [2, 'The server has stopped, because its client sent a message that is too large.\n'],
+    );
+  });
+});
