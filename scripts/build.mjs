@@ -155,7 +155,12 @@ function tests() {
       ...forNode,
       bundle: true,
       format: 'cjs',
-      entryPoints: ['cborg', '@hpcc-js/wasm-zstd', '@noble/ciphers/salsa.js'].map(name => ({
+      entryPoints: [
+        'cborg',
+        '@secretlint/secretlint-rule-preset-recommend',
+        '@hpcc-js/wasm-zstd',
+        '@noble/ciphers/salsa.js',
+      ].map(name => ({
         in: name,
         out: join('node_modules', name.endsWith('.js') ? name.slice(0, -'.js'.length) : join(name, 'index')),
       })),

@@ -1,10 +1,11 @@
-/** Runs a tool for an agent. Nothing here can write to a cluster, and every value passes `concealValue`. */
+/** Runs a tool for an agent. Nothing here can write to a cluster, and every value passes a `Concealer`. */
 
-import { createHmac, randomBytes } from 'node:crypto';
+import { randomBytes } from 'node:crypto';
 import { capabilities } from '../capabilities';
-import { type Capability, neededSource, type RunContext } from '../capabilities/capability';
+import { type Capability, neededSource } from '../capabilities/capability';
 import type { ClusterChange } from '../capabilities/clusterChange';
 import { inputWords } from '../capabilities/commandText';
+import { Concealer } from '../capabilities/concealer';
 import type { AtRest } from '../capabilities/encryption/atRest/atRestValues';
 import { decrypting } from '../capabilities/encryption/atRest/decrypting';
 import type { Source } from '../capabilities/source';
@@ -13,7 +14,6 @@ import { isCorruptedSnapshot } from '../capabilities/sourceGaps';
 import { isRecord } from '../core/base/isRecord';
 import { count } from '../core/base/shape';
 import { type EtcdStore } from '../core/etcd';
-import { concealValue } from '../core/kubernetes/secrets/concealValue';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import { plainSentence } from '../report/errors/plainSentence';
 import { shortened } from '../report/messageText';
@@ -47,18 +47,6 @@ export interface ToolAnswer {
 
 /** An error whose message is written for the agent, and can be returned as it is. */
 export class ToolError extends Error {}
-
-/** The key of the fingerprints of secrets. It is never stored, so that nobody can test a guess against a fingerprint. */
-const fingerprintKey = randomBytes(32);
-
-const concealing =
-  ({ etcdPrefixes }: Source): RunContext['conceal'] =>
-  (key, plaintext, wasEncrypted) =>
-    concealValue(key, plaintext, etcdPrefixes, {
-      wasEncrypted,
-      replacement: secret =>
-        `(hidden ${createHmac('sha256', fingerprintKey).update(secret).digest('hex').slice(0, 12)})`,
-    });
 
 /** Runs a tool, and returns its answer or its error as text. Never rejects. */
 export async function callTool(
@@ -134,14 +122,15 @@ async function run(
   const source = await host.open(configuration);
   const { id } = source.configuration;
   const atRest = await host.atRestOf(source);
+  const conceal = new Concealer(source.etcdPrefixes);
   const result = await capability.run(neededSource(capability.needs, source), input, {
     atRest,
     decrypt: decrypting({ atRest }, id, signal),
     signal,
-    conceal: concealing(source),
+    conceal,
     openSource: id => host.open(allowed(id)),
   });
-  const report = `${isCorruptedSnapshot(source) ? `${corruptionSentence()}\n` : ''}${textOfReport(capability.report(result))}`;
+  const report = `${isCorruptedSnapshot(source) ? `${corruptionSentence()}\n` : ''}${conceal.answer(textOfReport(capability.report(result)))}`;
   if (capability.effect !== 'changes' || !(result as ClusterChange).apply) {
     return [report, ''];
   }

@@ -5,6 +5,7 @@ import { count, flag, list, oneOf, optional, record, type Shape, text } from '..
 import type { ReadOptions } from '../core/inspection/inspect';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import type { ReportView } from '../report/reportView';
+import { type Concealer } from './concealer';
 import type { AtRest } from './encryption/atRest/atRestValues';
 import type { ClusterSource, FileSource, Source } from './source';
 
@@ -30,8 +31,8 @@ export interface RunContext extends Pick<ReadOptions, 'signal' | 'decrypt'> {
   readonly progress?: (share: number) => void;
   /** Receives what a stream cannot say in its output, as a sentence. */
   readonly warn?: (sentence: string) => void;
-  /** Present if the reader of the result must not see secrets: see `concealValue`. Capabilities apply it through `keyContent.ts`. */
-  readonly conceal?: (key: Uint8Array, plaintext: Uint8Array, wasEncrypted: boolean) => Uint8Array;
+  /** Present if the reader of the result must not see secrets. Capabilities apply it through `keyContent.ts`. */
+  readonly conceal?: Concealer;
   /** Encrypts what a change writes, and decrypts what it must read for that: see `openAtRest`. */
   readonly atRest?: AtRest;
   /** Asks for a new password, twice. It is no input field, because those appear in lists of processes and in the history of a shell. */

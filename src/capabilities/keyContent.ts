@@ -27,13 +27,13 @@ export async function readerAt(
 export async function contentOf(keyValue: KeyValue, { decrypt, conceal }: RunContext): Promise<Uint8Array> {
   const { key, value } = keyValue;
   const plaintext = isEncryptedAtRest(value) ? await decrypt?.(keyValue) : undefined;
-  return conceal?.(key, plaintext ?? value, plaintext !== undefined) ?? plaintext ?? value;
+  return conceal?.value(key, plaintext ?? value, plaintext !== undefined) ?? plaintext ?? value;
 }
 
 /** Returns a `describeChange` that hides secrets if the front end does. Encrypted values are described by their labels. */
 export function describing({ conceal }: RunContext): typeof describeChange {
   return ({ key, before, after }, etcdPrefixes, options) => {
-    const [old, current] = [before, after].map(value => value && (conceal?.(key, value, false) ?? value));
+    const [old, current] = [before, after].map(value => value && (conceal?.compared(key, value) ?? value));
     return describeChange({ key, before: old, after: current }, etcdPrefixes, options);
   };
 }

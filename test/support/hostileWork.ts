@@ -47,6 +47,9 @@ import { describeStoredKey } from '../../src/core/kubernetes/registryObjects';
 import { describeRegistryKey, registryPrefixes } from '../../src/core/kubernetes/registryPath';
 import { copiedNames } from '../../src/core/kubernetes/search/copiedNames';
 import { matchValues } from '../../src/core/kubernetes/search/matchValues';
+import { credentialsIn } from '../../src/core/kubernetes/secrets/credentials';
+import { replaceOpaque } from '../../src/core/kubernetes/secrets/opaqueText';
+import { isSecretName } from '../../src/core/kubernetes/secrets/secretNames';
 import { findBrokenText } from '../../src/core/kubernetes/text/findBrokenText';
 import { guessLanguage } from '../../src/core/kubernetes/text/guessLanguage';
 import { outlineOfText } from '../../src/core/kubernetes/text/outlineOfText';
@@ -106,6 +109,7 @@ function attempt(work: () => unknown): unknown {
 
 export const workOnTexts: readonly HostileWork<string>[] = [
   { name: 'outline', run: outlineOfText },
+  { name: 'credentials', run: text => [credentialsIn(text), isSecretName(text), replaceOpaque(text, text, () => '')] },
   { name: 'field at the cursor', run: text => [cursorAt(`a\n${text}`, 0, 1), cursorAt(`{\n"a": 1\n${text}`, 1, 1)] },
   { name: 'place of a field', run: text => [new ObjectText(`a: ${text}`).placeOf(['a']), unquoted(text)] },
   { name: 'entry as text', run: text => isEditableAsText(bytesFromText(text)) },

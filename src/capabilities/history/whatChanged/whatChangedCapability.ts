@@ -62,7 +62,7 @@ export const whatChangedCapability: Capability<'keyspace', StoryInput, Story> = 
       ...{ ...asked, since, until: await named(source.reader, asked.until), signal, progress },
       prefix: prefixFromInput(prefix),
       limit: Math.min(limit, maxLines),
-      conceal: conceal && ((key, value) => conceal(key, value, false)),
+      conceal: conceal?.compared,
     });
     if (!earlier && story.since > story.until) {
       // An empty story would be an all-clear. A read says which of the revisions is compacted or not reached.

@@ -89,7 +89,7 @@ export async function* searchValues(
           keyValue,
           searched,
           mayHideMatch,
-          isSecret: isSecret || isSecretByName(key, reader.etcdPrefixes) || plaintext !== value,
+          isSecret: isSecret || isSecretByName(key, reader.etcdPrefixes, plaintext) || plaintext !== value,
         });
       }
     }

@@ -4,7 +4,9 @@ import type { DecodedValue } from '../decodedValue';
 import { decodeContent } from '../layers/decodeContent';
 import { describeRegistryKey, type EtcdPrefixes } from '../registryPath';
 import { isSecretObject } from '../secrets/secretContent';
-import { namesSecret, shownPair, wholeObject } from '../secrets/shownValue';
+import { isSecretByName } from '../secrets/secretKeys';
+import { isSecretPath } from '../secrets/secretNames';
+import { shownPair, wholeObject } from '../secrets/shownValue';
 import { compareObjects, type FieldChanges } from './fieldChanges';
 import { changedLines, hasLines, withoutLastBreaks } from './lineChanges';
 import { type WriteOrigin, writeOrigin } from './writeOrigin';
@@ -125,7 +127,7 @@ function changeOf(
     };
   }
   const registryKey = describeRegistryKey(key, etcdPrefixes);
-  const hasTellingKey = namesSecret(Buffer.from(key).toString('latin1'));
+  const hasTellingKey = isSecretPath(key);
   const isSecret =
     hidesValues ||
     hasTellingKey ||
@@ -133,13 +135,19 @@ function changeOf(
     isSecretObject(decoded.before ?? {}) ||
     isSecretObject(decoded.after ?? {});
   // Even the names of its fields can be secret. The registry's keys only name objects, such as a Pod called "token-7d9f".
-  if (hasTellingKey && registryKey === undefined) {
+  if ([before, after].some(value => isSecretByName(key, etcdPrefixes, value))) {
     return { what: 'bytes' };
   }
   const objects = { before: wholeObject(decoded.before), after: wholeObject(decoded.after) };
   if (objects.before && objects.after) {
-    const { fields, omitted } = compareObjects({ before: objects.before, after: objects.after, isSecret, most });
-    return { what: 'fields', fields: hidesValues ? fields.map(({ path, what }) => ({ path, what })) : fields, omitted };
+    const { fields, omitted } = compareObjects({
+      before: objects.before,
+      after: objects.after,
+      isSecret,
+      hidesAll: hidesValues,
+      most,
+    });
+    return { what: 'fields', fields, omitted };
   }
   const texts = { before: textOf(decoded.before), after: textOf(decoded.after) };
   // The same text can be packed in different bytes.

@@ -1,6 +1,7 @@
 import { identityOf, matchElements } from '../encode/matchElements';
 import { equalJson, isJsonObject, type JsonObject, type JsonValue } from '../json';
 import { isSecretObject } from '../secrets/secretContent';
+import { SecretCopies } from '../secrets/secretCopies';
 import {
   hidesValues,
   type ChangePath as Path,
@@ -28,6 +29,8 @@ export interface ComparedObjects {
   readonly after: JsonObject;
   /** True if the object is a Secret, whose data must not be shown. */
   readonly isSecret: boolean;
+  /** True if no value may be shown, not even as the name of a list element. */
+  readonly hidesAll?: boolean;
   /** Maximum number of fields to list. */
   readonly most: number;
 }
@@ -54,6 +57,10 @@ interface Walk {
   omitted: number;
   /** The length of the path to the Secret that is being compared, on its own or in a list; undefined outside of one. */
   secretDepth: number | undefined;
+  /** True within an object that is secret as a whole. */
+  hidesAll: boolean;
+  /** The values that were not shown. */
+  readonly hidden: SecretCopies;
   readonly budget: MatchingBudget;
 }
 
@@ -61,13 +68,20 @@ interface Walk {
  * Compares two objects field by field. List elements are matched by the fields that identify them in Kubernetes, so a
  * condition that only moved is not a change. `metadata.managedFields` is omitted: it changes with everything else.
  */
-export function compareObjects({ before, after, isSecret, most }: ComparedObjects): ComparedFields {
-  const walk: Walk = { found: [], omitted: 0, secretDepth: isSecret ? 0 : undefined, budget: newMatchingBudget() };
+export function compareObjects({ before, after, isSecret, hidesAll = false, most }: ComparedObjects): ComparedFields {
+  const walk: Walk = {
+    found: [],
+    omitted: 0,
+    secretDepth: isSecret ? 0 : undefined,
+    hidesAll,
+    hidden: new SecretCopies(),
+    budget: newMatchingBudget(),
+  };
   compareMembers(walk, [], before, after);
   const ordered = [...walk.found].sort((a, b) => a.rank - b.rank);
   const [first] = ordered;
   return {
-    fields: ordered.slice(0, most).map(({ rank: _rank, parts: _parts, ...field }) => field),
+    fields: ordered.slice(0, most).map(({ rank: _rank, parts: _parts, ...field }) => withoutCopies(field, walk.hidden)),
     omitted: walk.omitted + Math.max(0, ordered.length - most),
     ...(first && { first: { path: first.parts, what: first.line === undefined ? first.what : 'changed' } }),
   };
@@ -88,7 +102,9 @@ function compare(walk: Walk, path: Path, before: JsonValue | undefined, after: J
 }
 
 function compareMembers(walk: Walk, path: Path, before: JsonObject, after: JsonObject): void {
-  const { secretDepth } = walk;
+  const { secretDepth, hidesAll } = walk;
+  // `kty` marks a JSON Web Key (RFC 7517).
+  walk.hidesAll ||= 'kty' in before || 'kty' in after;
   if (secretDepth === undefined && [before, after].some(each => isSecretObject({ kind: each.kind, object: each }))) {
     walk.secretDepth = path.length;
   }
@@ -101,6 +117,7 @@ function compareMembers(walk: Walk, path: Path, before: JsonObject, after: JsonO
     }
   }
   walk.secretDepth = secretDepth;
+  walk.hidesAll = hidesAll;
 }
 
 function compareElements(walk: Walk, path: Path, before: readonly JsonValue[], after: readonly JsonValue[]): void {
@@ -111,14 +128,16 @@ function compareElements(walk: Walk, path: Path, before: readonly JsonValue[], a
       ? after.map((_, index) => (index < before.length ? index : undefined))
       : matchElements(before, after);
   const kept = new Set(matches);
+  const isHidden = walk.hidesAll || hidesValues(path, [before], walk.secretDepth);
+  const nameOf = (element: JsonValue, index: number) => (isHidden ? index : nameOfElement(element, index));
   for (const [index, element] of before.entries()) {
     if (!kept.has(index)) {
-      compare(walk, [...path, nameOfElement(element, index)], element, undefined);
+      compare(walk, [...path, nameOf(element, index)], element, undefined);
     }
   }
   for (const [index, element] of after.entries()) {
     const match = matches[index];
-    compare(walk, [...path, nameOfElement(element, index)], match === undefined ? undefined : before[match], element);
+    compare(walk, [...path, nameOf(element, index)], match === undefined ? undefined : before[match], element);
   }
 }
 
@@ -127,17 +146,29 @@ function report(walk: Walk, path: Path, before: JsonValue | undefined, after: Js
     return;
   }
   const { secretDepth } = walk;
-  const isHidden = () => hidesValues(path, [before, after], secretDepth);
+  const isHidden = () => walk.hidesAll || hidesValues(path, [before, after], secretDepth);
   if (typeof before === 'string' && typeof after === 'string' && (hasLines(before) || hasLines(after)) && !isHidden()) {
     for (const describe of changedLines(before, after, walk.budget)) {
       collect(walk, path, describe);
     }
     return;
   }
-  collect(walk, path, () => ({
-    what: before === undefined ? 'added' : after === undefined ? 'removed' : 'changed',
-    ...(!isHidden() && shownPair(before, after)),
-  }));
+  collect(walk, path, () => {
+    const what = before === undefined ? 'added' : after === undefined ? 'removed' : 'changed';
+    if (!isHidden()) {
+      return { what, ...shownPair(before, after) };
+    }
+    for (const value of [before, after].filter(each => typeof each === 'string')) {
+      walk.hidden.add(value);
+    }
+    return { what };
+  });
+}
+
+/** A password that is hidden in `spec` can also be in an annotation or in a message. */
+function withoutCopies({ before, after, ...field }: FieldChange, hidden: SecretCopies): FieldChange {
+  const isCopy = [before, after].some(text => text !== undefined && hidden.isIn(text));
+  return isCopy ? field : { ...field, ...(before !== undefined && { before }), ...(after !== undefined && { after }) };
 }
 
 /** @param describe called only if the change is listed. */

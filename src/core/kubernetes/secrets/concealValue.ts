@@ -1,25 +1,41 @@
 /** Removes what is secret from values, for readers who must never see it, such as agents. What cannot be read counts as secret. */
-import { bytesFromText, concatBytes } from '../../base/bytes';
+
+import { bytesFromText, concatBytes, emptyBytes, textFromBytes } from '../../base/bytes';
 import { readAtRestNames } from '../atRest/atRestNames';
-import { isJsonObject, type JsonValue } from '../json';
+import { type DecodedValue } from '../decodedValue';
+import { decodeValue } from '../decodeValue';
+import { isJsonObject, type JsonObject, type JsonValue } from '../json';
 import { decodeContent } from '../layers/decodeContent';
+import { unpackValue } from '../layers/unpackValue';
 import { describeRegistryKey, type EtcdPrefixes } from '../registryPath';
 import { writeJson } from '../render/renderValue';
+import { credentialsIn } from './credentials';
+import { replaceOpaque } from './opaqueText';
 import { isHelmConfigMap, isSecretKind } from './secretContent';
+import { SecretCopies } from './secretCopies';
 import { containsSecretObject, isSecretByName } from './secretKeys';
-import { hasSecretText, lastApplied, namesSecret } from './shownValue';
+import { isSecretName, mentionsSecret } from './secretNames';
+import { lastApplied } from './shownValue';
 
 export interface ConcealOptions {
   /** Returns the text that replaces a secret. Equal secrets should have equal texts. */
   readonly replacement: (secret: Uint8Array) => string;
   /** True if the value was encrypted at rest. Its whole content is then treated as secret. */
   readonly wasEncrypted?: boolean;
+  /** True to also hide text that looks random, although nothing marks it as secret. */
+  readonly hidesOpaque?: boolean;
+  /** The maximum size in bytes of the value, and of all that is unpacked from it. What is larger is hidden as a whole. */
+  readonly maxSize?: number;
+  /** Receives the secrets that are hidden, so that the caller can hide their copies elsewhere. */
+  readonly copies?: SecretCopies;
 }
 
-/** The maximum size to unpack, in bytes: the default limit of etcd. Larger content is hidden as a whole. */
-const maxUnpacked = 1.5 * 1024 * 1024;
-/** Deeper objects are hidden as a whole. */
+/** The default limit of etcd for a value. */
+const defaultMaxSize = 1.5 * 1024 * 1024;
+/** Deeper objects are hidden as a whole. Each text that is unpacked counts as a level. */
 const maxDepth = 64;
+/** The number of secrets of a value that get a replacement of their own, which can take long. */
+const maxReplaced = 5000;
 
 /** The fields of a secret object that identify it. */
 const publicFields = new Set(['apiVersion', 'kind', 'type', 'immutable']);
@@ -27,28 +43,13 @@ const secretFields = new Set(['binaryData', lastApplied]);
 /** Fields of Kubernetes whose names suggest a secret, but which only refer to one. */
 const references =
   /^(secretName|secretRef|secretKeyRef|imagePullSecrets|automountServiceAccountToken|serviceAccountToken)$/;
-
-/**
- * Words that indicate a secret. This list is stricter than that for VS Code, because nobody reviews what an agent reads. All repetitions in
- * the patterns below are bounded.
- */
-const words = 'pass(?:word|wd|phrase)?|pwd|secret|token|credentials?|(?:private|api|access).?key';
-const credentials = [
-  // An option in a command, an element of XML, and JSON within JSON.
-  new RegExp(`(?:^|\\s)--?[\\w-]{0,40}(?:${words})\\s`, 'i'),
-  new RegExp(`(?:${words})(?:>|\\\\{0,8}["']\\s?:|=)`, 'i'),
-  /:\/\/[^\s/:@]{0,256}:[^\s@]{1,256}@|@(?:tcp|unix)\(/,
-  /\b(?:Bearer|Basic) [\w+/=.-]{8}|\beyJ[\w-]{8,2000}\.eyJ/,
-];
-
-function isSecretName(name: string): boolean {
-  return namesSecret(name) || /(?:^|[_.-])(?:pass|pwd|auth|authorization|cookie|dsn)$|access.?key/i.test(name);
-}
+/** All fields of an object that refers to a Secret. */
+const referenceFields = /^(name|secretName|namespace|key|optional|items|defaultMode)$/;
 
 /**
  * Returns a value in which each secret is replaced: the data and annotations of Secrets, `last-applied-configuration`, fields, variables and
- * keys whose names indicate a secret, texts that contain one, and all bytes that are not text. Objects come back as JSON, unless nothing in
- * them is hidden. An encrypted value keeps only its label. Never throws.
+ * keys whose names indicate a secret, texts that contain one (also in base64, compressed or as JSON), their copies, and all bytes that are not
+ * text. Objects come back as JSON, unless nothing in them is hidden. An encrypted value keeps only its label. Never throws.
  */
 export function concealValue(
   key: Uint8Array,
@@ -56,47 +57,58 @@ export function concealValue(
   etcdPrefixes: EtcdPrefixes,
   options: ConcealOptions,
 ): Uint8Array {
+  const { maxSize = defaultMaxSize } = options;
   const hidden = () => bytesFromText(options.replacement(value));
   const label = readAtRestNames(value);
   if (label) {
     return label.problem ? hidden() : concatBytes(value.subarray(0, label.bodyStart), hidden());
   }
-  if (isSecretByName(key, etcdPrefixes)) {
+  if (value.length > maxSize) {
     return hidden();
   }
   const { object, text, format, kind, problem, unknownFields, structure } = decodeContent(
     key,
     value,
     etcdPrefixes,
-    maxUnpacked,
+    maxSize,
   );
   const isSecret = options.wasEncrypted === true || describeRegistryKey(key, etcdPrefixes)?.what === 'secret';
-  if (object === undefined) {
-    return text === undefined || isSecret || isSecretText(text) ? hidden() : bytesFromText(text);
-  }
-  // If JSON has a field twice, parsing keeps only one. The dropped `kind` can be `Secret`, so the whole value is hidden.
-  if (text !== undefined && kindsIn(text) > kindsIn(writeJson(object))) {
+  const judge = new Judge(Buffer.from(key).toString(), { ...options, maxSize });
+  if (isSecretByName(key, etcdPrefixes, value) || (object === undefined && isSecret)) {
+    judge.value(object ?? text ?? null, outside, 'all');
     return hidden();
   }
-  let isChanged = false;
-  const hide = (secret: Uint8Array) => {
-    isChanged = true;
-    return options.replacement(secret);
-  };
-  const concealed = conceal(object, { hide, isKubernetes: kind !== undefined, depth: 0 }, isSecret ? 'object' : 'none');
+  if (object === undefined) {
+    const shown = text === undefined ? undefined : judge.text(text, outside);
+    return shown === undefined ? hidden() : bytesFromText(shown);
+  }
+  if (text !== undefined && hasLostKind(text, object)) {
+    return hidden();
+  }
+  const walk = () =>
+    judge.value(object, { ...outside, isKubernetes: kind !== undefined }, isSecret ? 'object' : 'none');
+  const first = walk();
+  // A copy can come before the field that marks it as secret.
+  const concealed = judge.begin() ? walk() : first;
   const isWhole = format === 'kubernetes-protobuf' && !problem && !unknownFields && !structure;
-  return isWhole && !isChanged ? value : bytesFromText(writeJson(concealed));
+  return isWhole && judge.hidden === 0 ? value : bytesFromText(writeJson(concealed));
 }
 
-function kindsIn(json: string): number {
-  return json.match(/"kind"\s*:/g)?.length ?? 0;
+/** If JSON has a field twice, parsing keeps only one. The dropped `kind` can be `Secret`. */
+function hasLostKind(json: string, parsed: JsonValue): boolean {
+  const kindsIn = (text: string) => text.match(/"kind"\s*:/g)?.length ?? 0;
+  const count = kindsIn(json);
+  return count > 0 && count > kindsIn(writeJson(parsed));
 }
 
-interface Walk {
-  readonly hide: (secret: Uint8Array) => string;
+interface Place {
   readonly isKubernetes: boolean;
   readonly depth: number;
+  /** The name of the field. The elements of a list have that of the list. */
+  readonly name: string;
 }
+
+const outside: Place = { isKubernetes: false, depth: 0, name: '' };
 
 /**
  * What is hidden below a field. `object`: everything except what identifies the object. `metadata`: the annotations. `base64`: everything,
@@ -104,53 +116,189 @@ interface Walk {
  */
 type Secrecy = 'none' | 'object' | 'metadata' | 'base64' | 'all';
 
-function conceal(value: JsonValue, outer: Walk, given: Secrecy): JsonValue {
-  const walk = { ...outer, depth: outer.depth + 1 };
-  if (value === null || typeof value === 'boolean') {
-    return value;
+/** Judges the parts of one value. */
+class Judge {
+  /** The number of parts that were hidden. */
+  hidden = 0;
+  private readonly own = new SecretCopies();
+  /** The bytes that can still be unpacked. */
+  private budget: number;
+
+  constructor(
+    private readonly key: string,
+    private readonly options: ConcealOptions & { readonly maxSize: number },
+  ) {
+    this.budget = options.maxSize;
   }
-  if (typeof value !== 'object') {
-    const text = String(value);
-    const isHidden = given !== 'none' || isSecretText(text);
-    return isHidden && text !== '' ? walk.hide(Buffer.from(text, given === 'base64' ? 'base64' : 'utf8')) : value;
+
+  /** Prepares a second walk. Returns false if the first one has found no secret that can have copies. */
+  begin(): boolean {
+    this.budget = this.options.maxSize;
+    this.hidden = Math.min(this.hidden, 1);
+    return !this.own.isEmpty;
   }
-  if (walk.depth > maxDepth) {
-    return walk.hide(new Uint8Array());
-  }
-  if (!isJsonObject(value)) {
+
+  value(value: JsonValue, outer: Place, given: Secrecy): JsonValue {
+    const place = { ...outer, depth: outer.depth + 1 };
+    if (value === null || value === '' || typeof value === 'boolean') {
+      return value;
+    }
+    if (typeof value !== 'object') {
+      const text = String(value);
+      if (given !== 'none') {
+        return this.hideSecret(text, given);
+      }
+      const shown = this.text(text, place) ?? this.hide(bytesFromText(text));
+      return shown === text ? value : shown;
+    }
+    if (place.depth > maxDepth) {
+      return this.hide(emptyBytes);
+    }
+    if (isJsonObject(value)) {
+      const secrecy = given === 'none' && hasSecretContent(value) ? 'object' : given;
+      const fields = Object.entries(value).map(([name, field]) => [
+        name,
+        this.value(field, { ...place, name }, secrecyOf(value, name, secrecy, place.isKubernetes)),
+      ]);
+      return Object.fromEntries(fields);
+    }
+    if (given !== 'none' && value.length > maxListed) {
+      return this.hide(bytesFromText(writeJson(value)));
+    }
     // An argument after a secret option is secret, as in `["--password", "…"]`.
     const followsFlag = (before: JsonValue | undefined) =>
       typeof before === 'string' && /^-[\w-]{1,80}$/.test(before) && isSecretName(before);
     return value.map((item, index) =>
-      conceal(item, walk, given !== 'none' || followsFlag(value[index - 1]) ? 'all' : 'none'),
+      this.value(item, place, given !== 'none' || followsFlag(value[index - 1]) ? 'all' : 'none'),
     );
   }
-  const secrecy = given === 'none' && hasSecretContent(value) ? 'object' : given;
-  // A value beside a secret name is secret, as in the environment variables of a container.
-  const isSecretPair = [value.name, value.key].some(name => typeof name === 'string' && isSecretName(name));
-  const secrecyOf = (name: string, field: JsonValue): Secrecy => {
-    switch (secrecy) {
-      case 'object':
-        if (walk.isKubernetes && publicFields.has(name) && typeof field !== 'object') {
-          return 'none';
-        }
-        if (walk.isKubernetes && name === 'metadata') {
-          return 'metadata';
-        }
-        return name === 'data' && value.kind === 'Secret' ? 'base64' : 'all';
-      case 'metadata':
-        return name === 'annotations' ? 'all' : 'none';
-      case 'none': {
-        const isNamed = isSecretName(name) && !(walk.isKubernetes && references.test(name));
-        return isNamed || secretFields.has(name) || (isSecretPair && name === 'value') ? 'all' : 'none';
-      }
-      default:
-        return secrecy;
+
+  /** Returns a text that no name marks as secret, without the secrets in it. Returns undefined if it must be hidden as a whole. */
+  text(text: string, place: Place): string | undefined {
+    if (text.length < minSecretText) {
+      return text;
     }
-  };
-  return Object.fromEntries(
-    Object.entries(value).map(([name, field]) => [name, conceal(field, walk, secrecyOf(name, field))]),
-  );
+    const content = place.depth > 0 ? this.unpack(text) : undefined;
+    if (content !== undefined) {
+      return content !== 'unreadable' && this.isClean(content, place) ? text : undefined;
+    }
+    const credentials = credentialsIn(text);
+    for (const each of credentials) {
+      this.remember(each);
+    }
+    const isSecret =
+      credentials.length > 0 ||
+      (text.trimEnd().includes('\n') && mentionsSecret(text)) ||
+      (text.includes('kind') && containsSecretObject(bytesFromText(text)));
+    if (isSecret || this.hasPackedSecret(text, place)) {
+      return undefined;
+    }
+    const hide = (part: string) => this.hide(bytesFromText(part));
+    const withoutCopies = this.own.replace(text, hide);
+    return this.options.hidesOpaque ? replaceOpaque(withoutCopies, place.name, hide) : withoutCopies;
+  }
+
+  /** Returns the content of a text that is JSON, or base64 of something known. */
+  private unpack(text: string): DecodedValue | 'unreadable' | undefined {
+    if (!/^\s{0,100}[{[]|^[\w+/-]{12}/.test(text)) {
+      return undefined;
+    }
+    const { layers, content, isTooLarge } = unpackValue(bytesFromText(text), Math.max(1, this.budget));
+    const isJson = /^\s*[{[]/.test(text);
+    this.budget -= layers.length > 0 || isJson ? content.length : 0;
+    if (isTooLarge || (this.budget < 0 && (isJson || layers.length > 0))) {
+      return 'unreadable';
+    }
+    const decoded = layers.length > 0 || isJson ? decodeValue(content, content) : undefined;
+    return layers.length > 0 || decoded?.object !== undefined ? decoded : undefined;
+  }
+
+  /** Returns true if nothing in the content of a text would be hidden. */
+  private isClean({ object, text, kind }: DecodedValue, { depth, name }: Place): boolean {
+    const before = this.hidden;
+    const place = { isKubernetes: kind !== undefined, depth: depth + 1, name };
+    if (depth > maxDepth || (object !== undefined && text !== undefined && hasLostKind(text, object))) {
+      return false;
+    }
+    this.value(object ?? text ?? null, place, 'none');
+    return (object ?? text) !== undefined && this.hidden === before;
+  }
+
+  /** Returns true if a part of a text is a secret in base64, such as `client-key-data` under any name in a file. */
+  private hasPackedSecret(text: string, place: Place): boolean {
+    for (const [part] of text.matchAll(/(?<![\w+/-])[\w+/-]{24,}={0,2}/g)) {
+      const content = part === text && place.depth > 0 ? undefined : this.unpack(part);
+      if (content !== undefined && (content === 'unreadable' || !this.isClean(content, place))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private hideSecret(text: string, secrecy: Secrecy): string {
+    const bytes = Buffer.from(text, secrecy === 'base64' ? 'base64' : 'utf8');
+    const decoded = secrecy === 'base64' ? (textFromBytes(bytes) ?? '') : text;
+    for (const each of [text, decoded, ...(this.hidden < maxReplaced ? credentialsIn(decoded) : [])]) {
+      this.remember(each);
+    }
+    return this.hide(bytes);
+  }
+
+  private remember(secret: string): void {
+    // The Secret of a service account contains its namespace, which every answer names.
+    if (!this.key.includes(secret)) {
+      this.own.add(secret);
+      this.options.copies?.add(secret);
+    }
+  }
+
+  private hide(secret: Uint8Array): string {
+    return this.hidden++ < maxReplaced ? this.options.replacement(secret) : '(hidden)';
+  }
+}
+
+/** Characters. No shorter text has both a name and a value. */
+const minSecretText = 4;
+/** A longer list of secrets is replaced as a whole. */
+const maxListed = 100;
+
+/** Returns what is hidden in a field of an object. */
+function secrecyOf(object: JsonObject, name: string, secrecy: Secrecy, isKubernetes: boolean): Secrecy {
+  const field = object[name];
+  switch (secrecy) {
+    case 'object':
+      if (isKubernetes && publicFields.has(name) && typeof field !== 'object') {
+        return 'none';
+      }
+      if (isKubernetes && name === 'metadata') {
+        return 'metadata';
+      }
+      return name === 'data' && object.kind === 'Secret' ? 'base64' : 'all';
+    case 'metadata':
+      return name === 'annotations' ? 'all' : 'none';
+    case 'none': {
+      const isNamed = isSecretName(name) && !(isKubernetes && (references.test(name) || isReference(name, field)));
+      // A value beside a secret name is secret, as in the environment variables of a container.
+      const isPaired =
+        name === 'value' && [object.name, object.key].some(each => typeof each === 'string' && isSecretName(each));
+      return isNamed || isPaired || secretFields.has(name) ? 'all' : 'none';
+    }
+    default:
+      return secrecy;
+  }
+}
+
+/** Returns true for an object that names a Secret, or a list of them. Beside a `name`, a `key` can be the credential itself. */
+function isReference(name: string, value: JsonValue | undefined): boolean {
+  return [value]
+    .flat()
+    .every(
+      each =>
+        isJsonObject(each) &&
+        ('name' in each || 'secretName' in each) &&
+        (name.endsWith('Ref') || !('key' in each)) &&
+        Object.keys(each).every(field => referenceFields.test(field)),
+    );
 }
 
 function hasSecretContent(value: JsonValue & object): boolean {
@@ -162,16 +310,5 @@ function hasSecretContent(value: JsonValue & object): boolean {
     'kty' in value ||
     isHelmConfigMap(value) ||
     (isSecretKind(kind) && (hasContent || 'data' in value || 'stringData' in value))
-  );
-}
-
-/** Returns true if a text can contain a secret. In a text of several lines, the secret can be on any line after its name. */
-function isSecretText(text: string): boolean {
-  return (
-    hasSecretText(text) ||
-    credentials.some(pattern => pattern.test(text)) ||
-    text.includes('PRIVATE KEY-----') ||
-    (text.trimEnd().includes('\n') && namesSecret(text)) ||
-    (text.includes('kind') && containsSecretObject(bytesFromText(text)))
   );
 }

@@ -1,12 +1,22 @@
 import { describeRegistryKey, type EtcdPrefixes } from '../registryPath';
-import { namesSecret } from './shownValue';
+import { isSecretPath } from './secretNames';
 
 /**
  * Returns true for a key whose name says that its value is secret, such as `/shop/db-password`. Lists show nothing of such a value. The keys of
  * an API server only name objects, such as a Pod called `token-7d9f`.
+ * @param value Shows whether a key below the prefix of an API server belongs to a different program. Without it, none does.
  */
-export function isSecretByName(key: Uint8Array, etcdPrefixes: EtcdPrefixes): boolean {
-  return namesSecret(Buffer.from(key).toString('latin1')) && describeRegistryKey(key, etcdPrefixes) === undefined;
+export function isSecretByName(key: Uint8Array, etcdPrefixes: EtcdPrefixes, value?: Uint8Array): boolean {
+  return (
+    isSecretPath(key) &&
+    (describeRegistryKey(key, etcdPrefixes) === undefined || (value !== undefined && !isOfApiServer(value)))
+  );
+}
+
+/** Protobuf and encrypted values begin with `k8s`, CBOR with its tag. JSON and YAML name their version. */
+function isOfApiServer(value: Uint8Array): boolean {
+  const bytes = Buffer.from(value.buffer, value.byteOffset, value.byteLength);
+  return /^(?:k8s[\0:]|\xd9\xd9\xf7)/.test(bytes.toString('latin1', 0, 4)) || bytes.includes('apiVersion');
 }
 
 /**

@@ -1,5 +1,8 @@
+import { textFromBytes } from '../../base/bytes';
 import type { DecodedValue } from '../decodedValue';
 import { isJsonObject, type JsonObject, type JsonValue } from '../json';
+import { hasCredential } from './credentials';
+import { isSecretName, mentionsSecret } from './secretNames';
 
 /** Maximum length of a value in a one-line summary, in characters. */
 const maxShown = 80;
@@ -20,7 +23,7 @@ export function shownValue(value: JsonValue | undefined): string | undefined {
     case 'undefined':
       return undefined;
     case 'string':
-      return value.length > maxShown || containsSecret.test(value) ? undefined : shownText(value);
+      return value.length > maxShown || holdsCredential(value) ? undefined : shownText(value);
     case 'object':
       return value === null ? 'null' : shownIfEmpty(value);
     default:
@@ -93,26 +96,17 @@ const secretMembers = new Set<PathPart | undefined>(['data', 'stringData', 'item
 /** The annotation in which `kubectl apply` keeps the whole object as it was sent, whatever its kind. */
 export const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration';
 
-/** Names whose values are usually secret: of fields, of environment variables, of keys in a ConfigMap. */
-const telling = /pass(?:word|wd|phrase)|secret|token|credential|private.?key|api.?key/i;
-
-/** Text with a secret in it, such as `--password=a`, `{"token":"a"}` or `postgres://user:a@host`. Not `secret-operator:v1`. */
-const containsSecret = new RegExp(
-  `(?:${telling.source})[\\w.-]{0,40}(?:["']\\s?:|\\s?:\\s|\\s?=)|://[^\\s/:@]*:[^\\s/@]+@`,
-  'i',
-);
-
-/**
- * Returns true if a text, such as a key or a configuration file, names a secret. The value can be on any line after the
- * name.
- */
+/** Returns true if a text, such as a configuration file, contains a credential or names one. Its value can be on any line after the name. */
 export function namesSecret(text: string): boolean {
-  return telling.test(text);
+  return mentionsSecret(text) || hasCredential(text);
 }
 
-/** Returns true if a text has a secret after its name, or in a URL. */
-export function hasSecretText(text: string): boolean {
-  return containsSecret.test(text);
+/** Returns true if a short text is a credential or contains one, also in base64. */
+function holdsCredential(text: string): boolean {
+  return (
+    hasCredential(text) ||
+    (/^[\w+/-]{12,}={0,2}$/.test(text) && hasCredential(textFromBytes(Buffer.from(text, 'base64')) ?? ''))
+  );
 }
 
 /**
@@ -134,7 +128,7 @@ export function hidesValues(
   const isSwitch = values.every(value => value === undefined || typeof value === 'boolean');
   return path.some(part => {
     const name = typeof part === 'object' ? part.element : String(part);
-    return name === lastApplied || (!isSwitch && telling.test(name));
+    return name === lastApplied || (!isSwitch && isSecretName(name));
   });
 }
 

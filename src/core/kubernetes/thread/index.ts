@@ -2,6 +2,7 @@
  * Runs the functions of the parent folder that parse texts of any length outside of the caller's thread. YAML takes up
  * to 7 ms per thousand characters, and in VS Code all extensions share one thread. Short texts are parsed directly.
  */
+
 import { EtcdscopeError } from '../../base/errors';
 import { yieldIfDue } from '../../base/yieldIfDue';
 import type { DecodedValue } from '../decodedValue';
@@ -24,6 +25,7 @@ import type { FoundLines } from '../search/lineMatcher';
 import { matchValues } from '../search/matchValues';
 import { type Replacement, replacementsIn } from '../search/replaceText';
 import type { TextQuery, ValueQuery } from '../search/valueQuery';
+import { type ConcealedValue, concealFromAgent, type Fingerprinting } from '../secrets/fingerprints';
 import type { BrokenText } from '../text/findBrokenText';
 import type { Validation } from '../validation';
 import { callThread } from './callThread';
@@ -201,6 +203,25 @@ export async function replacementsInThread(
     replacementsIn(text, query, replacement, maxSearchedAtOnce) ??
     unlessTooLarge(callThread('replacementsIn', text, query, replacement))
   );
+}
+
+/** Like `concealFromAgent`, but in a thread for large values, and for those that unpack to much. Hides all of a value that takes too long. */
+export async function concealInThread(
+  key: Uint8Array,
+  value: Uint8Array,
+  etcdPrefixes: EtcdPrefixes,
+  options: Fingerprinting,
+): Promise<ConcealedValue> {
+  await yieldIfDue();
+  // gzip, zlib and Zstandard begin like this in base64.
+  const mayGrow = () => isPacked(value) || /H4sI|"eJ|KLUv/.test(Buffer.from(value).toString('latin1'));
+  if (value.length <= maxRenderedAtOnce && !mayGrow()) {
+    return concealFromAgent(key, value, etcdPrefixes, { ...options, maxSize: 2 * maxRenderedAtOnce });
+  }
+  const concealed = await unlessTooLarge(
+    callThread('concealFromAgent', copied(key), copied(value), etcdPrefixes, options),
+  );
+  return concealed ?? concealFromAgent(key, value, etcdPrefixes, { ...options, maxSize: 0 });
 }
 
 /** Returns a value with memory of its own. Otherwise, a message contains all of the page that the value is in. */

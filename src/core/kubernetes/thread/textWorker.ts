@@ -2,6 +2,7 @@
  * Runs in the thread that callThread.ts starts. It is bundled to dist/kubernetesThread.js; tests use this module
  * directly. Other modules import only its types.
  */
+
 import { parentPort } from 'node:worker_threads';
 import type { EtcdscopeError } from '../../base/errors';
 import type { DecodedValue } from '../decodedValue';
@@ -21,6 +22,7 @@ import { type RenderOptions, renderJson, renderYaml } from '../render/renderValu
 import { matchValues } from '../search/matchValues';
 import { replacementsIn } from '../search/replaceText';
 import type { TextQuery, ValueQuery } from '../search/valueQuery';
+import { concealFromAgent } from '../secrets/fingerprints';
 import { findBrokenText } from '../text/findBrokenText';
 
 /** Milliseconds for a regular expression and one text. */
@@ -42,6 +44,7 @@ function decodeLargeContent(
 }
 
 const calls = {
+  concealFromAgent,
   decodeLargeContent,
   encodeEdit: (value: Uint8Array, text: string, language: EditLanguage, options: EditOptions) =>
     encodeEdit(decodeValue(options.key ?? value, value), text, language, options),

@@ -93,7 +93,7 @@ export function valueReplacer(
       }
       if (
         isSecretObject(decoded) ||
-        isSecretByName(key, etcdPrefixes) ||
+        isSecretByName(key, etcdPrefixes, value) ||
         containsSecretObject(message ? bytesFromText(text) : content)
       ) {
         return 'secret';

@@ -323,16 +323,16 @@ describe('the story of an invented incident', () => {
       secret.metadata.annotations = { note: 'new-horse' };
     });
     cluster.edit('/registry/configmaps/shop/settings-1', 'helm', ({ data }) =>
-      Object.assign(data, { DB_PASS: 'staple' }),
+      Object.assign(data, { DB_PASS: 'battery', MODE: 'staple' }),
     );
     const plain = jsonText(await whatChanged(cluster));
     assert.ok(plain.includes(`data.${name}`) && plain.includes('staple'));
     assert.deepEqual(
-      [old, Buffer.from(old, 'base64').toString(), fresh, 'new-horse'].filter(text => plain.includes(text)),
+      [old, Buffer.from(old, 'base64').toString(), fresh, 'new-horse', 'battery'].filter(text => plain.includes(text)),
       [],
     );
     const conceal = (each: Uint8Array, value: Uint8Array) =>
-      concealValue(each, value, registryPrefixes, { replacement: () => 'hidden' });
+      concealValue(each, value, registryPrefixes, { replacement: () => 'hidden', wasEncrypted: true });
     assert.doesNotMatch(jsonText(await whatChanged(cluster, { conceal })), /staple|new-horse/);
   });
 });

@@ -1,0 +1,68 @@
+/** Judges by a name whether its value is secret: the name of a field, a variable, an option or a key. */
+
+/** Words that mean a secret wherever they are in a name. */
+const strongWords =
+  /pass(?:word|wd|phrase)|secret|token|credential|(?:private|api|access).?key|requirepass|masterauth|basic.?auth|htpasswd|hmac/i;
+
+/** Words that mean a secret at the end of a name: `DB_PASS`, but not `passCount`. */
+const lastWords =
+  /^(?:(?:db|root|bind|admin|user|pg|smtp|mail|store|key)?(?:pass|pwd|pw)|auth|authorization|cookie|dsn|creds?|psk|salt|jwt|bearer|totp|keytab|keystore)$/;
+
+/** Words that can follow without changing the meaning, as in `client-key-data`. */
+const forms = /^(?:data|b|base|hash|hashed|value|pem|json|txt|hex|string|plain|encoded)$/;
+
+/** What makes a key or a code a secret. Alone, Kubernetes uses these words for labels, taints and entries. */
+const qualifiers: Readonly<Record<string, RegExp>> = {
+  key: /^(?:en(?:c|crypt(?:ion|ed)?)|decrypt(?:ion)?|crypto|cipher|sign(?:ing)?|master|client|session|licen[cs]e|account|auth|app|ssh|tls|ssl|unseal|root|(?:pre)?shared|aes|rsa|jwt|storage|deploy|admin|service|server|consumer|subscription|webhook|recovery|gossip|write|secure|security|static|priv)$/,
+  code: /^(?:auth|authorization|device|recovery|backup|access|verification)$/,
+};
+
+/** Variables such as `STRIPE_KEY` and files such as `ca.key` are secret with any other word, except these. */
+const publicKeys = /^(?:pub|public|topology|label|sort|partition|cache|routing|primary|annotation|taint|header)$/;
+
+/** Only the end of a longer name is split into words. */
+const maxName = 200;
+
+/** Returns true if the value of a field, a variable or an option with this name is secret. */
+export function isSecretName(name: string): boolean {
+  if (strongWords.test(name)) {
+    return true;
+  }
+  const words =
+    name
+      .slice(-maxName)
+      .replace(/([a-z])([A-Z])/g, '$1 $2')
+      .toLowerCase()
+      .match(/[a-z]+/g) ?? [];
+  const end = words.findLastIndex(word => !forms.test(word));
+  const [last = '', before] = [words[end], words[end - 1]];
+  if (lastWords.test(last)) {
+    return true;
+  }
+  const singular = last.replace(/s$/, '');
+  if (before === undefined || !Object.hasOwn(qualifiers, singular)) {
+    return false;
+  }
+  return qualifiers[singular]?.test(before) === true || (/_KEYS?$|\.key$/.test(name) && !publicKeys.test(before));
+}
+
+/** Returns true if a text has a word that means a secret. In a file, the value can be on any line after it. */
+export function mentionsSecret(text: string): boolean {
+  return strongWords.test(text);
+}
+
+/** Returns true if the name of a key says that its value is secret: `/shop/db/pass`, `/dex/auth_code/ID`, but not `/auth/replicas`. */
+export function isSecretPath(key: Uint8Array): boolean {
+  const path = Buffer.from(key.buffer, key.byteOffset, key.byteLength).toString('latin1');
+  const [last = '', ...parents] = path
+    .slice(-maxName)
+    .split('/')
+    .filter(segment => !/^\d*$/.test(segment))
+    .reverse();
+  // A directory with one such word is usually the name of a service.
+  return (
+    strongWords.test(path) ||
+    isSecretName(last) ||
+    parents.some(name => /[_.-](?:key|code)s?$/i.test(name) && isSecretName(name))
+  );
+}

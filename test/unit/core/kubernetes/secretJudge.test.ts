@@ -1,0 +1,189 @@
+import assert from 'node:assert/strict';
+import { generateKeyPairSync } from 'node:crypto';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { Concealer } from '../../../../src/capabilities/concealer';
+import { bytesFromText } from '../../../../src/core/base/bytes';
+import { prefixRange } from '../../../../src/core/base/keyValue';
+import { keyText } from '../../../../src/core/keyspace/keyText';
+import { decodeValue, describeChange, describeDecryptedChange, type JsonValue } from '../../../../src/core/kubernetes';
+import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
+import { openFileSource } from '../../../../src/sources/openFileSource';
+import { storedKeys } from '../../../support/kubernetesA';
+import { repositoryRoot } from '../../../support/repositoryRoot';
+
+/** It does not look random, so only a name or a format can mark it. */
+const secret = 'swordfish';
+const base64 = (content: string | Uint8Array) => Buffer.from(content).toString('base64');
+const packed = (content: unknown) => base64(gzipSync(JSON.stringify(content)));
+const bytesOf = (value: unknown) => bytesFromText(typeof value === 'string' ? value : JSON.stringify(value));
+const object = (kind: string, fields: object, annotations = {}) => ({
+  apiVersion: 'v1',
+  kind,
+  metadata: { name: 'a', annotations },
+  ...fields,
+});
+const configMap = (text: string) => object('ConfigMap', { data: { file: text } });
+const variable = (name: string, value: string) => ({ spec: { containers: [{ name: 'web', env: [{ name, value }] }] } });
+
+async function forAgent(key: string, value: unknown): Promise<string> {
+  const bytes = value instanceof Uint8Array ? value : bytesOf(value);
+  return Buffer.from(await new Concealer(registryPrefixes).value(bytesFromText(key), bytes, false)).toString();
+}
+
+function inReport(key: string, before: unknown, after: unknown): string {
+  return JSON.stringify(
+    describeChange({ key: bytesFromText(key), before: bytesOf(before), after: bytesOf(after) }, registryPrefixes),
+  );
+}
+
+describe('the judge of what is secret', () => {
+  const names =
+    `DB_PASS dbPass DB_PWD access_key dsn authorization ENCRYPTION_KEY SIGNING_KEY RAILS_MASTER_KEY STRIPE_KEY requirepass bindPW
+    client_key client-key-data tls.key hmac_key device_code auth`.split(/\s+/);
+
+  /** Each returns a key and its value with a name and its secret. */
+  const places: Record<string, (name: string, value: string) => readonly [string, unknown]> = {
+    key: (name, value) => [`/app/${name}`, value],
+    'key of a different program below /registry': (name, value) => [`/registry/myapp/${name}`, value],
+    field: (name, value) => ['/app/settings', { outer: { [name]: value } }],
+    variable: (name, value) => ['/registry/pods/shop/a', object('Pod', variable(name, value))],
+    'line of YAML': (name, value) => ['/registry/configmaps/shop/a', configMap(`port: 1\n${name}: ${value}\n`)],
+    'line of INI': (name, value) => ['/app/settings', `[main]\n${name} = ${value}\n`],
+    'line of redis.conf': (name, value) => ['/app/settings', `port 1\n${name} ${value}\n`],
+    option: (name, value) => ['/app/command', `run --${name.replace('.', '-')}=${value}`],
+    'JSON in a text': (name, value) => ['/registry/configmaps/shop/a', configMap(JSON.stringify({ name, value }))],
+  };
+
+  it('has the same names for agents and for reports, in keys, fields, variables and lines', async () => {
+    for (const [place, make] of Object.entries(places)) {
+      for (const name of names) {
+        const [key, value] = make(name, secret);
+        assert.doesNotMatch(await forAgent(key, value), /swordfish/, `${name} as ${place}`);
+        assert.doesNotMatch(
+          inReport(key, make(name, 'old')[1], value),
+          /swordfish/,
+          `${name} as ${place}, in a report`,
+        );
+      }
+      for (const name of ['topologyKey', 'PUBLIC_KEY', 'passCount', 'author']) {
+        assert.match(await forAgent(...make(name, secret)), /swordfish/, `${name} as ${place}`);
+      }
+    }
+  });
+
+  it('knows formats', async () => {
+    for (const text of [
+      `smtps://me@example.com:${secret}@host`,
+      `https://me:${secret}/${'a'.repeat(300)}@host`,
+      `me:${secret}@tcp(db:3306)/shop`,
+      `alice:$apr1$salt$${secret}`,
+      `$2b$10$${secret}${secret}`,
+      `Bearer ${secret}`,
+      `ghp_${secret.repeat(4)}`,
+    ]) {
+      assert.doesNotMatch(await forAgent('/app/a', { note: text }), /swordfish/, text);
+      assert.doesNotMatch(inReport('/app/a', { note: '' }, { note: text }), /swordfish/, text);
+    }
+    assert.doesNotMatch(inReport('/app/a', { kty: 'oct', k: 'old' }, { kty: 'oct', k: secret }), /swordfish/);
+  });
+
+  it('unpacks what is nested', async () => {
+    const pem = generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' });
+    for (const nested of [
+      base64(pem),
+      base64(JSON.stringify({ clientSecret: secret })),
+      packed(object('Secret', { data: { a: base64(secret) } })),
+      packed({ inner: packed(variable('DB_PASSWORD', secret)) }),
+    ]) {
+      for (const value of [{ content: nested }, configMap(`a: 1\nb: ${nested}\n`)]) {
+        assert.ok(!(await forAgent('/app/a', value)).includes(nested.slice(10, 30)), nested);
+      }
+    }
+    assert.ok((await forAgent('/app/a', { content: packed({ replicas: 3 }) })).includes(packed({ replicas: 3 })));
+  });
+
+  it('hides the copies of a secret, in its value and in the rest of the answer', async () => {
+    const pod = (value: string) =>
+      object('Pod', variable('DB_PASSWORD', value), { note: `login failed for ${value}`, copy: packed([value]) });
+    const concealer = new Concealer(registryPrefixes);
+    const shown = Buffer.from(
+      await concealer.value(bytesFromText('/registry/pods/shop/a'), bytesOf(pod(secret)), false),
+    ).toString();
+    assert.match(shown, /"copy": "\(hidden \w+\)",\s*"note": "login failed for \(hidden \w+\)"/);
+    assert.match(concealer.answer(`Event: '${secret}' was refused`), /^Event: '\(hidden \w+\)' was refused$/);
+    assert.doesNotMatch(inReport('/registry/pods/shop/a', pod('old'), pod(secret)), /swordfish/);
+  });
+
+  it('names no element of a decrypted list by its value', () => {
+    const [before, after] = ['old', secret].map(key => bytesOf({ consumers: [{ key, port: 1 }] }));
+    const value = { key: bytesFromText('/app/a'), before, after };
+    const { change } = describeDecryptedChange({ change: { what: 'bytes' } }, value, 20, registryPrefixes);
+    assert.match(JSON.stringify(change), /consumers\[0\]/);
+    assert.doesNotMatch(JSON.stringify(change), /swordfish|old/);
+  });
+
+  it('hides what looks random from agents', async () => {
+    for (const random of ['x7Kp2mQv9LbT4wZs8NcR1yHd', '9f86d081884c7d659a2feaa0c55ad015']) {
+      assert.match(await forAgent('/app/a', { hook: `https://example.com/${random}` }), /example\.(com\/)?\(hidden/);
+    }
+  });
+
+  it('gives a huge secret list one fingerprint', async () => {
+    const value = gzipSync(JSON.stringify({ password: Array(700_000).fill(1) }));
+    assert.ok((await forAgent('/app/a', value)).length < 100);
+  });
+
+  it('hides the credentials that Dex, Traefik and Patroni store', async () => {
+    const shown: string[] = [];
+    for (const program of ['dex', 'traefik', 'patroni']) {
+      const source = await openFileSource(join(repositoryRoot, `test/fixtures/programs/${program}.db.gz`));
+      const { keyValues } = await source.reader.range(prefixRange(new Uint8Array()));
+      await source.close();
+      for (const { key, value } of keyValues) {
+        const concealer = new Concealer(registryPrefixes);
+        shown.push(concealer.answer(`${keyText(key)} ${Buffer.from(await concealer.value(key, value, false))}`));
+      }
+    }
+    const all = shown.join('\n');
+    for (const field of ['email', 'hmac_key', 'device_code', 'secret', 'd']) {
+      assert.ok(all.includes(`"${field}": "(hidden`), field);
+    }
+    assert.doesNotMatch(all, /\$apr1\$|eyJ|a5qhyoh6h2tmsipnt7erqsu5l/);
+    assert.match(all, /routers\/shop\/rule Host.+\/service\/shop\/leader pg2.+postgres:\/\/127/s);
+  });
+
+  it('leaves ordinary objects readable, with their images, uids and digests', async () => {
+    const hidden = new Set<string>();
+    let leaves = 0;
+    const compare = (stored: JsonValue | undefined, shown: JsonValue | undefined, path: string): void => {
+      if (typeof stored === 'object' && stored !== null && typeof shown === 'object') {
+        for (const [name, field] of Object.entries(stored)) {
+          compare(field, (shown as Record<string, JsonValue>)[name], Array.isArray(stored) ? path : `${path}.${name}`);
+        }
+      } else if (++leaves && String(stored) !== String(shown)) {
+        hidden.add(path);
+      }
+    };
+    for (const { key, value } of storedKeys()) {
+      const { object: stored, kind } = decodeValue(key, value);
+      if (stored !== undefined && kind !== 'Secret') {
+        compare(
+          stored,
+          decodeValue(key, await new Concealer(registryPrefixes).value(key, value, false)).object,
+          kind ?? '',
+        );
+      }
+    }
+    assert.ok(leaves > 20_000);
+    assert.deepEqual(
+      [...hidden].filter(path => !/last-applied-configuration$|^ConfigMap\.binaryData/.test(path)),
+      [
+        'CertificateSigningRequest.spec.extra.authentication.kubernetes.io/credential-id',
+        'CSIDriver.spec.tokenRequests.audience',
+        'CSIDriver.spec.tokenRequests.expirationSeconds',
+        'RangeAllocation.data',
+      ],
+    );
+  });
+});
