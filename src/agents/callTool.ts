@@ -2,9 +2,10 @@
 
 import { randomBytes } from 'node:crypto';
 import { capabilities } from '../capabilities';
-import { type Capability, neededSource } from '../capabilities/capability';
+import { type Capability, completenessOf, neededSource } from '../capabilities/capability';
 import type { ClusterChange } from '../capabilities/clusterChange';
 import { inputWords } from '../capabilities/commandText';
+import { withGaps } from '../capabilities/completeness';
 import { Concealer } from '../capabilities/concealer';
 import type { AtRest } from '../capabilities/encryption/atRest/atRestValues';
 import { decrypting } from '../capabilities/encryption/atRest/decrypting';
@@ -123,14 +124,19 @@ async function run(
   const { id } = source.configuration;
   const atRest = await host.atRestOf(source);
   const conceal = new Concealer(source.etcdPrefixes);
-  const result = await capability.run(neededSource(capability.needs, source), input, {
-    atRest,
-    decrypt: decrypting({ atRest }, id, signal),
-    signal,
-    conceal,
-    openSource: id => host.open(allowed(id)),
-  });
-  const report = `${isCorruptedSnapshot(source) ? `${corruptionSentence()}\n` : ''}${conceal.answer(textOfReport(capability.report(result)))}`;
+  const completeness = completenessOf(capability, source, input);
+  const openSource = async (other: string) => {
+    const opened = await host.open(allowed(other));
+    return completeness?.uses(opened) ?? opened;
+  };
+  const context = { atRest, decrypt: decrypting({ atRest }, id, signal), signal, conceal, completeness, openSource };
+  const result = await capability
+    .run(neededSource(capability.needs, source), input, context)
+    .catch((error: unknown) => {
+      throw completeness?.explain(error) ?? error;
+    });
+  const gaps = completeness?.sentences ?? (isCorruptedSnapshot(source) ? [corruptionSentence()] : []);
+  const report = conceal.answer(textOfReport(withGaps(capability.report(result), gaps)));
   if (capability.effect !== 'changes' || !(result as ClusterChange).apply) {
     return [report, ''];
   }

@@ -5,9 +5,11 @@ import { count, flag, list, oneOf, optional, record, type Shape, text } from '..
 import type { ReadOptions } from '../core/inspection/inspect';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import type { ReportView } from '../report/reportView';
+import { Completeness, rangesOfInput } from './completeness';
 import { type Concealer } from './concealer';
 import type { AtRest } from './encryption/atRest/atRestValues';
 import type { ClusterSource, FileSource, Source } from './source';
+import { type SourceGap } from './sourceGaps';
 
 /** A snapshot as a file, which can be too corrupted to have keys. */
 export interface SnapshotFile {
@@ -31,6 +33,8 @@ export interface RunContext extends Pick<ReadOptions, 'signal' | 'decrypt'> {
   readonly progress?: (share: number) => void;
   /** Receives what a stream cannot say in its output, as a sentence. */
   readonly warn?: (sentence: string) => void;
+  /** Receives what the answer lacks. It already knows the gaps of the source. */
+  readonly completeness?: Completeness;
   /** Present if the reader of the result must not see secrets. Capabilities apply it through `keyContent.ts`. */
   readonly conceal?: Concealer;
   /** Encrypts what a change writes, and decrypts what it must read for that: see `openAtRest`. */
@@ -71,6 +75,8 @@ export interface Capability<Needs extends keyof Sources = keyof Sources, Input =
   report(result: Result): ReportView;
   /** Returns true if a pipeline should stop at this result. Without it, the level of the verdict decides. */
   fails?(result: Result): boolean;
+  /** The gaps of a source that cannot affect its answer. With any other, the command line ends with 1. */
+  readonly ignoredGaps?: readonly SourceGap[];
   readonly formats?: readonly DataFormat<Result>[];
   /** Output that is written while it is read, instead of a result, by the name of its format. */
   readonly streams?: Readonly<Record<string, Stream<Sources[Needs], Input>>>;
@@ -81,6 +87,16 @@ export interface Capability<Needs extends keyof Sources = keyof Sources, Input =
 /** Returns the options with which `core` reads a whole keyspace for a run. */
 export function readOptions({ progress, openSource: _, atRest: _atRest, ...options }: RunContext): ReadOptions {
   return { ...options, onProgress: ({ inspected, total }) => progress?.(inspected / Math.max(1, total)) };
+}
+
+/** Returns what collects the gaps of a run. A capability that reads no keys, or changes them, reports its gaps itself. */
+export function completenessOf(
+  { needs, effect, ignoredGaps }: Capability,
+  source: Source,
+  input: unknown,
+): Completeness | undefined {
+  const readsKeys = effect === 'reads' && (needs === 'keyspace' || needs === 'file');
+  return readsKeys ? new Completeness(source, rangesOfInput(input), ignoredGaps) : undefined;
 }
 
 /** Returns what a capability takes of a source. @throws EtcdscopeError `input.wrongSource`. */

@@ -18,9 +18,14 @@ export const atField = () =>
 export async function readerAt(
   reader: KeyspaceReader,
   at: string | undefined,
-  { signal }: RunContext,
+  { signal, completeness }: RunContext,
 ): Promise<KeyspaceReader> {
-  return at === undefined ? reader : readerAtRevision(reader, (await resolveRevision(reader, at, signal)).revision);
+  if (at === undefined) {
+    return reader;
+  }
+  const { revision } = await resolveRevision(reader, at, signal);
+  completeness?.readsAt(revision);
+  return readerAtRevision(reader, revision);
 }
 
 /** Returns a value as the reader of a result may see it: decrypted if possible, and without secrets if the front end hides them. */

@@ -3,9 +3,17 @@
 import { access, constants } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { type Command, Option } from 'commander';
-import { type Capability, type InputField, neededSource, type RunContext } from '../capabilities/capability';
+import {
+  type Capability,
+  completenessOf,
+  type InputField,
+  neededSource,
+  type RunContext,
+  type Sources,
+} from '../capabilities/capability';
 import type { ClusterChange } from '../capabilities/clusterChange';
 import { optionName } from '../capabilities/commandText';
+import { withGaps } from '../capabilities/completeness';
 import { corruptionSentence } from '../capabilities/sourceFacts';
 import { isCorruptedSnapshot } from '../capabilities/sourceGaps';
 import { bytesFromText } from '../core/base/bytes';
@@ -13,7 +21,7 @@ import { replacePrivateFile } from '../core/base/partialFiles';
 import { writeYaml } from '../core/kubernetes/render/writeYaml';
 import { notWrittenSentence } from '../report/notWrittenSentence';
 import type { Level } from '../report/verdict';
-import { jsonText } from '../report/writers/dataFormats';
+import { jsonLine, jsonText } from '../report/writers/dataFormats';
 import { htmlOfReport } from '../report/writers/reportHtml';
 import { junitOfReport } from '../report/writers/reportJunit';
 import { markdownOfReport } from '../report/writers/reportMarkdown';
@@ -161,7 +169,8 @@ async function run(
   await session.cleanUp();
   const opened = await (files.length > 0 ? sources.files(files) : sources.main(capability.effect !== 'changes'));
   const source = neededSource(capability.needs, opened);
-  if (isCorruptedSnapshot(opened)) {
+  const completeness = completenessOf(capability, opened, input);
+  if (!completeness && isCorruptedSnapshot(opened)) {
     terminal.warn(corruptionSentence());
   }
   if (capability.effect === 'changes' && opened.store) {
@@ -172,13 +181,36 @@ async function run(
     signal,
     progress: share => terminal.progress(capability.title, share),
     warn: terminal.warn,
+    completeness,
     askNewPassword: user => newPassword(terminal, user),
-    openSource: name =>
-      sources.named(
-        [Object.values(values).find(value => Array.isArray(value) && value[0] === name) ?? name].flat() as string[],
-      ),
+    openSource: async name => {
+      const names = Object.values(values).find(value => Array.isArray(value) && value[0] === name) ?? name;
+      const other = await sources.named([names].flat() as string[]);
+      return completeness?.uses(other) ?? other;
+    },
     ...(await session.encryptionOf(opened, capability.effect)),
   };
+  const code = await answer(capability, source, input, context, invocation).catch((error: unknown) => {
+    throw completeness?.explain(error) ?? error;
+  });
+  const gaps = completeness?.sentences ?? [];
+  // A table in the terminal has shown them already.
+  if (options.output !== 'table' || options.out !== undefined) {
+    gaps.forEach(terminal.warn);
+  }
+  return gaps.length > 0 && code === exitCodes.good ? exitCodes.failed : code;
+}
+
+/** Runs a capability, and prints its answer. Returns the exit code. */
+async function answer(
+  capability: Capability,
+  source: Sources[keyof Sources],
+  input: unknown,
+  context: RunContext,
+  invocation: Invocation,
+): Promise<number> {
+  const { options, session } = invocation;
+  const { terminal } = session;
   const { output = '' } = options;
   const stream = capability.streams?.[output];
   if (stream) {
@@ -189,11 +221,16 @@ async function run(
   if (capability.effect === 'changes') {
     return applyChange(capability, result as ClusterChange, context, { ...options, output }, session);
   }
-  const report = capability.report(result);
+  const gaps = context.completeness?.sentences ?? [];
+  const report = withGaps(capability.report(result), gaps);
   const isFailure = (level: Level) => level === 'bad' || (level === 'warning' && options.failOn === 'warning');
-  const isFailed = capability.fails?.(result) ?? isFailure(report.verdict.level);
-  const data = (ending: string) =>
-    capability.formats?.find(format => format.ending === ending)?.write(result) ?? jsonText(report);
+  const isFailed = gaps.length > 0 || (capability.fails?.(result) ?? isFailure(report.verdict.level));
+  const data = (ending: string) => {
+    const text = capability.formats?.find(format => format.ending === ending)?.write(result) ?? jsonText(report);
+    return ending === 'json' && gaps.length > 0
+      ? text.replace(/^\{(?=\s*")/, () => `{\n  "incomplete": ${jsonLine(gaps).trim()},`)
+      : text;
+  };
   const writers: Readonly<Record<string, () => string>> = {
     table: () => textOfReport(report, options.out === undefined ? terminal.text : {}),
     yaml: () => writeYaml(JSON.parse(data('json'))),

@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../../core/base/errors';
 import type { ShapeType } from '../../core/base/shape';
 import { type ExportFormat, exportKeys } from '../../core/inspection/exportKeys';
+import { type InspectionProgress } from '../../core/inspection/inspect';
 import { countKeys, currentRevision } from '../../core/keyspace/countKeys';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { readPast } from '../../core/keyspace/readKey';
@@ -14,7 +15,7 @@ import { knownRegistries, namespaceKeys } from '../knownRegistries';
 import { deletionTime } from '../recovery/logActivity/deletionRequest';
 import type { Source } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
-import { headerOf, omissionLines } from './manifestHeader';
+import { headerOf, lossLines, omissionLines } from './manifestHeader';
 import { collectManifests, type ReadObjects } from './manifestSource';
 
 const prefixField = () => argument(field.key(l10n.t('Only keys with this prefix.')));
@@ -24,24 +25,33 @@ type KeysInput = ShapeType<typeof keysInput>;
 function streamOf(format: ExportFormat) {
   return async function* ({ reader }: Source, input: KeysInput, context: RunContext) {
     const options = readOptions(context);
-    let [withoutValue, omitted] = [0, 0];
+    let last: Unexported = { withoutValue: 0 };
+    let omitted = 0;
     yield* exportKeys(await readerAt(reader, input.at, context), format, {
       ...options,
       prefixes: [prefixFromInput(input.prefix ?? '')],
       onOmitted: () => omitted++,
       onProgress: progress => {
-        withoutValue = progress.withoutValue;
+        last = progress;
         options.onProgress?.(progress);
       },
     });
-    for (const sentence of unexportedSentences(withoutValue, omitted)) {
-      context.warn?.(sentence);
-    }
+    context.completeness?.omit(...unexportedSentences(last, omitted));
   };
 }
 
-export function unexportedSentences(withoutValue: number, omitted: number): readonly string[] {
+type Unexported = Pick<InspectionProgress, 'withoutValue' | 'hasMoved'>;
+
+/** Returns what an export lacks. */
+export function unexportedSentences({ withoutValue, hasMoved }: Unexported, omitted: number): readonly string[] {
   return [
+    ...(hasMoved
+      ? [
+          l10n.t(
+            'This export is not of one revision, because the cluster was compacted in the meantime. Keys that were renamed can be missing. Export again.',
+          ),
+        ]
+      : []),
     ...(withoutValue > 0
       ? [l10n.t('Not exported, because no file has their values: {0}.', keysText(withoutValue))]
       : []),
@@ -116,13 +126,14 @@ async function readManifests(source: Source, input: ManifestsInput, context: Run
   const stored =
     target.key && (await readPast(reader, target.key, { revision: await currentRevision(reader, context) }));
   if (typeof stored === 'object' && deletionTime(stored.key, stored.value) !== undefined) {
-    context.warn?.(
+    context.completeness?.omit(
       l10n.t(
         'At this revision, the namespace is already being deleted, so objects can be missing. Choose an earlier one.',
       ),
     );
   }
   const objects = await collectManifests(reader, [target], context);
+  context.completeness?.omit(...lossLines(objects.list.omitted));
   return { ...objects, source: sourceFacts(source, await currentRevision(reader, context)) };
 }
 
@@ -169,7 +180,13 @@ export const manifestsCapability: Capability<'keyspace', ManifestsInput, Manifes
       if (list.secrets > 0 && !hasSecrets) {
         context.warn?.(l10n.t('Not included: Secrets ({0}).', numberText(list.secrets)));
       }
-      yield headerOf(list, { connection: source.name, revision: source.revision, hasSecrets, withoutValue });
+      yield headerOf(list, {
+        connection: source.name,
+        revision: source.revision,
+        hasSecrets,
+        withoutValue,
+        gaps: context.completeness?.sentences,
+      });
       yield list.text({ withoutSecrets: !hasSecrets });
     },
   },

@@ -13,18 +13,20 @@ export interface ManifestOrigin {
   readonly hasSecrets: boolean;
   /** Keys whose values can no longer be read, to be made by hand. */
   readonly withoutValue: readonly Uint8Array[];
+  /** Why objects can be missing. */
+  readonly gaps?: readonly string[] | undefined;
 }
 
 /** Returns the comments at the start of the file: where the objects come from, what is missing, and how to apply them. */
 export function headerOf(
   list: ManifestList,
-  { connection, revision, hasSecrets, withoutValue }: ManifestOrigin,
+  { connection, revision, hasSecrets, withoutValue, gaps = [] }: ManifestOrigin,
 ): string {
   const source = revision === undefined ? connection : atRevision(connection, revision);
   const count = hasSecrets ? list.count : list.count - list.secrets;
   const lines = [
     count === 1 ? l10n.t('1 object from {0}', source) : l10n.t('{0} objects from {1}', numberText(count), source),
-    ...omissionLines(list.omitted),
+    ...new Set([...gaps, ...omissionLines(list.omitted)]),
     ...withoutValue.map(key => `  ${keyText(key)}`),
     ...(hasSecrets || list.secrets === 0 ? [] : [l10n.t('Not included: Secrets ({0}).', numberText(list.secrets))]),
     ...(list.namespaces.length > 0
@@ -50,6 +52,11 @@ function namesOf(names: readonly string[]): string {
 /** Returns a sentence for each reason why values were left out. */
 export function omissionLines(omitted: ReadonlyMap<OmissionReason, number>): readonly string[] {
   return [...omitted].map(([reason, count]) => omissionTexts()[reason](numberText(count)));
+}
+
+/** Like {@link omissionLines}, for the objects that would be needed, but could not be exported. */
+export function lossLines(omitted: ReadonlyMap<OmissionReason, number>): readonly string[] {
+  return omissionLines(new Map([...omitted].filter(([reason]) => !['made', 'finished', 'noObject'].includes(reason))));
 }
 
 function omissionTexts(): Readonly<Record<OmissionReason, (count: string) => string>> {

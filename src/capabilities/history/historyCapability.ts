@@ -50,6 +50,8 @@ export const historyCapability: Capability<'keyspace', ShapeType<typeof input>, 
   description: l10n.t('Lists who changed a key, when, and from what to what.'),
   needs: 'keyspace',
   effect: 'reads',
+  // The answer is about the writes of a span, which it names.
+  ignoredGaps: ['startsLate'],
   input,
   run: async (source, input, context) => {
     const { signal = new AbortController().signal, decrypt } = context;

@@ -59,7 +59,7 @@ async function writeFiles(
   const folders = new Folders(folder);
   let files = 0;
   const pages = readPages(reader, { ...options, takesAnyOrder: false });
-  for await (const { keyValues, walked, total, withoutValue } of pages) {
+  for await (const { keyValues, walked, total, withoutValue, moves } of pages) {
     for (const keyValue of keyValues) {
       const { key, value } = keyValue;
       const plaintext = isEncryptedAtRest(value) ? ((await decrypt?.(keyValue)) ?? value) : value;
@@ -78,7 +78,7 @@ async function writeFiles(
       });
       files++;
     }
-    onProgress?.({ inspected: walked, total, withoutValue });
+    onProgress?.({ inspected: walked, total, withoutValue, hasMoved: moves > 0 });
   }
   return files;
 }

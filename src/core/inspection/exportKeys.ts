@@ -33,7 +33,7 @@ export async function* exportKeys(
     yield bytesFromText(scriptHeader);
   }
   const pages = readPages(reader, { ...options, takesAnyOrder: false });
-  for await (const { keyValues, walked, total, withoutValue } of pages) {
+  for await (const { keyValues, walked, total, withoutValue, moves } of pages) {
     const texts: string[] = [];
     for (const keyValue of keyValues) {
       if (format === 'script' && keyValue.key.includes(0)) {
@@ -48,7 +48,7 @@ export async function* exportKeys(
     if (texts.length > 0) {
       yield bytesFromText(texts.join(''));
     }
-    onProgress?.({ inspected: walked, total, withoutValue });
+    onProgress?.({ inspected: walked, total, withoutValue, hasMoved: moves > 0 });
   }
 }
 

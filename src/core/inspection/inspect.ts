@@ -22,6 +22,8 @@ export interface InspectionProgress {
   readonly total: number;
   /** The number of keys that were left out, because no file has their values: a write-ahead log can lack those from before it. */
   readonly withoutValue: number;
+  /** Set by exports: true if the revision was compacted during the read, so that later keys are from a newer one. */
+  readonly hasMoved?: boolean;
 }
 
 export interface ReadOptions extends CallOptions {

@@ -28,6 +28,9 @@ function missingKeySentence({ facts }: EtcdscopeError): string {
     return `${l10n.t('There are no Kubernetes objects to export here.')} ${facts.omitted}`.trim();
   }
   const key = shortened(String(facts.key ?? ''));
+  if (facts.gaps !== undefined) {
+    return `${l10n.t("'{0}' was not found.", key)} ${facts.gaps}`;
+  }
   return facts.isUncertain
     ? l10n.t("'{0}' is not in this file, which lacks some keys.", key)
     : l10n.t("'{0}' does not exist.", key);

@@ -1,11 +1,13 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { RunContext } from '../../capabilities/capability';
+import { Completeness } from '../../capabilities/completeness';
 import { decrypting } from '../../capabilities/encryption/atRest/decrypting';
 import { errorAbout } from '../../capabilities/errorAbout';
-import { collectManifests, headerOf, omissionLines, type ReadObjects } from '../../capabilities/export';
+import { collectManifests, headerOf, lossLines, omissionLines, type ReadObjects } from '../../capabilities/export';
 import { knownRegistries } from '../../capabilities/knownRegistries';
 import { emptyBytes } from '../../core/base/bytes';
+import { prefixRange } from '../../core/base/keyValue';
 import type { ManifestList } from '../../core/kubernetes';
 import { lastSegment } from '../../report/keyInput';
 import { numberText, shortened } from '../../report/messageText';
@@ -92,14 +94,21 @@ async function save(
     return;
   }
   const connection = services.connections.find(target.connectionId);
+  const ranges = [isPrefixTarget(target) ? prefixRange(target.prefix) : prefixRange(emptyBytes)];
+  const gaps = connection?.source ? new Completeness(connection.source, ranges).sentences : [];
   const header = headerOf(list, {
     connection: connection?.configuration.name ?? target.connectionId,
     revision: connection?.browsedRevision,
     hasSecrets: secrets === 'included',
     withoutValue,
+    gaps,
   });
   const bytes = Buffer.from(header + list.text({ withoutSecrets: secrets === 'leftOut' }));
   await writeChosenFile(uri, bytes);
+  const missing = [...gaps, ...lossLines(list.omitted)];
+  if (missing.length > 0) {
+    void showWarningMessage(missing.join(' '));
+  }
   // Unlike an extension, VS Code itself can open a file of more than 50 MB.
   await vscode.commands.executeCommand('vscode.open', uri, { preview: true });
 }

@@ -1,12 +1,15 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { Completeness } from '../../capabilities/completeness';
 import { decrypting } from '../../capabilities/encryption/atRest/decrypting';
 import { errorAbout } from '../../capabilities/errorAbout';
 import { unexportedSentences } from '../../capabilities/export';
 import { emptyBytes } from '../../core/base/bytes';
+import { prefixRange } from '../../core/base/keyValue';
 import { replacePrivateFile } from '../../core/base/partialFiles';
 import { exportFolder } from '../../core/inspection/exportFolder';
 import { type ExportFormat, type ExportOptions, exportKeys as read } from '../../core/inspection/exportKeys';
+import { type InspectionProgress } from '../../core/inspection/inspect';
 import { keyText } from '../../core/keyspace/keyText';
 import { lastSegment } from '../../report/keyInput';
 import { keysText, numberText, shortened } from '../../report/messageText';
@@ -17,6 +20,7 @@ import {
   showErrorMessage,
   showInformationMessage,
   showQuickPick,
+  showWarningMessage,
   withCancellableProgress,
 } from '../shared/dialogs/dialogs';
 import { askForFile } from '../shared/dialogs/saveText';
@@ -74,33 +78,35 @@ export async function exportKeys(services: Services, row: unknown, selected: unk
     const shown = await shownSource(connections, connectionId);
     const { reader, prefixes } = readerOfRows(shown.reader, rows);
     let omitted = 0;
-    const { inspected, withoutValue } = await withCancellableProgress(
-      l10n.t('Exporting keys'),
-      undefined,
-      async (report, signal) => {
-        let result = { inspected: 0, withoutValue: 0 };
-        const options: ExportOptions = {
-          prefixes,
-          signal,
-          decrypt: decrypting(services, connectionId, signal),
-          onOmitted: () => omitted++,
-          onProgress: progress => {
-            result = progress;
-            report({ share: progress.inspected / Math.max(1, progress.total) });
-          },
-        };
-        await (format === undefined
-          ? exportFolder(reader, uri.fsPath, options)
-          : replacePrivateFile(uri.fsPath, read(reader, format, options)));
-        return result;
-      },
-    );
-    const count = inspected - withoutValue - omitted;
+    const last = await withCancellableProgress(l10n.t('Exporting keys'), undefined, async (report, signal) => {
+      let result: InspectionProgress = { inspected: 0, total: 0, withoutValue: 0 };
+      const options: ExportOptions = {
+        prefixes,
+        signal,
+        decrypt: decrypting(services, connectionId, signal),
+        onOmitted: () => omitted++,
+        onProgress: progress => {
+          result = progress;
+          report({ share: progress.inspected / Math.max(1, progress.total) });
+        },
+      };
+      await (format === undefined
+        ? exportFolder(reader, uri.fsPath, options)
+        : replacePrivateFile(uri.fsPath, read(reader, format, options)));
+      return result;
+    });
+    const count = last.inspected - last.withoutValue - omitted;
     log.info(`Exported ${count} keys of ${connectionId} as ${format ?? 'folder'}`);
     const [open, command] =
       format === undefined ? [l10n.t('Open Folder'), 'revealFileInOS'] : [l10n.t('Open File'), 'vscode.open'];
-    const sentences = [l10n.t('Exported {0}.', keysText(count)), ...unexportedSentences(withoutValue, omitted)];
-    if ((await showInformationMessage(sentences.join(' '), open)) === open) {
+    const completeness = new Completeness(
+      shown,
+      rows.map(each => ('key' in each ? { key: each.key } : prefixRange(each.prefix))),
+    );
+    completeness.omit(...unexportedSentences(last, omitted));
+    const gaps = completeness.sentences;
+    const show = gaps.length > 0 ? showWarningMessage : showInformationMessage;
+    if ((await show([l10n.t('Exported {0}.', keysText(count)), ...gaps].join(' '), open)) === open) {
       await vscode.commands.executeCommand(command, uri);
     }
   } catch (error) {

@@ -50,6 +50,8 @@ export const blameCapability: Capability<'keyspace', ShapeType<typeof input>, Bl
   description: l10n.t('Lists who set each field of an object, when, and what it was before.'),
   needs: 'keyspace',
   effect: 'reads',
+  // The answer is about the writes of a span, which it names.
+  ignoredGaps: ['startsLate'],
   input,
   // Blame hides secret values from every reader, so it does not need `conceal`.
   run: async (source, input, { signal, decrypt, openSource }) => {

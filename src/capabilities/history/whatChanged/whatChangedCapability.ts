@@ -41,6 +41,8 @@ export const whatChangedCapability: Capability<'keyspace', StoryInput, Story> = 
   ),
   needs: 'keyspace',
   effect: 'reads',
+  // The answer is about the writes of a span, which it names.
+  ignoredGaps: ['startsLate'],
   input,
   run: async (source, { from, prefix = '', limit = 10, ...asked }, { signal, progress, conceal, openSource }) => {
     const earlier = from === undefined ? undefined : await openSource?.(from);

@@ -1,8 +1,10 @@
 import * as l10n from '@vscode/l10n';
-import type { Capability, Sources } from '../../../capabilities/capability';
+import { type Capability, completenessOf, type Sources } from '../../../capabilities/capability';
+import { withGaps } from '../../../capabilities/completeness';
 import { decrypting } from '../../../capabilities/encryption/atRest/decrypting';
 import type { SavedSubject } from '../../../capabilities/health/overview/savedResults';
 import { currentStore, type Source } from '../../../capabilities/source';
+import { RecentMap } from '../../../core/base/collections';
 import { isCluster } from '../../../report/connectionConfiguration';
 import { shownSource } from '../connections/connectedSource';
 import type { Connection } from '../connections/connection';
@@ -11,6 +13,9 @@ import { chooseConnection } from '../dialogs/chooseConnection';
 import { withCancellableProgress } from '../dialogs/dialogs';
 import type { Services } from '../services';
 import type { ReportKind } from './reportTabs';
+
+/** More connections than anyone has open. */
+const maxTabs = 1000;
 
 /** What a tab needs besides its capability. */
 interface CapabilityTab<T> extends Pick<ReportKind<T>, 'icon' | 'tabTitle' | 'act'> {
@@ -30,20 +35,26 @@ export function capabilityReport<T>(
 ): ReportKind<T> {
   const { title, needs, formats } = capability;
   const clusters = { applies: isCluster, none: l10n.t('There is no connection to a cluster. Add one first.') };
+  /** What each result lacks. A result that a button of the tab replaces keeps the gaps of its connection. */
+  const gaps = new RecentMap<string, readonly string[]>(maxTabs);
+  const reportOf = (connectionId: string, content: T) =>
+    withGaps(capability.report(content), gaps.get(connectionId) ?? []);
   return {
     ...tab,
     title,
-    view: ({ content, takenAt }) => ({ ...capability.report(content), takenAt }),
+    view: ({ connectionId, content, takenAt }) => ({ ...reportOf(connectionId, content), takenAt }),
     exported: { title: l10n.t('Export the Report'), suffix: 'report', formats, ...exported },
     run: async target => {
       const connection = await chooseConnection(services, target, { title, ...(needs === 'cluster' && clusters) });
-      const content = connection && (await inspect(await inspectedKeyspace(services, connection)));
-      if (!connection || content === undefined) {
+      const source = connection && (await inspectedKeyspace(services, connection));
+      const content = source && (await inspect(source));
+      if (!connection || !source || content === undefined) {
         return undefined;
       }
       const { configuration, browsedRevision } = connection;
+      gaps.set(configuration.id, completenessOf(capability, source, {})?.sentences ?? []);
       if (savedAs && browsedRevision === undefined) {
-        (await services.clusterStatus()).keep(configuration, savedAs, capability.report(content).verdict);
+        (await services.clusterStatus()).keep(configuration, savedAs, reportOf(configuration.id, content).verdict);
       }
       return { configuration, content };
     },

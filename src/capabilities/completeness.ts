@@ -1,0 +1,105 @@
+/** What an answer lacks. A front end asks this after each run, so that no capability can forget the gaps of its source. */
+import * as l10n from '@vscode/l10n';
+import { EtcdscopeError, hasCode } from '../core/base/errors';
+import { isRecord } from '../core/base/isRecord';
+import { type KeyRange, prefixRange } from '../core/base/keyValue';
+import { isReadable } from '../core/keyspace/readableKeyspace';
+import { gapText } from '../report/foundObjects';
+import { keyFromInput, prefixFromInput } from '../report/keyInput';
+import type { ReportView } from '../report/reportView';
+import { unconfirmed } from '../report/verdict';
+import type { Source } from './source';
+import { corruptionSentence } from './sourceFacts';
+import { type SourceGap, sourceGaps } from './sourceGaps';
+
+/** Collects why one answer can be incomplete or wrong. */
+export class Completeness {
+  private readonly omissions = new Set<string>();
+  private readonly sources: Source[] = [];
+  private revision: bigint | undefined;
+
+  /**
+   * @param ranges The keys that the answer is about. Permissions for other keys do not matter.
+   * @param ignored The gaps that cannot affect it.
+   */
+  constructor(
+    source: Source,
+    private readonly ranges: readonly KeyRange[] = [prefixRange(new Uint8Array())],
+    private readonly ignored: readonly SourceGap[] = [],
+  ) {
+    this.sources.push(source);
+  }
+
+  /** Adds a second source of the answer, and returns it. */
+  uses(source: Source): Source {
+    this.sources.push(source);
+    return source;
+  }
+
+  /** Notes that the keys are read at an earlier revision, at which a write-ahead log can lack more of them. */
+  readsAt(revision: bigint): void {
+    this.revision = revision;
+  }
+
+  /** Adds something that the capability itself has left out. */
+  omit(...sentences: readonly string[]): void {
+    for (const sentence of sentences) {
+      this.omissions.add(sentence);
+    }
+  }
+
+  /** The reasons, as sentences; empty if the answer is complete. Read this after the run: only a read shows missing permissions. */
+  get sentences(): readonly string[] {
+    const gaps = this.sources.flatMap((source, index) => {
+      const parts = source.readable?.knownParts ?? [];
+      const affects = (gap: SourceGap) =>
+        !this.ignored.includes(gap) && (gap !== 'permissions' || !this.ranges.every(range => isReadable(range, parts)));
+      return sourceGaps(source, index === 0 ? this.revision : undefined).filter(affects);
+    });
+    return [...new Set([...gaps.map(gapSentence), ...this.omissions])];
+  }
+
+  /** Returns the error to report for a failed run. A key that an incomplete source lacks can exist nevertheless. */
+  explain(error: unknown): unknown {
+    return hasCode(error, 'key.notFound') && this.sentences.length > 0
+      ? new EtcdscopeError('key.notFound', { ...error.facts, isUncertain: true, gaps: this.sentences.join(' ') })
+      : error;
+  }
+}
+
+/** Returns the keys that an input is about, by its field `key` or `prefix`; all keys without these. */
+export function rangesOfInput(input: unknown): readonly KeyRange[] {
+  const { key, prefix } = isRecord(input) ? input : {};
+  return [
+    typeof key === 'string' && prefix === undefined
+      ? { key: keyFromInput(key) }
+      : prefixRange(prefixFromInput(typeof prefix === 'string' ? prefix : '')),
+  ];
+}
+
+/** Returns a report that names what it lacks, and is not good if it lacks anything. */
+export function withGaps(report: ReportView, sentences: readonly string[]): ReportView {
+  const said = JSON.stringify([report.notice, report.verdict]);
+  const unsaid = sentences.filter(sentence => !said.includes(JSON.stringify(sentence).slice(1, -1)));
+  const notice = [
+    ...(report.notice ?? []),
+    ...unsaid.map((sentence, index) => (report.notice || index > 0 ? ` ${sentence}` : sentence)),
+  ];
+  return sentences.length === 0
+    ? report
+    : { ...report, verdict: unconfirmed(report.verdict), ...(notice.length > 0 && { notice }) };
+}
+
+function gapSentence(gap: SourceGap): string {
+  switch (gap) {
+    case 'permissions':
+      return gapText(gap);
+    case 'unreadablePages':
+    case 'startsLate':
+      return gapText('file');
+    case 'endsEarly':
+      return l10n.t('Writes can be missing: a file of this write-ahead log is corrupted.');
+    default:
+      return corruptionSentence();
+  }
+}
