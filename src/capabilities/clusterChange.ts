@@ -32,11 +32,21 @@ export interface ClusterChange<Outcome extends ChangeOutcome = ChangeOutcome> ex
   readonly keys?: readonly KeyRange[];
   /** Parts of the change that can be chosen instead. */
   readonly alternatives?: readonly ClusterChange<Outcome>[];
+  readonly override?: ChangeOverride<Outcome> | undefined;
   /**
    * Checks the conditions again, and writes. Absent if there is nothing to do. After `context.signal` aborts, it finishes the current step,
    * and the outcome reports how much was done.
    */
   readonly apply?: (context: RunContext) => Promise<Outcome>;
+}
+
+/** A larger change that the user can ask for, which includes what was omitted for safety. It has its own question. */
+export interface ChangeOverride<Outcome extends ChangeOutcome = ChangeOutcome> {
+  /** The button in VS Code. */
+  readonly label: string;
+  /** The sentence that names the option of the command line. */
+  readonly advice: string;
+  plan(): Promise<ClusterChange<Outcome>>;
 }
 
 export interface ChangeOutcome {
@@ -93,11 +103,14 @@ export function refusedChange(...reasons: Lines): ClusterChange<never> {
 }
 
 /** The `report` of every capability whose effect is `changes`. */
-export function changeReport(title: string, { question, consequences, isRefused }: ClusterChange): ReportView {
+export function changeReport(
+  title: string,
+  { question, consequences, isRefused, override }: ClusterChange,
+): ReportView {
   return {
     title,
     facts: [],
-    verdict: { level: isRefused ? 'bad' : 'information', sentence: question, detail: '' },
+    verdict: { level: isRefused ? 'bad' : 'information', sentence: question, detail: override?.advice ?? '' },
     sections: consequences,
     actions: [],
   };

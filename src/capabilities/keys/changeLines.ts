@@ -6,7 +6,8 @@ import { type EtcdPrefixes, registryOfKey } from '../../core/kubernetes/registry
 import { changeWords } from '../../report/changeWords';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { quoted } from '../../report/keyInput';
-import { numberText, shortened } from '../../report/messageText';
+import { nameText, numberText, shortened, textLanguage } from '../../report/messageText';
+import { quantityText } from '../../report/quantityText';
 import type { QuestionParts } from '../clusterChange';
 
 /** Returns the line of a question that names the cluster. */
@@ -47,13 +48,28 @@ export function deleteLabel(count: number): string {
   return count === 1 ? l10n.t('Delete 1 Key') : l10n.t('Delete {0} Keys', numberText(count));
 }
 
-/** Returns the line of a question that says what a write changes. Like a row of the history, it shows no values of Secrets. */
-export function changeLine(described: DescribedChange): string | undefined {
-  const { change } = described;
-  if (change.what === 'text') {
+/**
+ * Returns the line of a question that says what a write changes. Like a row of the history, it shows no values of Secrets.
+ * @param sizes Of the current value, if the key exists, and of the new one, in bytes.
+ */
+export function changeLine(described: DescribedChange, [before, after]: readonly [number | undefined, number]): string {
+  const { change, kind } = described;
+  const bytesText = (bytes: number) => quantityText(bytes, 'bytes', textLanguage);
+  if (before === undefined && change.what === 'text') {
     return l10n.t('The value will be: {0}', change.after);
   }
-  return change.what === 'fields' ? l10n.t('What changes: {0}', changeWords(described)) : undefined;
+  if (before === undefined) {
+    return kind === undefined
+      ? l10n.t('The value will have {0}.', bytesText(after))
+      : l10n.t('The value will be an object of the kind {0}, with {1}.', nameText(kind), bytesText(after));
+  }
+  return change.what === 'text' || change.what === 'fields'
+    ? l10n.t('What changes: {0}', changeWords(described))
+    : l10n.t(
+        'The value will have {0} instead of {1}. It is not shown, because it is long, not text, or can be secret.',
+        bytesText(after),
+        bytesText(before),
+      );
 }
 
 /** Returns the sentence for a write that is refused because it cannot be encrypted. */

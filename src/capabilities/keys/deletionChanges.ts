@@ -3,7 +3,7 @@ import { EtcdscopeError, throwIfAborted } from '../../core/base/errors';
 import { type KeyValue, prefixRange } from '../../core/base/keyValue';
 import { checkSample, deleteSampled, type KeySample, sampleKeys } from '../../core/keyspace/countKeys';
 import { keyText } from '../../core/keyspace/keyText';
-import { type EtcdPrefixes, registryPrefixes } from '../../core/kubernetes/registryPath';
+import { registryPrefixes } from '../../core/kubernetes/registryPath';
 import { applyChanges } from '../../core/writes/applyChanges';
 import { journaled } from '../../core/writes/changeJournal';
 import { holdsWatchedObjects } from '../../core/writes/distinctRevisions';
@@ -20,22 +20,25 @@ import { singleOutcome, writeOf } from './applyPlan';
 import { type ChangedCluster, undoLine, withReason } from './changedCluster';
 import { connectionLine, deletedList, deleteLabel, kubernetesLine, maxListedKeys } from './changeLines';
 import { outcomeSentences } from './outcomeSentences';
+import { lockLine } from './runningProcesses';
 import type { UndoableWrite } from './undoableWrite';
 
 /** The maximum number of keys to delete one by one. Each needs about 300 bytes of memory. */
 const maxObjects = 500_000;
+/** The number of keys of a prefix among which holders of locks are found. */
+const maxLockKeys = 5000;
 
 /**
  * Returns the question before one key is deleted.
  * @param isAskedAgain True if the key was changed since the last question.
  */
-export function keyDeletionQuestion(
-  configuration: ConnectionConfiguration,
-  { key, modRevision, lease }: KeyValue,
+export async function keyDeletionQuestion(
+  { configuration, store, etcdPrefixes }: ChangedCluster,
+  current: KeyValue,
   undo: string,
-  etcdPrefixes: EtcdPrefixes,
   isAskedAgain = false,
-): ChangeQuestion {
+): Promise<ChangeQuestion> {
+  const { key, modRevision, lease } = current;
   const revision = numberText(modRevision);
   return questionOf(configuration, {
     question: l10n.t('Delete the key {0}?', quoted(key)),
@@ -46,6 +49,7 @@ export function keyDeletionQuestion(
         ? l10n.t('It was changed at revision {0} in the meantime. Nothing has been deleted yet.', revision)
         : l10n.t('Last changed at revision {0}.', revision),
       lease !== 0n && l10n.t('It has a lease and is deleted automatically when the lease expires.'),
+      await lockLine(store, [current]),
       kubernetesLine(key, etcdPrefixes),
       undo,
     ],
@@ -54,16 +58,14 @@ export function keyDeletionQuestion(
 }
 
 /** Returns the deletion of a key. Its `apply` throws `key.conflict` if the key is no longer in this state. */
-export function keyDeletion(cluster: ChangedCluster, current: KeyValue, isAskedAgain = false): ClusterChange {
+export async function keyDeletion(
+  cluster: ChangedCluster,
+  current: KeyValue,
+  isAskedAgain = false,
+): Promise<ClusterChange> {
   const { key, modRevision: expectedModRevision, value: expectedValue } = current;
   return {
-    ...keyDeletionQuestion(
-      cluster.configuration,
-      current,
-      undoLine(cluster, 'memory'),
-      cluster.etcdPrefixes,
-      isAskedAgain,
-    ),
+    ...(await keyDeletionQuestion(cluster, current, undoLine(cluster, 'memory'), isAskedAgain)),
     apply: async () => {
       const { revision } = await cluster.store.delete(key, { expectedModRevision, expectedValue });
       return singleOutcome(
@@ -90,12 +92,18 @@ export async function prefixDeletion(cluster: ChangedCluster, prefix: Uint8Array
     );
   }
   const kubernetes = [prefix, ...keys].map(key => kubernetesLine(key, cluster.etcdPrefixes)).find(Boolean);
+  const { keyValues: first } = await store.range({ ...prefixRange(prefix), keysOnly: true, limit: maxLockKeys });
   const task = l10n.t('Deleting {0}…', keysText(count));
   return {
     ...questionOf(configuration, {
       question: l10n.t('Delete {0}?', selectionText(prefix, count, configuration)),
       confirmLabel: deleteLabel(count),
-      lines: [connectionLine(configuration), kubernetes, undoLine(cluster, 'history', kubernetes !== undefined)],
+      lines: [
+        connectionLine(configuration),
+        await lockLine(store, first),
+        kubernetes,
+        undoLine(cluster, 'history', kubernetes !== undefined),
+      ],
       list: deletedList(keys, count),
       extent: { existingKeys: count, deletedPrefix: prefix },
     }),

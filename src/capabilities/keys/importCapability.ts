@@ -11,8 +11,12 @@ import { argument, type Capability, field, inputOf, required } from '../capabili
 import { type ClusterChange, changeReport } from '../clusterChange';
 import { writableCluster } from './changedCluster';
 import { keyWrites, maxWrittenBytes, type WritingTexts } from './keyWrites';
+import { overwriteLeasedField } from './runningProcesses';
 
-const input = inputOf({ file: required(argument(field.file(l10n.t('A file of Export, in the format JSON Lines.')))) });
+const input = inputOf({
+  file: required(argument(field.file(l10n.t('A file of Export, in the format JSON Lines.')))),
+  overwriteLeased: overwriteLeasedField(),
+});
 
 export const importCapability: Capability<'cluster', ShapeType<typeof input>, ClusterChange> = {
   title: l10n.t('Import Keys'),
@@ -20,9 +24,12 @@ export const importCapability: Capability<'cluster', ShapeType<typeof input>, Cl
   needs: 'cluster',
   effect: 'changes',
   input,
-  run: async (source, { file }, context) => {
+  run: async (source, { file, overwriteLeased }, context) => {
     const cluster = await writableCluster(source, context);
-    return keyWrites(cluster, await exportedKeys(file), importTexts(file, source.configuration), context);
+    return keyWrites(cluster, await exportedKeys(file), importTexts(file, source.configuration), {
+      ...context,
+      overwriteLeased,
+    });
   },
   report: change => changeReport(importCapability.title, change),
 };

@@ -6,3 +6,4 @@ export { interruptedProgress } from './interruptedProgress';
 export { type KeyWrites, keyWrites, maxWrittenBytes, type WritingTexts } from './keyWrites';
 export { type LeaseTimes, leaseWords } from './leaseNotes';
 export { recoveryNote } from './recoveryNote';
+export { lockLine } from './runningProcesses';

@@ -1,21 +1,27 @@
 import * as l10n from '@vscode/l10n';
-import type { CallOptions } from '../../core/base/keyValue';
+import { keyText } from '../../core/keyspace/keyText';
+import { isHeldByOther } from '../../core/keyspace/locks';
 import { isEncryptedAtRest } from '../../core/kubernetes/atRest/atRestNames';
 import type { MessageTypeOf } from '../../core/kubernetes/messages/messageType';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { type DesiredKey, type PlannedChange, planChanges } from '../../core/writes/changePlan';
 import { hasApiServer } from '../../core/writes/restoration/apiServers';
 import { withIdentities } from '../../core/writes/restoration/identities';
 import { type ReturningChanges, returningChanges } from '../../core/writes/restoration/returningChanges';
+import { changeWords, unreadText } from '../../report/changeWords';
 import { quoted } from '../../report/keyInput';
 import { keysText } from '../../report/messageText';
+import type { RunContext } from '../capability';
 import { type ClusterChange, noChange, questionOf, refusedChange } from '../clusterChange';
 import { valueCodec } from '../encryption/atRest/connectionCodec';
+import { describeWrite } from '../keyContent';
 import { applyingPlan, type PlanTexts } from './applyPlan';
 import { type ChangedCluster, undoLine } from './changedCluster';
-import { bypassLine, connectionLine } from './changeLines';
+import { bypassLine, connectionLine, maxListedKeys } from './changeLines';
 import { hostNotes } from './hostNotes';
 import { isLeaseGone, type LeaseTimes, leaseNotes, readLeaseTimes } from './leaseNotes';
 import { emptiedText, ownerlessText, recreatedText } from './omittedObjects';
+import { heldText, takenOverText, takeOver } from './runningProcesses';
 import { canUndo } from './undoableWrite';
 
 /** The maximum total size of the values, in bytes. All of them are in memory until they are written. */
@@ -35,6 +41,12 @@ export interface WritingTexts extends PlanTexts {
   readonly isFromOtherCluster?: boolean;
 }
 
+export interface WritingOptions extends RunContext {
+  readonly typeOf?: MessageTypeOf;
+  /** True to also write keys that now have a different lease. */
+  readonly overwriteLeased?: boolean | undefined;
+}
+
 export interface KeyWrites extends ClusterChange {
   /** The data of a preview: the changes, and the lines of the question that summarize them. */
   readonly planned?: {
@@ -49,10 +61,19 @@ export async function keyWrites(
   cluster: ChangedCluster,
   desired: readonly DesiredKey[],
   texts: WritingTexts,
-  { signal, typeOf = () => undefined }: CallOptions & { readonly typeOf?: MessageTypeOf },
+  options: WritingOptions,
 ): Promise<KeyWrites> {
+  const { signal, typeOf = () => undefined, overwriteLeased = false } = options;
   const { configuration, store } = cluster;
-  const exact = await planChanges(store, desired, { signal });
+  const all = await planChanges(store, desired, { signal });
+  const formerLeases = new Map(desired.map(({ key, lease }) => [keyText(key), lease]));
+  const isHeld = ({ key, before }: PlannedChange) => isHeldByOther(before, formerLeases.get(keyText(key)));
+  const held = all.changes.filter(isHeld).map(({ key }) => key);
+  const omitsHeld = held.length > 0 && !overwriteLeased;
+  const exact = omitsHeld ? { ...all, changes: all.changes.filter(change => !isHeld(change)) } : all;
+  const override = omitsHeld
+    ? takeOver(() => keyWrites(cluster, desired, texts, { typeOf, overwriteLeased: true }))
+    : undefined;
   const codec = valueCodec(cluster, configuration.id);
   const keepsUids = await hasApiServer(store, exact.changes, { signal });
   const different = await withIdentities(exact.changes, store.etcdPrefixes, { codec, keepsUids });
@@ -65,11 +86,11 @@ export async function keyWrites(
       )
     : undefined;
   const changes = returning?.changes.map(({ change }) => change) ?? different;
-  const omitted = returning ? omittedNotes(returning) : [];
+  const omitted = [...(omitsHeld ? [heldText(held)] : []), ...(returning ? omittedNotes(returning) : [])];
   if (changes.length === 0) {
     return omitted.length === 0
       ? noChange(texts.nothing(keysText(unchanged)))
-      : refusedChange(l10n.t('Nothing was written.'), ...omitted);
+      : { ...refusedChange(l10n.t('Nothing was written.'), ...omitted), override };
   }
   const leases = await readLeaseTimes(store, changes, signal);
   const written = changes.filter(change => !isLeaseGone(change, leases));
@@ -83,6 +104,7 @@ export async function keyWrites(
     encrypted > 0
       ? l10n.t('Encrypted, and unreadable for a cluster with other keys: {0}.', keysText(encrypted))
       : undefined,
+    held.length > 0 && overwriteLeased ? takenOverText(held) : undefined,
     ...leaseNotes(changes, leases),
     ...(texts.notes ?? []),
     returning?.uids.size
@@ -102,11 +124,27 @@ export async function keyWrites(
         ...summary,
         undoLine(cluster, canUndo(changes) && 'memory'),
       ],
+      list: await overwrittenList(written, store.etcdPrefixes, options),
       extent: { existingKeys: overwritten.length, isFromOtherCluster: texts.isFromOtherCluster === true },
     }),
     ...applyingPlan(cluster, { ...returning, changes, unchanged }, texts),
+    override,
     planned: { changes, leases, summary },
   };
+}
+
+/** Returns the first overwritten keys, each with what changes in it. */
+async function overwrittenList(changes: readonly PlannedChange[], etcdPrefixes: EtcdPrefixes, context: RunContext) {
+  const overwriting = changes.filter(({ before }) => before);
+  const names = overwriting.slice(0, maxListedKeys).map(async ({ key, before, value }) => {
+    const words = before?.isValueMissing
+      ? unreadText()
+      : changeWords(await describeWrite(key, before?.value, value, etcdPrefixes, context));
+    return `${quoted(key)}: ${words}`;
+  });
+  return overwriting.length > 0
+    ? { title: l10n.t('Keys to overwrite'), names: await Promise.all(names), count: overwriting.length }
+    : undefined;
 }
 
 function omittedNotes({ recreated, ownerless, emptied }: ReturningChanges<unknown>) {

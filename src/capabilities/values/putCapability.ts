@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { bytesFromText, equalBytes, textFromBytes } from '../../core/base/bytes';
+import { bytesFromText, emptyBytes, equalBytes, textFromBytes } from '../../core/base/bytes';
 import { type EtcdscopeError, throwUnless } from '../../core/base/errors';
 import type { KeyValue } from '../../core/base/keyValue';
 import { readRegularFile } from '../../core/base/regularFile';
@@ -149,7 +149,10 @@ async function keyWrite(
       lines: [
         connectionLine(configuration),
         bypassLine([target], store.etcdPrefixes),
-        before && changeLine(await describeWrite(key, before.value, value, store.etcdPrefixes, context)),
+        changeLine(await describeWrite(key, before?.value ?? emptyBytes, value, store.etcdPrefixes, context), [
+          before?.value.length,
+          value.length,
+        ]),
         ...remarkLines(review.remarks),
         before && l10n.t('Last changed at revision {0}.', numberText(before.modRevision)),
         before && before.lease !== 0n && l10n.t('The key keeps its lease and is deleted when it expires.'),

@@ -176,7 +176,8 @@ const outageCodes: readonly ErrorCode[] = [
 
 /** Returns true if the cluster or the network is down. The same call can succeed later, with the same connection. */
 export function isOutage(error: unknown): error is EtcdscopeError {
-  return hasCode(error, ...outageCodes);
+  // A proxy that cannot reach its member accepts a connection, and closes it.
+  return hasCode(error, ...outageCodes) || (hasCode(error, 'connection.notEtcd') && error.facts.answer === 'closed');
 }
 
 /** Returns the code and its facts, for logs and test output. Facts never contain a value. */

@@ -4,13 +4,15 @@
  * Revisions repeat after a restore, and with the same token and members even the cluster id stays the same. Data that was
  * read before then says nothing about the current keys, and no write may be based on it.
  */
+import { createHash } from 'node:crypto';
 import { Emitter } from '../base/emitter';
-import { EtcdscopeError, hasCode } from '../base/errors';
+import { EtcdscopeError, hasCode, throwUnless } from '../base/errors';
+import type { KeyValue } from '../base/keyValue';
 import { RevisionClock } from '../keyspace/history/revisionClock';
 import { withSignal } from './abort';
 import { statusMethod } from './clusterMessages';
 import { headerOf, type ResponseHeader } from './header';
-import { rangeMethod } from './keyValueMessages';
+import { keyValuesIn, rangeMethod } from './keyValueMessages';
 import type { Method, Send } from './wire';
 
 /**
@@ -43,6 +45,18 @@ export interface CheckedConnection {
   readonly isCritical?: boolean;
 }
 
+/**
+ * The latest write whose value was read. After a second restore of the same backup, the numbers of a {@link HistoryMark} can all be as
+ * before, but this revision has a different write.
+ */
+interface Witness {
+  /** The member that returned it. A different one can disagree because it is corrupted, which the health check reports. */
+  readonly memberId: bigint;
+  readonly key: Uint8Array;
+  readonly revision: bigint;
+  readonly digest: string;
+}
+
 export class ClusterHistory {
   private readonly ends = new Emitter<EtcdscopeError>();
   private error: EtcdscopeError | undefined;
@@ -50,6 +64,7 @@ export class ClusterHistory {
   private readonly checks = new WeakMap<object, Promise<void>>();
   /** The connection that first reported the history, so there is nothing to compare it with. */
   private first: object | undefined;
+  private witness: Witness | undefined;
 
   /** When the revisions of this history were written. */
   readonly clock = new RevisionClock();
@@ -94,6 +109,7 @@ export class ClusterHistory {
         comparison.catch(() => undefined);
       } else {
         await comparison;
+        this.keepWitness(header, keyValuesIn(response));
       }
       // A single member can lag behind the others.
       if (key && !this.error && header.clusterId !== 0n) {
@@ -173,7 +189,7 @@ export class ClusterHistory {
     if (earlier && !isRepeated) {
       return earlier;
     }
-    const check = this.askMember(ask, key);
+    const check = this.askMember(ask, key, earlier || client === this.first ? undefined : this.witness);
     this.checks.set(client, check);
     check.catch(() => {
       if (this.checks.get(client) === check) {
@@ -183,13 +199,27 @@ export class ClusterHistory {
     return check;
   }
 
-  /** Compares the revision and the raft log of one member with the known history, in three small calls. */
-  private async askMember(ask: Send, key: Uint8Array): Promise<void> {
+  private keepWitness({ memberId }: ResponseHeader, keyValues: readonly KeyValue[]): void {
+    let latest: KeyValue | undefined;
+    for (const each of keyValues) {
+      // An empty value can be one that was not requested.
+      if (each.value.length > 0 && each.modRevision > (latest?.modRevision ?? this.witness?.revision ?? 0n)) {
+        latest = each;
+      }
+    }
+    if (latest) {
+      const { key, modRevision: revision, value } = latest;
+      this.witness = { memberId, key: new Uint8Array(key), revision, digest: digestOf(value) };
+    }
+  }
+
+  /** Compares the revision and the raft log of one member with the known history, in three or four small calls. */
+  private async askMember(ask: Send, key: Uint8Array, witness: Witness | undefined): Promise<void> {
     const known = this.mark;
     const readHeader = async () => (await ask(rangeMethod, { key, countOnly: true })).header;
     const first = await readHeader();
     const log = await readLog(ask);
-    if (known && isReplaced(first, log, known)) {
+    if (known && (isReplaced(first, log, known) || (witness && (await contradicts(ask, witness))))) {
       throw this.end(first.revision);
     }
     this.learn(first);
@@ -242,6 +272,22 @@ export async function isHistoryContinued(mark: HistoryMark, send: Send, key: Uin
 /** @param header The header of a response that a quorum agreed on, received before the log was read. */
 function isReplaced(header: ResponseHeader, log: RaftLog | undefined, known: HistoryMark): boolean {
   return header.revision < known.revision || isLogReplaced(log, header, known);
+}
+
+/** Returns true if the member of a witness has a different write at its revision; false if that is unknown. */
+async function contradicts(ask: Send, { memberId, key, revision, digest }: Witness): Promise<boolean> {
+  try {
+    const { header, keyValues } = await ask(rangeMethod, { key, revision });
+    const [found] = keyValues;
+    return header.memberId === memberId && (found?.modRevision !== revision || digestOf(found.value) !== digest);
+  } catch (error) {
+    throwUnless(error, 'revision.compacted', 'auth.permissionDenied');
+    return false;
+  }
+}
+
+function digestOf(value: Uint8Array): string {
+  return createHash('sha256').update(value).digest('base64');
 }
 
 interface RaftLog {

@@ -100,6 +100,12 @@ export function rangeOf(response: TransactionResponse, index: number): WireRange
   return range;
 }
 
+/** Returns the keys in the response of any method; none unless it is that of a range or a transaction. */
+export function keyValuesIn(response: unknown): readonly KeyValue[] {
+  const { keyValues, results = [] } = response as Partial<WireRangeResponse & TransactionResponse>;
+  return keyValues ?? results.flatMap(({ range }) => range?.keyValues ?? []);
+}
+
 /** Converts a range response, with the revision of the whole response. */
 export function rangeResult({ keyValues, count, more, memory }: WireRangeResponse, revision: bigint): RangeResult {
   return { keyValues, count, more, revision, ...(memory && { memory }) };

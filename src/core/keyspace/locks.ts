@@ -1,3 +1,4 @@
+import { equalBytes } from '../base/bytes';
 import type { CallOptions, KeyValue } from '../base/keyValue';
 import { addLeases } from './addLeases';
 import type { KeyspaceReader } from './keyspaceReader';
@@ -63,25 +64,13 @@ export async function findLocks(
   const locks = new Map<string, KeyValue[]>();
   let bytes = 0;
   for await (const { keyValues, walked, total } of walkValues(reader, [prefix], { ...options, keysOnly: true })) {
-    const candidates = keyValues.filter(
-      ({ key }) => leaseEnding.test(textOf(key.subarray(-maxEndingLength))) || isSingle(key),
-    );
-    for (const keyValue of await addLeases(reader, candidates, options)) {
-      const text = keyValue.lease === 0n ? '' : textOf(keyValue.key);
-      const isDecimal = text.endsWith(decimalEndingOf(keyValue));
-      const id = `/${keyValue.lease.toString(isDecimal ? 10 : 16)}`;
-      const ending = text.endsWith(id) ? id : '';
-      const isOneOfSeveral = ending !== '' && text.length > ending.length;
-      if (isOneOfSeveral || (text !== '' && isSingle(keyValue.key))) {
-        bytes += text.length + bytesOfObject;
-        // With its slash, it differs from a single key of the same name.
-        const name = isOneOfSeveral ? text.slice(0, 1 - ending.length) : text;
-        const keys = locks.get(name);
-        if (keys) {
-          keys.push(keyValue);
-        } else {
-          locks.set(name, [keyValue]);
-        }
+    for (const keyValue of await addLeases(reader, keyValues.filter(hasLockName), options)) {
+      const name = lockOf(keyValue);
+      if (name !== undefined) {
+        bytes += keyValue.key.length + bytesOfObject;
+        const keys = locks.get(name) ?? [];
+        keys.push(keyValue);
+        locks.set(name, keys);
       }
     }
     onProgress?.(walked / Math.max(1, total));
@@ -94,6 +83,52 @@ export async function findLocks(
     keys: keys.sort((a, b) => Number(a.createRevision - b.createRevision)),
   }));
   return { locks: found, isPartial: bytes > maxBytes };
+}
+
+/** The maximum number of locks whose queues are read for a deletion. */
+const maxAffected = 20;
+
+/**
+ * Returns the locks that lose their holder if some keys are deleted, up to 20.
+ * @param deleted They can lack their values and, since etcd 3.7, their leases.
+ * @throws whatever the reader throws.
+ */
+export async function locksHeldBy(reader: KeyspaceReader, deleted: readonly KeyValue[]): Promise<readonly Lock[]> {
+  const keys = await addLeases(reader, deleted.filter(hasLockName));
+  const names = [...new Set(keys.flatMap(keyValue => lockOf(keyValue) ?? []))].slice(0, maxAffected);
+  const isDeleted = (holder: KeyValue | undefined) => keys.some(({ key }) => holder && equalBytes(key, holder.key));
+  const found: Lock[] = [];
+  for (const name of names) {
+    const { locks } = await findLocks(reader, { prefix: Buffer.from(name, 'latin1') });
+    found.push(...locks.filter(({ keys: [holder] }) => holder && lockOf(holder) === name && isDeleted(holder)));
+  }
+  return found;
+}
+
+/**
+ * Returns true if a key belongs to a running process that has not written the value which is to replace it. etcd deletes a key with its
+ * lease, so the lease of an existing key is live.
+ * @param lease The lease that the key had with that value.
+ */
+export function isHeldByOther(current: Pick<KeyValue, 'lease'> | undefined, lease: bigint | undefined): boolean {
+  return current !== undefined && current.lease !== 0n && current.lease !== lease;
+}
+
+function hasLockName({ key }: KeyValue): boolean {
+  return leaseEnding.test(textOf(key.subarray(-maxEndingLength))) || isSingle(key);
+}
+
+/** Returns the name of the lock of a key. That of a queue ends with its slash, so that it differs from a single key of the same name. */
+function lockOf(keyValue: KeyValue): string | undefined {
+  if (keyValue.lease === 0n) {
+    return undefined;
+  }
+  const text = textOf(keyValue.key);
+  const id = `/${keyValue.lease.toString(text.endsWith(decimalEndingOf(keyValue)) ? 10 : 16)}`;
+  if (text.endsWith(id) && text.length > id.length) {
+    return text.slice(0, 1 - id.length);
+  }
+  return isSingle(keyValue.key) ? text : undefined;
 }
 
 function isSingle(key: Uint8Array): boolean {

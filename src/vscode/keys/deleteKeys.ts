@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type ClusterChange, noChange, questionOf, refusedChange } from '../../capabilities/clusterChange';
 import { errorAbout } from '../../capabilities/errorAbout';
-import { applyingPlan } from '../../capabilities/keys';
+import { applyingPlan, lockLine } from '../../capabilities/keys';
 import { type ChangedCluster, undoLine } from '../../capabilities/keys/changedCluster';
 import { connectionLine, deletedList, deleteLabel, kubernetesLine } from '../../capabilities/keys/changeLines';
 import { tooManyText } from '../../capabilities/keys/deletionChanges';
@@ -44,13 +44,17 @@ export async function deleteKeys(services: Services, row: unknown, selected: unk
     const plan = await withCancellableProgress(l10n.t('Reading keys'), undefined, (_report, signal) =>
       planDeletion(reader, prefixes, { maxKeys, maxValueBytes: maxUndoBytes }, { signal }),
     );
-    await confirmAndApply(services, cluster, plan ? deletionOf(cluster, plan) : refusedChange(tooManyText(maxKeys)));
+    await confirmAndApply(
+      services,
+      cluster,
+      plan ? await deletionOf(cluster, plan) : refusedChange(tooManyText(maxKeys)),
+    );
   } catch (error) {
     throw errorAbout(error, only);
   }
 }
 
-function deletionOf(cluster: ChangedCluster, plan: ChangePlan): ClusterChange {
+async function deletionOf(cluster: ChangedCluster, plan: ChangePlan): Promise<ClusterChange> {
   const keys = plan.changes.map(({ key }) => key);
   const [first] = keys;
   if (!first) {
@@ -62,6 +66,10 @@ function deletionOf(cluster: ChangedCluster, plan: ChangePlan): ClusterChange {
       confirmLabel: deleteLabel(keys.length),
       lines: [
         connectionLine(cluster.configuration),
+        await lockLine(
+          cluster.store,
+          plan.changes.flatMap(({ before }) => before ?? []),
+        ),
         keys.map(key => kubernetesLine(key, cluster.etcdPrefixes)).find(Boolean),
         undoLine(cluster, canUndo(plan.changes) && 'memory'),
       ],

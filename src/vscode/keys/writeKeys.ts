@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import type { ChangeQuestion } from '../../capabilities/clusterChange';
 import { errorAbout } from '../../capabilities/errorAbout';
 import { type KeyWrites, keyWrites, type LeaseTimes, leaseWords, type WritingTexts } from '../../capabilities/keys';
 import { emptyBytes, equalBytes } from '../../core/base/bytes';
@@ -30,13 +31,16 @@ export async function writeKeys(
     const change = await withCancellableProgress(l10n.t('Comparing keys'), undefined, (_report, signal) =>
       keyWrites(cluster, desired, texts, { signal, typeOf }),
     );
-    await confirmAndApply(services, cluster, change, { preview: () => preview(change, cluster.etcdPrefixes) });
+    await confirmAndApply(services, cluster, change, { preview: shown => preview(shown, cluster.etcdPrefixes) });
   } catch (error) {
     throw errorAbout(error, { connectionId, prefix: emptyBytes });
   }
 }
 
-async function preview({ question, planned }: KeyWrites, etcdPrefixes: EtcdPrefixes): Promise<string> {
+async function preview(
+  { question, planned }: ChangeQuestion & Pick<KeyWrites, 'planned'>,
+  etcdPrefixes: EtcdPrefixes,
+): Promise<string> {
   const head = [question, ...(planned?.summary ?? [])];
   const lines = planned ? await changeLines(planned.changes, planned.leases, etcdPrefixes) : [];
   await showPreview([...head, '', ...lines].join('\n'), l10n.t('Planned Changes'));

@@ -3,6 +3,7 @@ import { equalBytes } from '../../../core/base/bytes';
 import { EtcdscopeError } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';
 import { keyText } from '../../../core/keyspace/keyText';
+import { isHeldByOther } from '../../../core/keyspace/locks';
 import { readKey } from '../../../core/keyspace/readKey';
 import { decodeValue } from '../../../core/kubernetes/decodeValue';
 import { registryOfKey } from '../../../core/kubernetes/registryPath';
@@ -12,11 +13,12 @@ import { planRestoration } from '../../../core/writes/restoration/restoration';
 import { valueToWrite } from '../../../core/writes/restoration/valueToWrite';
 import { quoted } from '../../../report/keyInput';
 import { numberText, shortened } from '../../../report/messageText';
-import { type ClusterChange, noChange, questionOf } from '../../clusterChange';
+import { type ClusterChange, noChange, questionOf, refusedChange } from '../../clusterChange';
 import { errorAbout } from '../../errorAbout';
 import { singleOutcome } from '../../keys/applyPlan';
 import type { ChangedCluster } from '../../keys/changedCluster';
 import { connectionLine } from '../../keys/changeLines';
+import { heldText, takenOverText, takeOver } from '../../keys/runningProcesses';
 import type { Source } from '../../source';
 import type { ListedDifference } from '../compare/differenceList';
 import type { RestorationOutcome } from './keysRestoration';
@@ -61,6 +63,8 @@ export async function readFormerState(
 export interface KeyRestorationOptions {
   /** True if the key was changed since the last question. */
   readonly isRetry?: boolean;
+  /** True to write the key even if it now has a different lease. */
+  readonly overwriteLeased?: boolean | undefined;
   /** Returns a line about the value that will be written. */
   readonly valueLine?: (value: Uint8Array) => string | undefined;
 }
@@ -69,10 +73,12 @@ export interface KeyRestorationOptions {
 export async function keyRestoration(
   cluster: ChangedCluster,
   source: Source,
-  { keyValue: former, difference }: FormerState,
+  state: FormerState,
   current: KeyValue | undefined,
-  { isRetry = false, valueLine }: KeyRestorationOptions = {},
+  options: KeyRestorationOptions = {},
 ): Promise<ClusterChange<RestorationOutcome>> {
+  const { keyValue: former, difference } = state;
+  const { isRetry = false, overwriteLeased = false, valueLine } = options;
   const { atRest, configuration, store } = cluster;
   const { key, leftRevision } = difference;
   const { from, to } = sidesOf(cluster, source);
@@ -85,6 +91,11 @@ export async function keyRestoration(
   });
   if (current && equalBytes(current.value, value)) {
     return noChange(l10n.t('{0} already has this value. Nothing was written.', quoted(key)));
+  }
+  const isHeld = isHeldByOther(current, former.lease);
+  if (isHeld && !overwriteLeased) {
+    const plan = () => keyRestoration(cluster, source, state, current, { ...options, overwriteLeased: true });
+    return { ...refusedChange(heldText([key])), override: takeOver(plan) };
   }
   // A key that exists keeps its current lease.
   const [lease] = current ? [] : await existingLeases(cluster, source, [former.lease]);
@@ -115,6 +126,7 @@ export async function keyRestoration(
         sourceLine(source, leftRevision),
         stateLine(current, isRetry),
         valueLine?.(value),
+        isHeld && takenOverText([key]),
         ...restoreObstacleTexts(obstacles, store.etcdPrefixes).lines,
         ...notes,
       ],

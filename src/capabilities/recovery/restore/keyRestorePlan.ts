@@ -1,12 +1,14 @@
 import * as l10n from '@vscode/l10n';
 import type { KeyValue } from '../../../core/base/keyValue';
 import { keyText } from '../../../core/keyspace/keyText';
+import { isHeldByOther } from '../../../core/keyspace/locks';
 import { isShortLived } from '../../../core/kubernetes/registryObjects';
 import { describeRegistryKey, type EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import type { RestorationPlan } from '../../../core/writes/restoration/restoration';
 import { keysText } from '../../../report/messageText';
 import { namesOf } from '../../../report/namesOf';
 import { ownerlessText, recreatedText } from '../../keys/omittedObjects';
+import { heldText } from '../../keys/runningProcesses';
 import type { ListedDifference } from '../compare/differenceList';
 
 /** The differences by what happens to their keys. */
@@ -19,6 +21,8 @@ export interface KeyRestorePlan {
   readonly created: readonly ListedDifference[];
   /** They had a lease that no longer exists, such as the address of a service that has stopped. It cannot be restored. */
   readonly expired: readonly ListedDifference[];
+  /** They now have a different lease, so a running process has written them: for example, the new leader of an election. */
+  readonly held: readonly ListedDifference[];
   /** Only their names are known: their values are older than the write-ahead log. */
   readonly unavailable: readonly ListedDifference[];
   /** The API servers write them all the time. An old value would take a running node for dead, or assign an address twice. */
@@ -39,12 +43,14 @@ export function planOf(
   differences: readonly ListedDifference[],
   leases: ReadonlySet<bigint>,
   etcdPrefixes: EtcdPrefixes,
+  overwriteLeased = false,
 ): KeyRestorePlan {
   const plan: { readonly [Part in keyof KeyRestorePlan]: ListedDifference[] } = {
     deleted: [],
     changed: [],
     created: [],
     expired: [],
+    held: [],
     unavailable: [],
     internal: [],
     recreated: [],
@@ -61,7 +67,8 @@ export function planOf(
         : isValueMissing
           ? 'unavailable'
           : kind;
-    plan[kind === 'created' ? kind : reason].push(difference);
+    const isOmitted = reason === 'changed' && isHeld(difference) && !overwriteLeased;
+    plan[kind === 'created' ? kind : isOmitted ? 'held' : reason].push(difference);
   }
   return plan;
 }
@@ -86,6 +93,10 @@ export function planWithout(
   };
 }
 
+export function isHeld({ left, right }: ListedDifference): boolean {
+  return isHeldByOther(right, left?.lease);
+}
+
 function isInternal(key: Uint8Array, etcdPrefixes: EtcdPrefixes): boolean {
   const { resource = '' } = describeRegistryKey(key, etcdPrefixes) ?? {};
   return isShortLived(key, etcdPrefixes) || internal.has(resource);
@@ -98,6 +109,7 @@ const internal: ReadonlySet<string> = new Set(['ipaddresses', 'serviceips', 'ser
 export function leftOutTexts({
   created,
   expired,
+  held,
   unavailable,
   internal,
   recreated,
@@ -112,6 +124,7 @@ export function leftOutTexts({
         namesOf(unavailable.map(({ key }) => key)),
       ),
     ],
+    [[...held], heldText(held.map(({ key }) => key))],
     [[...created], l10n.t('Left as they are, because they are new: {0}.', keysText(created.length))],
     [
       [...expired],

@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as l10n from '@vscode/l10n';
-import { type CallOptions, prefixRange } from '../../../core/base/keyValue';
+import { prefixRange } from '../../../core/base/keyValue';
 import { keyText } from '../../../core/keyspace/keyText';
+import { readKey, readPast } from '../../../core/keyspace/readKey';
 import { describeRegistryKey, type EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import type { AppliedChange } from '../../../core/writes/applyChanges';
 import { journaled } from '../../../core/writes/changeJournal';
@@ -15,22 +16,32 @@ import {
   type RestorationPlan,
 } from '../../../core/writes/restoration/restoration';
 import { settleChanges } from '../../../core/writes/settleChanges';
+import { changeWords, unreadText } from '../../../report/changeWords';
 import { quoted } from '../../../report/keyInput';
 import { keysText, numberText } from '../../../report/messageText';
 import { namesOf } from '../../../report/namesOf';
 import type { RunContext } from '../../capability';
-import { type ChangeOutcome, type ClusterChange, type Lines, noChange, questionOf } from '../../clusterChange';
+import {
+  type ChangeOutcome,
+  type ClusterChange,
+  type Lines,
+  noChange,
+  questionOf,
+  refusedChange,
+} from '../../clusterChange';
+import { describeWrite } from '../../keyContent';
 import { writeOf } from '../../keys/applyPlan';
 import { type ChangedCluster, withReason } from '../../keys/changedCluster';
 import { connectionLine, kubernetesLine, maxListedKeys } from '../../keys/changeLines';
 import { withoutOwnerText } from '../../keys/omittedObjects';
 import { outcomeSentences } from '../../keys/outcomeSentences';
 import { recoveryNoteOf } from '../../keys/recoveryNote';
+import { takenOverText, takeOver } from '../../keys/runningProcesses';
 import { canUndo } from '../../keys/undoableWrite';
 import type { Source } from '../../source';
 import type { ComparisonRequest } from '../compare/comparisonRequest';
 import type { ListedDifference } from '../compare/differenceList';
-import { type KeyRestorePlan, leftOutTexts, planOf, planWithout } from './keyRestorePlan';
+import { isHeld, type KeyRestorePlan, leftOutTexts, planOf, planWithout } from './keyRestorePlan';
 import { likelyText, remnantText } from './restoreNotes';
 import { restoreObstacleTexts } from './restoreObstacleTexts';
 import {
@@ -48,6 +59,8 @@ export interface ComparedKeys extends Pick<ComparisonRequest, 'prefix' | 'findsD
   readonly notes: Lines;
   /** The uids that an interrupted restoration has written. The key of an owner cannot always be derived from its kind. */
   readonly uids?: ReadonlyMap<string, string>;
+  /** True to also restore keys that now have a different lease. */
+  readonly overwriteLeased?: boolean | undefined;
 }
 
 export interface RestorationOutcome extends ChangeOutcome {
@@ -70,6 +83,8 @@ interface Planned {
   readonly compared: ComparedKeys;
   readonly plan: KeyRestorePlan;
   readonly restoration: RestorationPlan;
+  /** The first keys, each with what changes in it. */
+  readonly names: readonly string[];
 }
 
 /** Returns the restoration of many keys. Keys that only the cluster has stay, and a key that was written since the comparison is left alone. */
@@ -77,31 +92,58 @@ export async function keysRestoration(
   cluster: ChangedCluster,
   source: Source,
   compared: ComparedKeys,
-  { signal }: CallOptions,
+  context: RunContext,
 ): Promise<KeysRestoration> {
-  const { differences, notes, uids = [] } = compared;
+  const { signal } = context;
+  const { differences, notes, uids = [], overwriteLeased } = compared;
   const formerLeases = differences.flatMap(({ kind, left }) => (kind === 'deleted' && left ? [left.lease] : []));
-  const all = planOf(differences, await existingLeases(cluster, source, formerLeases), cluster.etcdPrefixes);
+  const all = planOf(
+    differences,
+    await existingLeases(cluster, source, formerLeases),
+    cluster.etcdPrefixes,
+    overwriteLeased,
+  );
   const { from, to } = sidesOf(cluster, source);
   const found = await planRestoration(from, cluster.store, [...all.deleted, ...all.changed].map(formerKeyOf), {
     signal,
   });
   const restoration = { ...found, uids: new Map([...uids, ...found.uids]) };
   const plan = planWithout(all, restoration);
+  const planAll = () => keysRestoration(cluster, source, { ...compared, overwriteLeased: true }, {});
+  const override = plan.held.length > 0 ? takeOver(planAll) : undefined;
   if (plan.deleted.length + plan.changed.length === 0) {
     const [, reason] = leftOutTexts(plan).find(([keys]) => keys.length > 0) ?? [];
-    return noChange(l10n.t('There is nothing to restore.'), reason, ...notes, ...(await corruptionLines(source)));
+    const lines = [l10n.t('There is nothing to restore.'), reason, ...notes, ...(await corruptionLines(source))];
+    return { ...(override ? refusedChange : noChange)(...lines), override };
   }
-  return changeOf(
-    { cluster, source, compared, plan, restoration },
-    await findObstacles(from, to, restoration, { signal }),
-  );
+  // Overwritten keys come first, because the question lists only the first few keys.
+  const listed = [...plan.changed, ...plan.deleted].slice(0, maxListedKeys);
+  const names = await Promise.all(listed.map(difference => listedText(cluster, source, difference, context)));
+  const planned = { cluster, source, compared, plan, restoration, names };
+  return { ...(await changeOf(planned, await findObstacles(from, to, restoration, { signal }))), override };
+}
+
+/** Returns the name of a key, and what changes in it if it is overwritten. */
+async function listedText(
+  { store }: ChangedCluster,
+  { wholeReader }: Source,
+  { key, kind, leftRevision: revision }: ListedDifference,
+  context: RunContext,
+): Promise<string> {
+  if (kind !== 'changed') {
+    return quoted(key);
+  }
+  const [current, former] = await Promise.all([readKey(store, key), readPast(wholeReader, key, { revision })]);
+  const words =
+    current && typeof former === 'object'
+      ? changeWords(await describeWrite(key, current.value, former.value, store.etcdPrefixes, context))
+      : unreadText();
+  return `${l10n.t('{0} (overwritten)', quoted(key))}: ${words}`;
 }
 
 async function changeOf(planned: Planned, obstacles: Obstacles, isAskedAgain = false): Promise<KeysRestoration> {
-  const { cluster, source, compared, plan, restoration } = planned;
+  const { cluster, source, compared, plan, restoration, names } = planned;
   const { deleted, changed } = plan;
-  // Overwritten keys come first, because the question lists only the first few keys.
   const wanted = [...changed, ...deleted];
   const isOther = await isFromOtherCluster(cluster, source);
   const { lines: obstacleLines, conflicting } = restoreObstacleTexts(obstacles, cluster.etcdPrefixes);
@@ -115,9 +157,6 @@ async function changeOf(planned: Planned, obstacles: Obstacles, isAskedAgain = f
     ...obstacleLines,
     ...(await planLines(planned, wanted)),
   ];
-  const names = wanted
-    .slice(0, maxListedKeys)
-    .map(({ key, kind }) => (kind === 'changed' ? l10n.t('{0} (overwritten)', quoted(key)) : quoted(key)));
   const restoring = (confirmLabel: string, chosen: readonly ListedDifference[]): KeysRestoration => ({
     ...questionOf(cluster.configuration, {
       question: l10n.t('Restore {0}?', keysText(chosen.length)),
@@ -165,6 +204,7 @@ async function planLines(
   const { deleted, changed } = plan;
   const deletedLater = deleted.filter(({ isAfterEnd }) => isAfterEnd).length;
   const leased = changed.filter(({ right }) => right !== undefined && right.lease !== 0n).length;
+  const takenOver = changed.filter(isHeld).map(({ key }) => key);
   const expiring = deleted.filter(({ left }) => left !== undefined && left.lease !== 0n).length;
   const likely = wanted.filter(({ isLikely }) => isLikely).map(({ key }) => key);
   const remnants = wanted.filter(({ isRemnant }) => isRemnant).map(({ key }) => key);
@@ -193,6 +233,7 @@ async function planLines(
     leased > 0
       ? l10n.t('Overwritten, but DELETED when their current leases expire: {0}.', keysText(leased))
       : undefined,
+    takenOver.length > 0 ? takenOverText(takenOver) : undefined,
     ...leftOutTexts(plan).map(([keys, text]) => (keys.length > 0 ? text : undefined)),
     isKubernetes
       ? l10n.t(

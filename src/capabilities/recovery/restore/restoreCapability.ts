@@ -11,6 +11,7 @@ import { type ClusterChange, changeReport, noChange, refusedChange } from '../..
 import { describing } from '../../keyContent';
 import { type ChangedCluster, writableCluster } from '../../keys/changedCluster';
 import { changeLine } from '../../keys/changeLines';
+import { overwriteLeasedField } from '../../keys/runningProcesses';
 import { type Source, sourceAt } from '../../source';
 import { compareSources } from '../compare/compareSources';
 import { isSelected } from '../compare/comparisonRequest';
@@ -35,6 +36,7 @@ const input = inputOf({
     ),
   ),
   onlyDeleted: field.flag(l10n.t('Overwrites no key that exists.')),
+  overwriteLeased: overwriteLeasedField(),
   wait: field.count(
     l10n.t(
       'The seconds after which to check whether Kubernetes has kept the restored objects. Default: 5. 0 skips the check.',
@@ -48,7 +50,11 @@ export const restoreCapability: Capability<'cluster', ShapeType<typeof input>, C
   needs: 'cluster',
   effect: 'changes',
   input,
-  run: async (target, { key: typed, prefix: isPrefix, from, revision, onlyDeleted, wait = 5 }, context) => {
+  run: async (
+    target,
+    { key: typed, prefix: isPrefix, from, revision, onlyDeleted, overwriteLeased, wait = 5 },
+    context,
+  ) => {
     const cluster = await writableCluster(target, context);
     const source = await sourceOf(cluster, from, context);
     const key = isPrefix ? prefixFromInput(typed) : keyFromInput(typed);
@@ -106,13 +112,18 @@ export const restoreCapability: Capability<'cluster', ShapeType<typeof input>, C
       );
     }
     if (isPrefix || namespace) {
-      const keys = { prefix: request.prefix, findsDeletedKeys, differences, notes };
+      const keys = { prefix: request.prefix, findsDeletedKeys, differences, notes, overwriteLeased };
       return withCheck(cluster, await keysRestoration(cluster, source, keys, context), wait * 1000);
     }
     const current = await readKey(cluster.store, key);
     const describe = describing(context);
     const change = await keyRestoration(cluster, source, await readFormerState(source, first), current, {
-      valueLine: after => current && changeLine(describe({ key, before: current.value, after }, etcdPrefixes)),
+      overwriteLeased,
+      valueLine: after =>
+        changeLine(describe({ key, before: current?.value ?? emptyBytes, after }, etcdPrefixes), [
+          current?.value.length,
+          after.length,
+        ]),
     });
     return withCheck(cluster, change, wait * 1000);
   },

@@ -22,7 +22,13 @@ export function* replayUnknownStart(
   revisions: EntryRevisions,
   { database, corrupted }: StartDatabases,
 ): Generator<number, bigint> {
-  const found = yield* findAnchors(requests, range, database);
+  let found = yield* findAnchors(requests, range, database);
+  if (corrupted && found.anchors.length === 0) {
+    // Only Kubernetes names revisions in its requests. Without them, every key of the database would seem to be newer than the log.
+    const applied = { ...range, last: Math.min(range.last, corrupted.database.consistentIndex) };
+    const { anchors, startRevision } = yield* findAnchors(requests, applied, corrupted.database);
+    found = { ...found, anchors, startRevision };
+  }
   yield* addEarlierKeys(replay, found, corrupted);
   replay.revision = BigInt(found.startRevision);
   const anchored = new AnchoredReplay(replay, found.anchors);
@@ -61,7 +67,7 @@ function* findAnchors(
  * mentions, as far as a corrupted database has them.
  */
 function* addEarlierKeys(
-  { rows, keys }: Replay,
+  { rows, keys, leases }: Replay,
   { namedKeys, startRevision, hasKey }: FoundAnchors,
   corrupted: StartDatabases['corrupted'],
 ): Generator<number, void> {
@@ -80,9 +86,10 @@ function* addEarlierKeys(
     }
   };
   if (corrupted) {
+    const liveLeases = new Set([0n, ...corrupted.database.leases]);
     yield* visitRows(corrupted.database, ({ source: page, key: span, ...row }) => {
-      // Whether a key with a lease has expired is unknown.
-      if (row.revision > startRevision || row.lease !== 0n || hasKey(page, span)) {
+      // A key whose lease is gone has expired, although the page with its deletion can be lost.
+      if (row.revision > startRevision || !liveLeases.has(row.lease) || hasKey(page, span)) {
         return;
       }
       addNamedBefore(Number(row.revision));
@@ -92,6 +99,10 @@ function* addEarlierKeys(
         keys.delete(key);
       } else {
         keys.put(key, added);
+        if (row.lease !== 0n && !leases.has(row.lease)) {
+          leases.grant(row.lease);
+        }
+        leases.attach(row.lease, added);
       }
     });
   }

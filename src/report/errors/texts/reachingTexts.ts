@@ -63,11 +63,16 @@ export function reachingTexts(): ErrorTexts<'connection' | 'tls' | 'auth'> {
     },
     'connection.notEtcd': {
       summary: l10n.t('not an etcd server'),
-      sentence: ({ cluster }) =>
-        l10n.t(
-          '{cluster} responds, but not like an etcd server. Check the port: etcd serves clients on 2379 unless configured otherwise.',
-          { cluster },
-        ),
+      sentence: ({ cluster, fact }) =>
+        fact('answer') === 'closed'
+          ? l10n.t(
+              '{cluster} closed the connection without an answer. The member may be stopping, a proxy in between may not reach it, or the port may not be that of etcd.',
+              { cluster },
+            )
+          : l10n.t(
+              '{cluster} responds, but not like an etcd server. Check the port: etcd serves clients on 2379 unless configured otherwise.',
+              { cluster },
+            ),
     },
     'connection.apiServer': {
       summary: l10n.t('API server, not etcd'),

@@ -56,7 +56,10 @@ async function showAndRestore(
     const { keyValues, revision: now } = await cluster.store.range({ key });
     const [current] = keyValues;
     const valueLine = (after: Uint8Array) =>
-      changeLine(describeChange({ key, before: current?.value ?? emptyBytes, after }, cluster.etcdPrefixes));
+      changeLine(describeChange({ key, before: current?.value ?? emptyBytes, after }, cluster.etcdPrefixes), [
+        current?.value.length,
+        after.length,
+      ]);
     const change = await keyRestoration(cluster, source, former, current, { isRetry, valueLine });
     if (!change.apply) {
       services.keyChanges.fire(target);

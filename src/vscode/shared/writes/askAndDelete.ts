@@ -20,7 +20,7 @@ export async function askAndDelete(
   current: KeyValue,
   { isAskedAgain, calledOn }: { readonly isAskedAgain?: boolean; readonly calledOn?: unknown } = {},
 ): Promise<void> {
-  await confirmAndApply(services, cluster, keyDeletion(cluster, current, isAskedAgain), {
+  await confirmAndApply(services, cluster, await keyDeletion(cluster, current, isAskedAgain), {
     intro: exactKey(current.key),
     calledOn,
   });

@@ -59,15 +59,19 @@ export interface AskOptions {
   /** The first lines of the dialog. */
   readonly intro?: readonly string[];
   /** Shows all changes in an editor. Returns the text of a notification that repeats the question, because a dialog would cover the editor. */
-  readonly preview?: () => Promise<string>;
+  readonly preview?: (change: ChangeQuestion) => Promise<string>;
 }
 
-/** Asks a question, and for the text that must be typed. Returns the change or the alternative that the user has confirmed. */
+/**
+ * Asks a question, and for the text that must be typed. Returns the change or the alternative that the user has confirmed.
+ * @param last One more choice. Enter chooses the first.
+ */
 export async function confirmed<Question extends ChangeQuestion & { readonly alternatives?: readonly Question[] }>(
   change: Question,
   { skipsDialog = false, intro = [], preview }: AskOptions = {},
+  last?: NoInfer<Question>,
 ): Promise<Question | undefined> {
-  const choices = [...(change.alternatives ?? []), change];
+  const choices = [...(change.alternatives ?? []), change, ...(last ? [last] : [])];
   const labels = choices.map(({ confirmLabel }) => confirmLabel);
   const lines = change.consequences.flatMap(({ title, items = [] }, index) => [
     ...(index > 0 ? [`${title}:`] : []),
@@ -79,7 +83,7 @@ export async function confirmed<Question extends ChangeQuestion & { readonly alt
     ? change.confirmLabel
     : await showWarningMessage(change.question, options, ...labels, ...(preview ? [show] : []));
   if (preview && answer === show) {
-    answer = await showInformationMessage(await preview(), ...labels);
+    answer = await showInformationMessage(await preview(change), ...labels);
   }
   const chosen = choices.find(({ confirmLabel }) => confirmLabel === answer);
   const { question: title = '', mustType: expected, typingPrompt: prompt = '' } = chosen ?? {};
@@ -107,14 +111,18 @@ export async function confirmAndApply<Outcome extends ChangeOutcome>(
   change: ClusterChange<Outcome>,
   options: ChangeOptions = {},
 ): Promise<Reported<Outcome> | undefined> {
+  const { override } = change;
+  const askOverride = async () => override && confirmAndApply(services, cluster, await override.plan(), options);
   if (!change.apply) {
-    void showInformationMessage(change.question);
-    return undefined;
+    const answer = showInformationMessage(change.question, ...(override ? [override.label] : []));
+    return override && (await answer) ? askOverride() : undefined;
   }
   await requireWritable(services.connections, cluster.configuration.id, change.keys ?? []);
-  const { apply, task } = (await confirmed(change, options)) ?? {};
+  const offer = override && { question: '', confirmLabel: override.label, consequences: [] };
+  const chosen = await confirmed(change, options, offer);
+  const { apply, task } = chosen ?? {};
   if (!apply) {
-    return undefined;
+    return chosen && askOverride();
   }
   const outcome = await withTask(task, apply);
   if (outcome.changedQuestion) {

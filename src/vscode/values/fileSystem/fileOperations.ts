@@ -69,11 +69,7 @@ export async function deleteFile(
   const undo = isRequested
     ? l10n.t('You can undo this in the Explorer until you close the window.')
     : undoLine(cluster, 'memory');
-  if (
-    !(await confirmed(keyDeletionQuestion(cluster.configuration, current, undo, cluster.etcdPrefixes), {
-      intro: exactKey(current.key),
-    }))
-  ) {
+  if (!(await confirmed(await keyDeletionQuestion(cluster, current, undo), { intro: exactKey(current.key) }))) {
     throw vscode.FileSystemError.Unavailable(l10n.t('Nothing was deleted.'));
   }
   await cluster.store.delete(target.key, { expectedModRevision: current.modRevision, expectedValue: current.value });
