@@ -79,7 +79,7 @@ export function rangesOfInput(input: unknown): readonly KeyRange[] {
 
 /** Returns a report that names what it lacks, and is not good if it lacks anything. */
 export function withGaps(report: ReportView, sentences: readonly string[]): ReportView {
-  const said = JSON.stringify([report.notice, report.verdict]);
+  const said = sentences.length > 0 ? JSON.stringify(report) : '';
   const unsaid = sentences.filter(sentence => !said.includes(JSON.stringify(sentence).slice(1, -1)));
   const notice = [
     ...(report.notice ?? []),

@@ -5,8 +5,10 @@ import { type KeyspaceReader, readerAtRevision } from '../core/keyspace/keyspace
 import { isEncryptedAtRest } from '../core/kubernetes/atRest/atRestNames';
 import { type DescribedChange, describeChange, describeDecryptedChange } from '../core/kubernetes/diff/describeChange';
 import type { EtcdPrefixes } from '../core/kubernetes/registryPath';
+import { numberText } from '../report/messageText';
 import { field, type RunContext } from './capability';
 import { resolveRevision } from './history/resolveRevision';
+import { utcSpanText } from './history/timeSpanTexts';
 
 export const atField = () =>
   field.text(l10n.t('Reads as it was at a revision, or at a time: 1469, 30m, 02:40 or 2026-12-24T02:40:00Z.'));
@@ -18,12 +20,21 @@ export const atField = () =>
 export async function readerAt(
   reader: KeyspaceReader,
   at: string | undefined,
-  { signal, completeness }: RunContext,
+  { signal, completeness, warn }: RunContext,
 ): Promise<KeyspaceReader> {
   if (at === undefined) {
     return reader;
   }
-  const { revision } = await resolveRevision(reader, at, signal);
+  const { revision, time } = await resolveRevision(reader, at, signal);
+  if (time !== undefined) {
+    warn?.(
+      l10n.t(
+        'Read at revision {0}, of {1}: the last one that is known to be before this time. Writes after it are not included.',
+        numberText(revision),
+        utcSpanText({ from: time, to: time }),
+      ),
+    );
+  }
   completeness?.readsAt(revision);
   return readerAtRevision(reader, revision);
 }

@@ -11,6 +11,8 @@ export interface ChangeExtent {
   readonly deletedPrefix?: Uint8Array;
   /** True if values are restored from a different cluster, which is rarely meant. */
   readonly isFromOtherCluster?: boolean;
+  /** True if values are restored from a corrupted snapshot. */
+  readonly isCorrupted?: boolean;
 }
 
 export type ChangeTarget = Pick<ConnectionConfiguration, 'name' | 'production'>;
@@ -23,9 +25,9 @@ const maxByClick = 10;
  * is enough. This is the only rule for all commands that write to a cluster.
  */
 export function textToType({ name, production }: ChangeTarget, extent: ChangeExtent = {}): string | undefined {
-  const { existingKeys = 0, deletedPrefix, isFromOtherCluster } = extent;
+  const { existingKeys = 0, deletedPrefix, isFromOtherCluster, isCorrupted } = extent;
   const isEverything = deletedPrefix?.length === 0;
-  if (!production && !isEverything && !isFromOtherCluster && existingKeys <= maxByClick) {
+  if (!production && !isEverything && !isFromOtherCluster && !isCorrupted && existingKeys <= maxByClick) {
     return undefined;
   }
   return deletedPrefix && !isEverything ? keyText(deletedPrefix) : name;
@@ -33,7 +35,10 @@ export function textToType({ name, production }: ChangeTarget, extent: ChangeExt
 
 /** Returns the sentence that asks for {@link textToType}. */
 export function typingPrompt({ name, production }: ChangeTarget, extent: ChangeExtent): string {
-  const { existingKeys = 0, deletedPrefix, isFromOtherCluster } = extent;
+  const { existingKeys = 0, deletedPrefix, isFromOtherCluster, isCorrupted } = extent;
+  if (isCorrupted) {
+    return l10n.t('These keys are from a corrupted snapshot. Type the name of the connection to write them to it.');
+  }
   if (isFromOtherCluster) {
     return l10n.t('These keys are from a different cluster. Type the name of the connection to write them to it.');
   }

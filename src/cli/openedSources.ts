@@ -5,7 +5,7 @@ import { hasCode } from '../core/base/errors';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import type { KnownConnection } from '../report/errors/knownConnections';
 import { openClusterSource } from '../sources/openCluster';
-import { withProtection } from '../sources/settings/protection';
+import { findProtection } from '../sources/settings/protection';
 import {
   flagConnection,
   namesCluster,
@@ -118,13 +118,14 @@ export class OpenedSources {
       }
       return open(given);
     });
-    const configuration = await withProtection(given, entries, first.store);
-    if (configuration === given) {
+    const protection = await findProtection(given, entries, first.store);
+    if (!protection) {
       return first;
     }
     // The client itself refuses writes only if it is opened as read-only.
     await first.close();
-    return open(configuration);
+    // It gets the name of the connection that protects it, which is the one to type.
+    return open({ ...given, ...protection, name: protection.protectedBy ?? name });
   }
 
   /** Closes all sources, and deletes the files that were unpacked for them. */

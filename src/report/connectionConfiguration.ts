@@ -46,6 +46,8 @@ export interface ConnectionConfiguration {
   readonly askBeforeFirstChange?: boolean;
   /** Requires stronger confirmations, such as typing a prefix to delete it, and is visible to the user. */
   readonly production?: boolean;
+  /** The name of the connection to the same cluster from which this one has `readOnly` or `production`. It is no field of the settings. */
+  readonly protectedBy?: string;
   /** A short text next to the name, such as "staging". */
   readonly label?: string;
   readonly color?: ConnectionColor;

@@ -9,12 +9,14 @@ import { uriFromKey } from '../../src/vscode/shared/targets/keyUri';
 import { type RunningEtcd, startEtcd } from '../support/etcd';
 import { assertSome, eventually } from '../support/eventually';
 import { skip } from '../support/skip';
+import { startTcpProxy } from '../support/tcpProxy';
 import { setConnections, untilConnected } from './testConnections';
 
 export interface TestCluster {
   readonly etcd: RunningEtcd;
   /** Somebody else: writes behind the window's back. */
   readonly store: EtcdStore;
+  readonly frozenEndpoints: readonly string[];
   put(key: string | Uint8Array, value: string | Uint8Array): ReturnType<EtcdStore['put']>;
   get(key: string | Uint8Array): ReturnType<EtcdStore['get']>;
   stop(): Promise<void>;
@@ -22,16 +24,23 @@ export interface TestCluster {
 
 const bytesOf = (text: string | Uint8Array) => (typeof text === 'string' ? bytesFromText(text) : text);
 
-/** Starts an etcd and connects the window to it, as `writable`, as `frozen` (read-only) and as `production`. */
+const portOf = ({ endpoints: [endpoint = ''] }: RunningEtcd) => Number(new URL(endpoint).port);
+
+/**
+ * Starts an etcd and connects the window to it, as `writable`, as `frozen` (read-only) and as `production`. The last two go through
+ * proxies, which the cluster does not know of: otherwise, their marks would also apply to the first.
+ */
 export async function startTestCluster(): Promise<TestCluster> {
   const etcd = await startEtcd();
   const store = await openEtcd({ endpoints: etcd.endpoints });
   const { endpoints } = etcd;
+  const proxies = await Promise.all([startTcpProxy(portOf(etcd)), startTcpProxy(portOf(etcd))]);
+  const [frozen, production] = proxies.map(({ port }) => [`http://127.0.0.1:${port}`]) as [string[], string[]];
   await vscode.extensions.getExtension(extensionId)?.activate();
   await setConnections([
     { id: 'writable', name: 'Writable', endpoints },
-    { id: 'frozen', name: 'Frozen', endpoints, readOnly: true },
-    { id: 'production', name: 'Production', endpoints, production: true },
+    { id: 'frozen', name: 'Frozen', endpoints: frozen, readOnly: true },
+    { id: 'production', name: 'Production', endpoints: production, production: true },
   ]);
   for (const connectionId of ['writable', 'frozen', 'production']) {
     await untilConnected(connectionId);
@@ -39,12 +48,14 @@ export async function startTestCluster(): Promise<TestCluster> {
   return {
     etcd,
     store,
+    frozenEndpoints: frozen,
     put: (key, value) => store.put(bytesOf(key), bytesOf(value)),
     get: key => store.get(bytesOf(key)),
     stop: async () => {
       await closeEditors();
       await setConnections(undefined);
       store.close();
+      await Promise.all(proxies.map(proxy => proxy.close()));
       await etcd.stop();
     },
   };

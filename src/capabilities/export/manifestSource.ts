@@ -4,7 +4,8 @@ import { type BatchLimits, batchesOf } from '../../core/base/collections';
 import { throwIfAborted } from '../../core/base/errors';
 import type { KeyValue } from '../../core/base/keyValue';
 import { yieldIfDue } from '../../core/base/yieldIfDue';
-import { type KeyspaceReader, maxKeyBytesTogether } from '../../core/keyspace/keyspaceReader';
+import { currentRevision } from '../../core/keyspace/countKeys';
+import { type KeyspaceReader, maxKeyBytesTogether, readerAtRevision } from '../../core/keyspace/keyspaceReader';
 import { type PastKey, readPastKeys } from '../../core/keyspace/readKey';
 import { walkValues } from '../../core/keyspace/walkValues';
 import { decodeValue } from '../../core/kubernetes/decodeValue';
@@ -37,14 +38,18 @@ export interface ReadObjects {
 
 /** Reads the objects of some targets. Call `knownRegistries` before. @throws what the reader throws; `cancelled`. */
 export async function collectManifests(
-  reader: KeyspaceReader,
+  current: KeyspaceReader,
   targets: readonly ManifestTarget[],
   context: RunContext,
 ): Promise<ReadObjects> {
   const { signal, progress } = context;
+  // Objects refer to each other, so they must be of one revision. A compaction in the meantime is an error.
+  const pinned = readerAtRevision(current, await currentRevision(current, context));
   const list = new ManifestList();
   const named: Uint8Array[] = [];
   for (const [index, target] of targets.entries()) {
+    // Listed keys have their own revisions.
+    const reader = 'keys' in target ? current : pinned;
     for await (const { keyValues, withoutValue, share } of readTarget(reader, target, signal)) {
       for (const keyValue of keyValues) {
         list.add(keyValue.key, decodeValue(keyValue.key, await contentOf(keyValue, context)));

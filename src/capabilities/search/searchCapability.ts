@@ -2,13 +2,14 @@ import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../../core/base/errors';
 import type { RangeResult } from '../../core/base/keyValue';
 import type { ShapeType } from '../../core/base/shape';
-import { searchValues, type ValuesProgress } from '../../core/inspection/search/searchValues';
+import { searchValues } from '../../core/inspection/search/searchValues';
 import { currentRevision } from '../../core/keyspace/countKeys';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { keyText } from '../../core/keyspace/keyText';
 import { searchKeys } from '../../core/keyspace/searchKeys';
 import type { FoundLine } from '../../core/kubernetes/search/lineMatcher';
 import { parseFieldQuery, type ValueQuery } from '../../core/kubernetes/search/valueQuery';
+import { hasCredential } from '../../core/kubernetes/secrets/credentials';
 import { prefixFromInput } from '../../report/keyInput';
 import { keysText, numberText } from '../../report/messageText';
 import type { ReportView } from '../../report/reportView';
@@ -16,7 +17,6 @@ import { jsonText } from '../../report/writers/dataFormats';
 import { argument, type Capability, field, inputOf, type RunContext, readOptions, required } from '../capability';
 import { atField, contentOf, readerAt } from '../keyContent';
 import { type Listed, pageFields, pageOf, pageText } from '../listed';
-import type { Source } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
 import { type KeyQuery, keyQuery } from './keyQuery';
 import { allSearched, type Unsearched, unsearchedSentences } from './unsearchedTexts';
@@ -59,13 +59,12 @@ export interface Search {
 const maxLines = 3;
 
 async function* find(
-  source: Source,
+  reader: KeyspaceReader,
   input: Input,
   context: RunContext,
-  onProgress?: (progress: ValuesProgress) => void,
+  onProgress: (unsearched: Search['unsearched']) => void,
 ): AsyncGenerator<Match> {
   const prefix = prefixFromInput(input.prefix ?? '');
-  const reader = await readerAt(source.reader, input.at, context);
   const { signal, progress } = context;
   if ((input.in ?? 'keys') === 'keys') {
     const query = keyQuery(input.text, reader.etcdPrefixes);
@@ -83,11 +82,14 @@ async function* find(
     prefixes: [prefix],
     onProgress: each => {
       options.onProgress?.(each);
-      onProgress?.(each);
+      const { locked, skipped, skippedKeys, notText, notTextKeys, withoutValue } = each;
+      onProgress({ locked, skipped, skippedKeys, notText, notTextKeys, withoutValue });
     },
   });
   for await (const { key, lines } of found) {
-    yield { key, lines: lines.map(({ line, text }) => ({ line: line + 1, text })) };
+    // Reports go into pipelines and tickets. `get` shows the line.
+    const shown = lines.filter(({ text }) => context.conceal || !hasCredential(text));
+    yield { key, lines: shown.map(({ line, text }) => ({ line: line + 1, text })) };
   }
 }
 
@@ -146,16 +148,15 @@ export const searchCapability: Capability<'keyspace', Input, Search> = {
   input,
   run: async (source, input, context) => {
     let unsearched = allSearched;
-    const revision = await currentRevision(await readerAt(source.reader, input.at, context), context);
-    const found = find(
-      source,
+    const reader = await readerAt(source.reader, input.at, context);
+    const revision = await currentRevision(reader, context);
+    const matches = await pageOf(
+      find(reader, input, context, each => {
+        unsearched = each;
+      }),
       input,
-      context,
-      ({ locked, skipped, skippedKeys, notText, notTextKeys, withoutValue }) => {
-        unsearched = { locked, skipped, skippedKeys, notText, notTextKeys, withoutValue };
-      },
     );
-    const matches = await pageOf(found, input);
+    context.completeness?.omit(...unsearchedSentences(unsearched));
     const isConcealed = context.conceal !== undefined && (input.in ?? 'keys') !== 'keys';
     return { source: sourceFacts(source, revision), matches, unsearched, isConcealed };
   },
@@ -164,9 +165,14 @@ export const searchCapability: Capability<'keyspace', Input, Search> = {
   formats: [{ ending: 'json', description: l10n.t('the keys, with their lines that match'), write: jsonText }],
   streams: {
     async *name(source, input, context) {
-      for await (const { key } of find(source, input, context)) {
+      let unsearched = allSearched;
+      const reader = await readerAt(source.reader, input.at, context);
+      for await (const { key } of find(reader, input, context, each => {
+        unsearched = each;
+      })) {
         yield `${keyText(key)}\n`;
       }
+      context.completeness?.omit(...unsearchedSentences(unsearched));
     },
   },
 };

@@ -34,22 +34,22 @@ export async function connectionsOfCluster<Entry extends Place>(
   return all.filter((_, index) => addresses[index]?.some(address => known.has(address)));
 }
 
-/**
- * Returns a connection with `production` and `readOnly` of all connections to its cluster, or the connection itself if it has them already.
- * It gets the name of the connection that protects it: messages then name the entry to change, and that name must be typed.
- */
-export async function withProtection(
+/** The marks that a connection gets from others. */
+export type Protection = Pick<ConnectionConfiguration, 'production' | 'readOnly' | 'protectedBy'>;
+
+/** Returns `production` and `readOnly` of the other connections to a cluster; undefined if they add nothing. */
+export async function findProtection(
   given: ConnectionConfiguration,
   all: readonly ConnectionConfiguration[],
   store?: Pick<EtcdStore, 'members'>,
-): Promise<ConnectionConfiguration> {
+): Promise<Protection | undefined> {
   const stricter = all.filter(each => (each.production && !given.production) || (each.readOnly && !given.readOnly));
   const same = await connectionsOfCluster(given, stricter, store);
   const [production, readOnly] = [same.find(each => each.production), same.find(each => each.readOnly)];
-  const name = (readOnly ?? production)?.name || given.name;
+  const protectedBy = (readOnly ?? production)?.name || given.name;
   return same.length === 0
-    ? given
-    : { ...given, name, ...(production && { production: true }), ...(readOnly && { readOnly: true }) };
+    ? undefined
+    : { protectedBy, ...(production && { production: true }), ...(readOnly && { readOnly: true }) };
 }
 
 /** Returns texts that are equal for equal places, such as `10.0.0.1 2379`. */

@@ -39,6 +39,14 @@ export function connectionTooltip(
       ? [l10n.t('Production: deletions, restores and maintenance require typed confirmation.')]
       : []),
     ...(configuration.readOnly ? [l10n.t('Read-only: every write is refused.')] : []),
+    ...(configuration.protectedBy
+      ? [
+          l10n.t(
+            "This protection comes from the connection '{0}', which leads to the same cluster.",
+            configuration.protectedBy,
+          ),
+        ]
+      : []),
   ];
   for (const note of notes) {
     appendPlainText(tooltip.appendMarkdown('\n\n'), note);

@@ -3,7 +3,7 @@ import type { ConnectionConfiguration } from '../../report/connectionConfigurati
 import { usesTls } from '../../sources/settings/endpointInput';
 
 /** A connection before it is saved in the settings. */
-export type ConnectionDraft = Omit<ConnectionConfiguration, 'id' | 'file'>;
+export type ConnectionDraft = Omit<ConnectionConfiguration, 'id' | 'file' | 'protectedBy'>;
 
 export type TlsDraft = NonNullable<ConnectionDraft['tls']>;
 

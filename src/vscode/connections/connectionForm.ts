@@ -269,9 +269,12 @@ const emptyDraft = {
 /** Shows the form of a connection and saves the changes. Reconnects unless the connection was disconnected. */
 export async function editInForm(
   services: ConnectionFeatureServices,
-  { configuration: { id, ...before } }: Connection,
+  { configuration }: Connection,
   otherNames: readonly string[],
 ): Promise<void> {
+  // The configuration can have the marks of a different connection, which must not be saved with this one.
+  const { id, ...before } =
+    services.connectionSettings.read().connections.find(each => each.id === configuration.id) ?? configuration;
   const draft = acceptedValue(
     await askConnection(before, {
       place: { title: l10n.t('Edit Connection: {0}', before.name) },

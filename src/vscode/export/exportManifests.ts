@@ -127,7 +127,7 @@ async function choiceOfSecrets({ count, secrets }: ManifestList): Promise<'inclu
   const detail = l10n.t(
     'Everyone who can read the file can read them: base64 is not encryption. Delete the file when you no longer need it.',
   );
-  const choices = secrets < count ? [include, leaveOut] : [include];
+  const choices = secrets < count ? [leaveOut, include] : [include];
   const chosen = await showWarningMessage(message, { modal: true, detail }, ...choices);
   return chosen === include ? 'included' : chosen === leaveOut ? 'leftOut' : undefined;
 }

@@ -1,4 +1,5 @@
 /** What every window needs soon, but activation does not wait for. */
+export { findProtection } from '../../sources/settings/protection';
 export { ClusterStatus } from './connections/clusterStatus';
 export { ConfigurationProblemNotice } from './connections/configurationProblemNotice';
 export { cleanUp } from './earlierWindows';

@@ -75,10 +75,13 @@ describe('leases, and commands for values', function () {
       ];
       await writeFile(file, records.map(record => JSON.stringify(record)).join('\n'));
       Object.assign(vscode.window, { showOpenDialog: async () => [vscode.Uri.file(file)] });
-      const { dialogs } = await answering(this, ['Show Changes'], () =>
+      const { dialogs } = await answering(this, ['Include Leased Keys…', 'Show Changes'], () =>
         run(commands.importKeys, { connectionId: 'writable' }),
       );
-      const detail = dialogs[0]?.detail ?? '';
+      assert.match(dialogs[0]?.detail ?? '', /^NOT WRITTEN, because they now have a different lease.*'\/session'/m);
+      assert.equal(dialogs[0]?.choices[0], 'Import');
+      const detail = dialogs[1]?.detail ?? '';
+      assert.match(detail, /^⚠ OVERWRITTEN, although they belong to running processes: '\/session'/m);
       assert.match(detail, /^DELETED when their leases expire: 1 key\. The first lease expires in \d+ min/m);
       assert.match(detail, /^Not written, because their leases do not exist: 1 key\.$/m);
       assert.doesNotMatch(detail, /^New: /m);

@@ -79,7 +79,7 @@ describe('several selected rows', function () {
     await setConnections([
       { id: 'writable', name: 'Writable', endpoints: cluster.etcd.endpoints },
       { id: 'other', name: 'Other', endpoints: otherEtcd.endpoints },
-      { id: 'frozen', name: 'Frozen', endpoints: cluster.etcd.endpoints, readOnly: true },
+      { id: 'frozen', name: 'Frozen', endpoints: cluster.frozenEndpoints, readOnly: true },
     ]);
     for (const id of ['writable', 'other', 'frozen']) {
       await untilConnected(id);

@@ -53,6 +53,18 @@ describe('documents', function () {
       await eventually('the language JSON', () => assert.equal(document.languageId, 'json'));
     });
 
+    it('shows a value with a credential exactly, in a language that protects it', async () => {
+      for (const [name, text, language] of [
+        ['settings', '{"db":{"pass":"correct-horse"}}', 'etcd-secret-json'],
+        ['app.ini', '[mail]\nurl = smtps://me:correct-horse@mail.example\n', 'etcd-value'],
+      ] as const) {
+        await cluster.put(`/open/${name}`, text);
+        const document = await openEditor(uriOf(`/open/${name}`));
+        assert.equal(document.getText(), text);
+        await eventually('the protected language', () => assert.equal(document.languageId, language));
+      }
+    });
+
     it('marks where a value that is meant as JSON is invalid', async () => {
       await cluster.put('/skydns/local/test/c', '{"host":10.9.0.3,"ttl":60}');
       const document = await openEditor(uriOf('/skydns/local/test/c'));

@@ -130,7 +130,7 @@ export async function keyRestoration(
         ...restoreObstacleTexts(obstacles, store.etcdPrefixes).lines,
         ...notes,
       ],
-      extent: { existingKeys: current ? 1 : 0, isFromOtherCluster: isOther },
+      extent: { existingKeys: current ? 1 : 0, isFromOtherCluster: isOther, isCorrupted: corruption.length > 0 },
     }),
     apply: async () => {
       const { revision } = await store.put(key, value, { expectedModRevision, expectedValue: current?.value, lease });

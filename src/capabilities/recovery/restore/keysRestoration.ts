@@ -163,7 +163,11 @@ async function changeOf(planned: Planned, obstacles: Obstacles, isAskedAgain = f
       confirmLabel,
       lines,
       list: { title: l10n.t('Keys to restore'), names, count: wanted.length },
-      extent: { existingKeys: chosen.filter(({ kind }) => kind === 'changed').length, isFromOtherCluster: isOther },
+      extent: {
+        existingKeys: chosen.filter(({ kind }) => kind === 'changed').length,
+        isFromOtherCluster: isOther,
+        isCorrupted: corruption.length > 0,
+      },
     }),
     task: l10n.t('Restoring {0}', keysText(chosen.length)),
     apply: async context => {

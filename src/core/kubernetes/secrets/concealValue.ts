@@ -24,6 +24,8 @@ export interface ConcealOptions {
   readonly wasEncrypted?: boolean;
   /** True to also hide text that looks random, although nothing marks it as secret. */
   readonly hidesOpaque?: boolean;
+  /** True to judge `last-applied-configuration` and `binaryData` by their content, instead of always hiding them. */
+  readonly judgesCopies?: boolean;
   /** The maximum size in bytes of the value, and of all that is unpacked from it. What is larger is hidden as a whole. */
   readonly maxSize?: number;
   /** Receives the secrets that are hidden, so that the caller can hide their copies elsewhere. */
@@ -94,6 +96,17 @@ export function concealValue(
   return isWhole && judge.hidden === 0 ? value : bytesFromText(writeJson(concealed));
 }
 
+/** Returns true if a text or an object has something that {@link concealValue} would hide for what it is or how it is named. */
+export function hasSecret(key: Uint8Array, value: Uint8Array, etcdPrefixes: EtcdPrefixes, maxSize?: number): boolean {
+  let isFound = false;
+  const replacement = () => {
+    isFound = true;
+    return '';
+  };
+  concealValue(key, value, etcdPrefixes, { replacement, judgesCopies: true, maxSize });
+  return isFound;
+}
+
 /** If JSON has a field twice, parsing keeps only one. The dropped `kind` can be `Secret`. */
 function hasLostKind(json: string, parsed: JsonValue): boolean {
   const kindsIn = (text: string) => text.match(/"kind"\s*:/g)?.length ?? 0;
@@ -156,9 +169,13 @@ class Judge {
     }
     if (isJsonObject(value)) {
       const secrecy = given === 'none' && hasSecretContent(value) ? 'object' : given;
+      const secrecyIn = (name: string) =>
+        secrecy === 'none' && secretFields.has(name) && !this.options.judgesCopies
+          ? 'all'
+          : secrecyOf(value, name, secrecy, place.isKubernetes);
       const fields = Object.entries(value).map(([name, field]) => [
         name,
-        this.value(field, { ...place, name }, secrecyOf(value, name, secrecy, place.isKubernetes)),
+        this.value(field, { ...place, name }, secrecyIn(name)),
       ]);
       return Object.fromEntries(fields);
     }
@@ -281,7 +298,7 @@ function secrecyOf(object: JsonObject, name: string, secrecy: Secrecy, isKuberne
       // A value beside a secret name is secret, as in the environment variables of a container.
       const isPaired =
         name === 'value' && [object.name, object.key].some(each => typeof each === 'string' && isSecretName(each));
-      return isNamed || isPaired || secretFields.has(name) ? 'all' : 'none';
+      return isNamed || isPaired ? 'all' : 'none';
     }
     default:
       return secrecy;

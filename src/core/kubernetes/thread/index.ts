@@ -25,6 +25,7 @@ import type { FoundLines } from '../search/lineMatcher';
 import { matchValues } from '../search/matchValues';
 import { type Replacement, replacementsIn } from '../search/replaceText';
 import type { TextQuery, ValueQuery } from '../search/valueQuery';
+import { hasSecret } from '../secrets/concealValue';
 import { type ConcealedValue, concealFromAgent, type Fingerprinting } from '../secrets/fingerprints';
 import type { BrokenText } from '../text/findBrokenText';
 import type { Validation } from '../validation';
@@ -213,15 +214,30 @@ export async function concealInThread(
   options: Fingerprinting,
 ): Promise<ConcealedValue> {
   await yieldIfDue();
-  // gzip, zlib and Zstandard begin like this in base64.
-  const mayGrow = () => isPacked(value) || /H4sI|"eJ|KLUv/.test(Buffer.from(value).toString('latin1'));
-  if (value.length <= maxRenderedAtOnce && !mayGrow()) {
+  if (isJudgedAtOnce(value)) {
     return concealFromAgent(key, value, etcdPrefixes, { ...options, maxSize: 2 * maxRenderedAtOnce });
   }
   const concealed = await unlessTooLarge(
     callThread('concealFromAgent', copied(key), copied(value), etcdPrefixes, options),
   );
   return concealed ?? concealFromAgent(key, value, etcdPrefixes, { ...options, maxSize: 0 });
+}
+
+/** Like `hasSecret`, as {@link concealInThread} is like `concealFromAgent`. */
+export async function hasSecretInThread(
+  key: Uint8Array,
+  value: Uint8Array,
+  etcdPrefixes: EtcdPrefixes,
+): Promise<boolean> {
+  return isJudgedAtOnce(value)
+    ? hasSecret(key, value, etcdPrefixes, 2 * maxRenderedAtOnce)
+    : ((await unlessTooLarge(callThread('hasSecret', copied(key), copied(value), etcdPrefixes))) ?? true);
+}
+
+function isJudgedAtOnce(value: Uint8Array): boolean {
+  // gzip, zlib and Zstandard begin like this in base64.
+  const mayGrow = () => isPacked(value) || /H4sI|"eJ|KLUv/.test(Buffer.from(value).toString('latin1'));
+  return value.length <= maxRenderedAtOnce && !mayGrow();
 }
 
 /** Returns a value with memory of its own. Otherwise, a message contains all of the page that the value is in. */

@@ -22,6 +22,7 @@ import { type RenderOptions, renderJson, renderYaml } from '../render/renderValu
 import { matchValues } from '../search/matchValues';
 import { replacementsIn } from '../search/replaceText';
 import type { TextQuery, ValueQuery } from '../search/valueQuery';
+import { hasSecret } from '../secrets/concealValue';
 import { concealFromAgent } from '../secrets/fingerprints';
 import { findBrokenText } from '../text/findBrokenText';
 
@@ -45,6 +46,7 @@ function decodeLargeContent(
 
 const calls = {
   concealFromAgent,
+  hasSecret,
   decodeLargeContent,
   encodeEdit: (value: Uint8Array, text: string, language: EditLanguage, options: EditOptions) =>
     encodeEdit(decodeValue(options.key ?? value, value), text, language, options),

@@ -22,10 +22,15 @@ export function storeTexts(): ErrorTexts<
           ? l10n.t('Nothing was written: {cluster} is a snapshot file, which cannot be changed.', { cluster })
           : fact('reason') === 'kine'
             ? kineSentence(cluster)
-            : l10n.t(
-                'Nothing was written: the connection {cluster} is read-only. To allow writes, run Edit Connection.',
-                { cluster },
-              ),
+            : fact('protectedBy') !== undefined
+              ? l10n.t(
+                  "Nothing was written: the connection '{0}' leads to the same cluster, and is read-only.",
+                  fact('protectedBy') ?? '',
+                )
+              : l10n.t(
+                  'Nothing was written: the connection {cluster} is read-only. To allow writes, run Edit Connection.',
+                  { cluster },
+                ),
     },
     'key.notFound': {
       summary: l10n.t('key not found'),

@@ -4,6 +4,7 @@ import { EtcdscopeError, hasCode } from '../../../core/base/errors';
 import type { KeyspaceReader, KeyWriter } from '../../../core/keyspace/keyspaceReader';
 import { type ConnectionConfiguration, placeOf } from '../../../report/connectionConfiguration';
 import type { OpenConnection } from '../../../sources/openedConnection';
+import type { findProtection, Protection } from '../../../sources/settings/protection';
 import type { Connection, ConnectionIntent, Connections, ConnectOptions } from './connection';
 import { ConnectionSession, type SessionListener } from './connectionSession';
 import { Poller } from './poller';
@@ -24,6 +25,11 @@ export class ConnectionManager implements Connections, Disposable {
   );
   private readonly replacements = new Emitter<EtcdscopeError>();
   private sessions: ReadonlyMap<string, ConnectionSession> = new Map();
+  private entries: readonly ConnectionConfiguration[] = [];
+  private ignored: readonly ConnectionConfiguration[] = [];
+  /** By the id of a connection: the marks that it has from others, and the latest search for them. */
+  private readonly protections = new Map<string, Protection | undefined>();
+  private readonly searches = new Map<string, Promise<void>>();
 
   readonly onDidChangeList = this.listChanges.event;
   readonly onDidChangeState = this.stateChanges.event;
@@ -38,6 +44,7 @@ export class ConnectionManager implements Connections, Disposable {
     private readonly intentOf: (id: string) => ConnectionIntent | undefined = () => undefined,
     /** Rejects unless the user allows changes on a connection with `askBeforeFirstChange`. */
     private readonly allow?: (configuration: ConnectionConfiguration, reader: KeyspaceReader) => Promise<void>,
+    private readonly protectionOf?: typeof findProtection,
   ) {}
 
   get all(): readonly Connection[] {
@@ -51,8 +58,46 @@ export class ConnectionManager implements Connections, Disposable {
   /**
    * Replaces the list of connections. Closes connections that were removed, and those whose endpoints, TLS files, user,
    * read-only mode or snapshot changed; the latter reconnect if they were connected. All others are not affected.
+   * @param ignored Entries of the settings that cannot be used. They still protect their clusters.
    */
-  setConfigurations(configurations: readonly ConnectionConfiguration[]): void {
+  setConfigurations(
+    entries: readonly ConnectionConfiguration[],
+    ignored: readonly ConnectionConfiguration[] = [],
+  ): void {
+    [this.entries, this.ignored] = [entries, ignored];
+    for (const id of this.searches.keys()) {
+      if (this.sessions.get(id)?.state.kind !== 'connected') {
+        this.protections.delete(id);
+        this.searches.delete(id);
+      }
+    }
+    this.applyEntries();
+    for (const session of this.sessions.values()) {
+      this.protect(session);
+    }
+  }
+
+  /** Gives a connected cluster the marks of its other connections. Only the cluster knows its members. */
+  private protect({ configuration: { id }, source }: ConnectionSession): void {
+    const entry = this.entries.find(each => each.id === id);
+    const others = [...this.entries, ...this.ignored].filter(({ file }) => !file);
+    const search: Promise<void> | undefined =
+      entry &&
+      source?.store &&
+      this.protectionOf?.(entry, others, source.store).then(protection => {
+        if (this.searches.get(id) === search) {
+          this.protections.set(id, protection);
+          this.applyEntries();
+        }
+      });
+    if (search) {
+      this.searches.set(id, search);
+      search.catch(error => this.log.error(`Comparing ${id} with other connections`, error));
+    }
+  }
+
+  private applyEntries(): void {
+    const configurations = this.entries.map(entry => ({ ...entry, ...this.protections.get(entry.id) }));
     const before = this.sessions;
     const after = new Map<string, ConnectionSession>();
     const reconnecting: ConnectionSession[] = [];
@@ -92,15 +137,15 @@ export class ConnectionManager implements Connections, Disposable {
   }
 
   async writer(id: string): Promise<KeyWriter> {
-    const { readOnly, file } = this.session(id).configuration;
-    if (readOnly) {
-      throw new EtcdscopeError('store.readOnly', { connectionId: id, ...(file && { reason: 'snapshot' }) });
-    }
+    this.requireWritable(id);
+    await this.connected(id);
+    await this.searches.get(id);
+    this.requireWritable(id);
     const { store, reader } = await this.connected(id);
     if (store === undefined || store.isKine) {
       throw new EtcdscopeError('store.readOnly', { connectionId: id, ...(store && { reason: 'kine' }) });
     }
-    // Whoever writes warns of what this does to Kubernetes.
+    // The warnings of a write require the prefixes of the API servers.
     const { knownRegistries } = await import('../../../capabilities/knownRegistries');
     await knownRegistries(reader).catch(error => this.log.error('Looking for Kubernetes', error));
     const { configuration } = this.session(id);
@@ -141,6 +186,7 @@ export class ConnectionManager implements Connections, Disposable {
       session.dispose();
     }
     this.sessions = new Map();
+    this.searches.clear();
   }
 
   private createSession(configuration: ConnectionConfiguration): ConnectionSession {
@@ -150,6 +196,7 @@ export class ConnectionManager implements Connections, Disposable {
         this.stateChanges.fire(session);
         if (session.state.kind === 'connected') {
           this.checks.checkNow(configuration.id);
+          this.protect(session);
         }
       },
       didChangeCondition: session => {
@@ -163,6 +210,17 @@ export class ConnectionManager implements Connections, Disposable {
       },
     };
     return new ConnectionSession(configuration, this.open, listener, this.intentOf(configuration.id));
+  }
+
+  private requireWritable(id: string): void {
+    const { readOnly, file, protectedBy } = this.session(id).configuration;
+    if (readOnly) {
+      throw new EtcdscopeError('store.readOnly', {
+        connectionId: id,
+        ...(protectedBy && { protectedBy }),
+        ...(file && { reason: 'snapshot' }),
+      });
+    }
   }
 
   private session(id: string): ConnectionSession {

@@ -41,8 +41,12 @@ export function createConnections(log: Log, context: ConnectionStorages): Connec
   const openConnection = opening(log, connectionSecrets, context);
   const { workspaceState } = context;
   const connections = disposables.add(
-    new ConnectionManager(openConnection, log, storedIntents(workspaceState), async (...args) =>
-      (await import('./firstChange')).allowFirstChange(connectionSettings, ...args),
+    new ConnectionManager(
+      openConnection,
+      log,
+      storedIntents(workspaceState),
+      async (...args) => (await import('./firstChange')).allowFirstChange(connectionSettings, ...args),
+      async (...args) => (await import('../afterActivation')).findProtection(...args),
     ),
   );
   disposables.add(
@@ -54,7 +58,10 @@ export function createConnections(log: Log, context: ConnectionStorages): Connec
   let notice: Promise<ConfigurationProblemNotice> | undefined;
   const follow = (parsed: ParsedConnections) => {
     const isFree = ({ id }: { readonly id: string }) => !parsed.positions.has(id);
-    connections.setConfigurations([...parsed.connections, ...openSnapshots.configurations.filter(isFree)]);
+    connections.setConfigurations(
+      [...parsed.connections, ...openSnapshots.configurations.filter(isFree)],
+      parsed.ignored,
+    );
     if (parsed.problems.length > 0) {
       notice ??= import('../afterActivation').then(part => new part.ConfigurationProblemNotice());
     }

@@ -45,7 +45,7 @@ export function setDocumentLanguages(bases: DocumentStates, onFailed: (error: un
     if (!isKeyDocument(document) || facts === undefined) {
       return;
     }
-    const language = languageOf(facts) ?? languageOfText(document);
+    const language = languageOf(facts, document);
     if (language === undefined || given.get(document) === language) {
       return;
     }
@@ -62,12 +62,16 @@ async function setLanguage(document: vscode.TextDocument, language: GivenLanguag
   await vscode.languages.setTextDocumentLanguage(document, isMissing ? 'ini' : language);
 }
 
-function languageOf(facts: DocumentFacts): GivenLanguage | undefined {
-  const { entry, language, protection } = facts;
-  if (!facts.isSecret && !protection) {
+function languageOf(facts: DocumentFacts, document: vscode.TextDocument): GivenLanguage | undefined {
+  const { entry, isSecret, protection } = facts;
+  const language = facts.language ?? languageOfText(document);
+  if (!isSecret && !protection) {
     return language;
   }
-  return language ? secretLanguages[language] : entry && valueLanguage;
+  // Without a language of ours, the document has that of its name, or already a protected one.
+  const format = language ?? document.languageId.replace(/^etcd-secret-/, '');
+  const hasOwn = Object.hasOwn(secretLanguages, format) && (facts.language !== undefined || !entry);
+  return hasOwn ? secretLanguages[format as DocumentLanguage] : valueLanguage;
 }
 
 /**

@@ -17,7 +17,7 @@ import { describeRegistryKey, type EtcdPrefixes } from '../../../core/kubernetes
 import { renderHex } from '../../../core/kubernetes/render/renderStructure';
 import { isHelmConfigMap, isSecretObject } from '../../../core/kubernetes/secrets/secretContent';
 import { mayBeEncodedText } from '../../../core/kubernetes/text/encodedText';
-import { renderInThread } from '../../../core/kubernetes/thread';
+import { hasSecretInThread, renderInThread } from '../../../core/kubernetes/thread';
 import { binaryLanguage } from '../../../manifest/ids';
 import { nameText, numberTexts, shortened } from '../../../report/messageText';
 import type { fromEncoding } from '../../shared/values/textEncoding';
@@ -47,7 +47,8 @@ export async function renderValue(
 ): Promise<RenderedValue> {
   const { format, value } = decoded;
   const mode = editModeOf(key, decoded, etcdPrefixes);
-  const about = aboutValue(decoded, mode !== undefined);
+  const isSecret = mode !== undefined && (await hasSecretInThread(key, value, etcdPrefixes));
+  const about = { ...aboutValue(decoded, mode !== undefined), ...(isSecret && { isSecret }) };
   const mismatches = identityMismatches(key, decoded, etcdPrefixes);
   const corruption = corruptionNotice(key, decoded, etcdPrefixes);
   if (mode === 'text') {

@@ -96,6 +96,25 @@ describe('a cluster that was restored or replaced', function () {
       return keyValues.map(({ key }) => Buffer.from(key).toString());
     };
 
+    it('is recognized by a value that was read, although all numbers have grown', async () => {
+      const key = bytes('/prefix/read');
+      const write = (value: string) => etcd.asColleague(colleague => colleague.put(key, bytes(value)));
+      const backup = await etcd.backUp();
+      await etcd.restore(backup);
+      await write('in the first history');
+      const live = await openEtcd({ endpoints: etcd.endpoints });
+      try {
+        await live.range(all);
+        await etcd.restore(backup);
+        await write('in the second history');
+        await putAll(later);
+        await lengthenLog();
+        await rejectsWith(live.range(all), 'cluster.replaced');
+      } finally {
+        live.close();
+      }
+    });
+
     for (const [title, written] of [
       ['more keys than were confirmed', ['/prefix/unseen1', '/prefix/unseen2']],
       ['a key in place of one that was confirmed', ['/prefix/unseen']],

@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
-import { cp, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
 import { prefixRange } from '../../../../src/core/base/keyValue';
 import { openWriteAheadLog } from '../../../../src/core/snapshot';
 import { startRestorableEtcd, withEtcd } from '../../../support/etcd';
+import { deleteFirstFile, withoutPagesOf } from '../../../support/etcd/damagedFiles';
 import { fillLogFile } from '../../../support/etcd/fillLogFile';
 import { RegistryRequests } from '../../../support/etcd/registryRequests';
 import { type SeededRandom, seededRandom } from '../../../support/seededRandom';
@@ -154,25 +155,6 @@ function torn(copies: readonly Buffer[], random: SeededRandom): Buffer {
     copy = Math.min(copies.length - 1, copy + 1 + random.below(3));
   }
   return Buffer.concat([...parts, (copies[copy] as Buffer).subarray(start)]);
-}
-
-/** Returns a database in which all pages with a text are empty. */
-function withoutPagesOf(text: string, database: Buffer): Buffer {
-  for (let at = database.indexOf(text); at >= 0; at = database.indexOf(text, at)) {
-    const page = at - (at % pageSize);
-    database.fill(0, page, page + pageSize);
-  }
-  return database;
-}
-
-/** Also cuts off the zeros that etcd allocates in advance, so that the others can be read often. */
-async function deleteFirstFile(wal: string): Promise<void> {
-  const [first = '', ...others] = (await readdir(wal)).filter(name => name.endsWith('.wal')).sort();
-  await rm(join(wal, first));
-  for (const name of others) {
-    const bytes = await readFile(join(wal, name));
-    await writeFile(join(wal, name), bytes.subarray(0, bytes.findLastIndex(byte => byte !== 0) + 64));
-  }
 }
 
 /** Returns the keys that exist after some events. */
