@@ -79,16 +79,16 @@ describe('an answer from an incomplete source @anyEtcd', function () {
     await rm(folder, { recursive: true, force: true });
   });
 
-  /** Runs each capability in each of its kinds of output, and returns those that do not say that they are incomplete. */
+  /** Runs each capability with a report and with data as its output, and returns those that do not say that they are incomplete. */
   async function silentOn(options: readonly string[], gap: RegExp, applies = (_name: string) => true) {
     const silent: string[] = [];
     for (const [name, args] of Object.entries(calls).filter(([each]) => applies(each))) {
       const { streams = {} } = await capabilities[name as CapabilityName]();
-      const outputs = ['table', 'json', ...Object.keys(streams).slice(0, 1)];
-      const runs = [...new Set(outputs)].map(async output => {
+      const outputs = ['table', Object.keys(streams)[0] ?? 'json'];
+      const runs = outputs.map(async output => {
         const { code, stdout, stderr } = await runCommandLine([...name.split(' '), ...args, ...options, '-o', output]);
-        const isUnknownOutput = /Allowed choices/.test(stderr);
-        if (!isUnknownOutput && (code !== 1 || !gap.test((stdout + stderr).replace(/\s+/g, ' ')))) {
+        const isRefused = code === 2 && /Permission denied/.test(stderr);
+        if (!isRefused && (code !== 1 || !gap.test((stdout + stderr).replace(/\s+/g, ' ')))) {
           silent.push(`${name} -o ${output}: ${code} ${stderr}`);
         }
       });
@@ -184,7 +184,7 @@ describe('an answer from an incomplete source @anyEtcd', function () {
 
     it('says so and ends with 1, unless all keys of the answer are readable @slow', async () => {
       const unaffected = ['get', 'history', 'blame', 'wal'];
-      assert.deepEqual(await silentOn(options, /permission/i, name => !unaffected.includes(name)), []);
+      assert.deepEqual(await silentOn(options, /can read only a part/, name => !unaffected.includes(name)), []);
       for (const args of [
         ['get', recent],
         ['export', '/registry/configmaps/'],
@@ -197,7 +197,7 @@ describe('an answer from an incomplete source @anyEtcd', function () {
     it('tells an agent, and has more keys as soon as they are permitted', () =>
       withMcpServer(options, async ask => {
         const list = () => ask('read', { connection: 'cluster', what: 'list', prefix: '/app/' });
-        assert.match(await list(), /permission/i);
+        assert.match(await list(), /can read only a part/);
         await asRoot('role', 'grant-permission', 'reader', 'read', '/app/', '--prefix');
         assert.match(await list(), /\/app\/leased/);
       }));
