@@ -136,7 +136,7 @@ async function run(
       throw completeness?.explain(error) ?? error;
     });
   const gaps = completeness?.sentences ?? (isCorruptedSnapshot(source) ? [corruptionSentence()] : []);
-  const report = conceal.answer(textOfReport(withGaps(capability.report(result), gaps)));
+  const report = textOfReport(conceal.answer(withGaps(capability.report(result), gaps), input));
   if (capability.effect !== 'changes' || !(result as ClusterChange).apply) {
     return [report, ''];
   }

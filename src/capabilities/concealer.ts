@@ -1,10 +1,12 @@
 import { randomBytes } from 'node:crypto';
+import { isRecord } from '../core/base/isRecord';
 import type { EtcdPrefixes } from '../core/kubernetes/registryPath';
 import { type ConcealedValue, concealFromAgent, fingerprint } from '../core/kubernetes/secrets/fingerprints';
 import { replaceOpaque } from '../core/kubernetes/secrets/opaqueText';
 import { SecretCopies } from '../core/kubernetes/secrets/secretCopies';
 import { isSecretPath } from '../core/kubernetes/secrets/secretNames';
 import { concealInThread } from '../core/kubernetes/thread';
+import type { ReportView } from '../report/reportView';
 
 const fingerprintKey = randomBytes(32);
 
@@ -28,13 +30,29 @@ export class Concealer {
       concealFromAgent(key, value, this.etcdPrefixes, { fingerprintKey, wasEncrypted: false, maxSize: maxAtOnce }),
     );
 
-  /** Returns the finished answer without copies of the secrets that were hidden in it, and without tokens in the names of keys. */
-  answer(text: string): string {
+  /**
+   * Returns a finished report without copies of the secrets that were hidden in it, and without tokens in the names of keys.
+   * @param asked The input of the agent. The header repeats it, and hiding a part of it would confirm a guess.
+   */
+  answer({ sections, ...header }: ReportView, asked: unknown): ReportView {
     const hide = (secret: string) => fingerprint(secret, fingerprintKey);
     // Dex stores a code under its own name: dex/auth_code/CODE.
     const withoutTokens = (path: string) =>
       path.includes('/') && isSecretPath(Buffer.from(path)) ? replaceOpaque(path, '', hide) : path;
-    return this.copies.replace(text, hide).replace(/\S{24,}/g, withoutTokens);
+    // A key can spell its bytes as \x41.
+    const known = JSON.stringify(asked)
+      .replace(/\\\\x([\da-f]{2})/gi, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)))
+      .replaceAll('\\', '')
+      .toLowerCase();
+    const concealed = (replacement: (secret: string) => string) => (text: string) =>
+      this.copies.replace(text, replacement).replace(/\S{24,}/g, withoutTokens);
+    return {
+      ...mapTexts(
+        header,
+        concealed(secret => (known.includes(secret.replaceAll('\\', '').toLowerCase()) ? secret : hide(secret))),
+      ),
+      sections: mapTexts(sections, concealed(hide)),
+    };
   }
 
   private remember({ value, secrets }: ConcealedValue): Uint8Array {
@@ -43,4 +61,15 @@ export class Concealer {
     }
     return value;
   }
+}
+
+/** Returns plain data with each of its strings replaced. */
+function mapTexts<Data>(data: Data, replace: (text: string) => string): Data {
+  if (Array.isArray(data)) {
+    return data.map(item => mapTexts(item, replace)) as Data;
+  }
+  if (isRecord(data)) {
+    return Object.fromEntries(Object.entries(data).map(([name, field]) => [name, mapTexts(field, replace)])) as Data;
+  }
+  return typeof data === 'string' ? (replace(data) as Data) : data;
 }

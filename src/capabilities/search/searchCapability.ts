@@ -6,10 +6,11 @@ import { searchValues } from '../../core/inspection/search/searchValues';
 import { currentRevision } from '../../core/keyspace/countKeys';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { keyText } from '../../core/keyspace/keyText';
+import { readKey } from '../../core/keyspace/readKey';
 import { searchKeys } from '../../core/keyspace/searchKeys';
 import type { FoundLine } from '../../core/kubernetes/search/lineMatcher';
 import { parseFieldQuery, type ValueQuery } from '../../core/kubernetes/search/valueQuery';
-import { hasCredential } from '../../core/kubernetes/secrets/credentials';
+import { hasSecretInThread } from '../../core/kubernetes/thread';
 import { prefixFromInput } from '../../report/keyInput';
 import { keysText, numberText } from '../../report/messageText';
 import type { ReportView } from '../../report/reportView';
@@ -87,9 +88,7 @@ async function* find(
     },
   });
   for await (const { key, lines } of found) {
-    // Reports go into pipelines and tickets. `get` shows the line.
-    const shown = lines.filter(({ text }) => context.conceal || !hasCredential(text));
-    yield { key, lines: shown.map(({ line, text }) => ({ line: line + 1, text })) };
+    yield { key, lines: lines.map(({ line, text }) => ({ line: line + 1, text })) };
   }
 }
 
@@ -107,6 +106,17 @@ async function* kindsFirst(found: AsyncIterable<Match>, query: KeyQuery): AsyncG
     }
   }
   yield* later;
+}
+
+/** Drops the lines of values that have a secret: a line can be cut so that its name is missing. Reports go into pipelines and tickets. */
+async function withoutSecretLines(reader: KeyspaceReader, matches: readonly Match[], { signal }: RunContext) {
+  const shown: Match[] = [];
+  for (const match of matches) {
+    const stored = match.lines?.length ? await readKey(reader, match.key, { signal }) : undefined;
+    const mayShow = stored && !(await hasSecretInThread(match.key, stored.value, reader.etcdPrefixes));
+    shown.push(mayShow || !match.lines ? match : { ...match, lines: [] });
+  }
+  return shown;
 }
 
 function queryOf({ text, in: place, regex, matchCase = false }: Input): ValueQuery {
@@ -150,12 +160,14 @@ export const searchCapability: Capability<'keyspace', Input, Search> = {
     let unsearched = allSearched;
     const reader = await readerAt(source.reader, input.at, context);
     const revision = await currentRevision(reader, context);
-    const matches = await pageOf(
+    const found = await pageOf(
       find(reader, input, context, each => {
         unsearched = each;
       }),
       input,
     );
+    const items = context.conceal ? found.items : await withoutSecretLines(reader, found.items, context);
+    const matches = { ...found, items };
     context.completeness?.omit(...unsearchedSentences(unsearched));
     const isConcealed = context.conceal !== undefined && (input.in ?? 'keys') !== 'keys';
     return { source: sourceFacts(source, revision), matches, unsearched, isConcealed };

@@ -161,7 +161,7 @@ describe('an answer from an incomplete source @anyEtcd', function () {
     ]);
     assert.deepEqual([manifests.code, /NOT INCLUDED.*encrypted/.test(manifests.stderr)], [1, true]);
     const search = await runCommandLine(['search', 'web', '--in=values', '-o', 'name', '--snapshot', sample]);
-    assert.deepEqual([search.code, /Not searched.*encrypted/.test(search.stderr)], [1, true]);
+    assert.deepEqual([search.code, /encrypted and were not searched/.test(search.stderr)], [1, true]);
   });
 
   describe('for a user with few permissions', () => {

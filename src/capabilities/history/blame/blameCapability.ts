@@ -62,6 +62,12 @@ export const blameCapability: Capability<'keyspace', ShapeType<typeof input>, Bl
       files: file ? [file] : [],
       decrypt: async (_source, keyValue) => decrypt?.(keyValue),
     });
+    for (const state of found.states) {
+      // The history of a field would judge all revisions without a pause.
+      await yieldIfDue();
+      throwIfAborted(signal);
+      state.concealed();
+    }
     const [newest] = found.states;
     const content = !newest ? 'missing' : newest.concealed() === undefined ? 'noFields' : 'fields';
     const isUnused = file && !found.states.some(state => state.source === file);

@@ -49,7 +49,12 @@ export function objectState(
           fields &&
           decodeContent(
             key,
-            concealValue(key, plaintext, etcdPrefixes, { replacement: () => '', wasEncrypted }),
+            concealValue(key, plaintext, etcdPrefixes, {
+              replacement: () => '',
+              wasEncrypted,
+              hidesOpaque: true,
+              maxSize: maxDecoded,
+            }),
             etcdPrefixes,
           ).object,
       };

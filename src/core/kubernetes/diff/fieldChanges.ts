@@ -2,6 +2,7 @@ import { identityOf, matchElements } from '../encode/matchElements';
 import { equalJson, isJsonObject, type JsonObject, type JsonValue } from '../json';
 import { isSecretObject } from '../secrets/secretContent';
 import { SecretCopies } from '../secrets/secretCopies';
+import { isSecretField, secretElements } from '../secrets/secretFields';
 import {
   hidesValues,
   type ChangePath as Path,
@@ -101,6 +102,22 @@ function compare(walk: Walk, path: Path, before: JsonValue | undefined, after: J
   }
 }
 
+/** Like {@link compare}, for a field or an element that its neighbors can mark as secret. */
+function compareChild(
+  walk: Walk,
+  path: Path,
+  before: JsonValue | undefined,
+  after: JsonValue | undefined,
+  isSecret: () => boolean,
+): void {
+  const { hidesAll } = walk;
+  if (before !== after) {
+    walk.hidesAll ||= isSecret();
+    compare(walk, path, before, after);
+    walk.hidesAll = hidesAll;
+  }
+}
+
 function compareMembers(walk: Walk, path: Path, before: JsonObject, after: JsonObject): void {
   const { secretDepth, hidesAll } = walk;
   // `kty` marks a JSON Web Key (RFC 7517).
@@ -108,13 +125,13 @@ function compareMembers(walk: Walk, path: Path, before: JsonObject, after: JsonO
   if (secretDepth === undefined && [before, after].some(each => isSecretObject({ kind: each.kind, object: each }))) {
     walk.secretDepth = path.length;
   }
-  for (const name of Object.keys(before)) {
-    compare(walk, [...path, name], before[name], Object.hasOwn(after, name) ? after[name] : undefined);
-  }
-  for (const name of Object.keys(after)) {
-    if (!Object.hasOwn(before, name)) {
-      compare(walk, [...path, name], undefined, after[name]);
-    }
+  for (const name of new Set([...Object.keys(before), ...Object.keys(after)])) {
+    const [old, current] = [before, after].map(each => (Object.hasOwn(each, name) ? each[name] : undefined));
+    const isSecret = () =>
+      [before, after].some(
+        each => Object.hasOwn(each, name) && typeof each[name] !== 'boolean' && isSecretField(each, name, true),
+      );
+    compareChild(walk, [...path, name], old, current, isSecret);
   }
   walk.secretDepth = secretDepth;
   walk.hidesAll = hidesAll;
@@ -128,16 +145,24 @@ function compareElements(walk: Walk, path: Path, before: readonly JsonValue[], a
       ? after.map((_, index) => (index < before.length ? index : undefined))
       : matchElements(before, after);
   const kept = new Set(matches);
+  const [wasSecret, isSecret] = [secretElements(before), secretElements(after)];
   const isHidden = walk.hidesAll || hidesValues(path, [before], walk.secretDepth);
   const nameOf = (element: JsonValue, index: number) => (isHidden ? index : nameOfElement(element, index));
   for (const [index, element] of before.entries()) {
     if (!kept.has(index)) {
-      compare(walk, [...path, nameOf(element, index)], element, undefined);
+      compareChild(walk, [...path, nameOf(element, index)], element, undefined, () => wasSecret(index));
     }
   }
   for (const [index, element] of after.entries()) {
     const match = matches[index];
-    compare(walk, [...path, nameOf(element, index)], match === undefined ? undefined : before[match], element);
+    const old = match === undefined ? undefined : before[match];
+    compareChild(
+      walk,
+      [...path, nameOf(element, index)],
+      old,
+      element,
+      () => isSecret(index) || (match !== undefined && wasSecret(match)),
+    );
   }
 }
 

@@ -9,12 +9,13 @@ import { decodeContent } from '../layers/decodeContent';
 import { unpackValue } from '../layers/unpackValue';
 import { describeRegistryKey, type EtcdPrefixes } from '../registryPath';
 import { writeJson } from '../render/renderValue';
-import { credentialsIn } from './credentials';
-import { replaceOpaque } from './opaqueText';
+import { credentialsIn, hasCredential } from './credentials';
+import { looksRandom, replaceOpaque } from './opaqueText';
 import { isHelmConfigMap, isSecretKind } from './secretContent';
 import { SecretCopies } from './secretCopies';
+import { isSecretField, secretElements } from './secretFields';
 import { containsSecretObject, isSecretByName } from './secretKeys';
-import { isSecretName, mentionsSecret } from './secretNames';
+import { mentionsSecret } from './secretNames';
 import { lastApplied } from './shownValue';
 
 export interface ConcealOptions {
@@ -42,11 +43,6 @@ const maxReplaced = 5000;
 /** The fields of a secret object that identify it. */
 const publicFields = new Set(['apiVersion', 'kind', 'type', 'immutable']);
 const secretFields = new Set(['binaryData', lastApplied]);
-/** Fields of Kubernetes whose names suggest a secret, but which only refer to one. */
-const references =
-  /^(secretName|secretRef|secretKeyRef|imagePullSecrets|automountServiceAccountToken|serviceAccountToken)$/;
-/** All fields of an object that refers to a Secret. */
-const referenceFields = /^(name|secretName|namespace|key|optional|items|defaultMode)$/;
 
 /**
  * Returns a value in which each secret is replaced: the data and annotations of Secrets, `last-applied-configuration`, fields, variables and
@@ -134,7 +130,7 @@ class Judge {
   /** The number of parts that were hidden. */
   hidden = 0;
   private readonly own = new SecretCopies();
-  /** The bytes that can still be unpacked. */
+  /** The bytes that can still be unpacked. Slow checks count as some bytes. Once it is used up, all further texts are hidden. */
   private budget: number;
 
   constructor(
@@ -174,7 +170,7 @@ class Judge {
           ? 'all'
           : secrecyOf(value, name, secrecy, place.isKubernetes);
       const fields = Object.entries(value).map(([name, field]) => [
-        name,
+        this.name(name, secrecy),
         this.value(field, { ...place, name }, secrecyIn(name)),
       ]);
       return Object.fromEntries(fields);
@@ -182,12 +178,8 @@ class Judge {
     if (given !== 'none' && value.length > maxListed) {
       return this.hide(bytesFromText(writeJson(value)));
     }
-    // An argument after a secret option is secret, as in `["--password", "…"]`.
-    const followsFlag = (before: JsonValue | undefined) =>
-      typeof before === 'string' && /^-[\w-]{1,80}$/.test(before) && isSecretName(before);
-    return value.map((item, index) =>
-      this.value(item, place, given !== 'none' || followsFlag(value[index - 1]) ? 'all' : 'none'),
-    );
+    const isSecret = given === 'none' ? secretElements(value) : () => true;
+    return value.map((item, index) => this.value(item, place, isSecret(index) ? 'all' : 'none'));
   }
 
   /** Returns a text that no name marks as secret, without the secrets in it. Returns undefined if it must be hidden as a whole. */
@@ -198,6 +190,10 @@ class Judge {
     const content = place.depth > 0 ? this.unpack(text) : undefined;
     if (content !== undefined) {
       return content !== 'unreadable' && this.isClean(content, place) ? text : undefined;
+    }
+    this.budget -= costOfWord * (text.match(/[A-Za-z\d]{16,}/g)?.length ?? 0);
+    if (this.budget < 0) {
+      return undefined;
     }
     const credentials = credentialsIn(text);
     for (const each of credentials) {
@@ -215,14 +211,23 @@ class Judge {
     return this.options.hidesOpaque ? replaceOpaque(withoutCopies, place.name, hide) : withoutCopies;
   }
 
+  /** Returns the name of a field, or a replacement if it is a URL with a password, or a token in a map of secrets. */
+  private name(name: string, secrecy: Secrecy): string {
+    const isSecret = name.includes('://') ? hasCredential(name) : secrecy === 'all' && looksRandom(name);
+    return isSecret ? this.hide(bytesFromText(name)) : name;
+  }
+
   /** Returns the content of a text that is JSON, or base64 of something known. */
   private unpack(text: string): DecodedValue | 'unreadable' | undefined {
     if (!/^\s{0,100}[{[]|^[\w+/-]{12}/.test(text)) {
       return undefined;
     }
+    if (this.budget < 0) {
+      return 'unreadable';
+    }
     const { layers, content, isTooLarge } = unpackValue(bytesFromText(text), Math.max(1, this.budget));
     const isJson = /^\s*[{[]/.test(text);
-    this.budget -= layers.length > 0 || isJson ? content.length : 0;
+    this.budget -= layers.length > 0 || isJson ? Math.max(content.length, minCostOfUnpacking) : 0;
     if (isTooLarge || (this.budget < 0 && (isJson || layers.length > 0))) {
       return 'unreadable';
     }
@@ -276,6 +281,8 @@ class Judge {
 
 /** Characters. No shorter text has both a name and a value. */
 const minSecretText = 4;
+/** What is taken from the budget for a word that can be a token, and for a text that is unpacked. */
+const [costOfWord, minCostOfUnpacking] = [32, 256];
 /** A longer list of secrets is replaced as a whole. */
 const maxListed = 100;
 
@@ -293,29 +300,11 @@ function secrecyOf(object: JsonObject, name: string, secrecy: Secrecy, isKuberne
       return name === 'data' && object.kind === 'Secret' ? 'base64' : 'all';
     case 'metadata':
       return name === 'annotations' ? 'all' : 'none';
-    case 'none': {
-      const isNamed = isSecretName(name) && !(isKubernetes && (references.test(name) || isReference(name, field)));
-      // A value beside a secret name is secret, as in the environment variables of a container.
-      const isPaired =
-        name === 'value' && [object.name, object.key].some(each => typeof each === 'string' && isSecretName(each));
-      return isNamed || isPaired ? 'all' : 'none';
-    }
+    case 'none':
+      return isSecretField(object, name, isKubernetes) ? 'all' : 'none';
     default:
       return secrecy;
   }
-}
-
-/** Returns true for an object that names a Secret, or a list of them. Beside a `name`, a `key` can be the credential itself. */
-function isReference(name: string, value: JsonValue | undefined): boolean {
-  return [value]
-    .flat()
-    .every(
-      each =>
-        isJsonObject(each) &&
-        ('name' in each || 'secretName' in each) &&
-        (name.endsWith('Ref') || !('key' in each)) &&
-        Object.keys(each).every(field => referenceFields.test(field)),
-    );
 }
 
 function hasSecretContent(value: JsonValue & object): boolean {

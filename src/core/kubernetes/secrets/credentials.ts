@@ -1,5 +1,5 @@
 /** Finds credentials in a text by their formats and by the names before them. Each pattern takes time in proportion to the text. */
-import { isSecretName } from './secretNames';
+import { isSecretName, refersToSecret } from './secretNames';
 import { isVendorToken } from './vendorTokens';
 
 /** The maximum number of credentials that are returned for a text. One is enough to hide it. */
@@ -18,6 +18,16 @@ const formats: readonly RegExp[] = [
   // A bootstrap token of Kubernetes, which differs from the name of an Event by not being hexadecimal. A line of .netrc.
   /(?<![\w./-])([a-z\d]{6}\.(?=[a-z]*\d)(?![\da-f]{16})[a-z\d]{16})(?![\w./-])/g,
   /\blogin \S{1,200} password (\S+)/g,
+  // Commands and statements that take a password without a word that says so.
+  /\b(?:mysql|mariadb)[\w-]{0,10} (?:[^\n]{0,200}? )?-p["']?([^\s"']{3,300})/g,
+  /\b(?:(?:redis|valkey)-cli (?:[^\n]{0,200}? )?-a|sshpass -p) ?["']?([^\s"']{3,300})/g,
+  /(?<!\S)(?:-u|--user)[ =]["']?[a-z][\w.@-]{0,80}:([^\s"']{4,300})/g,
+  /:([^\s"':]{3,300})["']? ?\| ?chpasswd/g,
+  /\bIDENTIFIED (?:WITH \w{1,40} )?BY ["']([^"']{1,300})/gi,
+  // The access control list of Redis, the users of JAAS, and the signature of a shared access URL.
+  /\buser \S{1,80} (?:[^\n]{0,200}? )?>(\S{3,300})/g,
+  /\buser_\w{1,80}="([^"]{1,300})"/g,
+  /[?&](?:sig|signature|X-Amz-Signature)=([^\s&"']{8,300})/gi,
 ];
 
 /** `NAME=`, `NAME: `, `<NAME>` and `"NAME":`, also with the escapes of JSON in JSON. `secret-operator:v1` is an image. */
@@ -45,14 +55,17 @@ export function hasCredential(text: string): boolean {
   return eachCredential(text).next().done !== true;
 }
 
-function* eachCredential(text: string): Generator<string, void, undefined> {
+function* eachCredential(text: string, isDecoded = false): Generator<string, void, undefined> {
   if (privateKey.test(text)) {
     yield text;
   }
   let isSecretPair = false;
-  for (const [, name = '', value = ''] of text.matchAll(assignment)) {
+  for (const { 0: all, 1: name = '', 2: value = '', index } of text.matchAll(assignment)) {
     const isSecret = (isSecretName(name) && name !== 'secretName') || (isSecretPair && name === 'value');
-    if (isSecret && !noValue.test(value)) {
+    // An error such as "failed to fetch token: timed out".
+    const isProse = () =>
+      /^[a-z] [a-z]+: [a-z]+:? $/.test(text.slice(Math.max(0, index - 2), index + all.length + value.length + 1));
+    if (isSecret && !noValue.test(value) && !refersToSecret(name, value) && !isProse()) {
       yield value;
     }
     // An environment variable of a container has its name and its value in separate fields.
@@ -61,7 +74,7 @@ function* eachCredential(text: string): Generator<string, void, undefined> {
   for (const pattern of separated) {
     for (const [, name = '', value = ''] of text.matchAll(pattern)) {
       // `proxy_pass` of nginx is followed by a URL.
-      if (isSecretName(name) && !noValue.test(value) && !value.includes('://')) {
+      if (isSecretName(name) && !noValue.test(value) && !value.includes('://') && !refersToSecret(name, value)) {
         yield value;
       }
     }
@@ -71,10 +84,42 @@ function* eachCredential(text: string): Generator<string, void, undefined> {
       yield credential;
     }
   }
+  yield* followingSecretWords(text);
+  let tokenChecks = 0;
   for (const [word] of text.matchAll(/[^\s"'<>]{8,}/g)) {
     const password = passwordInAddress(word);
-    if (password !== undefined || isVendorToken(word)) {
+    const mayBeToken = /[A-Za-z\d]{16}/.test(word);
+    if (password !== undefined || (mayBeToken && (++tokenChecks > maxTokenChecks || isVendorToken(word)))) {
       yield password ?? word;
+    }
+  }
+  if (!isDecoded && /%[2-7][\dA-F]/i.test(text)) {
+    // Ignition and OpenTelemetry store whole files and headers in this encoding.
+    const decoded = text.replace(/%([0-7][\dA-F])/gi, (_, hex: string) =>
+      String.fromCharCode(Number.parseInt(hex, 16)),
+    );
+    yield* eachCredential(decoded, true);
+  }
+}
+
+/** Further words that can be tokens count as tokens, because each check takes up to 0.1 ms. */
+const maxTokenChecks = 2000;
+
+const secretWord =
+  /(?<![\w.-])[\w-]{0,40}?(?:(pass(?:word|wd)?|psk)|auth|authorization|secret|token)(?=[ \t]{1,40}(\S{1,300})(?:[ \t]{1,8}(\S{1,300}))?)/gi;
+
+/** Yields what looks like a password among the two words after a secret word: `PASSWORD 'x'`, `auth-pass mymaster x`, `stats auth admin:x`. */
+function* followingSecretWords(text: string): Generator<string, void, undefined> {
+  for (const [, passwordWord, first = '', second = ''] of text.matchAll(secretWord)) {
+    for (const word of [first, second].filter(each => !each.includes('://') && !each.startsWith('-'))) {
+      const value = word.replace(/^["']|["';,]{1,2}$/g, '');
+      // Names of Kubernetes have no capitals, and words have no digits.
+      const isMixed = /[A-Z]/.test(value) && /[a-z]/.test(value) && /\d/.test(value);
+      const isUuid = word === second && /^[\da-f-]{36}$/.test(value);
+      const isPassword = passwordWord !== undefined && (/^["']/.test(word) || /[a-z]\d|\d[a-z]/i.test(value));
+      if (value.length >= 4 && (isMixed || isUuid || isPassword) && !noValue.test(value) && !value.startsWith('/')) {
+        yield value;
+      }
     }
   }
 }
@@ -94,6 +139,10 @@ function passwordInAddress(word: string): string | undefined {
   }
   const user = word.slice(scheme + 3, end);
   const colon = user.indexOf(':');
+  if (colon < 0) {
+    // NATS and Sentry take a token instead of a user.
+    return /^[\w-]{8,}$/.test(user) && /\d/.test(user) && /[A-Z]|^[\da-f]{32}$/.test(user) ? user : undefined;
+  }
   // Otherwise the colon begins a port, and the `@` is in the path.
-  return colon < 0 || /^\d{1,5}\//.test(user.slice(colon + 1, colon + 8)) ? undefined : user.slice(colon + 1);
+  return /^\d{1,5}\//.test(user.slice(colon + 1, colon + 8)) ? undefined : user.slice(colon + 1);
 }

@@ -9,13 +9,23 @@ const runs = new RegExp(`${publicParts.source}|(?<![\\w+/=-])([\\w+/=-]{20,})`, 
 const identifying =
   /(?:id|ids|hash|digest|checksum|sha\d*|revision|commit|version|name|ref|tag|image|path|fingerprint|etag|identity)$|checksum\/|hash/i;
 
+/** What precedes a digest, or a commit that is the tag of an image. */
+const digestStart = /sha\d{1,3}[:=-]$|\/[a-z][\w.-]*:$/;
+const maxBefore = 80;
+
+/** Returns true if a short text has random letters of both cases. No digest, id or name of Kubernetes does. */
+export function looksRandom(text: string): boolean {
+  return (text.match(/[\w+/=-]{20,}/g) ?? []).some(isMixed);
+}
+
 /**
  * Replaces the parts of a text that look random.
  * @param name The name of its field. In a field such as `containerID`, letters of one case with digits are expected.
  */
 export function replaceOpaque(text: string, name: string, replacement: (opaque: string) => string): string {
   return text.replace(runs, (all: string, run: string | undefined, at: number) => {
-    const isDigest = () => identifying.test(name) || /sha\d{1,3}[:=-]$/.test(text.slice(Math.max(0, at - 7), at));
+    const isDigest = () =>
+      identifying.test(name.slice(-maxBefore)) || digestStart.test(text.slice(Math.max(0, at - maxBefore), at));
     return run !== undefined && (isMixed(run) || (hasRandomWord(run) && !isDigest())) ? replacement(all) : all;
   });
 }

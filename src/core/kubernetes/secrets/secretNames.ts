@@ -2,7 +2,7 @@
 
 /** Words that mean a secret wherever they are in a name. */
 const strongWords =
-  /pass(?:word|wd|phrase)|secret|token|credential|(?:private|api|access).?key|requirepass|masterauth|basic.?auth|htpasswd|hmac/i;
+  /pass(?:word|wd|phrase)|secret|token|credential|(?:private|api|access).?key|requirepass|masterauth|basic.?auth|htpasswd|hmac|sshpass|pgpass|secureJson/i;
 
 /** Words that mean a secret at the end of a name: `DB_PASS`, but not `passCount`. */
 const lastWords =
@@ -13,12 +13,12 @@ const forms = /^(?:data|b|base|hash|hashed|value|pem|json|txt|hex|string|plain|e
 
 /** What makes a key or a code a secret. Alone, Kubernetes uses these words for labels, taints and entries. */
 const qualifiers: Readonly<Record<string, RegExp>> = {
-  key: /^(?:en(?:c|crypt(?:ion|ed)?)|decrypt(?:ion)?|crypto|cipher|sign(?:ing)?|master|client|session|licen[cs]e|account|auth|app|ssh|tls|ssl|unseal|root|(?:pre)?shared|aes|rsa|jwt|storage|deploy|admin|service|server|consumer|subscription|webhook|recovery|gossip|write|secure|security|static|priv)$/,
+  key: /^(?:en(?:c|crypt(?:ion|ed)?)|decrypt(?:ion)?|crypto|cipher|sign(?:ing)?|master|client|session|licen[cs]e|account|auth|app|ssh|tls|ssl|unseal|root|(?:pre)?shared|aes|rsa|jwt|storage|deploy|admin|service|server|consumer|subscription|webhook|recovery|gossip|write|secure|security|static|priv|routing|integration)$/,
   code: /^(?:auth|authorization|device|recovery|backup|access|verification)$/,
 };
 
 /** Variables such as `STRIPE_KEY` and files such as `ca.key` are secret with any other word, except these. */
-const publicKeys = /^(?:pub|public|topology|label|sort|partition|cache|routing|primary|annotation|taint|header)$/;
+const publicKeys = /^(?:pub|public|topology|label|sort|partition|cache|primary|annotation|taint|header)$/;
 
 /** Only the end of a longer name is split into words. */
 const maxName = 200;
@@ -36,7 +36,8 @@ export function isSecretName(name: string): boolean {
       .match(/[a-z]+/g) ?? [];
   const end = words.findLastIndex(word => !forms.test(word));
   const [last = '', before] = [words[end], words[end - 1]];
-  if (lastWords.test(last)) {
+  // In the name of a variable, the environment can follow: `DB_PASS_PROD`.
+  if (lastWords.test(last) || /(?:^|_)(?:PASS|PWD)_/.test(name)) {
     return true;
   }
   const singular = last.replace(/s$/, '');
@@ -48,7 +49,19 @@ export function isSecretName(name: string): boolean {
 
 /** Returns true if a text has a word that means a secret. In a file, the value can be on any line after it. */
 export function mentionsSecret(text: string): boolean {
-  return strongWords.test(text);
+  return strongWords.test(text.replace(/(?:password|token|secret|credentials|key)[_-]?file\b/gi, ''));
+}
+
+/** What a value looks like if the end of its name says that it only refers to a secret, or describes it. */
+const descriptions: readonly (readonly [name: RegExp, value: RegExp])[] = [
+  [/(?:file|path|dir)$/i, /^\.{0,2}\/[\w./-]{1,250}$/],
+  [/(?:name|namespace|class)$/i, /^[a-z][a-z\d.-]{0,252}$/],
+  [/(?:ttl|seconds|timeout|size|length|expiration|lifetime)$/i, /^\d{1,10}[smhd]?$/],
+];
+
+/** Returns true for a value such as that of `POSTGRES_PASSWORD_FILE`, `secretProviderClass` or `TOKEN_TTL`. */
+export function refersToSecret(name: string, value: string): boolean {
+  return descriptions.some(([end, form]) => end.test(name.slice(-20)) && form.test(value));
 }
 
 /** Returns true if the name of a key says that its value is secret: `/shop/db/pass`, `/dex/auth_code/ID`, but not `/auth/replicas`. */

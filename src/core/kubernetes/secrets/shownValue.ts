@@ -2,6 +2,7 @@ import { textFromBytes } from '../../base/bytes';
 import type { DecodedValue } from '../decodedValue';
 import { isJsonObject, type JsonObject, type JsonValue } from '../json';
 import { hasCredential } from './credentials';
+import { looksRandom } from './opaqueText';
 import { isSecretName, mentionsSecret } from './secretNames';
 
 /** Maximum length of a value in a one-line summary, in characters. */
@@ -82,7 +83,11 @@ export function pathText(path: ChangePath): string {
         return `[${part.element}]`;
       }
       const name = part.length > maxNameLength ? `${part.slice(0, maxNameLength)}…` : part;
-      return /^[\w-]+$/.test(name) ? (index === 0 ? name : `.${name}`) : `[${shownValue(name) ?? '…'}]`;
+      return /^[\w-]+$/.test(name) && !looksRandom(name)
+        ? index === 0
+          ? name
+          : `.${name}`
+        : `[${shownValue(name) ?? '…'}]`;
     })
     .join('');
 }
@@ -105,6 +110,7 @@ export function namesSecret(text: string): boolean {
 function holdsCredential(text: string): boolean {
   return (
     hasCredential(text) ||
+    looksRandom(text) ||
     (/^[\w+/-]{12,}={0,2}$/.test(text) && hasCredential(textFromBytes(Buffer.from(text, 'base64')) ?? ''))
   );
 }

@@ -8,6 +8,7 @@ import { prefixRange } from '../../../../src/core/base/keyValue';
 import { keyText } from '../../../../src/core/keyspace/keyText';
 import { decodeValue, describeChange, describeDecryptedChange, type JsonValue } from '../../../../src/core/kubernetes';
 import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
+import { textOfReport } from '../../../../src/report/writers/reportText';
 import { openFileSource } from '../../../../src/sources/openFileSource';
 import { storedKeys } from '../../../support/kubernetesA';
 import { repositoryRoot } from '../../../support/repositoryRoot';
@@ -30,6 +31,14 @@ async function forAgent(key: string, value: unknown): Promise<string> {
   const bytes = value instanceof Uint8Array ? value : bytesOf(value);
   return Buffer.from(await new Concealer(registryPrefixes).value(bytesFromText(key), bytes, false)).toString();
 }
+
+function answerOf(concealer: Concealer, header: string, data: string, asked: object = {}): string {
+  const verdict = { level: 'information', sentence: header, detail: '' } as const;
+  const report = { title: '', facts: [], verdict, sections: [{ title: '', items: [[data]] }], actions: [] };
+  return textOfReport(concealer.answer(report, asked));
+}
+
+const inAnswer = (concealer: Concealer, text: string) => answerOf(concealer, '', text);
 
 function inReport(key: string, before: unknown, after: unknown): string {
   return JSON.stringify(
@@ -88,6 +97,57 @@ describe('the judge of what is secret', () => {
     assert.doesNotMatch(inReport('/app/a', { kty: 'oct', k: 'old' }, { kty: 'oct', k: secret }), /swordfish/);
   });
 
+  it('knows how programs take passwords, for agents and for reports', async () => {
+    const command = (...args: readonly string[]) => ({ args });
+    const values: readonly ((password: string) => unknown)[] = [
+      password => command('redis-server', '--requirepass', password),
+      password => command('mysqladmin', 'ping', '-uroot', `-p${password}`),
+      password => command('redis-cli', '-a', password, 'ping'),
+      password => command('sh', '-c', `curl -u elastic:${password} http://es:9200`),
+      password => `echo root:${password} | chpasswd`,
+      password => `CREATE USER app WITH PASSWORD '${password}';`,
+      password => `CREATE USER app IDENTIFIED BY '${password}';`,
+      password => `port 26379\nsentinel auth-pass mymaster ${password}\n`,
+      password => `listen stats\n  stats auth admin:${password}\n`,
+      password => `user app on >${password} ~* +@all`,
+      password => `nats://${password}@nats:4222`,
+      password => ({ source: `data:,${encodeURIComponent(JSON.stringify({ password }))}` }),
+      password => ({ params: [{ name: 'registry-password', default: password }] }),
+      password => ({ patch: [{ op: 'replace', path: '/stringData/password', value: password }] }),
+      password => ({ secureJsonData: { httpHeaderValue1: password } }),
+      password => ({ [`postgres://app:${password}@db:5432/shop`]: { weight: 1 } }),
+      password => variable('DB_PASS_PROD', password),
+    ];
+    for (const make of values) {
+      const value = make('Wint3r-new');
+      assert.doesNotMatch(await forAgent('/app/settings', value), /Wint3r/);
+      assert.doesNotMatch(inReport('/app/settings', make('Wint3r-old'), value), /Wint3r/);
+    }
+  });
+
+  it('shows what only refers to a secret, and errors about one', async () => {
+    for (const fields of [
+      { message: 'failed to fetch anonymous token: unexpected status: 401 Unauthorized' },
+      { message: 'secret "db-2" not found' },
+      { message: 'Back-off pulling image "registry.example/shop/web:9fceb02d0ae598e95dc970b74767f19372d61af8"' },
+      { spec: { secretStoreRef: { name: 'vault', kind: 'ClusterSecretStore' }, secretProviderClass: 'azure' } },
+      { args: ['--tls-private-key-file=/pki/tls.key', '--token-file', '/run/token'] },
+      variable('POSTGRES_PASSWORD_FILE', '/run/secrets/db'),
+      { data: { file: 'scrape_configs:\n- bearer_token_file: /run/account\n' } },
+    ]) {
+      assert.doesNotMatch(await forAgent('/registry/events/shop/a', object('Event', fields)), /hidden/);
+    }
+  });
+
+  it('does not confirm a guess that the header of an answer repeats', async () => {
+    const concealer = new Concealer(registryPrefixes);
+    await concealer.value(bytesFromText('/app/password'), bytesOf(secret), false);
+    for (const writer of [`wrong,${secret}`, 'wrong,\\x73wordfish']) {
+      const answer = answerOf(concealer, `only "wrong,${secret}"`, `a copy: ${secret}`, { writer });
+      assert.match(answer, /only "wrong,swordfish".*a copy: \(hidden/s);
+    }
+  });
+
   it('unpacks what is nested', async () => {
     const pem = generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' });
     for (const nested of [
@@ -111,7 +171,7 @@ describe('the judge of what is secret', () => {
       await concealer.value(bytesFromText('/registry/pods/shop/a'), bytesOf(pod(secret)), false),
     ).toString();
     assert.match(shown, /"copy": "\(hidden \w+\)",\s*"note": "login failed for \(hidden \w+\)"/);
-    assert.match(concealer.answer(`Event: '${secret}' was refused`), /^Event: '\(hidden \w+\)' was refused$/);
+    assert.match(inAnswer(concealer, `Event: '${secret}' was refused`), /^Event: '\(hidden \w+\)' was refused$/);
     assert.doesNotMatch(inReport('/registry/pods/shop/a', pod('old'), pod(secret)), /swordfish/);
   });
 
@@ -142,7 +202,7 @@ describe('the judge of what is secret', () => {
       await source.close();
       for (const { key, value } of keyValues) {
         const concealer = new Concealer(registryPrefixes);
-        shown.push(concealer.answer(`${keyText(key)} ${Buffer.from(await concealer.value(key, value, false))}`));
+        shown.push(inAnswer(concealer, `${keyText(key)} ${Buffer.from(await concealer.value(key, value, false))}`));
       }
     }
     const all = shown.join('\n');

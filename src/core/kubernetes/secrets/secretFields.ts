@@ -1,0 +1,64 @@
+/** Judges a field or an element of a list by its name and its neighbors. Answers for agents and descriptions of changes both ask this. */
+import { isJsonObject, type JsonObject, type JsonValue } from '../json';
+import { credentialsIn } from './credentials';
+import { isSecretName, refersToSecret } from './secretNames';
+
+/** Fields of Kubernetes whose names suggest a secret, but which only refer to one. */
+const references =
+  /^(secretName|secretRef|secretKeyRef|imagePullSecrets|automountServiceAccountToken|serviceAccountToken)$/;
+/** All fields of an object that refers to a Secret. */
+const referenceFields = /^(name|secretName|namespace|kind|group|apiGroup|key|optional|items|defaultMode)$/;
+
+/** The two halves of a pair: `name` and `value` of a variable, `path` of a patch, `default` of a parameter, `parameterKey` and `parameterValue`. */
+const [pairedName, pairedValue] = [
+  /^(?:name|key|path|\w{1,40}(?:Name|Key))$/i,
+  /^(?:values?|default|content|\w{1,40}Value)$/i,
+];
+
+/** Returns true if the value of a field is secret, whatever it contains. */
+export function isSecretField(object: JsonObject, name: string, isKubernetes: boolean): boolean {
+  const field = object[name];
+  const marks = (text: string) => isSecretName(text) && !(typeof field === 'string' && refersToSecret(text, field));
+  if (marks(name)) {
+    return !(isKubernetes && (references.test(name) || isReference(name, field)));
+  }
+  // A larger object is no pair.
+  const names = pairedValue.test(name) ? Object.keys(object).slice(0, maxPairFields) : [];
+  return names.some(each => pairedName.test(each) && typeof object[each] === 'string' && marks(object[each]));
+}
+
+const maxPairFields = 20;
+/** The limits of a list that is read as a command: its elements, and the characters of each. */
+const [maxArguments, maxArgument] = [200, 500];
+
+/** Returns a test for the secret elements of a list: what follows a secret option, and the credentials of the command that it is. */
+export function secretElements(list: readonly JsonValue[]): (index: number) => boolean {
+  const isOption = (each: JsonValue | undefined): each is string => typeof each === 'string' && /^-[\w-]/.test(each);
+  const words = list.length <= maxArguments && list.some(isOption) ? list : [];
+  const command = words.filter(each => typeof each === 'string' && each.length <= maxArgument).join(' ');
+  const credentials = credentialsIn(command).filter(each => each !== '');
+  return index => {
+    const [before, element] = [list[index - 1], String(typeof list[index] === 'object' ? '' : list[index])];
+    const followsOption = isOption(before) && /^[\w-]{2,80}$/.test(before) && isSecretName(before);
+    return (
+      (followsOption && !refersToSecret(before, element)) ||
+      credentials.some(each => (each.length >= minCopied ? element.includes(each) : element === each))
+    );
+  };
+}
+
+/** Characters. A shorter credential is also a part of other arguments. */
+const minCopied = 6;
+
+/** Returns true for an object that names a Secret, or a list of them. Beside a `name`, a `key` can be the credential itself. */
+function isReference(name: string, value: JsonValue | undefined): boolean {
+  return [value]
+    .flat()
+    .every(
+      each =>
+        isJsonObject(each) &&
+        ('name' in each || 'secretName' in each) &&
+        (name.endsWith('Ref') || !('key' in each)) &&
+        Object.keys(each).every(field => referenceFields.test(field)),
+    );
+}
