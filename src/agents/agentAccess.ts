@@ -35,7 +35,11 @@ export async function isOfExcludedCluster(
   files: readonly SettingsFile[],
   store?: EtcdStore,
 ): Promise<boolean> {
-  if (connection.file || namedAccess(connection, setting) === true) {
+  // The cluster of the command line's options can have the name of an entry by chance.
+  const isEntry = files.some(({ entries }) =>
+    entries.some(({ id, endpoints }) => id === connection.id && `${endpoints}` === `${connection.endpoints}`),
+  );
+  if (connection.file || (isEntry && namedAccess(connection, setting) === true)) {
     return false;
   }
   const excluded = files.flatMap(({ entries, agentAccess }) =>

@@ -90,7 +90,7 @@ export function withGaps(report: ReportView, sentences: readonly string[]): Repo
     : { ...report, verdict: unconfirmed(report.verdict), ...(notice.length > 0 && { notice }) };
 }
 
-function gapSentence(gap: SourceGap): string {
+export function gapSentence(gap: SourceGap): string {
   switch (gap) {
     case 'permissions':
       return gapText(gap);
@@ -98,7 +98,7 @@ function gapSentence(gap: SourceGap): string {
     case 'startsLate':
       return gapText('file');
     case 'endsEarly':
-      return l10n.t('Writes can be missing: a file of this write-ahead log is corrupted.');
+      return l10n.t('Writes can be missing: this write-ahead log is corrupted, or ends before its database does.');
     default:
       return corruptionSentence();
   }

@@ -10,7 +10,7 @@ import type { Corruption, Source } from './source';
  * Why keys can be missing or wrong, besides a {@link Corruption}:
  * - `unreadablePages`: parts of a snapshot cannot be read.
  * - `startsLate`: a write-ahead log lacks the keys that were last written before it begins.
- * - `endsEarly`: a file of a write-ahead log is corrupted, so later writes are missing.
+ * - `endsEarly`: a file of a write-ahead log is corrupted, or a database has later writes.
  * - `permissions`: the user can read only a part of the keyspace.
  */
 export type SourceGap = Corruption | 'unreadablePages' | 'startsLate' | 'endsEarly' | 'permissions';
@@ -30,8 +30,13 @@ export function sourceGaps(source: Source, revision = source.revision): readonly
     }
     case 'wal': {
       const { file } = source;
-      const start = isIncompleteAt(file, revision ?? file.revision) ? (['startsLate'] as const) : [];
-      return file.report.problems.corruptedFiles > 0 ? [...start, 'endsEarly'] : start;
+      const { corruptedFiles, newerDatabases, hasWrongDigest } = file.report.problems;
+      const isLatest = revision === undefined || revision >= file.revision;
+      return [
+        ...(isIncompleteAt(file, revision ?? file.revision) ? (['startsLate'] as const) : []),
+        ...(corruptedFiles > 0 || (newerDatabases > 0 && isLatest) ? (['endsEarly'] as const) : []),
+        ...(hasWrongDigest ? (['wrongDigest'] as const) : []),
+      ];
     }
   }
 }

@@ -73,8 +73,11 @@ export async function applyChange(
   return options.dryRun ? exitCodes.good : exitCodes.error;
 }
 
-/** Says which changes of this cluster a killed run has left incomplete. */
-export async function reportInterrupted(store: EtcdStore, { terminal }: Session): Promise<void> {
+/**
+ * Says which changes of this cluster a killed run has left incomplete.
+ * @param isPreview True to say it again before the next real change.
+ */
+export async function reportInterrupted(store: EtcdStore, { terminal }: Session, isPreview: boolean): Promise<void> {
   for await (const change of interruptedChanges(store, ({ isRepeatable }) => isRepeatable === true)) {
     const progress = await interruptedProgress(store, change);
     if (progress !== undefined) {
@@ -83,6 +86,6 @@ export async function reportInterrupted(store: EtcdStore, { terminal }: Session)
         `${shortened(change.task)} was interrupted in an earlier run, which began at ${began}. ${progress} ${repeatAdvice}`,
       );
     }
-    await change.remove();
+    await (isPreview && progress !== undefined ? undefined : change.remove());
   }
 }

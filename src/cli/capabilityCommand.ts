@@ -175,7 +175,9 @@ async function run(
   }
   if (capability.effect === 'changes' && opened.store) {
     // If the cluster cannot be read, the capability reports that.
-    await reportInterrupted(opened.store, session).catch(() => undefined);
+    await reportInterrupted(opened.store, session, !options.yes || session.options.dryRun === true).catch(
+      () => undefined,
+    );
   }
   const context: RunContext = {
     signal,

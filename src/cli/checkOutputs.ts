@@ -5,7 +5,8 @@ import type { Capability } from '../capabilities/capability';
 import { checkReplaceable } from '../core/base/partialFiles';
 import { shortened } from '../report/messageText';
 import { notWrittenSentence } from '../report/notWrittenSentence';
-import type { SourceOptions } from './sourceOptions';
+import type { SettingsFile } from '../sources/settings/userSettings';
+import { type SourceOptions, settingsOf } from './sourceOptions';
 import { UsageError } from './terminal';
 
 /** What a command line names. */
@@ -30,19 +31,38 @@ export async function checkOutputs(
     Object.entries(input.fields).flatMap(
       ([name, field]) => (field.type === type ? (values[name] ?? []) : []) as string[],
     );
-  const { snapshot = [], wal = [], cacert, cert, key, settings, encryptionConfiguration } = options;
+  const { snapshot = [], wal = [], cacert, cert, key, encryptionConfiguration } = options;
   const { ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY } = process.env;
-  const single = [cacert, cert, key, settings, encryptionConfiguration, ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY];
+  const single = [cacert, cert, key, encryptionConfiguration, ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY];
   const isWriting = effect === 'writesFile';
-  const read = [...files, ...snapshot, ...wal, ...single, ...ofType('source'), ...(isWriting ? [] : ofType('file'))];
+  const written = [...(isWriting ? ofType('file') : []), ...(out === undefined ? [] : [out])];
+  if (written.length === 0) {
+    return;
+  }
+  // If the settings cannot be read, opening the source reports that.
+  const ofSettings = (await settingsOf(options).catch(() => undefined))?.files.flatMap(pathsIn) ?? [];
+  const read = [
+    ...ofSettings,
+    ...files,
+    ...snapshot,
+    ...wal,
+    ...single,
+    ...ofType('source'),
+    ...(isWriting ? [] : ofType('file')),
+  ];
   const used = await Promise.all(read.flatMap(path => (path ? realPath(path) : [])));
-  for (const path of [...(isWriting ? ofType('file') : []), ...(out === undefined ? [] : [out])]) {
-    await checkReplaceable(path).catch((error: unknown) => {
+  for (const path of written) {
+    await checkReplaceable(resolve(path)).catch((error: unknown) => {
       throw new UsageError(notWrittenSentence(path, error));
     });
     const real = await realPath(path);
     // A new file in a data directory replaces nothing.
     const exists = (await stat(real).catch(() => undefined)) !== undefined;
+    if (exists && memberFile.test(real)) {
+      throw new UsageError(
+        `Nothing was written: ${shortened(path)} is a file of an etcd member. Choose a different name.`,
+      );
+    }
     if (used.some(each => each === real || (exists && real.startsWith(each + sep)))) {
       throw new UsageError(`Nothing was written: the command itself uses ${shortened(path)}. Choose a different name.`);
     }
@@ -50,8 +70,23 @@ export async function checkOutputs(
   }
 }
 
-/** Returns a path without links. The file itself does not have to exist. */
-async function realPath(path: string): Promise<string> {
+/** The database and the log of a member. A command that names one of its folders reads them all, also through links. */
+const memberFile = /[\\/](?:snap[\\/]db|[\da-f]{16}-[\da-f]{16}\.(?:wal|snap))$/;
+
+/** Returns the path of a settings file, and those of the certificates and keys of its connections. */
+function pathsIn({ path, entries }: SettingsFile): readonly (string | undefined)[] {
+  const ofEntries = entries.flatMap(({ tls, encryptionConfigurationFile }) => [
+    tls?.caFile,
+    tls?.certificateFile,
+    tls?.keyFile,
+    encryptionConfigurationFile,
+  ]);
+  return [path, ...ofEntries];
+}
+
+/** Returns a path without links, after resolving `..` as the writers do. The file itself does not have to exist. */
+async function realPath(given: string): Promise<string> {
+  const path = resolve(given);
   const inRealFolder = async () =>
     join(await realpath(dirname(path)).catch(() => resolve(dirname(path))), basename(path));
   return realpath(path).catch(inRealFolder);

@@ -1,7 +1,8 @@
 import { existsSync } from 'node:fs';
+import { access } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { Source } from '../capabilities/source';
-import { hasCode } from '../core/base/errors';
+import { EtcdscopeError, hasCode } from '../core/base/errors';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import type { KnownConnection } from '../report/errors/knownConnections';
 import { openClusterSource } from '../sources/openCluster';
@@ -74,6 +75,12 @@ export class OpenedSources {
     ];
     if (logs.length === 0 && databases.length > 1) {
       throw new UsageError('Give one snapshot. Several can only complete a write-ahead log.');
+    }
+    for (const path of [...logs.slice(1), ...(logs.length > 0 ? databases : [])]) {
+      // VS Code continues without a file that is gone. Here, its name has a typo.
+      await access(path).catch((error: NodeJS.ErrnoException) => {
+        throw new EtcdscopeError('file.unreadable', { path, reason: error.code });
+      });
     }
     const name = logs.shift() ?? databases.shift() ?? '';
     const opened = await openFileSource(resolve(name), {

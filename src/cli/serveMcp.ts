@@ -138,7 +138,7 @@ async function isFlagClusterAllowed(
 ): Promise<boolean> {
   const named = files.flatMap(({ entries, agentAccess }) => entries.filter(each => namedAccess(each, agentAccess)));
   return (
-    files.every(({ agentAccess }) => agentsMayUse(cluster, agentAccess)) ||
+    files.every(({ agentAccess }) => agentsMayUse({ ...cluster, id: '', name: '' }, agentAccess)) ||
     (await connectionsOfCluster(cluster, named)).length > 0
   );
 }

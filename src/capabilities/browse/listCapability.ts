@@ -90,6 +90,9 @@ export const listCapability: Capability<'keyspace', Input, Listing> = {
         yield linesOf(page.children.map(({ key }) => key));
         next = page.next;
       } while (next && input.limit === undefined);
+      if (next) {
+        context.warn?.(l10n.t('There are more keys than the limit.'));
+      }
     },
   },
 };

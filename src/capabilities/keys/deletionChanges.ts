@@ -101,6 +101,9 @@ export async function prefixDeletion(cluster: ChangedCluster, prefix: Uint8Array
       lines: [
         connectionLine(configuration),
         await lockLine(store, first),
+        count > maxLockKeys &&
+          !kubernetes &&
+          l10n.t('Only the first {0} were checked for locks and elections.', keysText(maxLockKeys)),
         kubernetes,
         undoLine(cluster, 'history', kubernetes !== undefined),
       ],

@@ -21,7 +21,7 @@ import { bypassLine, connectionLine, maxListedKeys } from './changeLines';
 import { hostNotes } from './hostNotes';
 import { isLeaseGone, type LeaseTimes, leaseNotes, readLeaseTimes } from './leaseNotes';
 import { emptiedText, ownerlessText, recreatedText } from './omittedObjects';
-import { heldText, takenOverText, takeOver } from './runningProcesses';
+import { heldText, takenOverText, takeOver, withHeld } from './runningProcesses';
 import { canUndo } from './undoableWrite';
 
 /** The maximum total size of the values, in bytes. All of them are in memory until they are written. */
@@ -113,6 +113,7 @@ export async function keyWrites(
     ...omitted,
     ...(await hostNotes(changes, typeOf, store.etcdPrefixes)),
   ].filter(line => line !== undefined);
+  const applying = applyingPlan(cluster, { ...returning, changes, unchanged }, texts);
   return {
     ...questionOf(configuration, {
       question: texts.question(keysText(changes.length)),
@@ -127,7 +128,8 @@ export async function keyWrites(
       list: await overwrittenList(written, store.etcdPrefixes, options),
       extent: { existingKeys: overwritten.length, isFromOtherCluster: texts.isFromOtherCluster === true },
     }),
-    ...applyingPlan(cluster, { ...returning, changes, unchanged }, texts),
+    ...applying,
+    apply: async context => withHeld(await applying.apply(context), omitsHeld ? held : []),
     override,
     planned: { changes, leases, summary },
   };

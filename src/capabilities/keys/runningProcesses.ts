@@ -19,6 +19,12 @@ export function heldText(keys: readonly Uint8Array[]): string {
   );
 }
 
+/** Repeats in the outcome of a change that it has left out keys: with `--yes`, nobody has read the question. */
+export function withHeld<Outcome extends ChangeOutcome>(outcome: Outcome, keys: readonly Uint8Array[]): Outcome {
+  const level = outcome.level === 'bad' ? 'bad' : 'warning';
+  return keys.length > 0 ? { ...outcome, level, sentence: `${outcome.sentence} ${heldText(keys)}` } : outcome;
+}
+
 /** Warns that keys with a different lease are written. */
 export function takenOverText(keys: readonly Uint8Array[]): string {
   return l10n.t(

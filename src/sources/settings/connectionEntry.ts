@@ -137,14 +137,28 @@ export function parseEntry(entry: unknown, path: string): ParsedEntry {
     ...(connectOnStart && { connectOnStart }),
   };
   return problems.some(problem => problem.isIgnored)
-    ? { remains: { ...fields, endpoints: guessEndpoints(entry) }, problems }
+    ? { remains: guessPlace(fields, entry), problems }
     : { fields, problems };
 }
 
-/** Returns the endpoints that a broken entry seems to mean, also if they are one text instead of a list. */
-function guessEndpoints({ endpoints, endpoint }: Readonly<Record<string, unknown>>): readonly string[] {
-  const texts = [endpoints, endpoint].flat().flatMap(item => (typeof item === 'string' ? item.split(/[\s,]+/) : []));
-  return texts.map(text => parseEndpoint(text, 'http')).flatMap(result => ('problem' in result ? [] : result.endpoint));
+/** Returns where a broken entry seems to lead, whatever the spelling of its field, and the scheme, user or path of its endpoints. */
+function guessPlace(
+  { kubectl, ssh, ...fields }: ConnectionFields,
+  entry: Readonly<Record<string, unknown>>,
+): ConnectionFields {
+  const endpoints = Object.entries(entry)
+    .flatMap(([name, value]) => (/point|url|host|address|server/i.test(name) ? value : []))
+    .flatMap(item => (typeof item === 'string' ? item.split(/[\s,;]+/) : []))
+    .flatMap(text => [
+      text,
+      text
+        .replace(/^[\w+]*:\/+/, '')
+        .replace(/^.*@/, '')
+        .replace(/[/?#].*/, ''),
+    ])
+    .map(text => parseEndpoint(text, 'http'))
+    .flatMap(result => ('problem' in result ? [] : result.endpoint));
+  return { ...fields, endpoints, ...(ssh && { ssh }), ...(kubectl?.context && { kubectl }) };
 }
 
 /** Reads the fields of one object in the setting, and reports those with a wrong type. */

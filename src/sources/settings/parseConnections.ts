@@ -27,7 +27,14 @@ export function parseConnections(setting: unknown): ParsedConnections {
   }
   if (!Array.isArray(setting)) {
     const problem: ConfigurationProblem = { path: root, kind: 'notAList', isIgnored: true };
-    return { connections: [], ignored: [], problems: [problem], positions: new Map() };
+    // It can be a single entry, or entries by their names.
+    const meant = parseConnections(isRecord(setting) ? [setting, ...Object.values(setting)] : []);
+    return {
+      connections: [],
+      ignored: [...meant.connections, ...meant.ignored],
+      problems: [problem],
+      positions: new Map(),
+    };
   }
   const entries: readonly unknown[] = setting;
   const parsed = entries.map((entry, index) => parseEntry(entry, `${root}[${index}]`));

@@ -10,6 +10,8 @@ import { parseConnections } from './parseConnections';
 
 /** The connections of one settings file, also those that cannot be used, and its setting for agents. */
 export interface SettingsFile {
+  /** Absent in VS Code, which has read it. */
+  readonly path?: string;
   readonly entries: readonly ConnectionConfiguration[];
   readonly agentAccess: unknown;
 }
@@ -66,7 +68,7 @@ export async function readUserSettings(given?: string): Promise<UserSettings> {
       }
       const { connections, ignored } = parseConnections(settings['etcdscope.connections']);
       const agentAccess = settings['etcdscope.agents.connections'];
-      files.push({ entries: [...connections, ...ignored], agentAccess });
+      files.push({ path, entries: [...connections, ...ignored], agentAccess });
       first ??= connections.length > 0 ? { path, connections, agentAccess } : undefined;
     }
   }

@@ -16,7 +16,7 @@ describe('the protection of a cluster @anyEtcd', function () {
   let second: string;
   let count = 0;
 
-  async function settings(connections: readonly object[], agents?: object, path = join(folder, `${count++}.json`)) {
+  async function settings(connections: object, agents?: object, path = join(folder, `${count++}.json`)) {
     await mkdir(dirname(path), { recursive: true });
     await writeFile(
       path,
@@ -44,6 +44,16 @@ describe('the protection of a cluster @anyEtcd', function () {
       'a different member': [await settings([entry]), '--endpoints', second],
       'a broken entry': [await settings([{ ...entry, tls: { caFile: 'ca.crt' } }]), '--endpoints', first],
       'endpoints that are no list': [await settings([{ ...entry, endpoints: first }]), '--endpoints', second],
+      'an endpoint with a user and a path': [
+        await settings([{ ...entry, endpoints: [`${first.replace('//', '//root:x@')}/v3`], kubectl: null }]),
+        '--endpoints',
+        first,
+      ],
+      'a setting that is no list': [
+        await settings({ ...entry, endpoints: undefined, Endpoints: [first] }),
+        '--endpoints',
+        first,
+      ],
       'a second connection': [await settings([entry, other(first)]), '-c', 'other'],
       'a second connection to a different member': [await settings([entry, other(second)]), '-c', 'other'],
     };
@@ -95,6 +105,7 @@ describe('the protection of a cluster @anyEtcd', function () {
       { name: 'other', endpoints: [second] },
     ];
     assert.equal(await readsKey([await settings(both, { other: true }), '-c', 'other']), true);
+    assert.equal(await readsKey([await settings(both, { cluster: true }), '--endpoints', first]), false);
   });
 
   it('serves agents what the settings allow, and not what the environment names', async () => {

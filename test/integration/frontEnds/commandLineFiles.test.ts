@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, openSync } from 'node:fs';
-import { lstat, mkdtemp, readdir, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises';
+import { lstat, mkdir, mkdtemp, readdir, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
@@ -46,6 +46,11 @@ describe('the files of the command line @anyEtcd', function () {
     await symlink(path('a.db'), path('link'));
     await symlink(folder, path('same'));
     execFileSync('mkfifo', [path('pipe')]);
+    await mkdir(path('member/snap'), { recursive: true });
+    await symlink(path('member/snap'), path('deep'));
+    await Promise.all(['member/snap/db', 'keys.yaml'].map(name => writeFile(path(name), 'kept')));
+    const entry = { name: 'lab', endpoints: etcd.endpoints, encryptionConfigurationFile: path('keys.yaml') };
+    await writeFile(path('settings.json'), JSON.stringify({ 'etcdscope.connections': [entry] }));
     const before = await readFile(path('a.db'));
     for (const [refusal, ...args] of [
       [/is a link, a device/, 'export', '--out', path('link')],
@@ -55,6 +60,9 @@ describe('the files of the command line @anyEtcd', function () {
       [/itself uses/, 'diff', path('link'), '--out', path('a.db')],
       [/itself uses/, 'snapshot', 'status', path('a.db'), '--out', path('a.db')],
       [/itself uses/, 'snapshot', 'save', path('b.db'), '--out', path('b.db')],
+      [/itself uses/, 'list', '--snapshot', path('a.db'), '--out', `${path('deep')}/../a.db`],
+      [/itself uses/, 'get', '/key', '-c', 'lab', '--settings', path('settings.json'), '--out', path('keys.yaml')],
+      [/a file of an etcd member/, 'export', '--out', path('deep/db')],
     ] as const) {
       const { code, stderr } = await run(...args);
       assert.equal(code, 2, args.join(' '));

@@ -119,6 +119,16 @@ describe('an answer from an incomplete source @anyEtcd', function () {
     assert.match((await runCommandLine(['get', '/app/early/1.', ...options])).stderr, /not in this file/);
   });
 
+  it('says so and ends with 1 if the snapshot that completes a log is corrupted, and with 2 if it is missing', async () => {
+    const get = (snapshot: string) =>
+      runCommandLine(['get', '/app/early/1.', '--wal', path('late/wal'), '--snapshot', path(snapshot)]);
+    const answers = await Promise.all(['intact.db', 'digest.db', 'typo.db'].map(get));
+    assert.deepEqual(
+      answers.map(({ code }) => code),
+      [0, 1, 2],
+    );
+  });
+
   it('has all readable keys of a member with an unreadable page, and its log', async () => {
     const exported = async (...source: readonly string[]) => {
       const { code, stdout, stderr } = await runCommandLine(['export', '/app/', ...source]);

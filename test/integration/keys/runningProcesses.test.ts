@@ -49,7 +49,7 @@ describe('keys of running processes @anyEtcd', function () {
     it(`are left alone by ${command}, unless it is asked to overwrite them`, async () => {
       const args = (await failOver())[command];
       const { code, said } = await run(...args, '--yes');
-      assert.deepEqual([code, await valueOf(config), await valueOf(leader)], [0, 'ttl=30', 'pg2']);
+      assert.deepEqual([code, await valueOf(config), await valueOf(leader)], [1, 'ttl=30', 'pg2']);
       assert.match(said, /NOT WRITTEN, because they now have a different lease.*\/service\/pg\/leader/);
       assert.match(said, /use --overwrite-leased/);
       assert.match(said, /config'[^']*: ttl=60 → ttl=30/);

@@ -4,7 +4,7 @@ import type { Shape } from '../../../core/base/shape';
 import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
 import { checkedOn } from '../../../core/inspection/versions/removedVersions.generated';
 import { storedVersions } from '../../../core/inspection/versions/storedVersions';
-import { textLanguage } from '../../../report/messageText';
+import { numberText, textLanguage } from '../../../report/messageText';
 import { dateTimeText } from '../../../report/timeText';
 import { csvFromRows, jsonText } from '../../../report/writers/dataFormats';
 import { argument, type Capability, field, inputOf, readOptions, required } from '../../capability';
@@ -34,9 +34,14 @@ export const kubernetesUpgradeCapability: Capability<'keyspace', { readonly rele
     const { found: registries, isComplete } = await findRegistries(reader);
     const current = await nodeRelease(reader, registries);
     const prefixes = registries.map(registry => bytesFromText(`${registry}/`));
+    const stored = await storedVersions(reader, { ...readOptions(context), kept, release, prefixes });
+    const unchecked = stored.resources.reduce((sum, { unknown }) => sum + unknown.count, 0);
+    if (unchecked > 0) {
+      context.completeness?.omit(l10n.t('Not checked: {count} objects.', { count: numberText(unchecked) }));
+    }
     return {
       name,
-      stored: await storedVersions(reader, { ...readOptions(context), kept, release, prefixes }),
+      stored,
       checkedOn,
       time: dateTimeText(Date.now(), textLanguage),
       isPartial: isPartlyReadable(source),

@@ -133,20 +133,21 @@ function notesOf({ report, isPartial, isCurrent, hasOtherRegistries }: LeftoverC
   ];
 }
 
+export function uncheckedText(encrypted: number): string {
+  return counted(encrypted, l10n.t('1 encrypted object could not be checked without its encryption key.'), count =>
+    l10n.t('{count} encrypted objects could not be checked without their encryption keys.', {
+      count: numberText(count),
+    }),
+  );
+}
+
 /** Returns the worst thing that is true. */
 function verdictOf(check: LeftoverCheck): ReportView['verdict'] {
   const { terminating, encrypted, keys } = check.report;
   const leftovers = certainLeftovers(check);
   const total = (reasons: (reason: LeftoverReason) => boolean) =>
     leftovers.reduce((sum, { reason, count }) => sum + (reasons(reason) ? count : 0), 0);
-  const unchecked =
-    encrypted.count > 0
-      ? counted(encrypted.count, l10n.t('1 encrypted object could not be checked without its encryption key.'), count =>
-          l10n.t('{count} encrypted objects could not be checked without their encryption keys.', {
-            count: numberText(count),
-          }),
-        )
-      : '';
+  const unchecked = encrypted.count > 0 ? uncheckedText(encrypted.count) : '';
   const verdict = (level: NotGoodVerdict['level'], sentence: string, ...details: readonly string[]) => ({
     level,
     sentence,

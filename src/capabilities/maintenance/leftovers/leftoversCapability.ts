@@ -8,7 +8,7 @@ import { csvFromRows, jsonText } from '../../../report/writers/dataFormats';
 import { type Capability, inputOf, readOptions } from '../../capability';
 import { currentStore } from '../../source';
 import { isPartlyReadable } from '../../sourceGaps';
-import { type LeftoverCheck, leftoverView } from './leftoverView';
+import { type LeftoverCheck, leftoverView, uncheckedText } from './leftoverView';
 
 export const leftoversCapability: Capability<'keyspace', object, LeftoverCheck> = {
   title: l10n.t('Find Leftovers'),
@@ -22,9 +22,13 @@ export const leftoversCapability: Capability<'keyspace', object, LeftoverCheck> 
     const store = currentStore(source);
     const { found: registries, isComplete } = await findRegistries(reader);
     const options = { ...readOptions(context), registries, kept, ...(store && { time: Date.now() }) };
+    const report = await findLeftovers(reader, options);
+    if (report.encrypted.count > 0) {
+      context.completeness?.omit(uncheckedText(report.encrypted.count));
+    }
     return {
       name,
-      report: await findLeftovers(reader, options),
+      report,
       time: dateTimeText(Date.now(), textLanguage),
       isPartial: isPartlyReadable(source),
       registries,

@@ -66,7 +66,7 @@ export interface KeyRestorationOptions {
   /** True to write the key even if it now has a different lease. */
   readonly overwriteLeased?: boolean | undefined;
   /** Returns a line about the value that will be written. */
-  readonly valueLine?: (value: Uint8Array) => string | undefined;
+  readonly valueLine?: (value: Uint8Array) => string | Promise<string>;
 }
 
 /** Returns the restoration of one key. Its `apply` throws `key.conflict` if the key is no longer in the state `current`. */
@@ -125,12 +125,16 @@ export async function keyRestoration(
         connectionLine(configuration),
         sourceLine(source, leftRevision),
         stateLine(current, isRetry),
-        valueLine?.(value),
+        await valueLine?.(value),
         isHeld && takenOverText([key]),
         ...restoreObstacleTexts(obstacles, store.etcdPrefixes).lines,
         ...notes,
       ],
-      extent: { existingKeys: current ? 1 : 0, isFromOtherCluster: isOther, isCorrupted: corruption.length > 0 },
+      extent: {
+        existingKeys: current ? 1 : 0,
+        isFromOtherCluster: isOther,
+        isCorrupted: source.kind === 'snapshot' && corruption.length > 0,
+      },
     }),
     apply: async () => {
       const { revision } = await store.put(key, value, { expectedModRevision, expectedValue: current?.value, lease });

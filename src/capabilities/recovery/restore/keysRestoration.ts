@@ -36,7 +36,7 @@ import { connectionLine, kubernetesLine, maxListedKeys } from '../../keys/change
 import { withoutOwnerText } from '../../keys/omittedObjects';
 import { outcomeSentences } from '../../keys/outcomeSentences';
 import { recoveryNoteOf } from '../../keys/recoveryNote';
-import { takenOverText, takeOver } from '../../keys/runningProcesses';
+import { takenOverText, takeOver, withHeld } from '../../keys/runningProcesses';
 import { canUndo } from '../../keys/undoableWrite';
 import type { Source } from '../../source';
 import type { ComparisonRequest } from '../compare/comparisonRequest';
@@ -166,7 +166,7 @@ async function changeOf(planned: Planned, obstacles: Obstacles, isAskedAgain = f
       extent: {
         existingKeys: chosen.filter(({ kind }) => kind === 'changed').length,
         isFromOtherCluster: isOther,
-        isCorrupted: corruption.length > 0,
+        isCorrupted: source.kind === 'snapshot' && corruption.length > 0,
       },
     }),
     task: l10n.t('Restoring {0}', keysText(chosen.length)),
@@ -175,7 +175,13 @@ async function changeOf(planned: Planned, obstacles: Obstacles, isAskedAgain = f
       // A volume can be deleted while the question is open.
       const now = await findObstacles(from, to, restoration, { signal: context.signal });
       return isDeepStrictEqual(restoreObstacleTexts(now, to.reader.etcdPrefixes).lines, obstacleLines)
-        ? withCorruption(await restore(planned, chosen, now, context), corruption)
+        ? withCorruption(
+            withHeld(
+              await restore(planned, chosen, now, context),
+              plan.held.map(({ key }) => key),
+            ),
+            corruption,
+          )
         : {
             level: 'warning',
             sentence: l10n.t('Nothing was written: volumes or addresses have changed in the meantime.'),

@@ -8,7 +8,7 @@ import { namespaceOfKey } from '../../../core/kubernetes/registryObjects';
 import { keyFromInput, prefixFromInput } from '../../../report/keyInput';
 import { argument, type Capability, field, inputOf, type RunContext, required } from '../../capability';
 import { type ClusterChange, changeReport, noChange, refusedChange } from '../../clusterChange';
-import { describing } from '../../keyContent';
+import { describeWrite } from '../../keyContent';
 import { type ChangedCluster, writableCluster } from '../../keys/changedCluster';
 import { changeLine } from '../../keys/changeLines';
 import { overwriteLeasedField } from '../../keys/runningProcesses';
@@ -116,11 +116,10 @@ export const restoreCapability: Capability<'cluster', ShapeType<typeof input>, C
       return withCheck(cluster, await keysRestoration(cluster, source, keys, context), wait * 1000);
     }
     const current = await readKey(cluster.store, key);
-    const describe = describing(context);
     const change = await keyRestoration(cluster, source, await readFormerState(source, first), current, {
       overwriteLeased,
-      valueLine: after =>
-        changeLine(describe({ key, before: current?.value ?? emptyBytes, after }, etcdPrefixes), [
+      valueLine: async after =>
+        changeLine(await describeWrite(key, current?.value ?? emptyBytes, after, etcdPrefixes, context), [
           current?.value.length,
           after.length,
         ]),

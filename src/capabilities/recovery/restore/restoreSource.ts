@@ -3,6 +3,7 @@ import { addEtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { shortened } from '../../../report/messageText';
 import { revisionText } from '../../../report/revisionText';
 import type { ChangeOutcome } from '../../clusterChange';
+import { gapSentence } from '../../completeness';
 import { valueCodec } from '../../encryption/atRest/connectionCodec';
 import type { ChangedCluster } from '../../keys/changedCluster';
 import { prefixesOfSources } from '../../knownRegistries';
@@ -51,14 +52,12 @@ export async function existingLeases(
   return new Set([...found.leases.map(({ id }) => id), ...ids.slice(maxLeases)]);
 }
 
-/** Returns a warning for each reason why the values of a snapshot can be wrong. Waits until its digest is checked. */
+/** Returns a warning for each reason why the values of a file can be wrong. Waits until its digest is checked. */
 export async function corruptionLines(source: Source): Promise<readonly string[]> {
-  if (source.kind !== 'snapshot') {
-    return [];
-  }
-  await source.integrity.checked;
+  await (source.kind === 'snapshot' && source.integrity.checked);
   const lines: Partial<Record<SourceGap, string>> = {
     unreadablePages: l10n.t('⚠ The snapshot is corrupted: keys can be missing, outdated, or deleted long ago.'),
+    endsEarly: `⚠ ${gapSentence('endsEarly')}`,
     cutOff: l10n.t('⚠ The snapshot is incomplete: the file ends before its database does.'),
     wrongDigest: l10n.t('⚠ The snapshot does not match its SHA-256 digest: values can be corrupted.'),
   };

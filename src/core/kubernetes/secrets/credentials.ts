@@ -24,6 +24,9 @@ const formats: readonly RegExp[] = [
   /(?<!\S)(?:-u|--user)[ =]["']?[a-z][\w.@-]{0,80}:([^\s"']{4,300})/g,
   /:([^\s"':]{3,300})["']? ?\| ?chpasswd/g,
   /\bIDENTIFIED (?:WITH \w{1,40} )?BY ["']([^"']{1,300})/gi,
+  /\bmc (?:alias set|config host add) \S{1,80} \S{1,300} \S{1,80} ["']?([^\s"']{3,300})/g,
+  // A line of PgBouncer's userlist.txt.
+  /^"[\w.@-]{1,80}" "([^"\n]{3,300})"$/gm,
   // The access control list of Redis, the users of JAAS, and the signature of a shared access URL.
   /\buser \S{1,80} (?:[^\n]{0,200}? )?>(\S{3,300})/g,
   /\buser_\w{1,80}="([^"]{1,300})"/g,

@@ -191,7 +191,7 @@ export function* readEntries(segments: readonly JobFile[], memory: SegmentMemory
       }
     }
     const isCorrupted = !isIntact || records.isCut;
-    entries.corruptedFiles += isCorrupted && segment < segments.length - 1 ? 1 : 0;
+    entries.corruptedFiles += (isCorrupted && segment < segments.length - 1) || records.hasUnreadRest ? 1 : 0;
     // The next file begins with the right sum.
     sum = isCorrupted ? 0 : records.sum;
     yield (segment + 1) / segments.length;

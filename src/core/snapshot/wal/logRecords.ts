@@ -8,6 +8,9 @@ export const recordType = { metadata: 1, entry: 2, hardState: 3, checksum: 4, sn
 /** In bytes. etcd refuses requests of more than 1.5 MiB by default (`--max-request-bytes`). */
 const maxRecord = 32 * 1024 * 1024;
 
+/** The number of bytes after the last record that must be zero. */
+const maxChecked = 256 * 1024;
+
 /** The tags of `walpb.Record` (server/storage/wal/walpb/record.proto). */
 const [typeTag, checksumTag, dataTag] = [1 * 8, 2 * 8, 3 * 8 + wireType.bytes];
 
@@ -64,6 +67,15 @@ export class LogRecords {
     }
     this.sum = crc32cOf(this.sum, this.view, this.dataStart, this.dataEnd);
     return this.sum === this.checksum;
+  }
+
+  /**
+   * Returns true if reading has stopped before the end of what etcd wrote: the file ends within a record, or has more than the zeros that
+   * etcd allocates in advance. A write that a crash has torn is followed by zeros.
+   */
+  get hasUnreadRest(): boolean {
+    const { bytes, position } = this;
+    return position > bytes.length || bytes.subarray(position, position + maxChecked).some(byte => byte !== 0);
   }
 
   private read(start: number, end: number): boolean {

@@ -1,6 +1,7 @@
 import { equalBytes } from '../../base/bytes';
 import { EtcdscopeError } from '../../base/errors';
 import { noValue } from '../../base/keyValue';
+import { checkDigest } from '../jobs/digest';
 import type { KeyIndexData } from '../keyIndex/keyIndexData';
 import { keyHash } from '../keyIndex/keyTable';
 import { hasNewTransaction } from '../pages/databaseLayout';
@@ -66,7 +67,7 @@ export interface ReplayedLog {
 
 /** Why a log can show less than its files should have. */
 export interface LogProblems {
-  /** The number of files of the log that end with a corrupted record although others follow. */
+  /** The number of files of the log that have a corrupted record before their end, or are cut off. */
   readonly corruptedFiles: number;
   /** The number of databases that are unreadable or corrupted. */
   readonly corruptedDatabases: number;
@@ -74,6 +75,8 @@ export interface LogProblems {
   readonly foreignDatabases: number;
   /** The number of databases that are newer than the log, which lacks its end then. They were not used. */
   readonly newerDatabases: number;
+  /** True if values come from a snapshot that does not match its SHA-256 digest. */
+  readonly hasWrongDigest?: boolean;
 }
 
 export interface DatabaseFormat {
@@ -165,6 +168,10 @@ export function* replayLog(files: LogFiles): Generator<number, ReplayedLog> {
       throw new EtcdscopeError('snapshot.changed', { change: 'inUse' });
     }
   }
+  let hasWrongDigest = false;
+  for (const { file, fileSize } of files.databases.filter((_, index) => databases[index] && !entries.isFromBeginning)) {
+    hasWrongDigest ||= (yield* scaled(checkDigest(file, fileSize), 0.95, 0.95)).digest === 'wrong';
+  }
   const { rows } = replay;
   return {
     index: buildRecordedIndex(rows, replay.keys, { compactRevision, revision: replay.revision }),
@@ -185,6 +192,7 @@ export function* replayLog(files: LogFiles): Generator<number, ReplayedLog> {
           : 0,
       foreignDatabases: entries.isFromBeginning ? 0 : foreignDatabases,
       newerDatabases: databases.filter(database => (database?.consistentIndex ?? 0) > entries.last).length,
+      ...(hasWrongDigest && { hasWrongDigest }),
     },
     unconfirmed,
     clusterId: entries.clusterId,

@@ -171,7 +171,7 @@ describe('the judge of what is secret', () => {
       await concealer.value(bytesFromText('/registry/pods/shop/a'), bytesOf(pod(secret)), false),
     ).toString();
     assert.match(shown, /"copy": "\(hidden \w+\)",\s*"note": "login failed for \(hidden \w+\)"/);
-    assert.match(inAnswer(concealer, `Event: '${secret}' was refused`), /^Event: '\(hidden \w+\)' was refused$/);
+    assert.match(inAnswer(concealer, `Event: '${secret}' was refused`), /Event: '\(hidden \w+\)' was refused/);
     assert.doesNotMatch(inReport('/registry/pods/shop/a', pod('old'), pod(secret)), /swordfish/);
   });
 

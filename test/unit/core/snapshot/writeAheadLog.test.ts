@@ -152,6 +152,24 @@ describe('the write-ahead log', function () {
     });
   });
 
+  it('reports corruption in its last file, but not a write that a crash has torn', async () => {
+    const written = () =>
+      Buffer.from(
+        new LogWriter().entry(1, plainPut('/a', 'one')).commit(1).entry(2, plainPut('/a', 'two')).commit(2).finish(),
+      );
+    const at = written().indexOf('two');
+    for (const [file, corruptedFiles] of [
+      [written().fill('X', at, at + 1), 1],
+      [written().subarray(0, at), 1],
+      [written().fill(0, at), 0],
+    ] as const) {
+      rmSync(wal, { recursive: true, force: true });
+      await withLog([file], async log => {
+        assert.deepEqual([await valueAt(log, '/a'), log.report.problems.corruptedFiles], ['one', corruptedFiles]);
+      });
+    }
+  });
+
   it('continues in the next file, and ends at a record that is cut off', () => {
     const first = new LogWriter().entry(1, plainPut('/a', 'one'));
     const second = new LogWriter(first.sum).entry(2, plainPut('/b', 'two')).commit(2).entry(3, plainPut('/c', 'x'));
