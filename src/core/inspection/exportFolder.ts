@@ -78,7 +78,7 @@ async function writeFiles(
       });
       files++;
     }
-    onProgress?.({ inspected: walked, total, withoutValue, hasMoved: moves > 0 });
+    onProgress?.({ inspected: walked, total, withoutValue, ...(moves > 0 && { hasMoved: true }) });
   }
   return files;
 }

@@ -48,7 +48,7 @@ export async function* exportKeys(
     if (texts.length > 0) {
       yield bytesFromText(texts.join(''));
     }
-    onProgress?.({ inspected: walked, total, withoutValue, hasMoved: moves > 0 });
+    onProgress?.({ inspected: walked, total, withoutValue, ...(moves > 0 && { hasMoved: true }) });
   }
 }
 
