@@ -1,8 +1,8 @@
 import { isRecord } from '../core/base/isRecord';
-import { type EtcdStore } from '../core/etcd';
+import type { EtcdStore } from '../core/etcd';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import { connectionsOfCluster } from '../sources/settings/protection';
-import { type SettingsFile } from '../sources/settings/userSettings';
+import type { SettingsFile } from '../sources/settings/userSettings';
 
 /**
  * Returns true if agents may read a connection. A production connection must be allowed by its id or name. An invalid setting denies

@@ -14,13 +14,13 @@ import { corruptionSentence } from '../capabilities/sourceFacts';
 import { isCorruptedSnapshot } from '../capabilities/sourceGaps';
 import { isRecord } from '../core/base/isRecord';
 import { count } from '../core/base/shape';
-import { type EtcdStore } from '../core/etcd';
+import type { EtcdStore } from '../core/etcd';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import { plainSentence } from '../report/errors/plainSentence';
 import { shortened } from '../report/messageText';
 import { textOfReport } from '../report/writers/reportText';
 import { connectionNamed } from '../sources/settings/connectionNamed';
-import { type SettingsFile } from '../sources/settings/userSettings';
+import type { SettingsFile } from '../sources/settings/userSettings';
 import { isOfExcludedCluster } from './agentAccess';
 import { agentFields, connectionsTool, maxBytes, tools, usualBytes } from './toolList';
 

@@ -6,10 +6,10 @@ import type { ReadOptions } from '../core/inspection/inspect';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import type { ReportView } from '../report/reportView';
 import { Completeness, rangesOfInput } from './completeness';
-import { type Concealer } from './concealer';
+import type { Concealer } from './concealer';
 import type { AtRest } from './encryption/atRest/atRestValues';
 import type { ClusterSource, FileSource, Source } from './source';
-import { type SourceGap } from './sourceGaps';
+import type { SourceGap } from './sourceGaps';
 
 /** A snapshot as a file, which can be too corrupted to have keys. */
 export interface SnapshotFile {

@@ -1,7 +1,7 @@
 import type { Capability, RunContext } from '../capabilities/capability';
 import type { ChangeOutcome, ClusterChange } from '../capabilities/clusterChange';
 import { interruptedProgress } from '../capabilities/keys/interruptedProgress';
-import { type EtcdStore } from '../core/etcd';
+import type { EtcdStore } from '../core/etcd';
 import { interruptedChanges } from '../core/writes/changeJournal';
 import { shellWord } from '../report/etcdctlCommand';
 import { levelSymbols } from '../report/levels';

@@ -16,7 +16,7 @@ import { shellWord } from '../report/etcdctlCommand';
 import { connectionNamed } from '../sources/settings/connectionNamed';
 import { makeConnectionId } from '../sources/settings/parseConnections';
 import { connectionsOfCluster } from '../sources/settings/protection';
-import { type SettingsFile } from '../sources/settings/userSettings';
+import type { SettingsFile } from '../sources/settings/userSettings';
 import { type OpenedSource, OpenedSources } from './openedSources';
 import type { Session } from './session';
 import { flagConnection, namesCluster, type SourceOptions, settingsConnection, settingsOf } from './sourceOptions';

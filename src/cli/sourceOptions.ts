@@ -2,7 +2,7 @@
 
 import { resolve } from 'node:path';
 import { parseEndpoints } from '../core/etcd/endpoint';
-import { type ConnectionConfiguration } from '../report/connectionConfiguration';
+import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import { shortened } from '../report/messageText';
 import { connectionNamed } from '../sources/settings/connectionNamed';
 import { readUserSettings, type UserSettings } from '../sources/settings/userSettings';

@@ -1,8 +1,8 @@
 /** Fact sheets of clusters that are well, to be changed where a test wants trouble. */
 
 import { evaluateHealth } from '../../src/core/health/evaluateHealth';
-import { type HealthFacts, type MemberFacts, type Problem } from '../../src/core/health/healthFacts';
-import { type CheckId, type CheckStatus } from '../../src/core/health/healthReport';
+import type { HealthFacts, MemberFacts, Problem } from '../../src/core/health/healthFacts';
+import type { CheckId, CheckStatus } from '../../src/core/health/healthReport';
 import { quorumOf } from '../../src/core/health/members/quorum';
 import type { Histogram, MemberMetrics } from '../../src/core/health/metrics/memberMetrics';
 

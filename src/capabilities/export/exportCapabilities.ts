@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../../core/base/errors';
 import type { ShapeType } from '../../core/base/shape';
 import { type ExportFormat, exportKeys } from '../../core/inspection/exportKeys';
-import { type InspectionProgress } from '../../core/inspection/inspect';
+import type { InspectionProgress } from '../../core/inspection/inspect';
 import { countKeys, currentRevision } from '../../core/keyspace/countKeys';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { readPast } from '../../core/keyspace/readKey';

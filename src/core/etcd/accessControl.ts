@@ -2,7 +2,7 @@
 
 import { EtcdscopeError, hasCode, throwUnless } from '../base/errors';
 import type { CallOptions, KeyRange } from '../base/keyValue';
-import { type KeyPermission } from '../keyspace/readableKeyspace';
+import type { KeyPermission } from '../keyspace/readableKeyspace';
 import type { Cluster } from './cluster';
 import { authStatusMethod } from './members/memberMessages';
 import { namesMethod, roleGetMethod, rootRole, userGetMethod } from './userPermissions';

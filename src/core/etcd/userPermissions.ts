@@ -5,7 +5,7 @@
 
 import { emptyBytes } from '../base/bytes';
 import { EtcdscopeError } from '../base/errors';
-import { type KeyPermission } from '../keyspace/readableKeyspace';
+import type { KeyPermission } from '../keyspace/readableKeyspace';
 import { BinaryWriter, type Method, readBytesToKeep, readFields, readFieldsAndItems, writeText } from './wire';
 
 export interface UserPermissions {

@@ -1,6 +1,6 @@
 import { EtcdscopeError, throwIfAborted, throwUnless } from '../base/errors';
 import type { EtcdStore } from '../etcd';
-import { type ClusterFacts } from '../health/healthFacts';
+import type { ClusterFacts } from '../health/healthFacts';
 import { collectMembers } from '../health/members/collectMembers';
 import { conditionOfStep, type Surprise } from './conditions';
 import type { Plan, PlanStep } from './plan';

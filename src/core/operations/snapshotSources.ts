@@ -1,5 +1,5 @@
 import { EtcdscopeError } from '../base/errors';
-import { type ClusterFacts, type MemberFacts } from '../health/healthFacts';
+import type { ClusterFacts, MemberFacts } from '../health/healthFacts';
 import { conditionOf } from '../health/members/quorum';
 
 /** A member that answers. */

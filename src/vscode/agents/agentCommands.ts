@@ -8,7 +8,7 @@ import { type AgentHost, callTool } from '../../agents/callTool';
 import { keyWord, sourceWords } from '../../capabilities/commandText';
 import { isRecord } from '../../core/base/isRecord';
 import { settings } from '../../manifest/ids';
-import { type ConnectionConfiguration } from '../../report/connectionConfiguration';
+import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { shellWord } from '../../report/etcdctlCommand';
 import { shortened } from '../../report/messageText';
 import { parseConnections } from '../../sources/settings/parseConnections';

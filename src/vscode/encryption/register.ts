@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { type Disposable } from '../../core/base/disposable';
+import type { Disposable } from '../../core/base/disposable';
 import { commands } from '../../manifest/commands';
 import { memoryKeys, rawBytesScheme, rolloutScheme } from '../../manifest/ids';
 import { onFirstUse, registerCommand } from '../shared/commandRegistry';

@@ -9,7 +9,7 @@ import { prefixRange } from '../../core/base/keyValue';
 import { replacePrivateFile } from '../../core/base/partialFiles';
 import { exportFolder } from '../../core/inspection/exportFolder';
 import { type ExportFormat, type ExportOptions, exportKeys as read } from '../../core/inspection/exportKeys';
-import { type InspectionProgress } from '../../core/inspection/inspect';
+import type { InspectionProgress } from '../../core/inspection/inspect';
 import { keyText } from '../../core/keyspace/keyText';
 import { lastSegment } from '../../report/keyInput';
 import { keysText, numberText, shortened } from '../../report/messageText';

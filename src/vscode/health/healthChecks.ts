@@ -1,4 +1,4 @@
-import { type HealthOutcome } from '../../capabilities/health';
+import type { HealthOutcome } from '../../capabilities/health';
 import type { Disposable } from '../../core/base/disposable';
 import { Emitter } from '../../core/base/emitter';
 import { throwIfAborted } from '../../core/base/errors';

@@ -1,4 +1,4 @@
-import { type ClusterKnowledge } from '../../capabilities/health';
+import type { ClusterKnowledge } from '../../capabilities/health';
 import type { Disposable } from '../../core/base/disposable';
 import { hasCode } from '../../core/base/errors';
 import { collectMembers } from '../../core/health/members/collectMembers';

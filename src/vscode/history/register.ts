@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { type Disposable } from '../../core/base/disposable';
+import type { Disposable } from '../../core/base/disposable';
 import { commands } from '../../manifest/commands';
 import { keyScheme } from '../../manifest/ids';
 import { numberText } from '../../report/messageText';

@@ -2,7 +2,7 @@ import type { OpenedValue, OpenOptions } from '../../capabilities/encryption/atR
 import { hasCode, isEtcdscopeError } from '../../core/base/errors';
 import { isEncryptedAtRest } from '../../core/kubernetes/atRest/atRestNames';
 import type { DescribedChange, WriteOrigin } from '../../core/kubernetes/diff';
-import { describeChange, type describeDecryptedChange } from '../../core/kubernetes/diff/describeChange';
+import type { describeChange, describeDecryptedChange } from '../../core/kubernetes/diff/describeChange';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import type { EventEntry } from './listEntry';
 

@@ -12,7 +12,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { createEncryptionConfiguration } from '../../../src/core/encryption/configuration/createEncryptionConfiguration';
-import { type EncryptionConfiguration } from '../../../src/core/encryption/configuration/encryptionConfiguration';
+import type { EncryptionConfiguration } from '../../../src/core/encryption/configuration/encryptionConfiguration';
 import { parseEncryptionConfiguration } from '../../../src/core/encryption/configuration/parseEncryptionConfiguration';
 import { encryptAtRest } from '../../../src/core/encryption/sealAtRest';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { type Memory } from '../../../src/vscode/shared/services';
+import type { Memory } from '../../../src/vscode/shared/services';
 import { SaveWarning } from '../../../src/vscode/values/saving/saveWarning';
 import { eventually } from '../../support/eventually';
 import {

@@ -5,7 +5,7 @@ import { gunzipSync } from 'node:zlib';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { hasCode } from '../../../src/core/base/errors';
 import { auditEncryption } from '../../../src/core/encryption/audit/auditEncryption';
-import { type AuditReport } from '../../../src/core/encryption/audit/auditReport';
+import type { AuditReport } from '../../../src/core/encryption/audit/auditReport';
 import { parseEncryptionConfiguration } from '../../../src/core/encryption/configuration/parseEncryptionConfiguration';
 import { decryptAtRest } from '../../../src/core/encryption/decryptAtRest';
 import { encryptAtRest } from '../../../src/core/encryption/sealAtRest';

@@ -6,7 +6,7 @@ import { expectationOf } from '../../../src/capabilities/encryption/audit/atRest
 import { verdictText } from '../../../src/capabilities/encryption/audit/auditVerdict';
 import { bytesFromText, concatBytes } from '../../../src/core/base/bytes';
 import { auditEncryption } from '../../../src/core/encryption/audit/auditEncryption';
-import { type AuditReport } from '../../../src/core/encryption/audit/auditReport';
+import type { AuditReport } from '../../../src/core/encryption/audit/auditReport';
 import { parseEncryptionConfiguration } from '../../../src/core/encryption/configuration/parseEncryptionConfiguration';
 import { encryptAtRest } from '../../../src/core/encryption/sealAtRest';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';

@@ -6,7 +6,7 @@ import {
   createEncryptionConfiguration,
   type KmsPlugin,
 } from '../../../src/core/encryption/configuration/createEncryptionConfiguration';
-import { type EncryptionConfiguration } from '../../../src/core/encryption/configuration/encryptionConfiguration';
+import type { EncryptionConfiguration } from '../../../src/core/encryption/configuration/encryptionConfiguration';
 import { parseEncryptionConfiguration } from '../../../src/core/encryption/configuration/parseEncryptionConfiguration';
 import { followKeyUse, type KeyUseReport } from '../../../src/core/encryption/rollout/followKeyUse';
 import { namesOfKey, nextRolloutFile } from '../../../src/core/encryption/rollout/rolloutStage';

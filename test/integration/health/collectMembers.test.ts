@@ -3,7 +3,7 @@ import { connect as connectTcp, createServer, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import type { EtcdStore } from '../../../src/core/etcd';
-import { type ClusterFacts, type MemberFacts } from '../../../src/core/health/healthFacts';
+import type { ClusterFacts, MemberFacts } from '../../../src/core/health/healthFacts';
 import { collectMembers } from '../../../src/core/health/members/collectMembers';
 import { problemText } from '../../../src/report/errors/problemText';
 import { type EtcdMember, type RunningEtcd, startHostileServer, withEtcd } from '../../support/etcd';

@@ -23,7 +23,7 @@ import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { findRevisionGap } from '../../../src/core/health/clusterFacts';
 import { collectFacts } from '../../../src/core/health/collectFacts';
 import { evaluateHealth } from '../../../src/core/health/evaluateHealth';
-import { type ClusterFacts } from '../../../src/core/health/healthFacts';
+import type { ClusterFacts } from '../../../src/core/health/healthFacts';
 import { collectMembers } from '../../../src/core/health/members/collectMembers';
 import { Deadline } from '../../../src/core/health/members/deadline';
 import { defaultThresholds } from '../../../src/core/health/thresholds';

@@ -10,7 +10,7 @@ import { type EtcdscopeError, hasCode } from '../../../src/core/base/errors';
 import type { EtcdStore } from '../../../src/core/etcd';
 import { collectFacts } from '../../../src/core/health/collectFacts';
 import { evaluateHealth } from '../../../src/core/health/evaluateHealth';
-import { type HealthFacts } from '../../../src/core/health/healthFacts';
+import type { HealthFacts } from '../../../src/core/health/healthFacts';
 import { planFreeSpace } from '../../../src/core/operations';
 import { problemText } from '../../../src/report/errors/problemText';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';

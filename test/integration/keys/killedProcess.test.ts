@@ -130,7 +130,11 @@ describe('what a killed process has left @anyEtcd', function () {
     isConcerned = (id: string): boolean => id === 'lab',
   ): Promise<readonly InterruptedChange[]> {
     const found: InterruptedChange[] = [];
-    for await (const change of interruptedChanges(store, ({ connectionId }) => isConcerned(connectionId), notes('changes'))) {
+    for await (const change of interruptedChanges(
+      store,
+      ({ connectionId }) => isConcerned(connectionId),
+      notes('changes'),
+    )) {
       found.push(change);
     }
     return found;

@@ -6,7 +6,7 @@ import { equalBytes } from '../../../src/core/base/bytes';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { findLeftovers } from '../../../src/core/inspection/leftovers/findLeftovers';
 import { measureSpace } from '../../../src/core/inspection/space/measureSpace';
-import { type Area } from '../../../src/core/inspection/space/spaceTree';
+import type { Area } from '../../../src/core/inspection/space/spaceTree';
 import { storedVersions } from '../../../src/core/inspection/versions/storedVersions';
 import type { KeyspaceReader } from '../../../src/core/keyspace/keyspaceReader';
 import { readKey } from '../../../src/core/keyspace/readKey';

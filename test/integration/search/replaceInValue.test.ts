@@ -7,7 +7,7 @@ import { searchValues } from '../../../src/core/inspection/search/searchValues';
 import { keyText } from '../../../src/core/keyspace/keyText';
 import { readSchemaFile } from '../../../src/core/kubernetes/messages/readSchemaFile';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import { type ValueQuery } from '../../../src/core/kubernetes/search/valueQuery';
+import type { ValueQuery } from '../../../src/core/kubernetes/search/valueQuery';
 import { moveKeys } from '../../../src/core/writes/moveKeys';
 import {
   chosenPlace,

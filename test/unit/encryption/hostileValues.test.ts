@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { AuditRun } from '../../../src/capabilities/encryption/audit/auditRun';
 import { viewOfReport } from '../../../src/capabilities/encryption/audit/viewOfReport';
 import { bytesFromText, concatBytes } from '../../../src/core/base/bytes';
-import { type EncryptionConfiguration } from '../../../src/core/encryption/configuration/encryptionConfiguration';
+import type { EncryptionConfiguration } from '../../../src/core/encryption/configuration/encryptionConfiguration';
 import { parseEncryptionConfiguration } from '../../../src/core/encryption/configuration/parseEncryptionConfiguration';
 import { encryptAtRest } from '../../../src/core/encryption/sealAtRest';
 import { type KeyChange, MemoryReader } from '../../support/memoryReader';

@@ -15,7 +15,7 @@ import { findingView } from '../../../src/capabilities/encryption/audit/findingT
 import { viewOfReport } from '../../../src/capabilities/encryption/audit/viewOfReport';
 import { bytesFromText, concatBytes } from '../../../src/core/base/bytes';
 import { auditEncryption } from '../../../src/core/encryption/audit/auditEncryption';
-import { type AuditReport } from '../../../src/core/encryption/audit/auditReport';
+import type { AuditReport } from '../../../src/core/encryption/audit/auditReport';
 import { createEncryptionConfiguration } from '../../../src/core/encryption/configuration/createEncryptionConfiguration';
 import { parseEncryptionConfiguration } from '../../../src/core/encryption/configuration/parseEncryptionConfiguration';
 import { encryptAtRest } from '../../../src/core/encryption/sealAtRest';

@@ -3,7 +3,7 @@ import { healthSummary } from '../../../src/capabilities/health/checks/healthSum
 import { checkViews } from '../../../src/capabilities/health/checks/healthView';
 import { EtcdscopeError } from '../../../src/core/base/errors';
 import { evaluateHealth } from '../../../src/core/health/evaluateHealth';
-import { type HealthFacts, type MemberFacts } from '../../../src/core/health/healthFacts';
+import type { HealthFacts, MemberFacts } from '../../../src/core/health/healthFacts';
 import { healthFacts, memberFacts, metricsFacts, three, timeout, unreachable } from '../../support/healthFacts';
 import { reportText, wording } from './reportText';
 

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { type AuditedObject } from '../../../core/encryption/audit/auditReport';
+import type { AuditedObject } from '../../../core/encryption/audit/auditReport';
 import {
   type EncryptionConfiguration,
   groupResourceFrom,

@@ -2,7 +2,7 @@
 
 import { bytesFromText, concatBytes, emptyBytes, textFromBytes } from '../../base/bytes';
 import { readAtRestNames } from '../atRest/atRestNames';
-import { type DecodedValue } from '../decodedValue';
+import type { DecodedValue } from '../decodedValue';
 import { decodeValue } from '../decodeValue';
 import { isJsonObject, type JsonObject, type JsonValue } from '../json';
 import { decodeContent } from '../layers/decodeContent';

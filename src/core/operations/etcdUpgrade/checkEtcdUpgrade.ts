@@ -1,5 +1,5 @@
 import { compareReleases, newestReleases, parseRelease, type Release } from '../../health/checks/advisories';
-import { type ClusterFacts, type MemberFacts } from '../../health/healthFacts';
+import type { ClusterFacts, MemberFacts } from '../../health/healthFacts';
 import { conditionOf, wasNotAsked } from '../../health/members/quorum';
 import { hasEtcdSettings, type RefusedFlag, refusedFlags } from './etcdFlags';
 import { compareRecords, type MemberRecords, type RecordDifferences } from './memberRecords';

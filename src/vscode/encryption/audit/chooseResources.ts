@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { type AuditRequest } from '../../../capabilities/encryption';
+import type { AuditRequest } from '../../../capabilities/encryption';
 import { equalBytes } from '../../../core/base/bytes';
 import { policyRuleFor } from '../../../core/encryption/audit/policy';
 import { policyPrefixes } from '../../../core/encryption/audit/policyPrefixes';

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { type AuditRequest, type SavedVerdict, type Verdict } from '../../../capabilities/encryption';
+import type { AuditRequest, SavedVerdict, Verdict } from '../../../capabilities/encryption';
 import { hasCode } from '../../../core/base/errors';
 import { flag, list, optional, record, type ShapeType, text } from '../../../core/base/shape';
 import { keyFromPath, pathFromKey } from '../../../core/keyspace/keyPath';

@@ -1,4 +1,4 @@
-import { type SavedVerdict } from '../../../capabilities/encryption';
+import type { SavedVerdict } from '../../../capabilities/encryption';
 import { memoryKeys } from '../../../manifest/ids';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import type { Level } from '../../../report/verdict';

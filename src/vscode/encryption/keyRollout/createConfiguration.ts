@@ -10,7 +10,7 @@ import {
   type KmsPlugin,
   keyNamesOf,
 } from '../../../core/encryption/configuration/createEncryptionConfiguration';
-import { type EncryptionConfiguration } from '../../../core/encryption/configuration/encryptionConfiguration';
+import type { EncryptionConfiguration } from '../../../core/encryption/configuration/encryptionConfiguration';
 import { parseEncryptionConfiguration } from '../../../core/encryption/configuration/parseEncryptionConfiguration';
 import { type LocalProviderKind, localProviderKinds, localProviders } from '../../../core/encryption/localProviders';
 import { configuredPrefixes } from '../../../core/encryption/rollout/configuredPrefixes';

@@ -1,4 +1,4 @@
-import { type RolloutFile } from '../../../capabilities/encryption';
+import type { RolloutFile } from '../../../capabilities/encryption';
 import { readHashedConfiguration } from '../../../capabilities/encryption/atRest/readConfiguration';
 import { EtcdscopeError } from '../../../core/base/errors';
 import { hasKey, keyNamesOf } from '../../../core/encryption/configuration/createEncryptionConfiguration';

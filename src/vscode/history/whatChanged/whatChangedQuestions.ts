@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { type StoryInput } from '../../../capabilities/history';
+import type { StoryInput } from '../../../capabilities/history';
 import { parseRevision, parseTime } from '../../../capabilities/history/resolveRevision';
 import { isCluster, isFile } from '../../../report/connectionConfiguration';
 import { shortened } from '../../../report/messageText';

@@ -1,6 +1,6 @@
 /** The differences as a tree. A directory that contains only one other directory shares its row, as in the keyspace view. */
 
-import { type ListedDifference } from '../../../capabilities/recovery';
+import type { ListedDifference } from '../../../capabilities/recovery';
 import { startsWithBytes } from '../../../core/base/bytes';
 import { firstNotBefore } from '../../../core/base/collections';
 import type { DifferenceKind } from '../../../core/keyspace/compare/compareKeyspaces';

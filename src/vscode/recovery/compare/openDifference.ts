@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { type ComparisonRequest, type ListedDifference, type Side } from '../../../capabilities/recovery';
+import type { ComparisonRequest, ListedDifference, Side } from '../../../capabilities/recovery';
 import { hasCode } from '../../../core/base/errors';
 import { keyText } from '../../../core/keyspace/keyText';
 import { lastSegment } from '../../../report/keyInput';

@@ -2,7 +2,7 @@
 
 import * as l10n from '@vscode/l10n';
 import { knownRegistries } from '../../../capabilities/knownRegistries';
-import { type ComparedPart, type ComparisonRequest } from '../../../capabilities/recovery';
+import type { ComparedPart, ComparisonRequest } from '../../../capabilities/recovery';
 import { emptyBytes } from '../../../core/base/bytes';
 import { keyText } from '../../../core/keyspace/keyText';
 import { unitedSpans } from '../../../core/keyspace/limitedReader';

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { type ExistingKeys, type SearchedSource } from '../../../capabilities/recovery';
+import type { ExistingKeys, SearchedSource } from '../../../capabilities/recovery';
 import { keyText } from '../../../core/keyspace/keyText';
 import { counted } from '../../../report/foundObjects';
 import { andMore, nameText, numberText, shortened, textLanguage } from '../../../report/messageText';

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { type Disposable } from '../../../core/base/disposable';
+import type { Disposable } from '../../../core/base/disposable';
 import { isRecord } from '../../../core/base/isRecord';
 import type { CommandName } from '../../../manifest/commands';
 import { panels } from '../../../manifest/ids';

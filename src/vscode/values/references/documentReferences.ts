@@ -7,7 +7,7 @@ import {
   placeAt,
   referencesAt,
 } from '../../../core/kubernetes/references/findReferences';
-import { type Reference } from '../../../core/kubernetes/references/referencesOf';
+import type { Reference } from '../../../core/kubernetes/references/referencesOf';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { findReferencesInThread } from '../../../core/kubernetes/thread';
 import { etcdPrefixesOf } from '../../shared/connections/connection';

@@ -6,11 +6,7 @@ import { gunzipSync } from 'node:zlib';
 import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
 import { hasCode } from '../../../../src/core/base/errors';
 import { auditEncryption } from '../../../../src/core/encryption/audit/auditEncryption';
-import {
-  type AuditedObject,
-  type AuditFinding,
-  type AuditReport,
-} from '../../../../src/core/encryption/audit/auditReport';
+import type { AuditedObject, AuditFinding, AuditReport } from '../../../../src/core/encryption/audit/auditReport';
 import { groupResourceFrom } from '../../../../src/core/encryption/configuration/encryptionConfiguration';
 import { parseEncryptionConfiguration } from '../../../../src/core/encryption/configuration/parseEncryptionConfiguration';
 import { encryptAtRest } from '../../../../src/core/encryption/sealAtRest';

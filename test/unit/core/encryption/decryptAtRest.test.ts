@@ -4,7 +4,7 @@ import { EtcdscopeError, hasCode } from '../../../../src/core/base/errors';
 import { parseEncryptionConfiguration } from '../../../../src/core/encryption/configuration/parseEncryptionConfiguration';
 import { type DecryptedValue, decryptAtRest } from '../../../../src/core/encryption/decryptAtRest';
 import { parseAtRest } from '../../../../src/core/encryption/envelope/parseAtRest';
-import { type KmsDecryptRequest } from '../../../../src/core/encryption/kmsDecrypt';
+import type { KmsDecryptRequest } from '../../../../src/core/encryption/kmsDecrypt';
 import { encryptAtRest } from '../../../../src/core/encryption/sealAtRest';
 import { allKeys, oneOfEach, plugin, secondKms, secret32, value } from './envelopes';
 

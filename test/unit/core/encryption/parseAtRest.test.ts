@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, concatBytes } from '../../../../src/core/base/bytes';
-import { type AtRestEnvelope } from '../../../../src/core/encryption/envelope/atRestEnvelope';
+import type { AtRestEnvelope } from '../../../../src/core/encryption/envelope/atRestEnvelope';
 import { parseAtRest } from '../../../../src/core/encryption/envelope/parseAtRest';
 import { seededRandom } from '../../../support/seededRandom';
 import { oneOfEach, secondKms, value } from './envelopes';

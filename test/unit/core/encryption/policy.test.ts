@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { auditEncryption } from '../../../../src/core/encryption/audit/auditEncryption';
-import { type EncryptionPolicy } from '../../../../src/core/encryption/audit/policy';
+import type { EncryptionPolicy } from '../../../../src/core/encryption/audit/policy';
 import { policyPrefixes } from '../../../../src/core/encryption/audit/policyPrefixes';
 import { createEncryptionConfiguration } from '../../../../src/core/encryption/configuration/createEncryptionConfiguration';
 import { parseEncryptionConfiguration } from '../../../../src/core/encryption/configuration/parseEncryptionConfiguration';

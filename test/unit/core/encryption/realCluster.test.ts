@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
 import { hasCode } from '../../../../src/core/base/errors';
-import { type EncryptionProvider } from '../../../../src/core/encryption/configuration/encryptionConfiguration';
+import type { EncryptionProvider } from '../../../../src/core/encryption/configuration/encryptionConfiguration';
 import { parseEncryptionConfiguration } from '../../../../src/core/encryption/configuration/parseEncryptionConfiguration';
 import { decryptAtRest } from '../../../../src/core/encryption/decryptAtRest';
 import { parseAtRest } from '../../../../src/core/encryption/envelope/parseAtRest';

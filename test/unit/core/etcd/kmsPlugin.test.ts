@@ -10,7 +10,7 @@ import { type AuditOptions, auditEncryption } from '../../../../src/core/encrypt
 import { parseEncryptionConfiguration } from '../../../../src/core/encryption/configuration/parseEncryptionConfiguration';
 import { decryptAtRest } from '../../../../src/core/encryption/decryptAtRest';
 import { parseAtRest } from '../../../../src/core/encryption/envelope/parseAtRest';
-import { type KmsKeyId } from '../../../../src/core/encryption/kmsDecrypt';
+import type { KmsKeyId } from '../../../../src/core/encryption/kmsDecrypt';
 import { encryptAtRest, sealAtRest } from '../../../../src/core/encryption/sealAtRest';
 import { type KmsPlugin, openKmsPlugin } from '../../../../src/core/etcd';
 import { startKmsPlugin, type TestKmsPlugin } from '../../../support/kmsPlugin';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { evaluateHealth } from '../../../../src/core/health/evaluateHealth';
-import { type HealthFacts, type MemberFacts } from '../../../../src/core/health/healthFacts';
-import { type CheckId, type CheckStatus } from '../../../../src/core/health/healthReport';
+import type { HealthFacts, MemberFacts } from '../../../../src/core/health/healthFacts';
+import type { CheckId, CheckStatus } from '../../../../src/core/health/healthReport';
 import { defaultThresholds, type ThresholdName } from '../../../../src/core/health/thresholds';
 import { allTook, healthFacts, memberFacts, metricsFacts, statusFacts, takenAt } from '../../../support/healthFacts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { type Story, whatChangedView } from '../../../../src/capabilities/history/whatChanged/whatChangedView';
-import { type ChangeStory } from '../../../../src/core/inspection/whatChanged/changeStory';
+import type { ChangeStory } from '../../../../src/core/inspection/whatChanged/changeStory';
 import { differenceHistory } from '../../../../src/core/inspection/whatChanged/differenceHistory';
 import { whatChanged } from '../../../../src/core/inspection/whatChanged/whatChanged';
 import { RevisionClock } from '../../../../src/core/keyspace/history/revisionClock';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
 import { auditEncryption } from '../../../../src/core/encryption/audit/auditEncryption';
 import { exportKeys } from '../../../../src/core/inspection/exportKeys';
-import { type InspectionProgress } from '../../../../src/core/inspection/inspect';
+import type { InspectionProgress } from '../../../../src/core/inspection/inspect';
 import { searchValues } from '../../../../src/core/inspection/search/searchValues';
 import { measureSpace } from '../../../../src/core/inspection/space/measureSpace';
 import { compareKeyspaces } from '../../../../src/core/keyspace/compare/compareKeyspaces';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
 import { decodeValue, type JsonObject } from '../../../../src/core/kubernetes';
 import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
-import { type PlannedChange } from '../../../../src/core/writes/changePlan';
+import type { PlannedChange } from '../../../../src/core/writes/changePlan';
 import { withIdentities } from '../../../../src/core/writes/restoration/identities';
 import { linksOf } from '../../../../src/core/writes/restoration/objectLinks';
 import { plainCodec } from '../../../../src/core/writes/restoration/valueCodec';

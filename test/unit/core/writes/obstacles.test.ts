@@ -4,7 +4,7 @@ import { keyText } from '../../../../src/core/keyspace/keyText';
 import { decodeValue, encodeEdit, encodeNew, type JsonObject, renderJson } from '../../../../src/core/kubernetes';
 import { objectAt } from '../../../../src/core/kubernetes/json';
 import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
-import { type AddressConflict } from '../../../../src/core/writes/restoration/addresses';
+import type { AddressConflict } from '../../../../src/core/writes/restoration/addresses';
 import { type Binding, type ClaimBinding, withBinding } from '../../../../src/core/writes/restoration/binding';
 import { findObstacles } from '../../../../src/core/writes/restoration/obstacles';
 import { type FormerKey, planRestoration } from '../../../../src/core/writes/restoration/restoration';

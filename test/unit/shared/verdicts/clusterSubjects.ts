@@ -5,7 +5,7 @@ import { quorumView } from '../../../../src/capabilities/health/members/quorumVi
 import { etcdUpgradeView } from '../../../../src/capabilities/maintenance/etcdUpgrade/etcdUpgradeView';
 import { freeSpaceView } from '../../../../src/capabilities/maintenance/operations/freeSpaceView';
 import { evaluateHealth } from '../../../../src/core/health/evaluateHealth';
-import { type HealthFacts, type MemberFacts } from '../../../../src/core/health/healthFacts';
+import type { HealthFacts, MemberFacts } from '../../../../src/core/health/healthFacts';
 import { quorumOf } from '../../../../src/core/health/members/quorum';
 import { defaultThresholds } from '../../../../src/core/health/thresholds';
 import { checkEtcdUpgrade, planFreeSpace } from '../../../../src/core/operations';

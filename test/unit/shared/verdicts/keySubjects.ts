@@ -10,7 +10,7 @@ import { verdictText as restoreVerdict } from '../../../../src/capabilities/reco
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { EtcdscopeError } from '../../../../src/core/base/errors';
 import { auditEncryption } from '../../../../src/core/encryption/audit/auditEncryption';
-import { type AuditReport } from '../../../../src/core/encryption/audit/auditReport';
+import type { AuditReport } from '../../../../src/core/encryption/audit/auditReport';
 import { createEncryptionConfiguration } from '../../../../src/core/encryption/configuration/createEncryptionConfiguration';
 import { parseEncryptionConfiguration } from '../../../../src/core/encryption/configuration/parseEncryptionConfiguration';
 import { encryptAtRest } from '../../../../src/core/encryption/sealAtRest';

@@ -187,7 +187,12 @@ describe('describing a change', () => {
     assert.deepEqual(describeChange({ key: at, before, after }, registryPrefixes).change, { what: 'bytes' });
     assert.deepEqual(changed({ value: 'hunter2' }, { value: 'hunter3' }, at).change, { what: 'bytes' });
     const configMap = bytesFromText('/registry/configmaps/shop/db-password');
-    const data = (value: string) => ({ apiVersion: 'v1', kind: 'ConfigMap', data: { value }, immutable: value === 'b' });
+    const data = (value: string) => ({
+      apiVersion: 'v1',
+      kind: 'ConfigMap',
+      data: { value },
+      immutable: value === 'b',
+    });
     assert.deepEqual(lines(changed(data('a'), data('b'), configMap)), ['data.value changed', 'immutable false → true']);
   });
 
