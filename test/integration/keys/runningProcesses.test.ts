@@ -31,7 +31,7 @@ describe('keys of running processes @anyEtcd', function () {
     return { code, said: (stdout + stderr).replace(/\s+/g, ' ') };
   }
   const newLease = async () => /^lease 0*(\w+)/.exec(await etcd.etcdctl(['lease', 'grant', '600']))?.[1] ?? '';
-  const valueOf = async (key: string) => (await etcd.etcdctl(['get', key, '--print-value-only'])).trim();
+  const stored = async (key: string) => (await etcd.etcdctl(['get', key, '--print-value-only'])).trim();
 
   /** Lets pg1 lead, as Patroni writes it, saves that state, and fails over to pg2. */
   async function failOver() {
@@ -49,14 +49,14 @@ describe('keys of running processes @anyEtcd', function () {
     it(`are left alone by ${command}, unless it is asked to overwrite them`, async () => {
       const args = (await failOver())[command];
       const { code, said } = await run(...args, '--yes');
-      assert.deepEqual([code, await valueOf(config), await valueOf(leader)], [1, 'ttl=30', 'pg2']);
+      assert.deepEqual([code, await stored(config), await stored(leader)], [1, 'ttl=30', 'pg2']);
       assert.match(said, /NOT WRITTEN, because they now have a different lease.*\/service\/pg\/leader/);
       assert.match(said, /use --overwrite-leased/);
       assert.match(said, /config'[^']*: ttl=60 → ttl=30/);
       assert.equal((await run(...args, '--yes')).code, 2);
       const forced = await run(...args, '--yes', '--overwrite-leased');
       assert.match(forced.said, /OVERWRITTEN, although they belong to running processes/);
-      assert.equal(await valueOf(leader), 'pg1');
+      assert.equal(await stored(leader), 'pg1');
     });
   }
 
@@ -71,7 +71,7 @@ describe('keys of running processes @anyEtcd', function () {
       );
       await etcd.etcdctl(['put', leader, 'pg3', `--lease=${await newLease()}`]);
       assert.equal((await undoChanges(store, applied)).conflicts, 1);
-      assert.equal(await valueOf(leader), 'pg3');
+      assert.equal(await stored(leader), 'pg3');
     } finally {
       store.close();
     }
