@@ -90,7 +90,7 @@ export class ConnectionManager implements Connections, Disposable {
           this.applyEntries();
         }
       });
-    if (search) {
+    if (search !== undefined) {
       this.searches.set(id, search);
       search.catch(error => this.log.error(`Comparing ${id} with other connections`, error));
     }
