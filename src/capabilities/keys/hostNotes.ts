@@ -5,6 +5,7 @@ import { hostNamesIn } from '../../core/keyspace/compare/hostNames';
 import { decodeContent, isTooLargeToUnpack } from '../../core/kubernetes/layers/decodeContent';
 import type { MessageType, MessageTypeOf } from '../../core/kubernetes/messages/messageType';
 import { type EtcdPrefixes, registryOfKey } from '../../core/kubernetes/registryPath';
+import { credentialsIn } from '../../core/kubernetes/secrets/credentials';
 import { isSecretByName } from '../../core/kubernetes/secrets/secretKeys';
 import { namesSecret } from '../../core/kubernetes/secrets/shownValue';
 import { textOfMessageInThread } from '../../core/kubernetes/thread';
@@ -41,7 +42,9 @@ export async function hostNotes(
       if (texts[1] === undefined) {
         unread.push(key);
       }
-      const [former, next] = texts.map((text = '') => hostNamesIn(text, { urlsOnly: namesSecret(text) }));
+      const [former, next] = texts.map((text = '') =>
+        hostNamesIn(withoutCredentials(text), { urlsOnly: namesSecret(text) }),
+      );
       const removed = former?.filter(name => !next?.includes(name)) ?? [];
       for (const [index, name] of (next ?? []).filter(each => !former?.includes(each)).entries()) {
         const instead = removed[index];
@@ -78,6 +81,11 @@ async function textOf(
   const message = type && (await textOfMessageInThread(content, type));
   // The bytes of a message can be valid UTF-8, but then its tags and lengths would become parts of the names.
   return message?.text ?? (format === 'protobuf' ? undefined : textFromBytes(content));
+}
+
+/** A part of a password can look like a host. */
+function withoutCredentials(text: string): string {
+  return credentialsIn(text).reduce((rest, each) => (each.includes('.') ? rest.replaceAll(each, 'x') : rest), text);
 }
 
 function listed(names: ReadonlySet<string>): string {

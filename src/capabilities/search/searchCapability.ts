@@ -10,7 +10,7 @@ import { readKey } from '../../core/keyspace/readKey';
 import { searchKeys } from '../../core/keyspace/searchKeys';
 import type { FoundLine } from '../../core/kubernetes/search/lineMatcher';
 import { parseFieldQuery, type ValueQuery } from '../../core/kubernetes/search/valueQuery';
-import { looksRandom } from '../../core/kubernetes/secrets/opaqueText';
+import { hasOpaque } from '../../core/kubernetes/secrets/opaqueText';
 import { hasSecretInThread } from '../../core/kubernetes/thread';
 import { prefixFromInput } from '../../report/keyInput';
 import { keysText, numberText } from '../../report/messageText';
@@ -115,7 +115,9 @@ async function withoutSecretLines(reader: KeyspaceReader, matches: readonly Matc
   for (const match of matches) {
     const stored = match.lines?.length ? await readKey(reader, match.key, { signal }) : undefined;
     const mayShow = stored && !(await hasSecretInThread(match.key, stored.value, reader.etcdPrefixes));
-    const lines = match.lines?.filter(({ text }) => mayShow && !looksRandom(text));
+    const lines = match.lines?.filter(
+      ({ text }) => mayShow && !hasOpaque(text, /[\w./-]+(?="?[:=])/.exec(text)?.[0] ?? ''),
+    );
     shown.push(lines ? { ...match, lines } : match);
   }
   return shown;

@@ -13,7 +13,7 @@ describe('exporting keys to a file', function () {
   this.timeout(60_000);
   let cluster: TestCluster;
   let folder: string;
-  const { showErrorMessage, showInformationMessage, showQuickPick, showSaveDialog } = vscode.window;
+  const { showErrorMessage, showInformationMessage, showWarningMessage, showQuickPick, showSaveDialog } = vscode.window;
 
   before(async () => {
     cluster = await startTestCluster();
@@ -22,7 +22,13 @@ describe('exporting keys to a file', function () {
     await cluster.put(bytesFromText('/kept/b\0c'), 'value');
   });
   after(async () => {
-    Object.assign(vscode.window, { showErrorMessage, showInformationMessage, showQuickPick, showSaveDialog });
+    Object.assign(vscode.window, {
+      showErrorMessage,
+      showInformationMessage,
+      showWarningMessage,
+      showQuickPick,
+      showSaveDialog,
+    });
     await cluster?.stop();
     await rm(folder, { recursive: true, force: true });
   });
@@ -34,6 +40,7 @@ describe('exporting keys to a file', function () {
       Object.assign(vscode.window, {
         showErrorMessage: show,
         showInformationMessage: show,
+        showWarningMessage: show,
         showQuickPick: async (items: readonly vscode.QuickPickItem[]) => items.find(({ label }) => label === format),
         showSaveDialog: async () => vscode.Uri.file(path),
       });

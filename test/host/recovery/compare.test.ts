@@ -159,10 +159,11 @@ describe('comparing and restoring', function () {
       Promise.all(['changed', 'deleted', 'raced', 'leased', 'created'].map(async name => valueText(await get(name))));
     const before = await values();
     await compare(this, 'Writable');
-    const { dialogs } = await answering(this, ['Restore 4 Keys'], async () =>
+    const { dialogs } = await answering(this, ['Include Leased Keys…', 'Restore 4 Keys'], async () =>
       vscode.commands.executeCommand(commands.restoreKeys),
     );
-    assert.match(dialogs[0]?.detail ?? '', /Created again: 1 key[\s\S]*former values: 3 keys[\s\S]*are new: 1 key/);
+    assert.match(dialogs[0]?.detail ?? '', /former values: 2 keys\.\nNOT WRITTEN, .*'\/compare\/leased'/);
+    assert.match(dialogs[1]?.detail ?? '', /Created again: 1 key[\s\S]*former values: 3 keys[\s\S]*are new: 1 key/);
     assert.deepEqual(await values(), ['old changed', 'old deleted', 'old raced', 'old leased', 'new']);
     await undo(this);
     assert.deepEqual(await values(), before);
@@ -180,7 +181,8 @@ describe('comparing and restoring', function () {
 
   it('restores a changed and a deleted key, and keeps a lease', async function () {
     await compare(this, 'Writable');
-    const { dialogs } = await answering(this, ['Restore Key', 'Restore Key', 'Restore Key'], async () => {
+    const answers = ['Restore Key', 'Restore Key', 'Include Leased Keys…', 'Restore Key'];
+    const { dialogs } = await answering(this, answers, async () => {
       for (const name of ['changed', 'deleted', 'leased']) {
         assert.equal(await vscode.commands.executeCommand(commands.restoreKey, row(name)), true);
       }
@@ -193,9 +195,10 @@ describe('comparing and restoring', function () {
     assert.equal(valueText(leased), 'old leased');
     assert.notEqual(leased?.lease, 0n);
     assert.match(dialogs[0]?.detail ?? '', /^Connection: Writable .*\nFrom: before\.db @ \d+\nThe current value, last/);
-    assert.match(dialogs[0]?.detail ?? '', /\nThe value will be: .?old changed/);
+    assert.match(dialogs[0]?.detail ?? '', /new → "old changed"/);
     assert.match(dialogs[1]?.detail ?? '', /does not exist and will be created\.\nThe value will be: .?old deleted/);
-    assert.match(dialogs[2]?.detail ?? '', /keeps its lease/);
+    assert.match(dialogs[2]?.message ?? '', /^NOT WRITTEN, because they now have a different lease/);
+    assert.match(dialogs[3]?.detail ?? '', /OVERWRITTEN, although[\s\S]*keeps its lease/);
     await eventually('the diff to close', () =>
       tabs().every(({ input }) => !(input instanceof vscode.TabInputTextDiff)),
     );

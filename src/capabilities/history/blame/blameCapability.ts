@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { bytesFromText } from '../../../core/base/bytes';
 import { throwIfAborted } from '../../../core/base/errors';
 import type { ShapeType } from '../../../core/base/shape';
 import { yieldIfDue } from '../../../core/base/yieldIfDue';
@@ -6,6 +7,7 @@ import { currentRevision } from '../../../core/keyspace/countKeys';
 import { keyText } from '../../../core/keyspace/keyText';
 import { fieldHistory, fieldName } from '../../../core/kubernetes/blame/fieldHistory';
 import { leafPaths } from '../../../core/kubernetes/blame/fieldPaths';
+import { writeJson } from '../../../core/kubernetes/render/renderValue';
 import { keyFromInput } from '../../../report/keyInput';
 import { numberText, shortened } from '../../../report/messageText';
 import type { ReportView } from '../../../report/reportView';
@@ -53,8 +55,7 @@ export const blameCapability: Capability<'keyspace', ShapeType<typeof input>, Bl
   // The answer is about the writes of a span, which it names.
   ignoredGaps: ['startsLate'],
   input,
-  // Blame hides secret values from every reader, so it does not need `conceal`.
-  run: async (source, input, { signal, decrypt, openSource }) => {
+  run: async (source, input, { signal, decrypt, openSource, conceal }) => {
     const key = keyFromInput(input.key);
     const file = input.from === undefined ? undefined : await openSource?.(input.from);
     const found = await readKeyStates(source, key, {
@@ -67,6 +68,8 @@ export const blameCapability: Capability<'keyspace', ShapeType<typeof input>, Bl
       await yieldIfDue();
       throwIfAborted(signal);
       state.concealed();
+      // Blame hides secret values from every reader. For an agent, this also finds their copies in the names of fields.
+      await conceal?.value(key, bytesFromText(writeJson(state.fields ?? null)), false);
     }
     const [newest] = found.states;
     const content = !newest ? 'missing' : newest.concealed() === undefined ? 'noFields' : 'fields';

@@ -1,8 +1,9 @@
 import { identityOf, matchElements } from '../encode/matchElements';
 import { equalJson, isJsonObject, type JsonObject, type JsonValue } from '../json';
+import { credentialsIn } from '../secrets/credentials';
 import { isSecretObject } from '../secrets/secretContent';
 import { SecretCopies } from '../secrets/secretCopies';
-import { isSecretField, secretElements } from '../secrets/secretFields';
+import { isSecretField, secretElements, wordsBefore } from '../secrets/secretFields';
 import {
   hidesValues,
   type ChangePath as Path,
@@ -38,6 +39,8 @@ export interface ComparedObjects {
 
 /** Maximum number of changed fields to collect. The others are only counted. */
 const maxCollected = 500;
+/** The characters of a changed text in which credentials are searched, to hide their copies. */
+const maxSearched = 4096;
 /** Depth below which a change is reported as a whole. Kubernetes' own objects are not that deep. */
 const maxDepth = 24;
 /** Maximum number of list elements that are matched by identity. Longer lists are compared by index. */
@@ -60,6 +63,8 @@ interface Walk {
   secretDepth: number | undefined;
   /** True within an object that is secret as a whole. */
   hidesAll: boolean;
+  /** Within the arguments of a command, the program. */
+  program: readonly JsonValue[];
   /** The values that were not shown. */
   readonly hidden: SecretCopies;
   readonly budget: MatchingBudget;
@@ -75,6 +80,7 @@ export function compareObjects({ before, after, isSecret, hidesAll = false, most
     omitted: 0,
     secretDepth: isSecret ? 0 : undefined,
     hidesAll,
+    program: [],
     hidden: new SecretCopies(),
     budget: newMatchingBudget(),
   };
@@ -131,6 +137,7 @@ function compareMembers(walk: Walk, path: Path, before: JsonObject, after: JsonO
       [before, after].some(
         each => Object.hasOwn(each, name) && typeof each[name] !== 'boolean' && isSecretField(each, name, true),
       );
+    walk.program = wordsBefore(after, name);
     compareChild(walk, [...path, name], old, current, isSecret);
   }
   walk.secretDepth = secretDepth;
@@ -145,7 +152,7 @@ function compareElements(walk: Walk, path: Path, before: readonly JsonValue[], a
       ? after.map((_, index) => (index < before.length ? index : undefined))
       : matchElements(before, after);
   const kept = new Set(matches);
-  const [wasSecret, isSecret] = [secretElements(before), secretElements(after)];
+  const [wasSecret, isSecret] = [secretElements(before, walk.program), secretElements(after, walk.program)];
   const isHidden = walk.hidesAll || hidesValues(path, [before], walk.secretDepth);
   const nameOf = (element: JsonValue, index: number) => (isHidden ? index : nameOfElement(element, index));
   for (const [index, element] of before.entries()) {
@@ -172,6 +179,10 @@ function report(walk: Walk, path: Path, before: JsonValue | undefined, after: Js
   }
   const { secretDepth } = walk;
   const isHidden = () => walk.hidesAll || hidesValues(path, [before, after], secretDepth);
+  const texts = walk.found.length < maxCollected ? [before, after].filter(each => typeof each === 'string') : [];
+  for (const credential of texts.flatMap(text => credentialsIn(text.slice(0, maxSearched)))) {
+    walk.hidden.add(credential);
+  }
   if (typeof before === 'string' && typeof after === 'string' && (hasLines(before) || hasLines(after)) && !isHidden()) {
     for (const describe of changedLines(before, after, walk.budget)) {
       collect(walk, path, describe);
@@ -181,17 +192,25 @@ function report(walk: Walk, path: Path, before: JsonValue | undefined, after: Js
   collect(walk, path, () => {
     const what = before === undefined ? 'added' : after === undefined ? 'removed' : 'changed';
     if (!isHidden()) {
-      return { what, ...shownPair(before, after) };
+      return {
+        what,
+        ...shownPair(
+          before,
+          after,
+          path.findLast(part => typeof part === 'string'),
+        ),
+      };
     }
-    for (const value of [before, after].filter(each => typeof each === 'string')) {
+    for (const value of texts) {
       walk.hidden.add(value);
     }
     return { what };
   });
 }
 
-/** A password that is hidden in `spec` can also be in an annotation or in a message. */
-function withoutCopies({ before, after, ...field }: FieldChange, hidden: SecretCopies): FieldChange {
+/** A password that is hidden in `spec` can also be in an annotation, a message or a name. */
+function withoutCopies({ before, after, ...rest }: FieldChange, hidden: SecretCopies): FieldChange {
+  const field = { ...rest, path: hidden.replace(rest.path, () => '…') };
   const isCopy = [before, after].some(text => text !== undefined && hidden.isIn(text));
   return isCopy ? field : { ...field, ...(before !== undefined && { before }), ...(after !== undefined && { after }) };
 }

@@ -13,7 +13,7 @@ import { credentialsIn, hasCredential } from './credentials';
 import { looksRandom, replaceOpaque } from './opaqueText';
 import { isHelmConfigMap, isSecretKind } from './secretContent';
 import { SecretCopies } from './secretCopies';
-import { isSecretField, secretElements } from './secretFields';
+import { isSecretField, secretElements, wordsBefore } from './secretFields';
 import { containsSecretObject, isSecretByName } from './secretKeys';
 import { mentionsSecret } from './secretNames';
 import { lastApplied } from './shownValue';
@@ -115,6 +115,8 @@ interface Place {
   readonly depth: number;
   /** The name of the field. The elements of a list have that of the list. */
   readonly name: string;
+  /** For the arguments of a command, the program. */
+  readonly program?: readonly JsonValue[];
 }
 
 const outside: Place = { isKubernetes: false, depth: 0, name: '' };
@@ -171,14 +173,14 @@ class Judge {
           : secrecyOf(value, name, secrecy, place.isKubernetes);
       const fields = Object.entries(value).map(([name, field]) => [
         this.name(name, secrecy),
-        this.value(field, { ...place, name }, secrecyIn(name)),
+        this.value(field, { ...place, name, program: wordsBefore(value, name) }, secrecyIn(name)),
       ]);
       return Object.fromEntries(fields);
     }
     if (given !== 'none' && value.length > maxListed) {
       return this.hide(bytesFromText(writeJson(value)));
     }
-    const isSecret = given === 'none' ? secretElements(value) : () => true;
+    const isSecret = given === 'none' ? secretElements(value, outer.program) : () => true;
     return value.map((item, index) => this.value(item, place, isSecret(index) ? 'all' : 'none'));
   }
 
@@ -211,10 +213,10 @@ class Judge {
     return this.options.hidesOpaque ? replaceOpaque(withoutCopies, place.name, hide) : withoutCopies;
   }
 
-  /** Returns the name of a field, or a replacement if it is a URL with a password, or a token in a map of secrets. */
+  /** Returns the name of a field, or a replacement if it is a copy of a secret, a URL with a password, or a token in a map of secrets. */
   private name(name: string, secrecy: Secrecy): string {
     const isSecret = name.includes('://') ? hasCredential(name) : secrecy === 'all' && looksRandom(name);
-    return isSecret ? this.hide(bytesFromText(name)) : name;
+    return isSecret || this.own.isIn(name) ? this.hide(bytesFromText(name)) : name;
   }
 
   /** Returns the content of a text that is JSON, or base64 of something known. */

@@ -14,14 +14,17 @@ const formats: readonly RegExp[] = [
   /((?:\{S?(?:SHA\d{0,3}|MD5)\}|\bSCRAM-SHA-\d{1,3}\$|\bpbkdf2_sha\d{1,3}\$)[^\s"']{8,})/g,
   // A JSON Web Token (RFC 7519), and the header Authorization.
   /(?<![\w-])(eyJ[\w-]{8,}\.[\w-]{8,}\.[\w-]*)/g,
-  /\b(?:Bearer|Basic) ([\w+/=.-]{8,})/g,
+  /\b(?:Bearer|(?:Basic|bearer)(?! [a-z]+\b(?![+/=.-]\w))) ([\w+/=.-]{8,})/g,
   // A bootstrap token of Kubernetes, which differs from the name of an Event by not being hexadecimal. A line of .netrc.
   /(?<![\w./-])([a-z\d]{6}\.(?=[a-z]*\d)(?![\da-f]{16})[a-z\d]{16})(?![\w./-])/g,
   /\blogin \S{1,200} password (\S+)/g,
   // Commands and statements that take a password without a word that says so.
   /\b(?:mysql|mariadb)[\w-]{0,10} (?:[^\n]{0,200}? )?-p["']?([^\s"']{3,300})/g,
-  /\b(?:(?:redis|valkey)-cli (?:[^\n]{0,200}? )?-a|sshpass -p) ?["']?([^\s"']{3,300})/g,
-  /(?<!\S)(?:-u|--user)[ =]["']?[a-z][\w.@-]{0,80}:([^\s"']{4,300})/g,
+  /\b(?:(?:redis|valkey)-cli (?:[^\n]{0,200}? )?-a|sshpass -p|sqlcmd (?:[^\n]{0,200}? )?-P) ?["']?([^\s"']{3,300})/g,
+  /\b(?:mongo[a-z]{0,8}|login) (?:[^\n]{0,200}? )?-p ["']?([^\s"']{3,300})/g,
+  /(?<!\S)(?:-[A-Za-z]{0,5}u|--(?:proxy-)?user)[ =]["']?[A-Za-z][\w.@-]{0,80}:([^\s"']{4,300})/g,
+  // The address of a proxy, without a scheme.
+  /(?<![\w:/.-])[\w.-]{1,80}:([^\s"':/@]{4,300})@[\w.-]{1,253}:\d{2,5}\b/g,
   /:([^\s"':]{3,300})["']? ?\| ?chpasswd/g,
   /\bIDENTIFIED (?:WITH \w{1,40} )?BY ["']([^"']{1,300})/gi,
   /\bmc (?:alias set|config host add) \S{1,80} \S{1,300} \S{1,80} ["']?([^\s"']{3,300})/g,
@@ -37,8 +40,13 @@ const formats: readonly RegExp[] = [
 const assignment =
   /(?<![\w.-])([\w.-]+)(?:\\{0,8}["']\]?[ \t]{0,8}(?::|=>?)|[ \t]{0,40}(?:=>?|:(?!\S))|>)[ \t]{0,40}(?:\\{0,8}["'])?(?=([^\s"'<&;,\\]{0,300}))/g;
 
-/** `--NAME VALUE` in a command, and a line `NAME VALUE` as in redis.conf. */
-const separated = [/(?<!\S)--?([\w-]+)[ \t]+(?=([^\s-]\S{0,300}))/g, /^[ \t]{0,40}([\w.-]+)[ \t]+(\S+)[ \t]{0,40}$/gm];
+const separated = [
+  // `--NAME VALUE` in a command, and a line `NAME VALUE` as in redis.conf.
+  /(?<!\S)--?([\w-]+)[ \t]+(?=([^\s-]\S{0,300}))/g,
+  /^[ \t]{0,40}([\w.-]+)[ \t]+(\S+)[ \t]{0,40}$/gm,
+  // `NAME:VALUE`, as in a header. An image has a version there, and a host a port.
+  /(?<![\w./:-])([\w-]{0,60}(?:pass|word|pwd|secret|token|key|auth|authorization)):(?!v?\d{1,5}(?![\w-])|latest)(?=([^\s"',;]{4,300}))/gi,
+];
 
 /** What stands for no secret, or refers to one. */
 const noValue = /^(?:true|false|null|none|yes|no|on|off|\$[({]\w+[)}])$/i;
@@ -58,11 +66,14 @@ export function hasCredential(text: string): boolean {
   return eachCredential(text).next().done !== true;
 }
 
-function* eachCredential(text: string, isDecoded = false): Generator<string, void, undefined> {
+function* eachCredential(given: string, isDecoded = false): Generator<string, void, undefined> {
+  // A command continues after a backslash.
+  const text = given.replaceAll('\\\n', ' ');
   if (privateKey.test(text)) {
-    yield text;
+    yield given;
   }
   let isSecretPair = false;
+  let valueBefore: string | undefined;
   for (const { 0: all, 1: name = '', 2: value = '', index } of text.matchAll(assignment)) {
     const isSecret = (isSecretName(name) && name !== 'secretName') || (isSecretPair && name === 'value');
     // An error such as "failed to fetch token: timed out".
@@ -73,6 +84,10 @@ function* eachCredential(text: string, isDecoded = false): Generator<string, voi
     }
     // An environment variable of a container has its name and its value in separate fields.
     isSecretPair = (name === 'name' || name === 'key') && isSecretName(value);
+    if (isSecretPair && valueBefore !== undefined && !refersToSecret(value, valueBefore)) {
+      yield valueBefore;
+    }
+    valueBefore = name === 'value' ? value : undefined;
   }
   for (const pattern of separated) {
     for (const [, name = '', value = ''] of text.matchAll(pattern)) {
@@ -88,12 +103,14 @@ function* eachCredential(text: string, isDecoded = false): Generator<string, voi
     }
   }
   yield* followingSecretWords(text);
+  // One word can have several URLs: a list, or a URL in the query of another.
+  for (const [word] of text.includes('@') ? text.matchAll(/[^\s"<>]{8,}/g) : []) {
+    yield* word.split(/(?<![a-z\d+])(?=[a-z][a-z\d+]{1,30}:\/\/)/).flatMap(address => passwordInAddress(address) ?? []);
+  }
   let tokenChecks = 0;
   for (const [word] of text.matchAll(/[^\s"'<>]{8,}/g)) {
-    const password = passwordInAddress(word);
-    const mayBeToken = /[A-Za-z\d]{16}/.test(word);
-    if (password !== undefined || (mayBeToken && (++tokenChecks > maxTokenChecks || isVendorToken(word)))) {
-      yield password ?? word;
+    if (/[A-Za-z\d]{16}/.test(word) && (++tokenChecks > maxTokenChecks || isVendorToken(word))) {
+      yield word;
     }
   }
   if (!isDecoded && /%[2-7][\dA-F]/i.test(text)) {
@@ -144,8 +161,9 @@ function passwordInAddress(word: string): string | undefined {
   const colon = user.indexOf(':');
   if (colon < 0) {
     // NATS and Sentry take a token instead of a user.
-    return /^[\w-]{8,}$/.test(user) && /\d/.test(user) && /[A-Z]|^[\da-f]{32}$/.test(user) ? user : undefined;
+    return /^[\w-]{8,}$/.test(user) && /\d/.test(user) && /[A-Z]|^[\da-f]{20,}$/.test(user) ? user : undefined;
   }
-  // Otherwise the colon begins a port, and the `@` is in the path.
-  return /^\d{1,5}\//.test(user.slice(colon + 1, colon + 8)) ? undefined : user.slice(colon + 1);
+  // In a web address, the colon can begin a port, and the `@` be in the path.
+  const isPort = /^https?:/.test(word) && /^\d{1,5}\//.test(user.slice(colon + 1, colon + 8));
+  return isPort ? undefined : user.slice(colon + 1);
 }

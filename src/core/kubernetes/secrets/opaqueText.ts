@@ -18,6 +18,11 @@ export function looksRandom(text: string): boolean {
   return (text.match(/[\w+/=-]{20,}/g) ?? []).some(isMixed);
 }
 
+/** Returns true if {@link replaceOpaque} would hide a part of a text. */
+export function hasOpaque(text: string, name: string): boolean {
+  return replaceOpaque(text, name, () => '') !== text;
+}
+
 /**
  * Replaces the parts of a text that look random.
  * @param name The name of its field. In a field such as `containerID`, letters of one case with digits are expected.

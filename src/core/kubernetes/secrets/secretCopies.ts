@@ -2,6 +2,8 @@
 const minLength = 8;
 /** Limits for hostile values: the characters of a secret, the number of all, and of those that begin alike. */
 const [maxLength, maxSecrets, maxAlike] = [8192, 20_000, 64];
+/** The characters that are compared for each one of a text. If it resembles the secrets even more, its rest is hidden as a whole. */
+const comparedPerCharacter = 16;
 
 /** The secrets that were hidden once, to find them where nothing marks them: in a message, or in a copy of their object. */
 export class SecretCopies {
@@ -35,8 +37,14 @@ export class SecretCopies {
 
   replace(text: string, replacement: (secret: string) => string): string {
     let [result, copied] = ['', 0];
+    let budget = maxLength + comparedPerCharacter * text.length;
+    const isAt = (secret: string, at: number) => {
+      budget -= at + secret.length > text.length ? 1 : secret.length;
+      return text.startsWith(secret, at);
+    };
     for (let at = 0; !this.isEmpty && at <= text.length - minLength; at++) {
-      const secret = this.byStart.get(text.slice(at, at + minLength))?.find(each => text.startsWith(each, at));
+      const found = this.byStart.get(text.slice(at, at + minLength))?.find(each => isAt(each, at));
+      const secret = budget < 0 ? text.slice(at) : found;
       if (secret !== undefined) {
         result += text.slice(copied, at) + replacement(secret);
         copied = at + secret.length;

@@ -11,8 +11,8 @@ const referenceFields = /^(name|secretName|namespace|kind|group|apiGroup|key|opt
 
 /** The two halves of a pair: `name` and `value` of a variable, `path` of a patch, `default` of a parameter, `parameterKey` and `parameterValue`. */
 const [pairedName, pairedValue] = [
-  /^(?:name|key|path|\w{1,40}(?:Name|Key))$/i,
-  /^(?:values?|default|content|\w{1,40}Value)$/i,
+  /^(?:name|key|path|type|\w{1,40}(?:Name|Key))$/i,
+  /^(?:val|values?|default|content|\w{1,40}Value)$/i,
 ];
 
 /** Returns true if the value of a field is secret, whatever it contains. */
@@ -20,21 +20,39 @@ export function isSecretField(object: JsonObject, name: string, isKubernetes: bo
   const field = object[name];
   const marks = (text: string) => isSecretName(text) && !(typeof field === 'string' && refersToSecret(text, field));
   if (marks(name)) {
-    return !(isKubernetes && (references.test(name) || isReference(name, field)));
+    const isNamed = references.test(name) && (typeof field !== 'string' || name !== 'serviceAccountToken');
+    return !(isKubernetes && (isNamed || isReference(name, field)));
   }
-  // A larger object is no pair.
-  const names = pairedValue.test(name) ? Object.keys(object).slice(0, maxPairFields) : [];
+  const names = pairedValue.test(name) ? firstNames(object) : [];
   return names.some(each => pairedName.test(each) && typeof object[each] === 'string' && marks(object[each]));
 }
 
+/** A larger object is no pair. */
 const maxPairFields = 20;
+const knownNames = new WeakMap<JsonObject, readonly string[]>();
+
+/** The result is kept, because an object can have thousands of fields that ask for it. */
+function firstNames(object: JsonObject): readonly string[] {
+  const names = knownNames.get(object) ?? Object.keys(object).slice(0, maxPairFields);
+  knownNames.set(object, names);
+  return names;
+}
+
+/** Returns the words before a field in a command: a container has the program in `command`, and its options in `args`. */
+export function wordsBefore({ command }: JsonObject, name: string): readonly JsonValue[] {
+  return name === 'args' && command !== undefined ? [command].flat().slice(0, maxArguments) : [];
+}
+
 /** The limits of a list that is read as a command: its elements, and the characters of each. */
 const [maxArguments, maxArgument] = [200, 500];
 
 /** Returns a test for the secret elements of a list: what follows a secret option, and the credentials of the command that it is. */
-export function secretElements(list: readonly JsonValue[]): (index: number) => boolean {
+export function secretElements(
+  list: readonly JsonValue[],
+  start: readonly JsonValue[] = [],
+): (index: number) => boolean {
   const isOption = (each: JsonValue | undefined): each is string => typeof each === 'string' && /^-[\w-]/.test(each);
-  const words = list.length <= maxArguments && list.some(isOption) ? list : [];
+  const words = list.length <= maxArguments && list.some(isOption) ? [...start, ...list] : [];
   const command = words.filter(each => typeof each === 'string' && each.length <= maxArgument).join(' ');
   const credentials = credentialsIn(command).filter(each => each !== '');
   return index => {

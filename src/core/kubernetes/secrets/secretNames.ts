@@ -2,18 +2,19 @@
 
 /** Words that mean a secret wherever they are in a name. */
 const strongWords =
-  /pass(?:word|wd|phrase)|secret|token|credential|(?:private|api|access).?key|requirepass|masterauth|basic.?auth|htpasswd|hmac|sshpass|pgpass|secureJson/i;
+  /pass(?:word|wd|phrase|code)|secret|token|credential|(?:private|api|access).?key|requirepass|masterauth|basic.?auth|htpasswd|hmac|sshpass|pgpass|secureJson/i;
 
 /** Words that mean a secret at the end of a name: `DB_PASS`, but not `passCount`. */
 const lastWords =
-  /^(?:(?:db|root|bind|admin|user|pg|smtp|mail|store|key)?(?:pass|pwd|pw)|auth|authorization|cookie|dsn|creds?|psk|salt|jwt|bearer|totp|keytab|keystore)$/;
+  /^(?:(?!(?:by|com|over|under|proxy|multi|low|high)pass)[a-z]*(?:pass|pwd)|(?:db|root|bind|admin|user)?pw|auth|authorization|cookie|dsn|creds?|psk|salt|jwt|bearer|totp|keytab|keystore)$/;
 
-/** Words that can follow without changing the meaning, as in `client-key-data`. */
-const forms = /^(?:data|b|base|hash|hashed|value|pem|json|txt|hex|string|plain|encoded)$/;
+/** Words that can follow without changing the meaning, as in `client-key-data` or `db_pass_prod`. */
+const forms =
+  /^(?:prod|production|staging|dev|test|old|new|current|data|b|base|hash|hashed|value|pem|json|txt|hex|string|plain|encoded)$/;
 
 /** What makes a key or a code a secret. Alone, Kubernetes uses these words for labels, taints and entries. */
 const qualifiers: Readonly<Record<string, RegExp>> = {
-  key: /^(?:en(?:c|crypt(?:ion|ed)?)|decrypt(?:ion)?|crypto|cipher|sign(?:ing)?|master|client|session|licen[cs]e|account|auth|app|ssh|tls|ssl|unseal|root|(?:pre)?shared|aes|rsa|jwt|storage|deploy|admin|service|server|consumer|subscription|webhook|recovery|gossip|write|secure|security|static|priv|routing|integration)$/,
+  key: /^(?:en(?:c|crypt(?:ion|ed)?)|decrypt(?:ion)?|crypto|cipher|sign(?:ing)?|master|client|session|licen[cs]e|account|auth|app|ssh|tls|ssl|unseal|root|(?:pre)?shared|aes|rsa|jwt|storage|deploy|admin|service|server|consumer|subscription|webhook|recovery|gossip|write|secure|security|static|priv|routing|integration|activation|certificate)$/,
   code: /^(?:auth|authorization|device|recovery|backup|access|verification)$/,
 };
 
@@ -31,8 +32,9 @@ export function isSecretName(name: string): boolean {
   const words =
     name
       .slice(-maxName)
-      .replace(/([a-z])([A-Z])/g, '$1 $2')
+      .replace(/(?<=[a-z])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])/g, ' ')
       .toLowerCase()
+      .replace(/(?<=[a-z]{3})keys?(?![a-z])/, ' $&')
       .match(/[a-z]+/g) ?? [];
   const end = words.findLastIndex(word => !forms.test(word));
   const [last = '', before] = [words[end], words[end - 1]];
@@ -55,8 +57,9 @@ export function mentionsSecret(text: string): boolean {
 /** What a value looks like if the end of its name says that it only refers to a secret, or describes it. */
 const descriptions: readonly (readonly [name: RegExp, value: RegExp])[] = [
   [/(?:file|path|dir)$/i, /^\.{0,2}\/[\w./-]{1,250}$/],
-  [/(?:name|namespace|class)$/i, /^[a-z][a-z\d.-]{0,252}$/],
-  [/(?:ttl|seconds|timeout|size|length|expiration|lifetime)$/i, /^\d{1,10}[smhd]?$/],
+  [/(?:url|uri|endpoint)$/i, /^https?:\/\/[\w.:/-]{1,250}$/],
+  [/(?:name|namespace|class|mode|existingSecret)$/i, /^[a-z][a-z\d.-]{0,252}$/],
+  [/(?:ttl|seconds|timeout|size|length|expiration|lifetime|max_?tokens)$/i, /^\d{1,10}[smhd]?$/],
 ];
 
 /** Returns true for a value such as that of `POSTGRES_PASSWORD_FILE`, `secretProviderClass` or `TOKEN_TTL`. */
@@ -70,7 +73,7 @@ export function isSecretPath(key: Uint8Array): boolean {
   const [last = '', ...parents] = path
     .slice(-maxName)
     .split('/')
-    .filter(segment => !/^\d*$/.test(segment))
+    .filter(segment => !/^\d*$/.test(segment) && !forms.test(segment))
     .reverse();
   // A directory with one such word is usually the name of a service.
   return (

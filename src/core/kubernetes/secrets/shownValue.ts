@@ -2,7 +2,8 @@ import { textFromBytes } from '../../base/bytes';
 import type { DecodedValue } from '../decodedValue';
 import { isJsonObject, type JsonObject, type JsonValue } from '../json';
 import { hasCredential } from './credentials';
-import { looksRandom } from './opaqueText';
+import { hasOpaque, looksRandom } from './opaqueText';
+import { containsSecretObject } from './secretKeys';
 import { isSecretName, mentionsSecret } from './secretNames';
 
 /** Maximum length of a value in a one-line summary, in characters. */
@@ -35,12 +36,18 @@ export function shownValue(value: JsonValue | undefined): string | undefined {
 /**
  * Returns both sides of a change if each of them can be shown, otherwise neither. One side alone says less than the
  * fact that the value changed.
+ * @param name The name of the field, which can say that a long hexadecimal text is a digest and no token.
  */
 export function shownPair(
   before: JsonValue | undefined,
   after: JsonValue | undefined,
+  name = '',
 ): { readonly before?: string; readonly after?: string } {
-  const shown = { before: shownValue(before), after: shownValue(after) };
+  const show = (value: JsonValue | undefined) => {
+    const text = shownValue(value);
+    return text !== undefined && hasOpaque(text, name) ? undefined : text;
+  };
+  const shown = { before: show(before), after: show(after) };
   const isWhole =
     (before === undefined || shown.before !== undefined) && (after === undefined || shown.after !== undefined);
   return {
@@ -106,11 +113,12 @@ export function namesSecret(text: string): boolean {
   return mentionsSecret(text) || hasCredential(text);
 }
 
-/** Returns true if a short text is a credential or contains one, also in base64. */
+/** Returns true if a short text is a credential or contains one, also as JSON or in base64. */
 function holdsCredential(text: string): boolean {
   return (
     hasCredential(text) ||
     looksRandom(text) ||
+    (text.includes('{') && (text.includes('"kty"') || containsSecretObject(Buffer.from(text)))) ||
     (/^[\w+/-]{12,}={0,2}$/.test(text) && hasCredential(textFromBytes(Buffer.from(text, 'base64')) ?? ''))
   );
 }

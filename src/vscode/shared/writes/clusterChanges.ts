@@ -114,8 +114,11 @@ export async function confirmAndApply<Outcome extends ChangeOutcome>(
   const { override } = change;
   const askOverride = async () => override && confirmAndApply(services, cluster, await override.plan(), options);
   if (!change.apply) {
-    const answer = showInformationMessage(change.question, ...(override ? [override.label] : []));
-    return override && (await answer) ? askOverride() : undefined;
+    if (override) {
+      return (await showWarningMessage(change.question, { modal: true }, override.label)) ? askOverride() : undefined;
+    }
+    void showInformationMessage(change.question);
+    return undefined;
   }
   await requireWritable(services.connections, cluster.configuration.id, change.keys ?? []);
   const offer = override && { question: '', confirmLabel: override.label, consequences: [] };

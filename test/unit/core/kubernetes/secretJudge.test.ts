@@ -8,6 +8,7 @@ import { prefixRange } from '../../../../src/core/base/keyValue';
 import { keyText } from '../../../../src/core/keyspace/keyText';
 import { decodeValue, describeChange, describeDecryptedChange, type JsonValue } from '../../../../src/core/kubernetes';
 import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
+import { SecretCopies } from '../../../../src/core/kubernetes/secrets/secretCopies';
 import { textOfReport } from '../../../../src/report/writers/reportText';
 import { openFileSource } from '../../../../src/sources/openFileSource';
 import { storedKeys } from '../../../support/kubernetesA';
@@ -49,7 +50,9 @@ function inReport(key: string, before: unknown, after: unknown): string {
 describe('the judge of what is secret', () => {
   const names =
     `DB_PASS dbPass DB_PWD access_key dsn authorization ENCRYPTION_KEY SIGNING_KEY RAILS_MASTER_KEY STRIPE_KEY requirepass bindPW
-    client_key client-key-data tls.key hmac_key device_code auth`.split(/\s+/);
+    client_key client-key-data tls.key hmac_key device_code auth TS_AUTHKEY REDISPASS LDAPPass AESKey privkey db_pass_prod PASSCODE`.split(
+      /\s+/,
+    );
 
   /** Each returns a key and its value with a name and its secret. */
   const places: Record<string, (name: string, value: string) => readonly [string, unknown]> = {
@@ -75,7 +78,7 @@ describe('the judge of what is secret', () => {
           `${name} as ${place}, in a report`,
         );
       }
-      for (const name of ['topologyKey', 'PUBLIC_KEY', 'passCount', 'author']) {
+      for (const name of ['topologyKey', 'PUBLIC_KEY', 'passCount', 'author', 'bypass', 'monkey']) {
         assert.match(await forAgent(...make(name, secret)), /swordfish/, `${name} as ${place}`);
       }
     }
@@ -117,6 +120,21 @@ describe('the judge of what is secret', () => {
       password => ({ secureJsonData: { httpHeaderValue1: password } }),
       password => ({ [`postgres://app:${password}@db:5432/shop`]: { weight: 1 } }),
       password => variable('DB_PASS_PROD', password),
+      password => ({ headers: [`X-API-Key:${password}`] }),
+      password => `Authorization:bearer ${password}`,
+      password => `user:app,password:${password}`,
+      password => ({ command: ['mysqldump'], args: ['-h', 'db', `-p${password}`] }),
+      password => ({ command: ['redis-cli'], args: ['-a', password, 'ping'] }),
+      password => `mysqldump -h db \\\n  -uroot -p${password}\n`,
+      password => `curl -su Administrator:${password} http://es:9200`,
+      password => `docker login -u ci -p ${password}`,
+      password => `http://athens:3000/,https://ci:${password}@nexus/go`,
+      password => `postgres://app:42/${password}'x@db/app`,
+      password => `HTTPS_PROXY=bob:${password}@proxy:3128`,
+      password => `- value: ${password}\n  name: DB_PASS\n`,
+      password => ({ text: JSON.stringify({ kind: 'Secret', stringData: { a: password } }) }),
+      password => ({ password, seen: { [password]: 1 } }),
+      password => ({ url: `postgres://app:${password}@db/shop`, message: `${password} was refused` }),
     ];
     for (const make of values) {
       const value = make('Wint3r-new');
@@ -129,6 +147,9 @@ describe('the judge of what is secret', () => {
     for (const fields of [
       { message: 'failed to fetch anonymous token: unexpected status: 401 Unauthorized' },
       { message: 'secret "db-2" not found' },
+      { message: 'Basic authentication is disabled' },
+      { image: 'vault-token:v1.2', server: 'auth:8080', member: 'user:alice@example.com', role: 'system:auth:reader' },
+      { tokenUrl: 'https://login.example.com/oauth', existingSecret: 'db', MAX_TOKENS: '4096' },
       { message: 'Back-off pulling image "registry.example/shop/web:9fceb02d0ae598e95dc970b74767f19372d61af8"' },
       { spec: { secretStoreRef: { name: 'vault', kind: 'ClusterSecretStore' }, secretProviderClass: 'azure' } },
       { args: ['--tls-private-key-file=/pki/tls.key', '--token-file', '/run/token'] },
@@ -183,10 +204,23 @@ describe('the judge of what is secret', () => {
     assert.doesNotMatch(JSON.stringify(change), /swordfish|old/);
   });
 
-  it('hides what looks random from agents', async () => {
+  it('hides what looks random from agents, and in reports', async () => {
     for (const random of ['x7Kp2mQv9LbT4wZs8NcR1yHd', '9f86d081884c7d659a2feaa0c55ad015']) {
       assert.match(await forAgent('/app/a', { hook: `https://example.com/${random}` }), /example\.(com\/)?\(hidden/);
+      assert.ok(!inReport('/app/a', { hook: '' }, { hook: random }).includes(random));
     }
+    assert.match(inReport('/app/a', { hash: '' }, { hash: '9f86d081884c7d659a2feaa0c55ad015' }), /9f86d0/);
+  });
+
+  it('hides the rest of a text that resembles too many secrets, instead of comparing it with all', () => {
+    const copies = new SecretCopies();
+    for (let number = 10; number < 74; number++) {
+      copies.add(`${'a'.repeat(230)}${number}`);
+    }
+    assert.match(
+      copies.replace(`start ${'a'.repeat(15_000)}`, () => '(hidden)'),
+      /^start a{0,50}\(hidden\)$/,
+    );
   });
 
   it('gives a huge secret list one fingerprint', async () => {
