@@ -160,7 +160,9 @@ describe('a window and a terminal', function () {
       await inWindow(commands.restoreFrom, { connectionId: await openFile(path), prefix: bytesFromText('/digest/') });
     });
     assert.match(dialogs.at(-1)?.detail ?? '', warning);
-    const { code, stdout } = await inTerminal('restore', '/digest/a', '--from', path, '--yes', '-o', 'json');
+    const restore = ['restore', '/digest/a', '--from', path];
+    const { mustType } = await jsonInTerminal(...restore);
+    const { code, stdout } = await inTerminal(...restore, '--yes', `--confirm=${mustType}`, '-o', 'json');
     assert.equal(code, 1);
     assert.match(JSON.parse(stdout).outcome.sentence, warning);
   });

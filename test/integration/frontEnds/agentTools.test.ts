@@ -164,7 +164,8 @@ describe('the tools for agents @anyEtcd', function () {
   let folder: string;
   let settings: string;
   const clients: { close(): Promise<void> }[] = [];
-  const configure = (agentAccess: object = {}, more: object = {}) => {
+  /** Both connections lead to the same cluster, so agents get `lab` only if the setting names it. */
+  const configure = (agentAccess: object = { lab: true }, more: object = {}) => {
     const entries = [
       { name: 'lab', ...more },
       { name: 'prod', production: true },
@@ -284,7 +285,7 @@ describe('the tools for agents @anyEtcd', function () {
     const { text: configuration } = createEncryptionConfiguration();
     const file = join(folder, 'encryption.yaml');
     await writeFile(file, configuration);
-    await configure({}, { encryptionConfigurationFile: file });
+    await configure({ lab: true }, { encryptionConfigurationFile: file });
     const secrets: string[] = [];
     const keys: string[] = [];
     const plant = async (index: number) => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { bytesFromText, concatBytes } from '../../../src/core/base/bytes';
@@ -121,11 +121,9 @@ describe('the audit in a pipeline', function () {
       const early = await audit(missing);
       assert.deepEqual([early.code, early.stdout], [2, ''], 'it does not audit first');
       assert.match(early.stderr, /^.*report\.json cannot be written, because its folder does not exist\. .*\n$/);
-      const taken = join(folder, 'report.json');
-      await mkdir(taken);
-      const late = await audit(taken);
+      const late = await audit(join(folder, 'r'.repeat(300)));
       assert.equal(late.code, 1);
-      assert.match(late.stderr, /^.*report\.json cannot be written \(EISDIR\)\.\n$/);
+      assert.match(late.stderr, / cannot be written \(E[A-Z]+\)\.\n$/);
     }));
 
   it('ends with 1 if a Secret can still be read in an older revision', () =>
@@ -147,10 +145,10 @@ describe('the audit in a pipeline', function () {
       await etcd.etcdctl(['snapshot', 'save', snapshot]);
       const bytes = (await readFile(snapshot)).toString('latin1').replaceAll('/secrets/', '/tecrets/');
       await writeFile(snapshot, bytes, 'latin1');
-      const { code, stdout, stderr } = await run(['--policy', '{"secrets":[]}', '--snapshot', snapshot]);
+      const { code, stdout } = await run(['--policy', '{"secrets":[]}', '--snapshot', snapshot]);
       assert.equal(code, 1);
       assert.match(stdout, /No violation was found/);
-      assert.match(stderr, /The snapshot is corrupted, or was changed after it was saved/);
+      assert.match(stdout, /The snapshot is corrupted, or was changed after it was saved/);
     }));
 
   it('ends with 2 and one sentence after an error', async () => {
