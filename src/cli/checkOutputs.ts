@@ -1,8 +1,10 @@
 /** Keeps a command from replacing a file that it reads, such as the only backup. */
+
 import { realpath, stat } from 'node:fs/promises';
 import { basename, dirname, join, resolve, sep } from 'node:path';
 import type { Capability } from '../capabilities/capability';
 import { checkReplaceable } from '../core/base/partialFiles';
+import { fullPath } from '../core/base/regularFile';
 import { shortened } from '../report/messageText';
 import { notWrittenSentence } from '../report/notWrittenSentence';
 import type { SettingsFile } from '../sources/settings/userSettings';
@@ -33,7 +35,16 @@ export async function checkOutputs(
     );
   const { snapshot = [], wal = [], cacert, cert, key, encryptionConfiguration } = options;
   const { ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY } = process.env;
-  const single = [cacert, cert, key, encryptionConfiguration, ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY];
+  const single = [
+    cacert,
+    cert,
+    key,
+    encryptionConfiguration,
+    options.settings,
+    ETCDCTL_CACERT,
+    ETCDCTL_CERT,
+    ETCDCTL_KEY,
+  ];
   const isWriting = effect === 'writesFile';
   const written = [...(isWriting ? ofType('file') : []), ...(out === undefined ? [] : [out])];
   if (written.length === 0) {
@@ -58,7 +69,7 @@ export async function checkOutputs(
     const real = await realPath(path);
     // A new file in a data directory replaces nothing.
     const exists = (await stat(real).catch(() => undefined)) !== undefined;
-    if (exists && memberFile.test(real)) {
+    if (exists && [real, resolve(path)].some(each => memberFile.test(each))) {
       throw new UsageError(
         `Nothing was written: ${shortened(path)} is a file of an etcd member. Choose a different name.`,
       );
@@ -86,7 +97,7 @@ function pathsIn({ path, entries }: SettingsFile): readonly (string | undefined)
 
 /** Returns a path without links, after resolving `..` as the writers do. The file itself does not have to exist. */
 async function realPath(given: string): Promise<string> {
-  const path = resolve(given);
+  const path = resolve(fullPath(given));
   const inRealFolder = async () =>
     join(await realpath(dirname(path)).catch(() => resolve(dirname(path))), basename(path));
   return realpath(path).catch(inRealFolder);

@@ -24,6 +24,8 @@ import { UsageError } from './terminal';
 
 /** Serves the tools until the client closes the input. */
 export async function serveMcp(session: Session): Promise<void> {
+  // An agent passes on the environment of whichever shell has started it.
+  session.options = { ...session.options, ignoresVariables: true };
   const { options, signal } = session;
   // The standard input carries the protocol, so the server cannot ask for passwords.
   const sources = new OpenedSources(options, { askSecret: async () => undefined }, signal);
@@ -64,7 +66,6 @@ async function hostOf(session: Session, sources: OpenedSources): Promise<AgentHo
   const { connection: names = [] } = options;
   await Promise.all(names.map(name => settingsConnection(name, options)));
   const files = filesOf(options);
-  // ETCDCTL_ENDPOINTS does not count: an agent passes on the environment of whichever shell has started it.
   const isFromFlags = namesCluster(options);
   const own = [...(isFromFlags ? [await flagConnection(options, session.signal)] : []), ...files];
   const opened = new Map<string, Promise<{ readonly source: OpenedSource; readonly version: string }>>();
@@ -157,7 +158,7 @@ async function contentVersion(root: string): Promise<string> {
   // The loop also visits the entries that it adds.
   for (const { path, depth } of found) {
     const stats = await stat(path).catch(() => undefined);
-    versions.push(`${stats?.ino} ${stats?.size} ${stats?.mtimeMs}`);
+    versions.push(`${stats?.ino} ${stats?.size} ${stats?.mtimeMs} ${stats?.ctimeMs}`);
     const names = stats?.isDirectory() && depth < maxDepth ? await readdir(path).catch(() => []) : [];
     found.push(
       ...names.slice(0, maxChecked - found.length).map(name => ({ path: join(path, name), depth: depth + 1 })),

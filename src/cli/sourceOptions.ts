@@ -24,15 +24,18 @@ export interface SourceOptions {
   readonly commandTimeout?: string;
   readonly encryptionConfiguration?: string;
   readonly settings?: string;
+  /** True if only a password may come from the variables of etcdctl. */
+  readonly ignoresVariables?: boolean;
 }
 
 type EtcdctlFlag = 'endpoints' | 'cacert' | 'cert' | 'key' | 'user' | 'password';
 
 function flagOf(options: SourceOptions, name: EtcdctlFlag): string | undefined {
-  return options[name] ?? (process.env[`ETCDCTL_${name.toUpperCase()}`] || undefined);
+  const isIgnored = options.ignoresVariables && name !== 'password';
+  return options[name] ?? ((!isIgnored && process.env[`ETCDCTL_${name.toUpperCase()}`]) || undefined);
 }
 
-export async function settingsOf({ settings = process.env.ETCDSCOPE_SETTINGS }: SourceOptions): Promise<UserSettings> {
+export async function settingsOf({ settings }: SourceOptions): Promise<UserSettings> {
   return readUserSettings(settings || undefined);
 }
 

@@ -158,7 +158,7 @@ function guessPlace(
     ])
     .map(text => parseEndpoint(text, 'http'))
     .flatMap(result => ('problem' in result ? [] : result.endpoint));
-  return { ...fields, endpoints, ...(ssh && { ssh }), ...(kubectl?.context && { kubectl }) };
+  return { ...fields, endpoints, ...(ssh && { ssh }), ...(kubectl?.context && kubectl.namespace && { kubectl }) };
 }
 
 /** Reads the fields of one object in the setting, and reports those with a wrong type. */

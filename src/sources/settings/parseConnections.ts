@@ -58,6 +58,10 @@ export function parseConnections(setting: unknown): ParsedConnections {
   const positions = new Map<string, number>();
   parsed.forEach(({ fields, remains = fields }, index) => {
     if (fields === undefined || problems[index]?.some(problem => problem.isIgnored)) {
+      const entry = entries[index];
+      // A list can be inside the list.
+      const inner = parseConnections(Array.isArray(entry) ? entry.filter(isRecord) : []);
+      ignored.push(...inner.connections, ...inner.ignored);
       ignored.push(...(remains ? [{ ...remains, id: remains.id ?? makeConnectionId(remains.name, () => false) }] : []));
       return;
     }

@@ -1,5 +1,6 @@
 /** Read-only, production and "not for agents" are set on a connection, but protect its cluster, however that is reached. */
 import { lookup } from 'node:dns/promises';
+import { networkInterfaces } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isLoopback } from '../../core/base/loopback';
 import type { EtcdStore } from '../../core/etcd';
@@ -11,7 +12,7 @@ type Place = Pick<ConnectionConfiguration, 'endpoints' | 'ssh' | 'kubectl'>;
 /** The time limit of a DNS lookup, in milliseconds. Other connections can belong to a network that is not reachable now. */
 const maxLookup = 2000;
 /** The maximum number of client URLs that are taken from a list of members. */
-const maxMemberUrls = 100;
+const maxMemberUrls = 20;
 
 /**
  * Returns the connections that lead to the same cluster as `given`: they share an endpoint, also under a different name of its host, or have
@@ -26,10 +27,8 @@ export async function connectionsOfCluster<Entry extends Place>(
   if (all.length === 0) {
     return [];
   }
-  const [own, ofMembers] = await Promise.all([addressesOf(given), store ? memberAddresses(store) : []]);
-  // A member that advertises 127.0.0.1 means its own machine, which is this one only if the connection leads here.
-  const isHere = own.some(isLocal);
-  const known = new Set([...own, ...ofMembers.filter(address => isHere || !isLocal(address))]);
+  const own = await addressesOf(given);
+  const known = new Set([...own, ...(store ? await memberAddresses(store, given, own.some(isLocal)) : [])]);
   const addresses = await Promise.all(all.map(addressesOf));
   return all.filter((_, index) => addresses[index]?.some(address => known.has(address)));
 }
@@ -57,23 +56,37 @@ async function addressesOf({ endpoints, ssh, kubectl }: Place): Promise<readonly
   if (kubectl) {
     return [`pods ${kubectl.context} ${kubectl.namespace}`];
   }
-  const node = ssh?.replace(/^.*@/, '');
-  const ofEndpoints = hostsOf(endpoints).map(async ({ host: given, port }) => {
-    // Behind a tunnel, a loopback address is one of the remote machine.
-    const host = node !== undefined && isLoopback(given) ? node : given;
-    const found = await Promise.race([
-      lookup(host, { all: true }).catch(() => []),
-      sleep(maxLookup, [], { ref: false }),
-    ]);
-    return [host, ...found.map(({ address }) => address)].map(each => addressText(each, port));
-  });
+  const node = ssh?.replace(/^.*@/, '').replace(/^\[?(.*?)\]?(?::\d+)?$/, '$1');
+  // Behind a tunnel, a loopback address is one of the remote machine.
+  const ofEndpoints = hostsOf(endpoints).map(({ host, port }) =>
+    resolved(node !== undefined && isLoopback(host) ? node : host, port),
+  );
   return [...(node === undefined ? [] : [`node ${node}`]), ...(await Promise.all(ofEndpoints)).flat()];
 }
 
-/** The names that a server reports are not looked up: it could send data through them. A cluster that does not answer has none. */
-async function memberAddresses(store: Pick<EtcdStore, 'members'>): Promise<readonly string[]> {
+async function resolved(host: string, port: number): Promise<readonly string[]> {
+  const found = await Promise.race([lookup(host, { all: true }).catch(() => []), sleep(maxLookup, [], { ref: false })]);
+  return [host, ...found.map(({ address }) => address)].map(each => addressText(each, port));
+}
+
+/**
+ * Returns the addresses that the members advertise; none if the cluster does not answer.
+ * @param isHere True if the connection leads to this machine. A member that advertises 127.0.0.1 means its own.
+ */
+async function memberAddresses(
+  store: Pick<EtcdStore, 'members'>,
+  { ssh, kubectl }: Place,
+  isHere: boolean,
+): Promise<readonly string[]> {
   const urls = (await store.members().catch(() => [])).flatMap(({ clientUrls }) => clientUrls);
-  return hostsOf(urls.slice(0, maxMemberUrls)).map(({ host, port }) => addressText(host, port));
+  const hosts = hostsOf(urls.slice(0, maxMemberUrls)).filter(
+    ({ host }) => isHere || !isLoopback(host.replace('0.0.0.0', 'localhost')),
+  );
+  // The names behind a tunnel belong to a different network.
+  const addresses = hosts.map(({ host, port }) =>
+    (ssh ?? kubectl) ? [addressText(host, port)] : resolved(host, port),
+  );
+  return (await Promise.all(addresses)).flat();
 }
 
 /** Omits URLs that are not valid. */
@@ -87,11 +100,20 @@ function hostsOf(urls: readonly string[]): ReturnType<typeof parseEndpoints> {
   });
 }
 
-function addressText(host: string, port: number): string {
-  return `${host
-    .toLowerCase()
-    .replace(/^::ffff:/, '')
-    .replace(/^(0\.0\.0\.0|::1?|localhost)$/, '127.0.0.1')} ${port}`;
+/** All addresses of this machine count as one: a member of kubeadm also listens on 127.0.0.1, but does not advertise that. */
+function addressText(given: string, port: number): string {
+  const host = given.toLowerCase().replace(/^::ffff:/, '');
+  const isOwn = /^(?:0\.0\.0\.0|::)$/.test(host) || isLoopback(host) || ownAddresses().includes(host);
+  return `${isOwn ? '127.0.0.1' : host} ${port}`;
+}
+
+function ownAddresses(): readonly string[] {
+  try {
+    return Object.values(networkInterfaces()).flatMap(all => all?.map(({ address }) => address) ?? []);
+  } catch {
+    // A sandbox can forbid this call.
+    return [];
+  }
 }
 
 function isLocal(address: string): boolean {

@@ -1,10 +1,11 @@
 /** Reads the settings of VS Code from outside of it. Other programs cannot read its secret storage. */
+import { readdir } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { type ParseError, parse } from 'jsonc-parser';
-import { EtcdscopeError, hasCode } from '../../core/base/errors';
+import { EtcdscopeError } from '../../core/base/errors';
 import { isRecord } from '../../core/base/isRecord';
-import { readRegularFile } from '../../core/base/regularFile';
+import { readRegularFile, statRegularFile } from '../../core/base/regularFile';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { parseConnections } from './parseConnections';
 
@@ -27,12 +28,18 @@ export interface UserSettings {
 }
 
 const maxBytes = 8 * 1024 * 1024;
+const maxProfiles = 50;
+
+const editors = ['Code', 'Code - Insiders', 'Code - OSS', 'VSCodium', 'Cursor', 'Windsurf'];
+const servers = ['vscode', 'vscodium', 'cursor', 'windsurf']
+  .map(name => `.${name}-server`)
+  .concat('.vscode-server-insiders');
 
 /**
  * Returns the usual paths of settings.json (code.visualstudio.com, "User and workspace settings"). On a remote machine, settings of the
  * scope `machine` are stored by the server.
  */
-function usualFiles(): readonly string[] {
+async function usualFiles(): Promise<readonly string[]> {
   const { env, platform } = process;
   const folder =
     platform === 'win32'
@@ -40,10 +47,18 @@ function usualFiles(): readonly string[] {
       : platform === 'darwin'
         ? join(homedir(), 'Library/Application Support')
         : env.XDG_CONFIG_HOME || join(homedir(), '.config');
-  return [
-    ...['Code', 'Code - Insiders', 'VSCodium', 'Cursor'].map(editor => join(folder, editor, 'User/settings.json')),
-    join(homedir(), '.vscode-server/data/Machine/settings.json'),
+  const users = [
+    ...editors.map(editor => join(folder, editor, 'User')),
+    join(homedir(), '.local/share/code-server/User'),
   ];
+  const profiles = await Promise.all(
+    users.map(async user => {
+      const names = await readdir(join(user, 'profiles')).catch(() => []);
+      return names.slice(0, maxProfiles).map(name => join(user, 'profiles', name));
+    }),
+  );
+  const remote = servers.map(server => join(homedir(), server, 'data/Machine'));
+  return [...users, ...remote, ...profiles.flat()].map(each => join(each, 'settings.json'));
 }
 
 /**
@@ -53,9 +68,10 @@ function usualFiles(): readonly string[] {
 export async function readUserSettings(given?: string): Promise<UserSettings> {
   const files: SettingsFile[] = [];
   let first: Omit<UserSettings, 'files'> | undefined;
-  for (const path of given === undefined ? usualFiles() : [given]) {
-    const bytes = await readRegularFile(path, maxBytes).catch((error: unknown) => {
-      if (given !== undefined || !hasCode(error, 'file.unreadable')) {
+  for (const path of given === undefined ? await usualFiles() : [given]) {
+    const bytes = await readRegularFile(path, maxBytes).catch(async (error: unknown) => {
+      // A file that exists can have marks, even if it cannot be read.
+      if (given !== undefined || (await statRegularFile(path).catch(() => undefined))) {
         throw error;
       }
     });

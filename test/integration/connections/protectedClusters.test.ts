@@ -54,6 +54,22 @@ describe('the protection of a cluster @anyEtcd', function () {
         '--endpoints',
         first,
       ],
+      'an address of the same machine that no member advertises': [
+        await settings([{ ...entry, endpoints: [first.replace('127.0.0.1', '127.0.0.2')] }]),
+        '--endpoints',
+        second,
+      ],
+      'an entry with a part of a tunnel': [
+        await settings([{ ...entry, kubectl: { context: 'a' } }]),
+        '--endpoints',
+        first,
+      ],
+      'ssh to this machine, with a port': [
+        await settings([{ ...entry, ssh: 'root@localhost:22' }]),
+        '--endpoints',
+        first,
+      ],
+      'a list in the list': [await settings([[entry]]), '--endpoints', first],
       'a second connection': [await settings([entry, other(first)]), '-c', 'other'],
       'a second connection to a different member': [await settings([entry, other(second)]), '-c', 'other'],
     };
@@ -81,7 +97,11 @@ describe('the protection of a cluster @anyEtcd', function () {
     }
     const file = (editor: string) => join(folder, 'editors', editor, 'User/settings.json');
     await settings([{ name: 'lab', endpoints: lab.endpoints }], undefined, file('Code'));
-    await settings([{ name: 'live', endpoints: [first], readOnly: true }], undefined, file('Cursor'));
+    await settings(
+      [{ name: 'live', endpoints: [first], readOnly: true }],
+      undefined,
+      file('Cursor').replace('User', 'User/profiles/1a'),
+    );
     const environment = { XDG_CONFIG_HOME: join(folder, 'editors') };
     const { stderr } = await runCommandLine(['put', '/key', 'after', '--yes', '--endpoints', first], environment);
     assert.match(stderr, /'live' .*is read-only/);
@@ -113,6 +133,9 @@ describe('the protection of a cluster @anyEtcd', function () {
     const listed = await withMcpServer([onlyLab], ask => ask('connections'), { ETCDCTL_ENDPOINTS: first });
     assert.deepEqual(listed.match(/^\w+(?=\tcluster)/gm), ['lab']);
     assert.equal(await readsKey([onlyLab, '--endpoints', first]), false);
+    const get = { connection: 'cluster', what: 'get', key: '/key' };
+    const asRoot = { ETCDCTL_USER: 'root:root' };
+    assert.match(await withMcpServer([`--endpoints=${first}`], ask => ask('read', get), asRoot), /before/);
     assert.match(
       await withMcpServer([onlyLab, `--endpoints=${lab.endpoints}`], ask => ask('connections')),
       /^cluster\t/m,
