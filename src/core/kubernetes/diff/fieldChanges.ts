@@ -71,8 +71,8 @@ interface Walk {
 }
 
 /**
- * Compares two objects field by field. List elements are matched by the fields that identify them in Kubernetes, so a
- * condition that only moved is not a change. `metadata.managedFields` is omitted: it changes with everything else.
+ * Compares two objects field by field. List elements are matched by the fields that identify them in Kubernetes, so an
+ * element of `status` or `metadata` that only moved is not a change. `metadata.managedFields` is omitted: it changes with everything else.
  */
 export function compareObjects({ before, after, isSecret, hidesAll = false, most }: ComparedObjects): ComparedFields {
   const walk: Walk = {
@@ -152,6 +152,11 @@ function compareElements(walk: Walk, path: Path, before: readonly JsonValue[], a
       ? after.map((_, index) => (index < before.length ? index : undefined))
       : matchElements(before, after);
   const kept = new Set(matches);
+  const matched = matches.filter(match => match !== undefined);
+  // The order of init containers or of rules has a meaning. That of conditions has none.
+  if (rankOf(path) === 0 && matched.some((match, at) => match < (matched[at - 1] ?? 0))) {
+    collect(walk, path, () => ({ what: 'changed' }));
+  }
   const [wasSecret, isSecret] = [secretElements(before, walk.program), secretElements(after, walk.program)];
   const isHidden = walk.hidesAll || hidesValues(path, [before], walk.secretDepth);
   const nameOf = (element: JsonValue, index: number) => (isHidden ? index : nameOfElement(element, index));

@@ -32,6 +32,11 @@ describe('describing a change', () => {
     assert.deepEqual(lines(described), ['spec.replicas 2 → 3', 'status.readyReplicas 2 → 3']);
   });
 
+  it('reports a list whose order has changed', () => {
+    const [backup, migrate] = [{ name: 'backup' }, { name: 'migrate' }];
+    assert.deepEqual(lines(changed({ steps: [backup, migrate] }, { steps: [migrate, backup] })), ['steps changed']);
+  });
+
   it('names elements by what tells them apart, wherever they moved', () => {
     const condition = (type: string, status: string) => ({ type, status });
     const before = { status: { conditions: [condition('Ready', 'False'), condition('Synced', 'True')] } };
