@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../../core/base/errors';
 import type { ShapeType } from '../../core/base/shape';
-import { type ExportFormat, exportKeys } from '../../core/inspection/exportKeys';
+import { type ExportFormat, exportEnd, exportKeys } from '../../core/inspection/exportKeys';
 import type { InspectionProgress } from '../../core/inspection/inspect';
 import { countKeys, currentRevision } from '../../core/keyspace/countKeys';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
@@ -37,6 +37,7 @@ function streamOf(format: ExportFormat) {
       },
     });
     context.completeness?.omit(...unexportedSentences(last, omitted));
+    yield exportEnd(format, context.completeness?.sentences ?? []);
   };
 }
 

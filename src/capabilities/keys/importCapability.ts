@@ -3,6 +3,7 @@ import { hexFromBytes, textFromBytes } from '../../core/base/bytes';
 import { EtcdscopeError } from '../../core/base/errors';
 import { readRegularFile } from '../../core/base/regularFile';
 import type { ShapeType } from '../../core/base/shape';
+import { marksIncomplete } from '../../core/inspection/exportKeys';
 import { readKeyRecord } from '../../core/keyspace/keyRecord';
 import type { DesiredKey } from '../../core/writes/changePlan';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
@@ -26,10 +27,13 @@ export const importCapability: Capability<'cluster', ShapeType<typeof input>, Cl
   input,
   run: async (source, { file, overwriteLeased }, context) => {
     const cluster = await writableCluster(source, context);
-    return keyWrites(cluster, await exportedKeys(file), importTexts(file, source.configuration), {
-      ...context,
-      overwriteLeased,
-    });
+    const { keys, notes } = await exportedKeys(file);
+    return keyWrites(
+      cluster,
+      keys,
+      { ...importTexts(file, source.configuration), notes },
+      { ...context, overwriteLeased },
+    );
   },
   report: change => changeReport(importCapability.title, change),
 };
@@ -45,15 +49,21 @@ export function importTexts(path: string, { name }: ConnectionConfiguration): Wr
   };
 }
 
-/** @throws EtcdscopeError `file.unreadable`; `file.notAnExport`. */
-export async function exportedKeys(path: string): Promise<readonly DesiredKey[]> {
+/**
+ * Returns the keys of an export, and what the question must say about the file.
+ * @throws EtcdscopeError `file.unreadable`; `file.notAnExport`.
+ */
+export async function exportedKeys(
+  path: string,
+): Promise<{ readonly keys: readonly DesiredKey[]; readonly notes: readonly string[] }> {
   const text = textFromBytes(await readRegularFile(path, maxWrittenBytes));
   if (text === undefined) {
     throw new EtcdscopeError('file.notAnExport', { line: 1 });
   }
   const found = new Map<string, DesiredKey>();
-  for (const [index, line] of text.split('\n').entries()) {
-    const record = line.trim() === '' ? undefined : readKeyRecord(line, index + 1);
+  const lines = text.split('\n');
+  for (const [index, line] of lines.entries()) {
+    const record = line.trim() === '' || marksIncomplete(line) ? undefined : readKeyRecord(line, index + 1);
     const name = record && hexFromBytes(record.key);
     if (name !== undefined && found.has(name)) {
       throw new EtcdscopeError('file.notAnExport', { line: index + 1 });
@@ -62,5 +72,6 @@ export async function exportedKeys(path: string): Promise<readonly DesiredKey[]>
       found.set(name, record);
     }
   }
-  return [...found.values()];
+  const notes = lines.some(marksIncomplete) ? [l10n.t('⚠ This export is incomplete. Its last line says why.')] : [];
+  return { keys: [...found.values()], notes };
 }

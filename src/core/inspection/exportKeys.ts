@@ -78,3 +78,16 @@ function escaped(bytes: Uint8Array, doubled = ''): string {
     return isPlain ? (character === doubled ? doubled + doubled : character) : `\\${byte.toString(8).padStart(3, '0')}`;
   }).join('');
 }
+
+/** Returns the last lines of an export that lacks something, so that whoever reads the file later learns that too. */
+export function exportEnd(format: ExportFormat, gaps: readonly string[]): Uint8Array {
+  const comments = gaps.map(gap => `# INCOMPLETE: ${gap.replaceAll(/\p{Cc}/gu, ' ')}\n`).join('');
+  return bytesFromText(
+    format === 'jsonLines' && gaps.length > 0 ? `${JSON.stringify({ incomplete: gaps })}\n` : comments,
+  );
+}
+
+/** Returns true for the line of {@link exportEnd} in JSON Lines. */
+export function marksIncomplete(line: string): boolean {
+  return line.startsWith('{"incomplete":');
+}

@@ -8,7 +8,7 @@ import { emptyBytes } from '../../core/base/bytes';
 import { prefixRange } from '../../core/base/keyValue';
 import { replacePrivateFile } from '../../core/base/partialFiles';
 import { exportFolder } from '../../core/inspection/exportFolder';
-import { type ExportFormat, type ExportOptions, exportKeys as read } from '../../core/inspection/exportKeys';
+import { type ExportFormat, type ExportOptions, exportEnd, exportKeys as read } from '../../core/inspection/exportKeys';
 import type { InspectionProgress } from '../../core/inspection/inspect';
 import { keyText } from '../../core/keyspace/keyText';
 import { lastSegment } from '../../report/keyInput';
@@ -78,6 +78,11 @@ export async function exportKeys(services: Services, row: unknown, selected: unk
     const shown = await shownSource(connections, connectionId);
     const { reader, prefixes } = readerOfRows(shown.reader, rows);
     let omitted = 0;
+    const ranges = rows.map(each => ('key' in each ? { key: each.key } : prefixRange(each.prefix)));
+    const gapsOf = (progress: InspectionProgress) => [
+      ...new Completeness(shown, ranges).sentences,
+      ...unexportedSentences(progress, omitted),
+    ];
     const last = await withCancellableProgress(l10n.t('Exporting keys'), undefined, async (report, signal) => {
       let result: InspectionProgress = { inspected: 0, total: 0, withoutValue: 0 };
       const options: ExportOptions = {
@@ -90,21 +95,20 @@ export async function exportKeys(services: Services, row: unknown, selected: unk
           report({ share: progress.inspected / Math.max(1, progress.total) });
         },
       };
+      async function* content(chosen: ExportFormat) {
+        yield* read(reader, chosen, options);
+        yield exportEnd(chosen, gapsOf(result));
+      }
       await (format === undefined
         ? exportFolder(reader, uri.fsPath, options)
-        : replacePrivateFile(uri.fsPath, read(reader, format, options)));
+        : replacePrivateFile(uri.fsPath, content(format)));
       return result;
     });
     const count = last.inspected - last.withoutValue - omitted;
     log.info(`Exported ${count} keys of ${connectionId} as ${format ?? 'folder'}`);
     const [open, command] =
       format === undefined ? [l10n.t('Open Folder'), 'revealFileInOS'] : [l10n.t('Open File'), 'vscode.open'];
-    const completeness = new Completeness(
-      shown,
-      rows.map(each => ('key' in each ? { key: each.key } : prefixRange(each.prefix))),
-    );
-    completeness.omit(...unexportedSentences(last, omitted));
-    const gaps = completeness.sentences;
+    const gaps = gapsOf(last);
     const show = gaps.length > 0 ? showWarningMessage : showInformationMessage;
     if ((await show([l10n.t('Exported {0}.', keysText(count)), ...gaps].join(' '), open)) === open) {
       await vscode.commands.executeCommand(command, uri);

@@ -25,9 +25,9 @@ export async function importKeys(services: Services, row: unknown): Promise<void
   if (!file) {
     return;
   }
-  const desired = await exportedKeys(file.fsPath);
+  const { keys, notes } = await exportedKeys(file.fsPath);
   const nothing = (cluster: string) => l10n.t('Nothing was imported: {0} did not answer.', cluster);
   await offeringRetry(services, nothing, () =>
-    writeKeys(services, configuration.id, desired, importTexts(file.fsPath, configuration)),
+    writeKeys(services, configuration.id, keys, { ...importTexts(file.fsPath, configuration), notes }),
   );
 }

@@ -111,8 +111,8 @@ describe('an answer from an incomplete source @anyEtcd', function () {
     assert.deepEqual(await silentOn(['--snapshot', path('digest.db')], /corrupted/), []);
   });
 
-  it('says so and ends with 1 if a log begins late, unless the answer is about its writes @slow', async () => {
-    const aboutWrites = ['get', 'changes', 'history', 'blame', 'deleted', 'wal'];
+  it('says so and ends with 1 if a log begins late, unless the answer is about one key that it has @slow', async () => {
+    const aboutWrites = ['get', 'history', 'blame'];
     const options = ['--wal', path('late/wal')];
     assert.deepEqual(await silentOn(options, /Keys can be missing/, name => !aboutWrites.includes(name)), []);
     assert.equal((await runCommandLine(['get', recent, ...options])).code, 0);
@@ -132,7 +132,7 @@ describe('an answer from an incomplete source @anyEtcd', function () {
   it('has all readable keys of a member with an unreadable page, and its log', async () => {
     const exported = async (...source: readonly string[]) => {
       const { code, stdout, stderr } = await runCommandLine(['export', '/app/', ...source]);
-      return { code, stderr, keys: stdout.trimEnd().split('\n').length };
+      return { code, stderr, keys: stdout.match(/^\{"key"/gm)?.length ?? 0 };
     };
     const readable = await exported('--snapshot', path('pages.db'));
     assert.ok(readable.keys > earlyKeys + lateKeys - 30 && readable.keys <= earlyKeys + lateKeys, `${readable.keys}`);
@@ -144,6 +144,24 @@ describe('an answer from an incomplete source @anyEtcd', function () {
       stderr: '',
       keys: earlyKeys + lateKeys + 1,
     });
+  });
+
+  it('says so in the exported file, and again when that is imported or the snapshot is restored from', async () => {
+    const exported = (format: string) =>
+      runCommandLine(['export', '/app/', '--snapshot', path('pages.db'), '-o', format]);
+    assert.match((await exported('script')).stdout, /\n# INCOMPLETE: Keys can be missing.*\n/);
+    await writeFile(path('part.jsonl'), (await exported('jsonl')).stdout);
+    await store.delete(bytes('/app/late/0'));
+    const cluster = `--endpoints=${etcd.endpoints}`;
+    assert.match((await runCommandLine(['import', path('part.jsonl'), cluster])).stdout, /This export is incomplete/);
+    const restore = (from: string) =>
+      runCommandLine(['restore', '/app/', '--prefix', '--from', path(from), '--only-deleted', '--yes', cluster]);
+    assert.equal((await runCommandLine(['import', path('part.jsonl'), '--yes', cluster])).code, 0);
+    const answers = [await restore('intact.db'), await restore('pages.db'), await restore('late/wal')];
+    assert.deepEqual(
+      answers.map(({ code }) => code !== 0),
+      [false, true, true],
+    );
   });
 
   it('says so if a compaction has made an export continue at a later revision @slow', async () => {
@@ -159,6 +177,7 @@ describe('an answer from an incomplete source @anyEtcd', function () {
     const { code, stderr } = await ended(child);
     assert.equal(code, 1);
     assert.match(stderr, /not of one revision/);
+    assert.equal((await runCommandLine(['changes', '--since=5', `--endpoints=${etcd.endpoints}`])).code, 1);
   });
 
   it('says so and ends with 1 if Secrets are encrypted and cannot be exported or searched', async () => {

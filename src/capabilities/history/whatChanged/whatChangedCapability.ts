@@ -13,7 +13,7 @@ import { argument, type Capability, field, inputOf } from '../../capability';
 import { knownRegistries } from '../../knownRegistries';
 import { sourceFacts } from '../../sourceFacts';
 import { resolveRevision } from '../resolveRevision';
-import { type Story, whatChangedView } from './whatChangedView';
+import { gapTexts, type Story, whatChangedView } from './whatChangedView';
 
 const input = inputOf({
   from: argument(
@@ -41,10 +41,9 @@ export const whatChangedCapability: Capability<'keyspace', StoryInput, Story> = 
   ),
   needs: 'keyspace',
   effect: 'reads',
-  // The answer is about the writes of a span, which it names.
-  ignoredGaps: ['startsLate'],
   input,
-  run: async (source, { from, prefix = '', limit = 10, ...asked }, { signal, progress, conceal, openSource }) => {
+  run: async (source, { from, prefix = '', limit = 10, ...asked }, context) => {
+    const { signal, progress, conceal, openSource } = context;
     const earlier = from === undefined ? undefined : await openSource?.(from);
     const own = source.store ?? source.reader;
     const history = earlier ? differenceHistory(earlier.reader, source.reader) : own;
@@ -71,6 +70,7 @@ export const whatChangedCapability: Capability<'keyspace', StoryInput, Story> = 
       await Promise.all([story.since, story.until].map(revision => countKeys(source.reader, emptyBytes, { revision })));
       throw new EtcdscopeError('input.badTime', { reason: 'reversed' });
     }
+    context.completeness?.omit(...gapTexts({ ...story, isSinceUnknown }));
     const { namespace, resource, writer } = asked;
     return {
       ...story,

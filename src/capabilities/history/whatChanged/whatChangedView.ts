@@ -96,7 +96,12 @@ function levelOf({ cause, effects }: StoryLine): Level {
   return effects.some(isHarm) || !/^(created|changed|takenOver)$/.test(cause.action) ? 'warning' : 'information';
 }
 
-function gapTexts({ gap, since, isSinceUnknown }: Story): readonly string[] {
+/** Returns why a story does not cover the span that was asked for. */
+export function gapTexts({
+  gap,
+  since,
+  isSinceUnknown,
+}: Pick<Story, 'gap' | 'since' | 'isSinceUnknown'>): readonly string[] {
   const revision = numberText(since);
   const texts = {
     compacted: l10n.t(

@@ -56,8 +56,6 @@ export const deletedCapability: Capability<'keyspace', ShapeType<typeof input>, 
   ),
   needs: 'keyspace',
   effect: 'reads',
-  // The answer is about the writes of a span, which it names.
-  ignoredGaps: ['startsLate'],
   input,
   run: async (source, input, { signal }) => {
     const { searched, keys: found } = await findDeleted(source, {

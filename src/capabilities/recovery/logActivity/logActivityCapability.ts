@@ -29,8 +29,6 @@ export const logActivityCapability: Capability<'file', object, LogActivityConten
   description: l10n.t('Shows what was deleted in a write-ahead log or a snapshot, when, and the revision before it.'),
   needs: 'file',
   effect: 'reads',
-  // The answer is about the writes of a span, which it names.
-  ignoredGaps: ['startsLate'],
   input: inputOf({}),
   run: async (source, _input, { signal }) => {
     const { name, delimiter = '/' } = source.configuration;

@@ -30,7 +30,7 @@ import {
   isFromOtherCluster,
   sidesOf,
   sourceLine,
-  withCorruption,
+  withWarnings,
 } from './restoreSource';
 
 /** A key of a source, in the state that is to be restored. */
@@ -152,7 +152,7 @@ export async function keyRestoration(
         store.etcdPrefixes,
       );
       const restored = { applied: outcome.undo?.applied ?? [], uids: plan.uids, withoutOwner: [], rest: undefined };
-      return withCorruption({ ...outcome, restored }, corruption);
+      return withWarnings({ ...outcome, restored }, corruption);
     },
   };
 }

@@ -106,24 +106,10 @@ function isInternal(key: Uint8Array, etcdPrefixes: EtcdPrefixes): boolean {
 const internal: ReadonlySet<string> = new Set(['ipaddresses', 'serviceips', 'servicenodeports', 'volumeattachments']);
 
 /** Returns the keys that are not restored, each with a sentence that says why. */
-export function leftOutTexts({
-  created,
-  expired,
-  held,
-  unavailable,
-  internal,
-  recreated,
-  ownerless,
-  compacted,
-}: KeyRestorePlan): readonly (readonly [ListedDifference[], string])[] {
+export function leftOutTexts(plan: KeyRestorePlan): readonly (readonly [ListedDifference[], string])[] {
+  const { created, expired, held, unavailable, internal, recreated, ownerless, compacted } = plan;
   return [
-    [
-      [...unavailable],
-      l10n.t(
-        'NOT RESTORED, because no open file has their values: {0}. Open an older snapshot, then the log again.',
-        namesOf(unavailable.map(({ key }) => key)),
-      ),
-    ],
+    [[...unavailable], unavailableText(plan)],
     [[...held], heldText(held.map(({ key }) => key))],
     [[...created], l10n.t('Left as they are, because they are new: {0}.', keysText(created.length))],
     [
@@ -136,12 +122,28 @@ export function leftOutTexts({
     [[...internal], l10n.t('Not restored, because Kubernetes updates them itself: {0}.', keysText(internal.length))],
     [[...recreated], recreatedText(recreated.map(({ key }) => key))],
     [[...ownerless], ownerlessText(ownerless.map(({ key }) => key))],
-    [
-      [...compacted],
-      l10n.t(
-        'NOT RESTORED, because their last usable values are no longer available: {0}.',
-        namesOf(compacted.map(({ key }) => key)),
-      ),
-    ],
+    [[...compacted], compactedText(plan)],
   ];
+}
+
+/** Returns the sentences about keys that are omitted not on purpose, but because their values are gone. */
+export function lostTexts(plan: KeyRestorePlan): readonly string[] {
+  return [
+    ...(plan.unavailable.length > 0 ? [unavailableText(plan)] : []),
+    ...(plan.compacted.length > 0 ? [compactedText(plan)] : []),
+  ];
+}
+
+function unavailableText({ unavailable }: KeyRestorePlan): string {
+  return l10n.t(
+    'NOT RESTORED, because no open file has their values: {0}. Open an older snapshot, then the log again.',
+    namesOf(unavailable.map(({ key }) => key)),
+  );
+}
+
+function compactedText({ compacted }: KeyRestorePlan): string {
+  return l10n.t(
+    'NOT RESTORED, because their last usable values are no longer available: {0}.',
+    namesOf(compacted.map(({ key }) => key)),
+  );
 }

@@ -41,7 +41,7 @@ import { canUndo } from '../../keys/undoableWrite';
 import type { Source } from '../../source';
 import type { ComparisonRequest } from '../compare/comparisonRequest';
 import type { ListedDifference } from '../compare/differenceList';
-import { isHeld, type KeyRestorePlan, leftOutTexts, planOf, planWithout } from './keyRestorePlan';
+import { isHeld, type KeyRestorePlan, leftOutTexts, lostTexts, planOf, planWithout } from './keyRestorePlan';
 import { likelyText, remnantText } from './restoreNotes';
 import { restoreObstacleTexts } from './restoreObstacleTexts';
 import {
@@ -50,7 +50,7 @@ import {
   isFromOtherCluster,
   sidesOf,
   sourceLine,
-  withCorruption,
+  withWarnings,
 } from './restoreSource';
 
 export interface ComparedKeys extends Pick<ComparisonRequest, 'prefix' | 'findsDeletedKeys'> {
@@ -113,8 +113,12 @@ export async function keysRestoration(
   const override = plan.held.length > 0 ? takeOver(planAll) : undefined;
   if (plan.deleted.length + plan.changed.length === 0) {
     const [, reason] = leftOutTexts(plan).find(([keys]) => keys.length > 0) ?? [];
-    const lines = [l10n.t('There is nothing to restore.'), reason, ...notes, ...(await corruptionLines(source))];
-    return { ...(override ? refusedChange : noChange)(...lines), override };
+    const gaps = [...notes, ...(await corruptionLines(source))];
+    const hasFailed = override !== undefined || gaps.some(Boolean) || lostTexts(plan).length > 0;
+    return {
+      ...(hasFailed ? refusedChange : noChange)(l10n.t('There is nothing to restore.'), reason, ...gaps),
+      override,
+    };
   }
   // Overwritten keys come first, because the question lists only the first few keys.
   const listed = [...plan.changed, ...plan.deleted].slice(0, maxListedKeys);
@@ -175,12 +179,12 @@ async function changeOf(planned: Planned, obstacles: Obstacles, isAskedAgain = f
       // A volume can be deleted while the question is open.
       const now = await findObstacles(from, to, restoration, { signal: context.signal });
       return isDeepStrictEqual(restoreObstacleTexts(now, to.reader.etcdPrefixes).lines, obstacleLines)
-        ? withCorruption(
+        ? withWarnings(
             withHeld(
               await restore(planned, chosen, now, context),
               plan.held.map(({ key }) => key),
             ),
-            corruption,
+            [...corruption, ...compared.notes.flatMap(note => note || []), ...lostTexts(plan)],
           )
         : {
             level: 'warning',

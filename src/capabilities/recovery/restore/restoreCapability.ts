@@ -8,11 +8,13 @@ import { namespaceOfKey } from '../../../core/kubernetes/registryObjects';
 import { keyFromInput, prefixFromInput } from '../../../report/keyInput';
 import { argument, type Capability, field, inputOf, type RunContext, required } from '../../capability';
 import { type ClusterChange, changeReport, noChange, refusedChange } from '../../clusterChange';
+import { gapSentence } from '../../completeness';
 import { describeWrite } from '../../keyContent';
 import { type ChangedCluster, writableCluster } from '../../keys/changedCluster';
 import { changeLine } from '../../keys/changeLines';
 import { overwriteLeasedField } from '../../keys/runningProcesses';
 import { type Source, sourceAt } from '../../source';
+import { hasGap } from '../../sourceGaps';
 import { compareSources } from '../compare/compareSources';
 import { isSelected } from '../compare/comparisonRequest';
 import { DifferenceList } from '../compare/differenceList';
@@ -92,6 +94,7 @@ export const restoreCapability: Capability<'cluster', ShapeType<typeof input>, C
     const notes = [
       unlistedText(list.unlisted),
       (isPrefix || namespace) && (compared ?? deleted)?.isLimited ? limitedText() : undefined,
+      (isPrefix || namespace) && hasGap(source, 'startsLate') ? gapSentence('startsLate') : undefined,
       searchedHistory?.isComplete === false &&
         l10n.t('The search for deleted keys is incomplete: some can be missing.'),
     ];
@@ -103,13 +106,10 @@ export const restoreCapability: Capability<'cluster', ShapeType<typeof input>, C
             String(searchedHistory.since),
           )
         : l10n.t('The source has no such keys that the cluster lacks or has changed.');
-      // If the cluster does not have the keys either, the request has failed.
-      return (count > 0 ? noChange : refusedChange)(
-        l10n.t('There is nothing to restore.'),
-        reason,
-        ...notes,
-        ...(await corruptionLines(source)),
-      );
+      const gaps = [...notes, ...(await corruptionLines(source))];
+      // If the cluster does not have the keys either, or the source can lack them, the request has failed.
+      const hasFailed = count === 0 || gaps.some(Boolean);
+      return (hasFailed ? refusedChange : noChange)(l10n.t('There is nothing to restore.'), reason, ...gaps);
     }
     if (isPrefix || namespace) {
       const keys = { prefix: request.prefix, findsDeletedKeys, differences, notes, overwriteLeased };

@@ -65,7 +65,7 @@ export async function corruptionLines(source: Source): Promise<readonly string[]
 }
 
 /** Repeats the warnings of {@link corruptionLines} in an outcome: with `--yes`, nobody has read the question. */
-export function withCorruption<Outcome extends ChangeOutcome>(outcome: Outcome, warnings: readonly string[]): Outcome {
+export function withWarnings<Outcome extends ChangeOutcome>(outcome: Outcome, warnings: readonly string[]): Outcome {
   const level = outcome.level === 'bad' ? 'bad' : 'warning';
   return warnings.length > 0 ? { ...outcome, level, sentence: [outcome.sentence, ...warnings].join(' ') } : outcome;
 }
