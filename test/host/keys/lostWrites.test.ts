@@ -113,7 +113,8 @@ describe('a write that the cluster did not confirm', function () {
   });
 
   it('can be undone as soon as the cluster responds: a deleted prefix', async function () {
-    for (const name of ['/lost/a', '/lost/b', '/lost/c']) {
+    // A name that could be a lease ID, such as 'a', is read before the question, and the proxy would lose that response instead.
+    for (const name of ['/lost/x', '/lost/y', '/lost/z']) {
       await cluster.put(name, name);
     }
     const messages = await lose(
@@ -121,14 +122,14 @@ describe('a write that the cluster did not confirm', function () {
       '/lost/',
       ['Delete 3 Keys'],
       () => vscode.commands.executeCommand(commands.deletePrefix, { connectionId, prefix: bytes('/lost/') }),
-      async () => (await cluster.get('/lost/c')) === undefined,
+      async () => (await cluster.get('/lost/z')) === undefined,
     );
     assert.ok(
       messages.includes("This went through after all: the deletion of 3 keys with the prefix '/lost/'."),
       messages.join('\n'),
     );
     await eventually('the key to be restored', async () =>
-      assert.equal(valueText(await cluster.get('/lost/c')), '/lost/c'),
+      assert.equal(valueText(await cluster.get('/lost/z')), '/lost/z'),
     );
   });
 
