@@ -3,8 +3,8 @@ import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, openSync } from 'node:fs';
 import { lstat, mkdir, mkdtemp, readdir, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises';
-import { homedir, tmpdir } from 'node:os';
-import { join, relative } from 'node:path';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import {
   commandLinePath,
   type Environment,
@@ -49,11 +49,7 @@ describe('the files of the command line @anyEtcd', function () {
     await mkdir(path('member/snap'), { recursive: true });
     await symlink(path('member/snap'), path('deep'));
     await Promise.all(['member/snap/db', 'keys.yaml'].map(name => writeFile(path(name), 'kept')));
-    const entry = {
-      name: 'lab',
-      endpoints: etcd.endpoints,
-      encryptionConfigurationFile: `~/${relative(homedir(), path('keys.yaml'))}`,
-    };
+    const entry = { name: 'lab', endpoints: etcd.endpoints, encryptionConfigurationFile: '~/keys.yaml' };
     await writeFile(path('settings.json'), JSON.stringify({ 'etcdscope.connections': [entry] }));
     const before = await readFile(path('a.db'));
     for (const [refusal, ...args] of [
