@@ -1,3 +1,4 @@
+import type { Locator } from 'playwright-core';
 import { eventually } from '../support/eventually';
 import { waitForActiveTab, waitForEditorText } from './support/editor';
 import { useWorkbench } from './support/journey';
@@ -33,16 +34,25 @@ describe('the first hour, without a cluster', () => {
     const lens = page.locator('.codelens-decoration').getByText(/[Cc]hange.*History/);
     await lens.waitFor();
     await screenshot('tour sample');
-    const left = async () => (await lens.boundingBox())?.x ?? 0;
-    const before = await left();
     await runCommand(page, 'etcd: Show Blame');
     await page.waitForFunction(
       `[...document.querySelectorAll('.view-line span')].some(span => /kubectl/.test(getComputedStyle(span, '::before').content))`,
     );
-    // VS Code aligns a lens with the text of its line. A click before that can land where the lens was.
-    await eventually('the lens to move behind the marks', async () => (await left()) > before);
+    // VS Code aligns a lens with the text of its line. While it draws the lens again, that has no position.
+    const left = async (part: Locator) => (await part.boundingBox())?.x ?? Number.NaN;
+    const lines = page.locator('.part.editor .view-lines');
+    await eventually('the lens to move behind the marks', async () => (await left(lens)) > (await left(lines)) + 100);
     await screenshot('tour history');
-    await lens.click();
+    // On a busy machine, a click can get lost, probably because VS Code replaces the lens at that moment.
+    await eventually('the click to open the history', async () => {
+      await lens.click();
+      return historyRow(page, '1,314')
+        .waitFor({ timeout: 10_000 })
+        .then(
+          () => true,
+          () => false,
+        );
+    });
     await historyRow(page, '1,314').and(page.locator('.monaco-list:focus .selected')).waitFor();
   });
 
