@@ -15,11 +15,13 @@ export {
 } from './operations/freeSpaceCapability';
 export { freeSpaceActions } from './operations/freeSpaceView';
 export {
+  addMemberCapability,
   type ChangeFacts,
   collectChangeFacts,
   memberChangeTexts,
   promoteMemberCapability,
   removeMemberCapability,
+  updateMemberCapability,
 } from './operations/memberCapabilities';
 export { memberActions } from './operations/memberChangeView';
 export { changeLabel } from './operations/memberTexts';

@@ -19,6 +19,8 @@ export interface OperationTexts<P extends Plan> {
    * @param state Undefined for a tab that was restored from an earlier window.
    */
   readonly view: (state: OperationState<P> | undefined, words: ViewWords) => ReportView;
+  /** Returns what a terminal prints when the plan begins to wait for a new member. */
+  readonly startCommands?: (plan: P) => readonly string[];
   /** The question before the plan is carried out. Its steps are listed below it, then the warning. */
   readonly question: (
     plan: P,
@@ -63,7 +65,7 @@ export async function changeOfPlan<P extends Plan>(
     consequences: [{ title: l10n.t('Summary'), findings: [summary] }, ...view.sections],
     mustType: textToType(configuration),
     typingPrompt: typingPrompt(configuration, {}),
-    apply: async ({ signal, progress, onStep }) => {
+    apply: async ({ signal, progress, warn, onStep }) => {
       if (Date.now() - takenAt > maxPlanAge) {
         return { level: 'bad', sentence: l10n.t('Nothing was changed: the plan is older than 10 minutes.') };
       }
@@ -72,6 +74,9 @@ export async function changeOfPlan<P extends Plan>(
         onEvent: event => {
           progress?.((event.index + Number(event.state === 'ended')) / plan.steps.length);
           onStep?.(event);
+          if (event.state !== 'ended' && plan.steps[event.index]?.kind === 'awaitMember') {
+            texts.startCommands?.(plan).forEach(command => warn?.(command));
+          }
         },
       });
       const reason = report.reason && errorSentence(report.reason, { all: [{ configuration }] });

@@ -1,17 +1,24 @@
 import * as l10n from '@vscode/l10n';
+import type { Shape } from '../../../core/base/shape';
 import type { EtcdStore } from '../../../core/etcd';
 import { type ClusterFacts, factOf, type HealthFacts } from '../../../core/health/healthFacts';
 import { membersWithoutNode } from '../../../core/health/kubernetes/memberNodes';
 import { collectMembers } from '../../../core/health/members/collectMembers';
+import type { MemberChange } from '../../../core/operations/memberStart';
 import { type MemberPlan, planMemberChange } from '../../../core/operations/planMembers';
-import { argument, field, inputOf, required } from '../../capability';
+import { textOfSection } from '../../../report/writers/reportText';
+import { argument, field, type InputShape, inputOf, required } from '../../capability';
 import { memberNamed } from '../../health/members/memberFacts';
 import { changeOfPlan, type OperationTexts, planCapability } from './changeOfPlan';
-import { memberChangeView } from './memberChangeView';
+import { memberChangeView, startSection } from './memberChangeView';
 import { changeLabel, changeQuestion } from './memberTexts';
 
 export const memberChangeTexts: OperationTexts<MemberPlan> = {
   view: memberChangeView,
+  startCommands: ({ start, runsOnNodes }) => {
+    const section = start && startSection(start, runsOnNodes);
+    return section ? textOfSection(section) : [];
+  },
   question: (plan, name) => ({
     message: changeQuestion(plan, name),
     warning: l10n.t('Each step begins only if the cluster keeps its quorum.'),
@@ -28,29 +35,58 @@ export async function collectChangeFacts(store: EtcdStore, signal: AbortSignal |
   return { ...facts, ...(value && { membersWithoutNode: value }) };
 }
 
-/**
- * There is no capability that adds or replaces a member. Those operations must show a start command between two steps, which `apply` cannot
- * do.
- */
-function memberCapability(kind: 'remove' | 'promote', description: string) {
+/** @param changeOf Returns the change for an input, from the members that the cluster has. */
+function memberCapability<Input>(
+  kind: MemberChange['kind'],
+  description: string,
+  input: InputShape<Input>,
+  changeOf: (given: Input, idOf: (member: string) => bigint) => MemberChange,
+) {
   return planCapability({
     title: changeLabel({ kind }),
     description,
-    input: inputOf({ member: argument(required(field.text(l10n.t('The name, ID or endpoint of the member.')))) }),
-    run: async (source, { member }, { signal }) => {
+    input,
+    run: async (source, given, { signal }) => {
       const facts = await collectChangeFacts(source.store, signal);
-      const change = { kind, member: memberNamed(facts.members, member).id };
-      const plan = planMemberChange(facts, change);
+      const plan = planMemberChange(
+        facts,
+        changeOf(given, member => memberNamed(facts.members, member).id),
+      );
       return changeOfPlan(source, { plan, takenAt: facts.takenAt }, memberChangeTexts);
     },
   });
 }
 
+const member = argument(required(field.text(l10n.t('The name, ID or endpoint of the member.'))));
+const isPeerUrls: Shape<string> = (value): value is string =>
+  typeof value === 'string' &&
+  value.split(',').every(url => /^https?:\/\/[\w.:[\]-]+:\d{1,5}$/.test(url) && URL.canParse(url));
+const peerUrls = required(
+  field.text(l10n.t('Its peer URLs with their ports, such as https://10.0.0.4:2380, with commas.'), isPeerUrls),
+);
+const isName: Shape<string> = (value): value is string => typeof value === 'string' && /^[\w.-]{1,253}$/.test(value);
+
+export const addMemberCapability = memberCapability(
+  'add',
+  l10n.t('Adds a member as a learner, waits until it is started and has the data, and promotes it.'),
+  inputOf({ name: argument(required(field.text(l10n.t('The name of the new member.'), isName))), peerUrls }),
+  given => ({ kind: 'add', name: given.name, peerUrls: given.peerUrls.split(','), isLearner: true }),
+);
+export const updateMemberCapability = memberCapability(
+  'updatePeerUrls',
+  l10n.t('Changes the peer URLs of a member in the member list.'),
+  inputOf({ member, peerUrls }),
+  (given, idOf) => ({ kind: 'updatePeerUrls', member: idOf(given.member), peerUrls: given.peerUrls.split(',') }),
+);
 export const removeMemberCapability = memberCapability(
   'remove',
   l10n.t('Removes a member from the cluster, if the others keep a quorum.'),
+  inputOf({ member }),
+  (given, idOf) => ({ kind: 'remove', member: idOf(given.member) }),
 );
 export const promoteMemberCapability = memberCapability(
   'promote',
   l10n.t('Gives a learner a vote as soon as it has the data.'),
+  inputOf({ member }),
+  (given, idOf) => ({ kind: 'promote', member: idOf(given.member) }),
 );

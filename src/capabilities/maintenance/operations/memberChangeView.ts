@@ -185,7 +185,7 @@ function lookOf({ id, isAbsent, isLearner }: PlanMember): ReportSeats['seats'][n
   return isAbsent ? (id === 0n ? 'starting' : 'absent') : isLearner ? 'learner' : 'voter';
 }
 
-function startSection(start: MemberStart, runsOnNodes: boolean): ReportSection {
+export function startSection(start: MemberStart, runsOnNodes: boolean): ReportSection {
   return {
     title: l10n.t('Start the New Member'),
     text: [
