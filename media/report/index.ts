@@ -27,6 +27,7 @@ import {
   section,
   verdictCard,
 } from '../ui/reportParts';
+import { drawLanes } from './lanes';
 import { drawList, type LongList, listLayout } from './longList';
 import { DrawnParts, drawFinder, drawLines, drawTasks, drawTiles, keepChildren } from './overviewParts';
 import { drawShares } from './shares';
@@ -124,6 +125,7 @@ function drawSection(view: ReportSection): HTMLElement {
     ...(view.lines ? [drawLines(view.lines, act)] : []),
     ...(items ? [drawItems(items)] : []),
     ...(timeline ? [drawTimeline(timeline, (from, to) => host.post('select', { from, to }))] : []),
+    ...(view.lanes ? [drawLanes(view.lanes)] : []),
     ...(treemap ? [new Treemap(treemap, id => host.post('act', { id })).element] : []),
     ...(table ? [drawTable(table, title)] : []),
     ...(list ? [drawLongList(list, title)] : []),
@@ -249,7 +251,7 @@ function drawFinding(finding: ReportFinding): HTMLElement {
     level,
     title,
     content: [
-      ...(items.length === 0 ? [] : [drawItems(items)]),
+      ...(items.length === 0 ? [] : [drawItems(items, finding.itemActions)]),
       ...paragraphs.map(({ label, text }) =>
         paragraph(label === undefined ? text : [{ strong: `${label}:` }, ' ', ...text]),
       ),
@@ -274,8 +276,14 @@ function drawBriefFinding(finding: ReportFinding): HTMLElement {
   return remembered(element('details', { class: `brief ${finding.level}` }, summary, words ?? ''), name);
 }
 
-function drawItems(items: readonly Prose[]): HTMLElement {
-  return element('ul', { class: 'items' }, ...items.map(item => element('li', {}, ...proseNodes(item))));
+function drawItems(items: readonly Prose[], actions: ReportFinding['itemActions'] = []): HTMLElement {
+  const drawItem = (item: Prose, index: number) => {
+    const action = actions[index];
+    const link = action && element('button', { class: 'item-link', text: action.label });
+    link?.addEventListener('click', () => act(action?.id ?? ''));
+    return element('li', {}, ...(link ? [link, ...proseNodes(item.slice(1))] : proseNodes(item)));
+  };
+  return element('ul', { class: 'items' }, ...items.map(drawItem));
 }
 
 /** Returns a table that scrolls if it is too wide. The keyboard has to reach it for that. */

@@ -20,6 +20,8 @@ export interface ReportFinding {
   readonly title: string;
   /** What the finding is about: members, keys, versions. */
   readonly items: readonly Prose[];
+  /** For each item, a link that replaces its first part in a tab. */
+  readonly itemActions?: readonly (ReportAction | undefined)[];
   readonly paragraphs: readonly { readonly label?: string; readonly text: Prose }[];
   /** Shell commands, each with its own Copy button. */
   readonly commands: readonly string[];
@@ -75,6 +77,41 @@ export interface ReportTimeline {
   /** What is written at the bars of some periods, by their index. */
   readonly marks?: readonly { readonly period: number; readonly label: string }[];
 }
+
+export type LaneState =
+  | 'start'
+  | 'leader'
+  | 'follower'
+  /** Its log does not say in which role. */
+  | 'running'
+  | 'leaderless'
+  | 'slow'
+  | 'stop'
+  | 'failure'
+  | 'down'
+  | 'unknown';
+
+/** What each member did over time, in periods of equal length. */
+export interface ReportLanes {
+  readonly lanes: readonly { readonly name: string; readonly cells: readonly LaneState[] }[];
+  /** The start of each period, then the end of the last one. */
+  readonly times: readonly string[];
+  readonly legend: readonly (readonly [state: LaneState, label: string])[];
+}
+
+/** They differ in shape, so that a lane can be read without colors. */
+export const laneSymbols: Readonly<Record<LaneState, string>> = {
+  start: '>',
+  leader: '#',
+  follower: '=',
+  running: '-',
+  leaderless: '?',
+  slow: '~',
+  stop: '|',
+  failure: 'X',
+  down: '.',
+  unknown: ' ',
+};
 
 /** Parts of a whole as a bar, such as a database in its quota. The rest of the bar stays empty. */
 export interface ReportBar {
@@ -217,6 +254,7 @@ export interface ReportSection {
   readonly items?: readonly Prose[];
   readonly treemap?: ReportTreemap;
   readonly timeline?: ReportTimeline;
+  readonly lanes?: ReportLanes;
   readonly table?: ReportTable;
   readonly list?: ReportList;
   readonly commands?: readonly string[];

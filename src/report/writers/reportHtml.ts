@@ -1,7 +1,7 @@
 import { levelSymbols } from '../levels';
 import type { Prose, ReportFinding, ReportSection, ReportTable, ReportView } from '../reportView';
 import { visible } from './markdownText';
-import { stepSymbols, treemapTable } from './reportMarkdown';
+import { lanesText, stepSymbols, treemapTable } from './reportMarkdown';
 
 /** For paper too: dark text on white, and no finding or row that continues on the next page. */
 const style = `
@@ -67,7 +67,7 @@ function sectionHtml(section: ReportSection): readonly string[] {
     ...listHtml(items),
     ...(section.treemap ? tableHtml(treemapTable(section.treemap)) : []),
     ...(table ? tableHtml(table) : []),
-    ...commandsHtml(commands),
+    ...commandsHtml([...lanesText(section.lanes), ...commands]),
   ];
 }
 

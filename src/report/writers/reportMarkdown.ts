@@ -1,15 +1,17 @@
 import { levelSymbols } from '../levels';
 import { textLanguage } from '../messageText';
 import { quantityText } from '../quantityText';
-import type {
-  Prose,
-  ReportArea,
-  ReportFinding,
-  ReportSection,
-  ReportStep,
-  ReportTable,
-  ReportTreemap,
-  ReportView,
+import {
+  laneSymbols,
+  type Prose,
+  type ReportArea,
+  type ReportFinding,
+  type ReportLanes,
+  type ReportSection,
+  type ReportStep,
+  type ReportTable,
+  type ReportTreemap,
+  type ReportView,
 } from '../reportView';
 import { markdownCode, markdownCodeBlock, markdownTable, markdownText } from './markdownText';
 
@@ -40,9 +42,29 @@ function sectionMarkdown(section: ReportSection): string[] {
     ...itemsMarkdown(items),
     ...(treemap ? [tableMarkdown(treemapTable(treemap))] : []),
     ...(table ? [tableMarkdown(table)] : []),
-    ...commandsMarkdown(commands),
+    ...commandsMarkdown([...lanesText(section.lanes), ...commands]),
   ];
 }
+
+/** Returns lanes as one text for a fixed-width font; none without lanes. */
+export function lanesText(view: ReportLanes | undefined): readonly string[] {
+  if (!view) {
+    return [];
+  }
+  const { lanes, times, legend } = view;
+  const width = Math.min(maxLaneName, Math.max(...lanes.map(({ name }) => name.length)));
+  const row = (name: string, text: string) => `${name.slice(-width).padEnd(width)}  ${text}`.trimEnd();
+  const [first = '', last = ''] = [times[0], times.at(-1)];
+  const lines = [
+    ...lanes.map(({ name, cells }) => row(name, cells.map(state => laneSymbols[state]).join(''))),
+    row('', `${first} ${last.padStart(times.length - first.length - 2)}`),
+    legend.flatMap(([state, label]) => (state === 'unknown' ? [] : `${laneSymbols[state]} ${label}`)).join('  '),
+  ];
+  return [lines.join('\n')];
+}
+
+/** Characters. With them, a lane fits into 80 columns. */
+const maxLaneName = 16;
 
 /** The largest areas of a map, with those in them. */
 const maxAreas = 40;

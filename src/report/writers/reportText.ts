@@ -1,7 +1,7 @@
 import { levelSymbols } from '../levels';
 import type { Prose, ReportFinding, ReportSection, ReportStep, ReportTable, ReportView } from '../reportView';
 import type { Level } from '../verdict';
-import { stepSymbols, treemapTable } from './reportMarkdown';
+import { lanesText, stepSymbols, treemapTable } from './reportMarkdown';
 
 export interface TextOptions {
   /** The width in characters; by default, unlimited. Sentences are wrapped, but keys and commands are not, so that they can be copied. */
@@ -34,6 +34,13 @@ export function textOfReport(
     page.section(section);
   }
   return `${page.lines.join('\n')}\n`;
+}
+
+/** Returns the lines of one section, as in {@link textOfReport}. */
+export function textOfSection(section: ReportSection): readonly string[] {
+  const page = new Page({});
+  page.section(section);
+  return page.lines;
 }
 
 interface Paragraph {
@@ -102,7 +109,7 @@ class Page {
         this.table(table);
       }
     }
-    this.commands(commands, '  ');
+    this.commands([...lanesText(section.lanes), ...commands], '  ');
   }
 
   private step({ state, title, detail }: ReportStep, index: number): void {
