@@ -1,4 +1,5 @@
 /** Recognizes files by their first bytes, whatever their names: backups are packed, and wrong files are chosen, in many ways. */
+import { joinBytes } from '../../base/bytes';
 
 /** `increments` is an incremental backup of etcd-backup-restore, `log` a file of a write-ahead log. */
 export type FileFormat =
@@ -63,4 +64,24 @@ export function formatOf(bytes: Uint8Array): FileFormat | undefined {
     return 'zlib';
   }
   return start.length > 0 && /^\0+$/.test(start) ? 'zeros' : patterns.find(([, pattern]) => pattern.test(start))?.[0];
+}
+
+/** Returns the first bytes of a stream, enough for {@link formatOf}, and the stream from its beginning. */
+export async function withStart(
+  chunks: AsyncIterable<Uint8Array>,
+): Promise<{ readonly start: Uint8Array; readonly content: AsyncIterable<Uint8Array> }> {
+  const rest = chunks[Symbol.asyncIterator]();
+  const start: Uint8Array[] = [];
+  for (let length = 0; length < formatBytes; length += start.at(-1)?.length ?? 0) {
+    const next = await rest.next();
+    if (next.done) {
+      break;
+    }
+    start.push(next.value);
+  }
+  async function* content() {
+    yield* start;
+    yield* { [Symbol.asyncIterator]: () => rest };
+  }
+  return { start: joinBytes(start), content: content() };
 }

@@ -3,11 +3,10 @@ import { dirname, join } from 'node:path';
 import { pipeline } from 'node:stream';
 import { createUnzip } from 'node:zlib';
 import { type Entry, fromFdPromise, type ZipFile } from 'yauzl';
-import { joinBytes } from '../../base/bytes';
-import { createPrivateFile, openRegularFile } from '../../base/regularFile';
+import { createPrivateFile, openRegularFile, statRegularFile } from '../../base/regularFile';
 import { maxSegmentBytes } from '../wal/logFiles';
 import type { ArchiveEntry, ArchiveProgress } from './archiveEntry';
-import { type FileFormat, formatBytes, formatOf } from './fileFormat';
+import { type FileFormat, formatOf, withStart } from './fileFormat';
 import { tarEntries } from './tarEntries';
 import { limited, notUnpacked, readFormat, requireSpace, unpackError } from './unpacking';
 
@@ -33,13 +32,11 @@ export interface LogArchive {
  * @throws EtcdscopeError `file.unreadable`, `snapshot.notUnpacked`.
  */
 export async function* unpackLogFiles({ path, folder }: LogArchive): AsyncGenerator<number, undefined> {
-  const { format } = await readFormat(path);
-  const { handle, size } = await openRegularFile(path);
+  const { size } = await statRegularFile(path);
   const names = new ArchiveNames();
   const progress = { read: 0 };
   try {
-    const entries = format === 'zip' ? zipEntries(handle.fd, progress) : packedTar(handle, format, progress);
-    for await (const entry of entries) {
+    for await (const entry of archiveEntries(path, progress)) {
       const { name, content } = await chosenFrom(entry, names);
       if (name !== undefined) {
         await requireSpace(folder, entry.size);
@@ -49,6 +46,21 @@ export async function* unpackLogFiles({ path, folder }: LogArchive): AsyncGenera
     }
   } catch (error) {
     throw unpackError(error, path);
+  }
+}
+
+/**
+ * Yields the entries of a zip file, or of a tar archive that can be compressed.
+ * @throws what `unpackError` translates.
+ */
+export async function* archiveEntries(
+  path: string,
+  progress: ArchiveProgress = { read: 0 },
+): AsyncGenerator<ArchiveEntry, void> {
+  const { format } = await readFormat(path);
+  const { handle } = await openRegularFile(path);
+  try {
+    yield* format === 'zip' ? zipEntries(handle.fd, progress) : packedTar(handle, format, progress);
   } finally {
     await handle.close();
   }
@@ -81,22 +93,8 @@ async function chosenFrom(
   if (name !== undefined || !entry.isFile || names.isIgnored(entry)) {
     return { name, content: entry.content };
   }
-  const rest = entry.content[Symbol.asyncIterator]();
-  const start: Uint8Array[] = [];
-  for (let length = 0; length < formatBytes; length += start.at(-1)?.length ?? 0) {
-    const next = await rest.next();
-    if (next.done) {
-      break;
-    }
-    start.push(next.value);
-  }
-  return {
-    name: formatOf(joinBytes(start)) === 'database' ? names.nextSnapshot() : undefined,
-    content: (async function* () {
-      yield* start;
-      yield* { [Symbol.asyncIterator]: () => rest };
-    })(),
-  };
+  const { start, content } = await withStart(entry.content);
+  return { name: formatOf(start) === 'database' ? names.nextSnapshot() : undefined, content };
 }
 
 async function write({ content, modifiedAt }: ArchiveEntry, path: string): Promise<void> {

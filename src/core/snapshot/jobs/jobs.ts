@@ -15,6 +15,7 @@ import { countPastValues, type PastValuesFilter, type StoredValues } from '../su
 import { countLiveKeys, type LiveKeys } from '../survey/liveKeys';
 import { findRemnants, type Remnants } from '../survey/remnants';
 import { type FileSurvey, surveyFile } from '../survey/surveyFile';
+import { type LogState, readLogState } from '../wal/logState';
 import { type LogFiles, type ReplayedLog, replayLog } from '../wal/replayLog';
 import { checkDigest, type DigestCheck, databaseSize } from './digest';
 
@@ -30,6 +31,7 @@ export interface JobResults {
   readonly pastValues: StoredValues;
   readonly remnants: Remnants;
   readonly log: ReplayedLog;
+  readonly logState: LogState;
   readonly increments: ReplayedIncrements;
   readonly unpackedLog: undefined;
 }
@@ -51,6 +53,7 @@ export interface JobInputs {
   readonly pastValues: JobFile & { readonly filter: PastValuesFilter };
   readonly remnants: JobFile;
   readonly log: LogFiles;
+  readonly logState: { readonly segments: readonly JobFile[] };
   readonly increments: IncrementFiles;
   readonly unpackedLog: LogArchive;
 }
@@ -71,6 +74,7 @@ const jobs: Jobs = {
   pastValues: ({ file, fileSize, filter }) => countPastValues(file, databaseSize(fileSize), filter),
   remnants: ({ file, fileSize }) => findRemnants(file, databaseSize(fileSize)),
   log: replayLog,
+  logState: ({ segments }) => readLogState(segments),
   increments: replayIncrements,
   unpackedLog: unpackLogFiles,
 };

@@ -32,7 +32,16 @@ const longestTurn = 8;
  * @throws EtcdscopeError any error of the job, and `cancelled`.
  */
 export async function runJob<
-  Name extends 'index' | 'recoveredIndex' | 'survey' | 'liveKeys' | 'digest' | 'pastValues' | 'remnants' | 'log',
+  Name extends
+    | 'index'
+    | 'recoveredIndex'
+    | 'survey'
+    | 'liveKeys'
+    | 'digest'
+    | 'pastValues'
+    | 'remnants'
+    | 'log'
+    | 'logState',
 >(name: Name, input: JobInputs[Name] & Pick<JobFile, 'fileSize'>, options: JobOptions): Promise<JobResults[Name]> {
   throwIfAborted(options.signal);
   return input.fileSize < worthAThread
