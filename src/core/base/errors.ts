@@ -93,6 +93,7 @@ export type ErrorCode =
   | 'input.badTime'
   | 'input.badCondition'
   | 'input.noEarlierState'
+  | 'input.noMaterial'
   | 'input.severalRegistries'
   | 'input.wrongSource'
   | 'cancelled';

@@ -28,6 +28,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   'src/core/health': judges,
   'src/core/inspection': [...judges, 'src/core/encryption', 'src/core/health'],
   'src/core/operations': [...judges, 'src/core/encryption', 'src/core/health'],
+  'src/core/diagnosis': [...judges, 'src/core/health', 'src/core/operations'],
   // Only index.ts, the public API, is here.
   'src/core': ['src/core'],
   'src/report': ['src/core'],
@@ -121,6 +122,7 @@ const loadedOnFirstUse = {
     'src/core/kubernetes/validation/cel',
   ],
   'kinds of source': [
+    'src/sources/material',
     'src/sources/openFileSource',
     'src/sources/tunnels',
     'src/vscode/shared/connections/snapshot/openFileConnection',

@@ -22,7 +22,8 @@ const formats: readonly RegExp[] = [
   /\b(?:mysql|mariadb)[\w-]{0,10} (?:[^\n]{0,200}? )?-p["']?([^\s"']{3,300})/g,
   /\b(?:(?:redis|valkey)-cli (?:[^\n]{0,200}? )?-a|sshpass -p|sqlcmd (?:[^\n]{0,200}? )?-P) ?["']?([^\s"']{3,300})/g,
   /\b(?:mongo[a-z]{0,8}|login) (?:[^\n]{0,200}? )?-p ["']?([^\s"']{3,300})/g,
-  /(?<!\S)(?:-[A-Za-z]{0,5}u|--(?:proxy-)?user)[ =]["']?[A-Za-z][\w.@-]{0,80}:([^\s"']{4,300})/g,
+  /(?<!\S)(?:-[A-Za-z]{0,5}u|--(?:proxy-|discovery-)?user)[ =]["']?[A-Za-z][\w.@-]{0,80}:([^\s"']{4,300})/g,
+  /\bETCDCTL_USER=["']?[\w.@-]{1,80}:([^\s"']{1,300})/g,
   // The address of a proxy, without a scheme.
   /(?<![\w:/.-])[\w.-]{1,80}:([^\s"':/@]{4,300})@[\w.-]{1,253}:\d{2,5}\b/g,
   /:([^\s"':]{3,300})["']? ?\| ?chpasswd/g,

@@ -1,0 +1,196 @@
+/** What follows from all members together: who reaches whom, who is down, and whether there is a quorum. */
+import { type Evidence, isAfter, latestOf, minute, second } from './evidence';
+import { endOf, faultsOf, isLeaderless, lastAbout, lastOf, type Run, type Signal, signalsOf } from './logs/run';
+import { findMembers, initialClusterOf, type Member } from './members';
+import type { ReadFile } from './readMaterial';
+
+/** A member that fails to reach a different one at the end of its log. */
+export interface Failure {
+  readonly from: Member;
+  readonly to: Member;
+  readonly signal: Signal;
+}
+
+/** `starting`: its log ends before it has a leader or misses one. */
+export type MemberState = 'serving' | 'leaderless' | 'starting' | 'down' | 'unknown';
+
+export interface Cluster {
+  readonly members: readonly Member[];
+  readonly files: readonly ReadFile[];
+  /** The time at which certificates are judged, and that of the last line of any log, in milliseconds since 1970. */
+  readonly now: number;
+  readonly end: number;
+  readonly failures: readonly Failure[];
+  /** The errors that clients report at the end of their logs. */
+  readonly clientErrors: readonly Signal[];
+  /** Undefined if no member list is known. */
+  readonly voters: readonly Member[] | undefined;
+  readonly states: ReadonlyMap<Member, MemberState>;
+  readonly quorum: 'kept' | 'lost' | 'unknown';
+}
+
+/** The prober repeats a failure every 5 s, and can report one for that long after it is over (rafthttp/probing_status.go). */
+const proberInterval = 6 * second;
+
+/** Returns the run that says how a member is doing: not the last one, if the log ends in the middle of one more failing start. */
+export function currentRun({ runs }: Member): Run | undefined {
+  const [last, before] = [runs.at(-1), runs.at(-2)];
+  const isUndecided = last && !endOf(last) && !lastOf(last, 'ready', 'elected', 'noLeader');
+  return isUndecided &&
+    before &&
+    faultsOf(before).length > 0 &&
+    last.to - last.from <= before.to - before.from + proberInterval
+    ? before
+    : last;
+}
+
+/** Returns true if a line is among the last of its run. */
+export function isRecent(run: Run, { time }: Evidence, span = minute): boolean {
+  return time === 0 || run.to - time <= span;
+}
+
+export function memberWithId({ members }: Pick<Cluster, 'members'>, id: string): Member | undefined {
+  return members.find(({ ids }) => ids.has(id));
+}
+
+export function clusterOf(files: readonly ReadFile[], now: number): Cluster {
+  const members = findMembers(files);
+  const failures = members.flatMap(member => failuresOf(member, members));
+  const states = new Map(members.map(member => [member, stateOf(member, failures)]));
+  const voters = votersOf(members) ?? stalledVoters(failures);
+  const inState = (state: MemberState) => members.filter(member => states.get(member) === state);
+  const down = voters?.filter(member => states.get(member) === 'down') ?? [];
+  const isOutvoted = voters !== undefined && down.length >= voters.length / 2;
+  const isUnled = inState('leaderless').length >= (voters?.length ?? 3) / 2;
+  const clientErrors = files.flatMap(({ clients }) =>
+    clients ? signalsOf(clients, 'clientFailed').filter(({ last }) => isRecent(clients, last)) : [],
+  );
+  return {
+    members,
+    files,
+    now,
+    end: Math.max(0, ...members.map(({ runs }) => runs.at(-1)?.to ?? 0)),
+    failures,
+    clientErrors,
+    voters,
+    states,
+    quorum: isOutvoted ? 'lost' : inState('serving').length > 0 ? 'kept' : isUnled ? 'lost' : 'unknown',
+  };
+}
+
+function failuresOf(from: Member, members: readonly Member[]): readonly Failure[] {
+  const run = currentRun(from);
+  if (!run || endOf(run)) {
+    return [];
+  }
+  return signalsOf(run, 'peerFailed').flatMap(signal => {
+    const { peer, last, reason } = signal;
+    const to = members.find(member => member !== from && member.ids.has(peer));
+    const connected = lastAbout(run, peer, 'connected');
+    const isBroken = reason === 'closed' || reason === 'cut' || reason === 'silent';
+    const isOver =
+      !isAfter(last, connected) ||
+      (connected !== undefined &&
+        !isBroken &&
+        last.time - connected.time < proberInterval &&
+        !isAfter(lastBreak(run, peer), connected)) ||
+      !isRecent(run, last, isBroken ? 3 * proberInterval : minute) ||
+      (lastAbout(run, peer, 'removed') !== undefined && !run.peerUrls.has(peer));
+    return to && !isOver && !hasReturned(to, last) ? [{ from, to, signal }] : [];
+  });
+}
+
+function lastBreak(run: Run, peer: string): Evidence | undefined {
+  const breaks = signalsOf(run, 'peerFailed').filter(
+    each => each.peer === peer && ['closed', 'cut', 'silent', 'unknownThere'].includes(each.reason ?? ''),
+  );
+  return latestOf(breaks.map(({ last }) => last));
+}
+
+/** Returns true if a member has started and joined after a line of a different log, which was copied earlier. */
+function hasReturned(member: Member, { time }: Evidence): boolean {
+  const run = currentRun(member);
+  return time > 0 && run !== undefined && run.from > time && lastOf(run, 'ready') !== undefined;
+}
+
+/** Returns true if a peer has opened a stream to a member long before that one failed to reach it, and still holds it. */
+export function isCalledBy({ from, signal: { peer, last } }: Failure): boolean {
+  const run = currentRun(from);
+  const called = run && lastAbout(run, peer, 'called');
+  const isSinceBreak =
+    run !== undefined && isAfter(called, latestOf([lastAbout(run, peer, 'hungUp'), lastBreak(run, peer)]));
+  return called !== undefined && isSinceBreak && last.time - called.time > proberInterval;
+}
+
+function stateOf(member: Member, failures: readonly Failure[]): MemberState {
+  const run = currentRun(member);
+  const ports = member.files.flatMap(({ port }) => port ?? []);
+  const gone = failures.filter(
+    each =>
+      each.to === member &&
+      ['refused', 'cut', 'closed', 'noRoute'].includes(each.signal.reason ?? '') &&
+      !isCalledBy(each),
+  );
+  // A member that logs after a failure is not down, whatever that says.
+  const isGone = gone.some(({ signal }) =>
+    signal.reason === 'closed' ? !run && signal.count < 5 : !run || signal.last.time > run.to + second,
+  );
+  if (endOf(run) || isGone || (ports.length > 0 && ports.every(({ state }) => state === 'refused'))) {
+    return 'down';
+  }
+  if (!run) {
+    return 'unknown';
+  }
+  return isLeaderless(run)
+    ? 'leaderless'
+    : lastOf(run, 'ready', 'elected') || (!run.hasStart && hasLeaderSigns(run))
+      ? 'serving'
+      : 'starting';
+}
+
+/** Without a leader, a member campaigns every few seconds. */
+function hasLeaderSigns(run: Run): boolean {
+  return (
+    run.to - run.from > 10 * second ||
+    lastOf(run, 'slowRequest', 'lateHeartbeat', 'compacted', 'applyFailed') !== undefined
+  );
+}
+
+/** In an excerpt, a member whose reads wait while it fails to reach two others is one of three. */
+function stalledVoters(failures: readonly Failure[]): readonly Member[] | undefined {
+  const stalled = failures.filter(({ from, signal }) =>
+    isAfter(lastOf(currentRun(from), 'readRetry', 'readTimeout', 'noLeader'), signal.first),
+  );
+  const all = [...new Set(stalled.flatMap(({ from, to }) => [from, to]))];
+  return all.length === 3 ? all : undefined;
+}
+
+function votersOf(members: readonly Member[]): readonly Member[] | undefined {
+  const withIds = (ids: readonly string[]) => [...new Set(ids.flatMap(id => memberWithId({ members }, id) ?? []))];
+  // A member that does not start has an old list, or none.
+  const runs = members
+    .flatMap(({ runs: own }) => own.slice(-2))
+    .sort((a, b) => Number(!endOf(a)) - Number(!endOf(b)) || a.to - b.to);
+  const configured = runs.findLast(({ voters }) => voters?.length)?.voters;
+  const asking = runs.findLast(run => lastOf(run, 'voteRequest'));
+  const asked = asking && [asking.id ?? '', ...signalsOf(asking, 'voteRequest').map(({ peer }) => peer)];
+  const printed = members.filter(({ listed }) => listed && !listed.isLearner);
+  const stored = members
+    .flatMap(({ files }) => files)
+    .flatMap(({ directory }) => (typeof directory?.database === 'object' ? [directory.database] : []));
+  const newest = stored.sort((a, b) => Number((a.consistentIndex ?? 0n) - (b.consistentIndex ?? 0n))).at(-1);
+  const kept = newest?.members.filter(({ isLearner }) => !isLearner).map(({ id }) => id.toString(16));
+  return [withIds(configured ?? []), printed, withIds(asked ?? []), withIds(kept ?? [])].find(list => list.length > 0);
+}
+
+/** Returns `true` if a member is the only voting one, `false` if there are others, and undefined if the material does not say. */
+export function isAlone({ voters, members }: Cluster, member: Member): boolean | undefined {
+  if (voters) {
+    return voters.every(each => each === member);
+  }
+  const hasHeardPeer = faultsOf(currentRun(member)).some(({ last }) =>
+    /tocommit\(|already been bootstrapped/.test(last.text),
+  );
+  // The first node of kubeadm lists only itself, however many have joined.
+  return members.length > 1 || initialClusterOf(member).length > 1 || hasHeardPeer ? false : undefined;
+}

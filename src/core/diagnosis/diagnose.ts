@@ -1,0 +1,131 @@
+/** Finds out why an etcd does not work, from its logs and files. A new cause is one entry in `causeRules`, or in `logs/reasons.ts`. */
+
+import { credentialsIn } from '../kubernetes/secrets/credentials';
+import { type Cluster, clusterOf } from './cluster';
+import type { Evidence } from './evidence';
+import type { Finding, RemarkId, Rule, SymptomId } from './finding';
+import { signalsOf } from './logs/run';
+import { type MaterialFile, readMaterial, type UnreadFile } from './readMaterial';
+import { alarms, clockSkew, expensiveReads, slowMember } from './rules/loadRules';
+import {
+  addedMemberNotStarted,
+  clusterIdMismatch,
+  forcedNewCluster,
+  learnerNotPromoted,
+  listedAddressDiffers,
+  quorumLost,
+  removedPeer,
+  restoredAlone,
+  restoredWrongIdentity,
+} from './rules/membershipRules';
+import { certificates, schemeMismatch, unreachablePeers } from './rules/networkRules';
+import { remarks, symptoms } from './rules/otherFindings';
+import { damagedDirectory, faultInFiles, ownFault, stoppedFromOutside } from './rules/startRules';
+
+export interface Diagnosis {
+  readonly cluster: Cluster;
+  /** Only first causes, the gravest first. */
+  readonly causes: readonly Finding[];
+  readonly symptoms: readonly Finding<SymptomId>[];
+  readonly remarks: readonly Finding<RemarkId>[];
+  /** The number of lines about lost connections, elections and waiting reads since the first evidence of a cause. */
+  readonly consequences: number;
+  readonly unread: readonly UnreadFile[];
+}
+
+/** A cause comes before those that can be its consequences. */
+const causeRules: readonly Rule[] = [
+  restoredWrongIdentity,
+  restoredAlone,
+  forcedNewCluster,
+  ownFault,
+  damagedDirectory,
+  faultInFiles,
+  removedPeer,
+  clusterIdMismatch,
+  listedAddressDiffers,
+  schemeMismatch,
+  certificates,
+  addedMemberNotStarted,
+  unreachablePeers,
+  stoppedFromOutside,
+  quorumLost,
+  alarms,
+  slowMember,
+  expensiveReads,
+  clockSkew,
+  learnerNotPromoted,
+];
+
+const maxEvidence = 4;
+/** Characters. */
+const maxText = 300;
+
+/**
+ * Reads the material once, in memory that does not grow with the size of a log. The evidence has no credentials.
+ * @param now The time at which certificates are judged, in milliseconds since 1970.
+ * @throws EtcdscopeError `cancelled`, and what `material` throws.
+ */
+export async function diagnose(
+  material: AsyncIterable<MaterialFile>,
+  { now = Date.now(), signal }: { readonly now?: number | undefined; readonly signal?: AbortSignal | undefined } = {},
+): Promise<Diagnosis> {
+  const { files, unread } = await readMaterial(material, signal);
+  const cluster = clusterOf(files, now);
+  const causes = causeRules.reduce<readonly Finding[]>((earlier, rule) => [...earlier, ...rule(cluster, earlier)], []);
+  const since = Math.min(...causes.flatMap(({ evidence }) => evidence.map(({ time }) => time || cluster.end)));
+  const echoes = cluster.members
+    .flatMap(({ runs }) => runs)
+    .flatMap(run =>
+      signalsOf(
+        run,
+        'peerFailed',
+        'rejected',
+        'rejectedRemoved',
+        'otherCluster',
+        'noLeader',
+        'voteRequest',
+        'readRetry',
+        'readTimeout',
+      ),
+    )
+    .filter(
+      ({ last, reason, kind }) =>
+        last.time >= since - 60_000 && (kind !== 'rejected' || (reason ?? 'closed') !== 'closed'),
+    );
+  const isDisturbed = causes.some(({ members }) => members.length > 0) || cluster.failures.length > 0;
+  return {
+    cluster,
+    causes: merged(causes),
+    symptoms: merged(symptoms(cluster, causes)),
+    remarks: merged(remarks(cluster, causes)),
+    consequences: isDisturbed ? echoes.reduce((sum, { count }) => sum + count, 0) : 0,
+    unread,
+  };
+}
+
+/** Returns one finding for each id, with all its members. */
+function merged<Id extends string>(findings: readonly Finding<Id>[]): readonly Finding<Id>[] {
+  return [...new Set(findings.map(({ id }) => id))].map(id => {
+    const same = findings.filter(each => each.id === id);
+    // Each member gets its first line before any gets a second one.
+    const lines = [0, 1, 2, 3].flatMap(index => same.flatMap(({ evidence }) => evidence[index] ?? []));
+    const distinct = new Map(lines.map(line => [`${line.file}:${line.line}`, line]));
+    return {
+      ...(same[0] as Finding<Id>),
+      members: [...new Set(same.flatMap(({ members }) => members))],
+      certainty: same.every(({ certainty }) => certainty === 'certain') ? 'certain' : 'likely',
+      evidence: [...distinct.values()].slice(0, maxEvidence).map(withoutCredentials),
+    };
+  });
+}
+
+function withoutCredentials(line: Evidence): Evidence {
+  const found = credentialsIn(line.text).filter(credential => credential !== '');
+  const text = found.reduce((rest, credential) => rest.replaceAll(credential, '(hidden)'), line.text);
+  // The reason is at the end of a long error.
+  return {
+    ...line,
+    text: text.length > maxText ? `${text.slice(0, maxText / 2)} … ${text.slice(-maxText / 2)}` : text,
+  };
+}

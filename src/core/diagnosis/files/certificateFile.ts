@@ -1,0 +1,55 @@
+import { X509Certificate } from 'node:crypto';
+import type { Evidence } from '../evidence';
+
+export interface FoundCertificate {
+  readonly certificate: X509Certificate;
+  /** What it is used for, judged by its content and by the name of its file. */
+  readonly role: 'ca' | 'server' | 'peer' | 'client';
+  /** The other certificates of its file, which can be intermediate ones. */
+  readonly chain: readonly X509Certificate[];
+  readonly evidence: Evidence;
+}
+
+/** A bundle of the public authorities has about 150. */
+const maxCertificates = 20;
+
+/** Returns the certificates in a PEM file. Nothing else in it is read, such as a private key. */
+export function readCertificates(file: string, lines: ReadonlyMap<number, string>): readonly FoundCertificate[] {
+  const found: (readonly [line: number, certificate: X509Certificate])[] = [];
+  let [start, body] = [0, ''];
+  for (const [number, line] of lines) {
+    if (line.includes('-----BEGIN CERTIFICATE-----')) {
+      [start, body] = [number, ''];
+    } else if (start > 0 && line.includes('-----END')) {
+      try {
+        found.push([start, new X509Certificate(Buffer.from(body, 'base64'))]);
+      } catch {
+        // The file is then listed as not understood.
+      }
+      start = 0;
+    } else if (start > 0) {
+      body += line.trim();
+    }
+    if (found.length === maxCertificates) {
+      break;
+    }
+  }
+  const name = file.slice(file.lastIndexOf('/') + 1);
+  const chain = found.map(([, certificate]) => certificate);
+  return found.map(([line, certificate]) => {
+    const isClient = /(?<!server-)client|admin/.test(name) || !certificate.subjectAltName;
+    const role = certificate.ca ? 'ca' : /peer/.test(name) ? 'peer' : isClient ? 'client' : 'server';
+    return { ...certificateOf(certificate, role, file, line), chain };
+  });
+}
+
+export function certificateOf(
+  certificate: X509Certificate,
+  role: FoundCertificate['role'],
+  file: string,
+  line = 0,
+): FoundCertificate {
+  const { subject = '', validTo, subjectAltName = '' } = certificate;
+  const text = [subject.replaceAll('\n', ', '), `notAfter=${validTo}`, subjectAltName].join(' ').trim().slice(0, 1000);
+  return { certificate, role, chain: [], evidence: { file, line, text, time: 0 } };
+}

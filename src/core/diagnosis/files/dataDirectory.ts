@@ -1,0 +1,165 @@
+/** Judges the files of a member, each one and against the others, as etcd does when it starts (etcd-io/etcd, server/etcdserver/bootstrap.go). */
+import { readdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { crc32cOf } from '../../base/crc32c';
+import { hasCode, throwUnless } from '../../base/errors';
+import { type OpenFile, openRegularFile, readRegularFile } from '../../base/regularFile';
+import { WireReader } from '../../kubernetes/protobuf/wireReader';
+import { type JobOptions, runJob } from '../../snapshot/jobs/runJob';
+import { describeSnapshot } from '../../snapshot/openSnapshot';
+import type { SnapshotDescription } from '../../snapshot/snapshotDescription';
+import { segmentsIn } from '../../snapshot/wal/logFiles';
+import type { LogState } from '../../snapshot/wal/logState';
+import { readFields } from '../../snapshot/wal/raftEntry';
+
+/** Why etcd does not start with the files of a member, or starts without a part of its data. */
+export type DirectoryProblem =
+  | 'databaseDamaged'
+  /** The database is missing or older than the saved state from which the log continues. */
+  | 'databaseBehind'
+  | 'logDamaged'
+  /** The log begins later than the newest snap file that is intact. */
+  | 'snapMissing'
+  | 'removed'
+  /** With these, etcd starts. */
+  | 'logMissing'
+  | 'logEndsEarly';
+
+export interface DataDirectory {
+  /** As in `MaterialFile`. */
+  readonly name: string;
+  /** `invalid` if it is no database at all. */
+  readonly database: SnapshotDescription | 'missing' | 'invalid';
+  readonly log: (LogState & { readonly files: readonly string[] }) | undefined;
+  /** The Raft index of each snap file. */
+  readonly snaps: readonly { readonly index: number; readonly isIntact: boolean }[];
+  /** The first one that etcd would meet. */
+  readonly problem: DirectoryProblem | undefined;
+  /** The minor release that has last written it, such as `3.5`. An older one refuses it. */
+  readonly release: string | undefined;
+}
+
+/** Bytes. A snap file has the members, and the keys of the v2 API. */
+const maxSnapBytes = 256 * 1024 * 1024;
+const maxSnaps = 10;
+
+/** Returns true if etcd ends with this problem. */
+export function preventsStart(problem: DirectoryProblem | undefined): boolean {
+  return problem !== undefined && problem !== 'logMissing' && problem !== 'logEndsEarly';
+}
+
+/**
+ * @param path The folder `member`, with `snap` and `wal` in it.
+ * @throws EtcdscopeError `file.unreadable`, `snapshot.unreadable`, `snapshot.changed`, `cancelled`.
+ */
+export async function readDataDirectory(name: string, path: string, options: JobOptions): Promise<DataDirectory> {
+  const names = await readdir(join(path, 'snap')).catch((): string[] => []);
+  const database = names.includes('db') ? await readDatabase(join(path, 'snap', 'db'), options) : 'missing';
+  const log = await readLog(join(path, 'wal'), options);
+  const snaps: DataDirectory['snaps'][number][] = [];
+  for (const file of names
+    .filter(each => /^[\da-f]{16}-[\da-f]{16}\.snap$/.test(each))
+    .sort()
+    .slice(-maxSnaps)) {
+    snaps.push({
+      index: indexIn(file),
+      isIntact: isIntactSnap(await readRegularFile(join(path, 'snap', file), maxSnapBytes)),
+    });
+  }
+  const facts = typeof database === 'object' ? database : undefined;
+  const release = /^\d+\.\d+/.exec(facts?.storageVersion ?? facts?.clusterVersion ?? '')?.[0];
+  const found = { name, database, log, snaps, release };
+  return { ...found, problem: problemOf(found, names) };
+}
+
+function problemOf(
+  { database, log, snaps, release }: Omit<DataDirectory, 'problem'>,
+  names: readonly string[],
+): DirectoryProblem | undefined {
+  const facts = typeof database === 'object' ? database : undefined;
+  // A page that is only unused, but not listed as free, does no harm.
+  if (database === 'invalid' || facts?.damage.firstPages.some(({ reason }) => reason !== 'lostPage')) {
+    return 'databaseDamaged';
+  }
+  if (!log) {
+    return 'logMissing';
+  }
+  if (log.damage?.kind === 'corrupted') {
+    return 'logDamaged';
+  }
+  // etcd 3.7 no longer reads snap files.
+  const needsSnap = Number(release?.split('.')[1] ?? 0) < 7;
+  const start =
+    log.savedIndexes.findLast(index => !needsSnap || snaps.some(each => each.isIntact && each.index === index)) ?? 0;
+  const applied = Number(facts?.consistentIndex ?? 0n);
+  if (applied < start && !names.includes(`${start.toString(16).padStart(16, '0')}.snap.db`)) {
+    return 'databaseBehind';
+  }
+  if (start < indexIn(log.files[0] ?? '')) {
+    return 'snapMissing';
+  }
+  if (facts?.removedMembers.includes(log.memberId)) {
+    return 'removed';
+  }
+  return applied > log.lastIndex || log.damage?.kind === 'hole' ? 'logEndsEarly' : undefined;
+}
+
+/** Returns the Raft index in the name of a snap file, or of a file of the log. */
+function indexIn(name: string): number {
+  return Number.parseInt(name.slice(17, 33), 16);
+}
+
+async function readDatabase(path: string, options: JobOptions): Promise<DataDirectory['database']> {
+  try {
+    return await describeSnapshot(path, options);
+  } catch (error) {
+    throwUnless(error, 'snapshot.notDatabase');
+    // etcd initializes an empty file.
+    return hasCode(error, 'snapshot.notDatabase') && error.facts.reason === 'empty' ? 'missing' : 'invalid';
+  }
+}
+
+async function readLog(folder: string, options: JobOptions): Promise<DataDirectory['log']> {
+  const found = await segmentsIn(folder).catch((error: unknown) => {
+    if (hasCode(error, 'file.unreadable') && ['noLog', 'ENOENT'].includes(String(error.facts.reason))) {
+      return undefined;
+    }
+    throw error;
+  });
+  const opened: OpenFile[] = [];
+  try {
+    for (const name of found?.names ?? []) {
+      opened.push(await openRegularFile(join(folder, name)));
+    }
+    const segments = opened.map(({ handle, size }) => ({ file: handle.fd, fileSize: size }));
+    const fileSize = opened.reduce((sum, { size }) => sum + size, 0);
+    return found && { ...(await runJob('logState', { segments, fileSize }, options)), files: found.names };
+  } finally {
+    await Promise.all(opened.map(({ handle }) => handle.close()));
+  }
+}
+
+/** Checks a `snappb.Snapshot`: a CRC-32C, and the data that it covers (server/etcdserver/api/snap/snapshotter.go). */
+function isIntactSnap(bytes: Buffer): boolean {
+  const reader = new WireReader(bytes);
+  let [stored, computed] = [0, -1];
+  const isWhole = readFields(reader, 0, bytes.length, tag => {
+    if (tag === 1 * 8) {
+      stored = reader.uint32();
+    } else if (tag === 2 * 8 + 2) {
+      const start = reader.lengthDelimited();
+      computed = crc32cOf(0, new DataView(bytes.buffer, bytes.byteOffset, bytes.length), start, reader.position);
+    }
+    return tag === 1 * 8 || tag === 2 * 8 + 2;
+  });
+  return isWhole && stored === computed;
+}
+
+/** Returns the copy with the newest entries, as Raft compares logs: by the term of the last entry, then by its index. */
+export function newestOf(directories: readonly DataDirectory[]): DataDirectory | undefined {
+  const logs = directories.flatMap(directory => (directory.log ? [{ directory, ...directory.log }] : []));
+  const isOneCluster = logs.length > 1 && logs.every(({ clusterId }) => clusterId === logs[0]?.clusterId);
+  return isOneCluster
+    ? logs.sort((a, b) => b.lastTerm - a.lastTerm || b.lastIndex - a.lastIndex)[0]?.directory
+    : undefined;
+}

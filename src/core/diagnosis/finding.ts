@@ -1,0 +1,111 @@
+import type { Cluster } from './cluster';
+import type { Evidence } from './evidence';
+import type { Fault } from './logs/reasons';
+import type { Member } from './members';
+
+/** What is wrong first, as opposed to what follows from it. */
+export type CauseId =
+  | Exclude<Fault, 'join-failed'>
+  | 'cluster-id-mismatch'
+  | 'added-member-not-started'
+  | 'forced-new-cluster'
+  | 'restored-alone'
+  | 'restored-wrong-identity'
+  | 'learner-not-promoted'
+  | 'peer-unreachable'
+  | 'peer-name-unknown'
+  | 'scheme-mismatch'
+  | 'cert-expired'
+  | 'cert-wrong-ca'
+  | 'cert-missing-san'
+  | 'cert-usage'
+  | 'clock-skew'
+  | 'quota-exceeded'
+  | 'alarm-not-disarmed'
+  | 'process-paused'
+  | 'slow-disk'
+  | 'expensive-reads'
+  | 'quorum-lost'
+  | 'stopped-by-signal'
+  | 'killed';
+
+/** Something is wrong, and the material does not say why. */
+export type SymptomId =
+  | 'member-down'
+  | 'no-leader'
+  | 'join-failed'
+  | 'tls-failed'
+  | 'client-failed'
+  | 'slow'
+  | 'start-unfinished';
+
+/** Worth knowing, but no fault now. */
+export type RemarkId =
+  | 'earlier-fault'
+  | 'release-skipped'
+  | 'default-peer-url'
+  | 'removed-and-stopped'
+  | 'gateway-refused'
+  | 'force-flag-set'
+  | 'cert-expires-soon';
+
+export interface Finding<Id extends string = CauseId> {
+  readonly id: Id;
+  /** Those at fault; none for a client, or for the cluster as a whole. */
+  readonly members: readonly Member[];
+  /** `likely` if the same lines can have a different cause. */
+  readonly certainty: 'certain' | 'likely';
+  readonly evidence: readonly Evidence[];
+  /** What its text names, such as a flag, an address or a range of keys. It is hostile text. */
+  readonly subject?: string | undefined;
+  /** When it happened, or when a certificate expires, in milliseconds since 1970. */
+  readonly time?: number | undefined;
+}
+
+/** A pure function of the cluster. `earlier` has the causes of the rules before it, whose consequences it must not report. */
+export type Rule<Id extends string = CauseId> = (
+  cluster: Cluster,
+  earlier: readonly Finding[],
+) => readonly Finding<Id>[];
+
+type Details = Pick<Finding, 'subject' | 'time'>;
+type Lines = readonly (Evidence | undefined)[];
+
+export function certain<Id extends string>(
+  id: Id,
+  members: readonly Member[],
+  lines: Lines,
+  details: Details = {},
+): Finding<Id> {
+  return {
+    id,
+    members: [...new Set(members)],
+    certainty: 'certain',
+    evidence: lines.filter(line => line !== undefined),
+    ...details,
+  };
+}
+
+export function likely<Id extends string>(
+  id: Id,
+  members: readonly Member[],
+  lines: Lines,
+  details: Details = {},
+): Finding<Id> {
+  return { ...certain(id, members, lines, details), certainty: 'likely' };
+}
+
+/** Causes with which a member still runs and keeps its connections. */
+const harmless: readonly CauseId[] = [
+  'slow-disk',
+  'expensive-reads',
+  'quota-exceeded',
+  'alarm-not-disarmed',
+  'learner-not-promoted',
+  'clock-skew',
+];
+
+/** Returns true if one of the causes explains why a member is down or cut off. Without a member: why any is. */
+export function isExplained(causes: readonly Finding[], member?: Member): boolean {
+  return causes.some(({ id, members }) => !harmless.includes(id) && (!member || members.includes(member)));
+}

@@ -1,0 +1,220 @@
+/** Takes a line of a log out of its wrappers. Lines are Latin-1 here, because decoding UTF-8 takes longer than all the rest. */
+import { isRecord } from '../../base/isRecord';
+
+export interface LogLine {
+  /** The host or the container that a wrapper names; empty if none does. */
+  readonly origin: string;
+  /** The program that a wrapper names, such as `etcd`, `k3s` or `systemd`; `container` for a runtime; empty if none does. */
+  readonly program: string;
+  /** `klog` is the format of Kubernetes, `logrus` that of k3s, RKE2 and k0s. `raw` is anything else, such as a panic. */
+  readonly format: 'json' | 'text' | 'klog' | 'logrus' | 'raw';
+  /** In milliseconds since 1970; NaN if the line has none. A time without a zone counts as UTC. */
+  readonly time: number;
+  /** The time of syslog, which has neither a year nor a zone; empty if there is none. */
+  readonly clock: string;
+  readonly level: 'info' | 'warning' | 'fatal' | 'unknown';
+  readonly message: string;
+  /** The JSON with its fields, for {@link fieldOf}; empty in other formats. */
+  readonly fields: string;
+}
+
+type Wrapper = Pick<LogLine, 'origin' | 'program' | 'time' | 'clock'>;
+
+const unwrapped: Wrapper = { origin: '', program: '', time: Number.NaN, clock: '' };
+const jsonStart = '{"level":"';
+
+/** Characters. A message about a member list has about 200 for each member. */
+const maxMessage = 4000;
+
+const isoTime = String.raw`\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d{1,9})?(?:Z|[+-]\d\d:?\d\d)`;
+
+/** What `kubectl logs --prefix`, Docker Compose and `talosctl logs` put first. */
+const labels = /^(?:\[pod\/([\w.-]{1,253})\/[\w-]{1,63}\] |([a-z][\w.-]{2,80}) {1,40}\| |(\d{1,3}(?:\.\d{1,3}){3}): )/;
+/** The formats `short…` of journalctl and those of syslog; the month is in the language of the host. */
+const syslog = new RegExp(
+  String.raw`^(?:(${isoTime})|\S{2,12} {1,2}\d\d? (\d\d:\d\d:\d\d)(?:\.\d{1,9})?) ([\w.-]{1,253}) ([\w.@()/-]{1,80})(?:\[\d{1,10}\])?: ?`,
+);
+/** The files of a container runtime (kubernetes/cri-client, pkg/logs), and `logs --timestamps`. */
+const runtime = new RegExp(`^(${isoTime}) (?:std(?:err|out) [FP] )?`);
+
+/** etcd up to 3.4, its Raft library, and `--log-format=console`. */
+const capnslog = /^(\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d\.\d{1,9}) ([A-Z]) \| (?:[\w/]{1,40}: )?/;
+/** What remains of such a line if somebody pastes it without its time. */
+const packageName = /^(?:embed|rafthttp|etcdmain|raft|wal): /;
+const raft = /^raft(\d{4}\/\d\d\/\d\d) (\d\d:\d\d:\d\d) (?:([A-Z]{4,5}): )?/;
+const zapConsole = new RegExp(String.raw`^(${isoTime})\t([a-z]{4,6})\t(?:[\w.-]{1,40}\t)?\S{1,200}:\d+\t([^\t]*)\t?`);
+const klog = /^([IWEF])\d{4} (\d\d:\d\d:\d\d)\.\d{1,9} {1,10}\d{1,10} \S{1,200}\] /;
+const logrus = /^time="([^"]{1,40})" level=([a-z]{4,7}) msg="/;
+
+export function parseLogLine(line: string): LogLine {
+  if (line.startsWith(jsonStart)) {
+    return jsonLine(line, unwrapped);
+  }
+  const [wrapper, rest] = line.startsWith('{') ? fromJsonWrapper(line) : fromPrefix(line.trimStart());
+  return rest.startsWith(jsonStart) ? jsonLine(rest, wrapper) : textLine(rest, wrapper);
+}
+
+/** Docker's json-file, and `journalctl -o json`. */
+function fromJsonWrapper(line: string): readonly [Wrapper, string] {
+  const entry = /^\{"log":"|"MESSAGE" ?:/.test(line) ? parsed(line) : undefined;
+  if (!isRecord(entry)) {
+    return [unwrapped, line];
+  }
+  const text = (name: string) => (typeof entry[name] === 'string' ? entry[name] : '');
+  if (typeof entry.log === 'string') {
+    return [{ ...unwrapped, program: 'container', time: Date.parse(text('time')) }, entry.log.trimEnd()];
+  }
+  const time = Number.parseInt(text('__REALTIME_TIMESTAMP'), 10) / 1000;
+  return [{ origin: text('_HOSTNAME'), program: text('SYSLOG_IDENTIFIER'), time, clock: '' }, text('MESSAGE')];
+}
+
+function fromPrefix(line: string): readonly [Wrapper, string] {
+  const label = labels.exec(line);
+  const rest = label ? line.slice(label[0].length) : line;
+  const logged = syslog.exec(rest);
+  // A line of a runtime can look like one of syslog: `TIME stderr panic: …`.
+  if (logged && !/^std(?:err|out)$/.test(logged[3] ?? '')) {
+    const [all, time = '', clock = '', origin = '', program = ''] = logged;
+    return [{ origin, program, time: time ? Date.parse(time) : Number.NaN, clock }, rest.slice(all.length)];
+  }
+  const stamped = runtime.exec(rest);
+  const origin = label?.[1] ?? label?.[2] ?? label?.[3] ?? '';
+  return stamped || label
+    ? [
+        { origin, program: 'container', time: Date.parse(stamped?.[1] ?? ''), clock: '' },
+        rest.slice(stamped?.[0].length),
+      ]
+    : [unwrapped, line];
+}
+
+function jsonLine(fields: string, { origin, program, time, clock }: Wrapper): LogLine {
+  const stamp = fieldOf(fields, ',"ts":');
+  // Some builds log seconds since 1970.
+  const own = stamp[4] === '-' ? Date.parse(stamp) : Number.parseFloat(stamp) * 1000;
+  const level = levelOf(fields[jsonStart.length]);
+  const message = fieldOf(fields, ',"msg":');
+  return { origin, program, format: 'json', time: Number.isNaN(own) ? time : own, clock, level, message, fields };
+}
+
+function textLine(text: string, wrapper: Wrapper): LogLine {
+  const line = (format: LogLine['format'], time: string, level: string | undefined, message: string, fields = '') => ({
+    origin: wrapper.origin,
+    program: wrapper.program,
+    format,
+    // The time of a wrapper has a zone.
+    time: Number.isNaN(wrapper.time) ? Date.parse(time) : wrapper.time,
+    clock: wrapper.clock,
+    level: levelOf(level?.[0]?.toLowerCase()),
+    message: message.slice(0, maxMessage),
+    fields,
+  });
+  const old = capnslog.exec(text) ?? raft.exec(text);
+  if (old) {
+    return line('text', `${old[1]?.replaceAll('/', '-')}T${old[2]}Z`, old[3], text.slice(old[0].length));
+  }
+  const columns = zapConsole.exec(text);
+  if (columns) {
+    const fields = `,${text
+      .slice(columns[0].length + 1)
+      .replace(/(?<!\\)"([:,]) /g, '"$1')
+      .replaceAll(', "', ',"')}`;
+    return line('json', columns[1] ?? '', columns[2], columns[3] ?? '', fields);
+  }
+  const ofKubernetes = klog.exec(text);
+  if (ofKubernetes) {
+    return { ...line('klog', '', ofKubernetes[1], text.slice(ofKubernetes[0].length)), clock: ofKubernetes[2] ?? '' };
+  }
+  const ofServer = logrus.exec(text);
+  if (ofServer) {
+    const message = stringAt(text, ofServer[0].length);
+    // k0s wraps the lines of its etcd.
+    return message.startsWith(jsonStart)
+      ? jsonLine(message, wrapper)
+      : line('logrus', ofServer[1] ?? '', ofServer[2], message);
+  }
+  // Any other wrapper. A message of etcd itself cannot contain this text, because it escapes the quotes of what it repeats.
+  const inner = text.indexOf(jsonStart);
+  return inner > 0 ? jsonLine(text.slice(inner), wrapper) : line('raw', '', undefined, text.replace(packageName, ''));
+}
+
+function levelOf(letter: string | undefined): LogLine['level'] {
+  switch (letter) {
+    case undefined:
+      return 'unknown';
+    case 'w':
+    case 'e':
+      return 'warning';
+    case 'f':
+    case 'p':
+    case 'c':
+      return 'fatal';
+    default:
+      return 'info';
+  }
+}
+
+/**
+ * Returns a field of a JSON line as text, a list with commas; empty if it is absent. Parsing the whole line takes four times as long.
+ * @param start Such as `,"error":`. No value can contain it, because quotes in strings are escaped.
+ */
+export function fieldOf(fields: string, start: string): string {
+  const found = fields.indexOf(start);
+  const at = found + start.length;
+  if (found < 0) {
+    return '';
+  }
+  if (fields[at] === '"') {
+    return stringAt(fields, at + 1);
+  }
+  const rest = fields.slice(at, at + maxMessage);
+  return rest[0] === '['
+    ? (rest.slice(1).split('"]', 1)[0] ?? '').replace(/^\].*|"/g, '')
+    : (rest.split(/[,}]/, 1)[0] ?? '');
+}
+
+/** Returns the content of a quoted string, also if the line was cut inside it. */
+function stringAt(text: string, start: number): string {
+  let end = text.indexOf('"', start);
+  let isEscaped = false;
+  while (end > 0 && text[end - 1] === '\\' && isEscapedAt(text, end)) {
+    isEscaped = true;
+    end = text.indexOf('"', end + 1);
+  }
+  const content = text.slice(start, Math.min(end < 0 ? text.length : end, start + maxMessage));
+  return isEscaped ? content.replace(/\\(["\\])/g, '$1') : content;
+}
+
+function isEscapedAt(text: string, quote: number): boolean {
+  let start = quote;
+  while (text[start - 1] === '\\') {
+    start--;
+  }
+  return (quote - start) % 2 === 1;
+}
+
+function parsed(json: string): unknown {
+  try {
+    return JSON.parse(json);
+  } catch {
+    return undefined;
+  }
+}
+
+/** Returns a duration of Go, such as `1m2.5s`, in milliseconds. */
+export function durationOf(text: string): number {
+  if (/^[\d.]+m?s$/.test(text)) {
+    return Number.parseFloat(text) * (text.endsWith('ms') ? 1 : 1000);
+  }
+  const [, hours = 0, minutes = 0, seconds = 0] = /^(?:(\d{1,4})h)?(\d{1,2})m([\d.]{1,20})s$/.exec(text) ?? [];
+  return ((Number(hours) * 60 + Number(minutes)) * 60 + Number(seconds)) * 1000;
+}
+
+/** Returns a part of a line as UTF-8. The result is a copy: a part of a string keeps the whole in memory. */
+export function decoded(latin1: string, maxLength = 300): string {
+  return Buffer.from(latin1.slice(0, maxLength), 'latin1').toString();
+}
+
+/** Removes the users and passwords from the URLs in a text, so that no command of a remedy has them. */
+export function withoutUsers(text: string): string {
+  return text.includes('@') ? text.replaceAll(/:\/\/[^\s/"]{1,300}@/g, '://') : text;
+}

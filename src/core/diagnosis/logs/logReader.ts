@@ -1,0 +1,282 @@
+/** Divides the lines of a file among the processes that wrote them. */
+import { hour } from '../evidence';
+import { decoded, fieldOf, type LogLine, parseLogLine, withoutUsers } from './logLine';
+import { type Meaning, meaningOf } from './messages';
+import { addressIn, faultIn, reasonOf } from './reasons';
+import { newRun, type Run } from './run';
+import { type NumberedLine, RunRecorder } from './runRecorder';
+
+/** What one file has. */
+export interface ReadLog {
+  /** Of each host or container in it, oldest first. */
+  readonly runs: readonly Run[];
+  /** The errors of clients, as signals of the kind `clientFailed`. */
+  readonly clients: Run;
+  /** The lines that no log has written, by their numbers: a file can also be a manifest, or all that somebody has pasted. */
+  readonly otherLines: ReadonlyMap<number, string>;
+  /** True if it has more hosts or more starts than are kept. */
+  readonly isCut: boolean;
+}
+
+/** Limits for one file. Older runs keep only how they began and ended. */
+const [maxOrigins, maxRuns, maxDetailedRuns] = [16, 100, 10];
+/** In characters. A dump of /metrics has about 200,000. */
+const [maxLine, maxOtherText] = [64 * 1024, 2 * 1024 * 1024];
+/** Characters. Container runtimes split a line after 16 KiB, and journald after 48 KiB. */
+const minSplitLine = 16_000;
+const maxOtherLines = 30_000;
+const maxCachedMessages = 2000;
+
+/** The order of the first lines of a process. A line that does not continue this order begins the next run. */
+const startOrder: Partial<Record<Meaning['kind'], number>> = { variable: 1, arguments: 2, starting: 3, setting: 4 };
+const pastStart = 5;
+
+/** The programs whose lines in a journal can be those of etcd. */
+const runsEtcd = /etcd|^(?:|container|k3s|rke2|k0s|docker.*|podman|bash|sh|[\da-f]{12})$/;
+const etcdUnit = /^[\w@.-]{0,60}(?:etcd|k3s|rke2-server)[\w@.-]{0,60}: /;
+/** Errors of etcd's client library and of etcdctl. */
+const clientError =
+  /addrConn\.createTransport failed|^retrying of unary invoker failed|etcdserver: |^Error: | is unhealthy: |^x509: |alarm:[A-Z]/;
+
+/** etcd ends after these messages, whatever their level. */
+const lastWords = /^(?:panic: |fatal error: |failed to start etcd|creating \w+ listener failed)/;
+
+interface Stream {
+  readonly runs: Run[];
+  recorder: RunRecorder;
+  stage: number;
+  /** The last line that has its own time. */
+  dated?: LogLine;
+  /** The panic whose stack follows, and the number of its lines that are still checked. */
+  panic?: { readonly at: NumberedLine; remaining: number };
+}
+
+export class LogReader {
+  private readonly streams = new Map<string, Stream>();
+  private readonly clients: RunRecorder;
+  private readonly otherLines = new Map<number, string>();
+  private readonly meanings = new Map<string, Meaning | undefined>();
+  /** The hosts and programs whose last line can continue in the next one. */
+  private readonly continued = new Set<string>();
+  private hasFailedLogin = false;
+  private otherLength = 0;
+  private rest = '';
+  private number = 0;
+  private time = 0;
+  private isCut = false;
+  /** The JSON line so far, if `jq` has spread it over several. */
+  private spread = '';
+
+  constructor(private readonly file: string) {
+    this.clients = new RunRecorder(newRun({ file, origin: '', program: '', hasStart: false }));
+  }
+
+  /** Reads the next bytes of the file. */
+  add(chunk: Uint8Array): void {
+    const text = Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length).toString('latin1');
+    let start = 0;
+    for (let end = text.indexOf('\n'); end >= 0; end = text.indexOf('\n', start)) {
+      const line = text.slice(start, Math.min(text[end - 1] === '\r' ? end - 1 : end, start + maxLine));
+      this.readLine(start === 0 ? this.rest + line : line);
+      start = end + 1;
+    }
+    this.rest = ((start === 0 ? this.rest : '') + text.slice(start, start + maxLine)).slice(0, maxLine);
+    for (const { recorder } of [...this.streams.values(), { recorder: this.clients }]) {
+      recorder.flush();
+    }
+  }
+
+  finish(): ReadLog {
+    this.add(Buffer.from('\n\n'));
+    const runs = [...this.streams.values()].flatMap(stream => stream.runs);
+    // k3s starts a temporary member on a copy of its data, to read the certificates in it.
+    const real = runs.filter(({ signals, flags }) => signals.size > 0 && !flags.get('data-dir')?.endsWith('etcd-tmp'));
+    return { runs: real, clients: this.clients.run, otherLines: this.otherLines, isCut: this.isCut };
+  }
+
+  private readLine(given: string): void {
+    this.number++;
+    const text = withoutUsers(this.spread !== '' || given[0] === ' ' ? this.joined(given) : given);
+    if (text.length < 3) {
+      return;
+    }
+    const line = parseLogLine(text);
+    const { format, program, message } = line;
+    const isRest = this.isRest(line, text.length);
+    const stream = this.streams.get(line.origin);
+    this.time = timeOf(line, stream?.dated, this.time);
+    const at = { line, number: this.number, time: this.time };
+    this.hasFailedLogin ||= format !== 'json' && message.startsWith('invalid authentication request');
+    // The text format has the name of a user as it is, with any lines in it. The real message always ends like this.
+    if (this.hasFailedLogin && (text.includes(' was issued') || text.length >= maxLine)) {
+      this.streamOf(at, pastStart)?.recorder.stillServes(at);
+    } else if (isRest) {
+      return;
+    } else if (program === 'systemd' || program === 'kernel') {
+      this.readSupervisor(at);
+    } else if (format === 'klog' || message === 'retrying of unary invoker failed') {
+      this.readClient(at);
+    } else if (format === 'json' || runsEtcd.test(program)) {
+      this.readServer(at, stream);
+    }
+    if (format === 'raw' && program === '' && this.otherLength < maxOtherText && this.otherLines.size < maxOtherLines) {
+      this.otherLength += text.length;
+      this.otherLines.set(this.number, decoded(text, maxLine));
+    }
+  }
+
+  /** Returns a line as it is, or nothing until the last line of a JSON object that `jq` has formatted. */
+  private joined(text: string): string {
+    if (this.spread === '' && !/^ {1,4}"level": "\w+",$/.test(text)) {
+      return text;
+    }
+    const all = (this.spread || '{') + text.trim().replace(/^("[^"]{1,80}"): /, '$1:');
+    this.spread = text[0] === ' ' && all.length < maxLine ? all : '';
+    return this.spread === '' ? all : '';
+  }
+
+  /** Returns true for the rest of a line that was split. It can be text that a client has chosen, but no JSON: etcd escapes its quotes. */
+  private isRest({ origin, program, format }: LogLine, length: number): boolean {
+    const isRest = this.continued.size > 0 && this.continued.delete(`${origin} ${program}`);
+    if (length >= minSplitLine && this.continued.size < maxOrigins) {
+      this.continued.add(decoded(`${origin} ${program}`, 400));
+    }
+    return isRest && format !== 'json';
+  }
+
+  private readServer(at: NumberedLine, known: Stream | undefined): void {
+    const { format, level, message, fields, program } = at.line;
+    const meaning = format === 'json' ? this.cachedMeaningOf(message) : meaningOf(message);
+    if (meaning) {
+      this.streamOf(at, startOrder[meaning.kind] ?? pastStart)?.recorder.record(meaning, at);
+    } else if (level !== 'info' || format === 'logrus' || message.startsWith('db file is flocked')) {
+      const isFatal = (level === 'fatal' || lastWords.test(message)) && (format !== 'logrus' || /etcd/.test(message));
+      const text = `${message} ${fieldOf(fields, ',"error":')}`;
+      // Below systemd, etcd 3.4 logs no levels.
+      const reason = faultIn(text, isFatal || (level === 'unknown' && program === 'etcd'));
+      if (reason || (isFatal && (known || format !== 'raw' || program === 'etcd'))) {
+        this.readFault(at, reason ?? 'unknown-error', isFatal);
+      } else if (
+        known?.panic &&
+        known.panic.remaining-- > 0 &&
+        /^(?:go\.etcd\.io|github\.com\/\w+)\/b?bolt\./.test(message)
+      ) {
+        known.recorder.signal('fault', known.panic.at, { reason: 'db-damaged', detail: 'stack' });
+      } else if (format === 'raw' || format === 'logrus') {
+        this.readClient(at);
+      }
+    } else if (known) {
+      this.extend(known, at);
+    }
+  }
+
+  private readFault(at: NumberedLine, reason: NonNullable<ReturnType<typeof faultIn>>, isFatal: boolean): void {
+    // etcd writes nothing before it refuses a flag.
+    const isFirstLine = reason === 'unknown-flag' || reason === 'env-shadows-flag';
+    const stream = this.streamOf(at, isFirstLine ? 1 : pastStart);
+    if (stream) {
+      stream.stage = pastStart;
+      stream.recorder.signal('fault', at, { reason, detail: isFatal ? 'fatal' : '' });
+      stream.panic = reason === 'unknown-error' ? { at, remaining: 14 } : undefined;
+    }
+  }
+
+  private readSupervisor(at: NumberedLine): void {
+    const { message, program } = at.line;
+    const isKilled =
+      program === 'kernel'
+        ? /Killed process \d+ \(etcd\)/.test(message)
+        : etcdUnit.test(message) && /code=killed, status=9|status=137|oom-kill|OOM killer/.test(message);
+    if (
+      isKilled ||
+      (etcdUnit.test(message) && /Main process exited|Deactivated successfully|Succeeded/.test(message))
+    ) {
+      this.streamOf(at, pastStart)?.recorder.signal(isKilled ? 'killed' : 'exited', at);
+    }
+  }
+
+  private readClient(at: NumberedLine): void {
+    const { message, fields, format } = at.line;
+    const { run } = this.clients;
+    run.to = format === 'raw' ? run.to : at.time;
+    run.lines += Number(format === 'klog');
+    const text = `${message} ${fieldOf(fields, ',"error":')}`;
+    const reason = clientError.test(message) ? reasonOf(text) : undefined;
+    // etcd connects to itself for its HTTP gateway, which fails in many healthy clusters.
+    const isGateway = format === 'raw' && message.includes('addrConn');
+    if (reason && (!isGateway || reason === 'expired')) {
+      this.clients.signal('clientFailed', at, { reason, detail: addressIn(text) });
+    }
+  }
+
+  /** Returns where a line belongs, after beginning a new run if the line does. Undefined if the file has too many hosts. */
+  private streamOf(at: NumberedLine, stage: number): Stream | undefined {
+    const { origin, program } = at.line;
+    let stream = this.streams.get(origin);
+    const isStart = stage <= 3 && (!stream || stage < stream.stage || (stage === stream.stage && stage > 1));
+    if (!stream && this.streams.size >= maxOrigins) {
+      this.isCut = true;
+      return undefined;
+    }
+    if (!stream || isStart) {
+      const run = newRun({ file: this.file, origin: decoded(origin), program: decoded(program), hasStart: isStart });
+      const runs = stream?.runs ?? [];
+      stream?.recorder.flush();
+      stream = { runs, recorder: new RunRecorder(run), stage, dated: stream?.dated };
+      this.streams.set(run.origin, stream);
+      this.forgetOldRuns(runs);
+      runs.push(run);
+    }
+    stream.stage = Math.max(stream.stage, stage);
+    this.extend(stream, at);
+    return stream;
+  }
+
+  private extend(stream: Stream, { line, time }: NumberedLine): void {
+    const { run } = stream.recorder;
+    run.from ||= time;
+    run.to = Math.max(run.to, time);
+    run.lines++;
+    stream.dated = Number.isNaN(line.time) ? stream.dated : line;
+  }
+
+  private forgetOldRuns(runs: Run[]): void {
+    const old = runs.at(-maxDetailedRuns);
+    for (const [key, { kind }] of old?.signals ?? []) {
+      if (!['fault', 'killed', 'exited', 'stopSignal', 'ready', 'restored'].includes(kind)) {
+        old?.signals.delete(key);
+      }
+    }
+    // The first run is kept, because a loop of failed starts follows what went wrong.
+    runs.splice(1, Math.max(0, runs.length - maxRuns));
+  }
+
+  private cachedMeaningOf(message: string): Meaning | undefined {
+    const known = this.meanings.get(message);
+    if (known || message.startsWith('trace') || this.meanings.has(message)) {
+      return known;
+    }
+    // The messages of Raft contain numbers, and would fill the cache.
+    if (this.meanings.size >= maxCachedMessages || /\d\d/.test(message) || message.length > 200) {
+      return meaningOf(message);
+    }
+    const copy = Buffer.from(message, 'latin1').toString('latin1');
+    return this.meanings.set(copy, meaningOf(copy)).get(copy);
+  }
+}
+
+/** The latest time that a line can have, in milliseconds since 1970: the year 2200. */
+const maxTime = 7_258_118_400_000;
+
+/** Returns the time of a line. The time of syslog counts from the last line that has both. */
+function timeOf(line: LogLine, dated: LogLine | undefined, before: number): number {
+  if (line.time > 0 && line.time < maxTime) {
+    // The Raft library of etcd 3.4 logs whole seconds.
+    return line.time < before && before - line.time < 1000 && line.format === 'text' ? before : line.time;
+  }
+  const ofDay = (clock: string) => Date.parse(`1970-01-01T${clock}Z`);
+  const passed = line.clock && dated?.clock ? (ofDay(line.clock) - ofDay(dated.clock) + 24 * hour) % (24 * hour) : 0;
+  return dated && passed > 0 && passed < 23 * hour && dated.time < maxTime
+    ? Math.max(before, dated.time + passed)
+    : before;
+}

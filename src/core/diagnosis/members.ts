@@ -1,0 +1,298 @@
+/** Finds out whose each file is, and who the members are of which only others speak. */
+import type { FoundCertificate } from './files/certificateFile';
+import { certificateOf } from './files/certificateFile';
+import { type ListedMember, membersInError } from './files/pastedOutput';
+import { withoutUsers } from './logs/logLine';
+import { endOf, joinedRuns, type Run, signalsOf } from './logs/run';
+import type { ReadFile } from './readMaterial';
+
+export interface Member {
+  /** Its name, or else what is known of it: a folder, a host or an ID. It is hostile text. */
+  name: string;
+  isNamed: boolean;
+  /** All IDs that it has had. A restore or a replacement gives it a new one. */
+  readonly ids: Set<string>;
+  /** Oldest first; none if its log is not given. */
+  runs: Run[];
+  /** Its files other than logs. */
+  readonly files: ReadFile[];
+  /** The peer URL that the others have for it. */
+  listedUrl?: string;
+  /** Its row in a member list that was printed. */
+  listed?: ListedMember;
+}
+
+/** A cluster has at most nine, but material can be of several. */
+const maxMembers = 40;
+
+/** Returns a setting of a member: from its last start, or else from its files. */
+export function flagOf({ runs, files }: Member, name: string): string | undefined {
+  const written = files.flatMap(({ settings }) => settings?.settings ?? []).filter(each => each.name === name);
+  // A shell or Kubernetes expands such values.
+  const usable = written.find(({ value }) => value !== '' && !/[$%{]/.test(value));
+  return (
+    runs.at(-1)?.flags.get(name) ?? usable?.value ?? runs.findLast(({ flags }) => flags.has(name))?.flags.get(name)
+  );
+}
+
+/** Returns the peer URL that a member is started with. */
+export function ownPeerUrl(member: Member): string | undefined {
+  return flagOf(member, 'initial-advertise-peer-urls')?.split(',')[0];
+}
+
+export function peerUrlOf(member: Member): string | undefined {
+  return ownPeerUrl(member) ?? member.listedUrl;
+}
+
+export function idOf({ runs, ids, listed }: Member): string | undefined {
+  return listed?.id ?? runs.findLast(({ id }) => id)?.id ?? [...ids].at(-1);
+}
+
+export function certificatesOf(member: Member): readonly FoundCertificate[] {
+  const all = member.files.flatMap(({ name, certificates, port }) =>
+    port?.certificate
+      ? [certificateOf(port.certificate, port.side === 'peer' ? 'peer' : 'server', name)]
+      : certificates,
+  );
+  const used = ['cert-file', 'peer-cert-file'].flatMap(flag => flagOf(member, flag)?.split('/').at(-1) ?? []);
+  const isUsed = ({ evidence }: FoundCertificate) =>
+    evidence.line === 0 || used.some(name => evidence.file.endsWith(`/${name}`));
+  // A certificate beside the one that the settings name is not the server's.
+  const hasOwn = all.some(each => each.role === 'server' && each.evidence.line > 0 && isUsed(each));
+  return all.map(each => (hasOwn && each.role === 'server' && !isUsed(each) ? { ...each, role: 'client' } : each));
+}
+
+/** Returns the host of a URL or of `host:port`, without the brackets of IPv6. */
+export function hostOf(address: string | undefined): string {
+  return addressOf(address)
+    .replace(/:\d+$/, '')
+    .replace(/^\[|\]$/g, '');
+}
+
+/** Returns `host:port` of a URL. */
+export function addressOf(url: string | undefined): string {
+  return (url ?? '').replace(/^\w+:\/\//, '').replace(/\/$/, '');
+}
+
+/** Returns the entries of `--initial-cluster`. */
+export function initialClusterOf(member: Member): readonly (readonly [name: string, url: string])[] {
+  const entries = (flagOf(member, 'initial-cluster') ?? '').split(',', maxMembers).map(entry => entry.split('='));
+  return entries.flatMap(([name, url]) => (name && url ? [[name, url] as const] : []));
+}
+
+export function findMembers(files: readonly ReadFile[]): readonly Member[] {
+  const roll = new Roll();
+  const runs = files.flatMap(file => file.runs.map(run => ({ run, name: nameInFile(run, file.runs) })));
+  for (const { run, name } of runs.filter(each => each.name !== undefined)) {
+    roll.addRun(roll.named(name ?? ''), run);
+  }
+  const rest = files.filter(file => !roll.addNamedFile(file));
+  for (const row of files.flatMap(({ output }) => output?.members ?? [])) {
+    roll.addRow(row);
+  }
+  for (const { run, name } of runs) {
+    for (const { last } of signalsOf(run, 'fault')) {
+      // If the lists are equally long, the member that has never started is the one that tries to join.
+      const joiner = name === undefined || last.text.includes('count is unequal') ? undefined : roll.named(name);
+      const rows = membersInError(last);
+      const isMisadded =
+        joiner &&
+        !rows.some(({ peerUrl }) => peerUrl === ownPeerUrl(joiner)) &&
+        rows.filter(row => row.name === '').length === 1;
+      for (const row of rows) {
+        roll.addRow(row, isMisadded && row.name === '' ? joiner : undefined);
+      }
+    }
+  }
+  const isOnlyLog = files.filter(file => file.runs.length > 0).length === 1;
+  for (const { run } of runs.filter(each => each.name === undefined)) {
+    roll.addRun(roll.ownerOfRun(run, isOnlyLog), run);
+  }
+  for (const member of roll.members) {
+    member.runs = inOrder(member.runs);
+  }
+  for (const file of rest) {
+    roll.ownerOfFile(file)?.files.push(file);
+  }
+  roll.addPeers();
+  roll.joinNamesWithLogs();
+  return roll.members;
+}
+
+/** A start that fails early does not name its member, but the others in its file do. */
+function nameInFile(run: Run, all: readonly Run[]): string | undefined {
+  const same = all.filter(({ origin, flags }) => origin === run.origin && flags.has('name'));
+  const before = same.findLast(each => all.indexOf(each) <= all.indexOf(run));
+  return (before ?? same[0])?.flags.get('name');
+}
+
+function inOrder(runs: readonly Run[]): Run[] {
+  const ordered: Run[] = [];
+  // A run without times has ended before it could log any, so it is probably the last.
+  for (const run of runs.toSorted((a, b) => (a.from || Number.MAX_VALUE) - (b.from || Number.MAX_VALUE))) {
+    const before = ordered.at(-1);
+    const continues = before && !run.hasStart && (!endOf(before) || run.lines < 3);
+    ordered.splice(ordered.length - Number(continues === true), 1, continues ? joinedRuns(before, run) : run);
+  }
+  return ordered;
+}
+
+const folderOf = (path: string) => path.slice(0, path.lastIndexOf('/') + 1);
+
+/** Returns true if a name is in a path, and not as a part of a longer word or number. */
+function mentions(path: string, name: string): boolean {
+  const at = name.length < 2 || name === 'etcd' ? -1 : path.indexOf(name);
+  return at >= 0 && !/[a-z\d]/i.test((path[at - 1] ?? '') + (path[at + name.length] ?? ''));
+}
+
+class Roll {
+  readonly members: Member[] = [];
+
+  named(name: string, isNamed = true): Member {
+    const known = this.members.find(each => each.name === name);
+    const member = known ?? { name, isNamed, ids: new Set(), runs: [], files: [] };
+    if (!known && this.members.length < maxMembers) {
+      this.members.push(member);
+    }
+    return member;
+  }
+
+  withId(id: string | undefined): Member | undefined {
+    return id === undefined ? undefined : this.members.find(({ ids }) => ids.has(id));
+  }
+
+  /** Returns the member with a peer URL, or adds one. */
+  at(url: string): Member {
+    const isSame = (other: string | undefined) => addressOf(other) === addressOf(url);
+    const name = this.members.flatMap(initialClusterOf).find(([, each]) => isSame(each))?.[0];
+    const known =
+      this.members.find(each => isSame(ownPeerUrl(each))) ?? this.members.find(each => isSame(each.listedUrl));
+    const isHostTaken = this.members.some(each => hostOf(peerUrlOf(each)) === hostOf(url));
+    const member = known ?? (name ? this.named(name) : this.named(isHostTaken ? addressOf(url) : hostOf(url), false));
+    member.listedUrl ??= url;
+    return member;
+  }
+
+  addRow(row: ListedMember, owner?: Member): void {
+    const member = owner ?? this.withId(row.id) ?? (row.name ? this.named(row.name) : this.at(row.peerUrl));
+    Object.assign(member, { listed: row, listedUrl: row.peerUrl }).ids.add(row.id);
+  }
+
+  addRun(member: Member, run: Run): void {
+    member.runs.push(run);
+    if (run.id !== undefined) {
+      member.ids.add(run.id);
+    }
+  }
+
+  /** Adds a file that says whose it is. Returns false if it does not. */
+  addNamedFile(file: ReadFile): boolean {
+    const { settings, directory } = file;
+    const id = directory?.log?.memberId;
+    const stored = typeof directory?.database === 'object' ? directory.database.members : [];
+    const name =
+      settings?.settings.find(each => each.name === 'name' && /^[\w.-]+$/.test(each.value))?.value ??
+      stored.find(each => each.id === id || (id === undefined && stored.length === 1))?.name;
+    const member = this.withId(id?.toString(16)) ?? (name === undefined ? undefined : this.named(name));
+    member?.files.push(file);
+    if (id) {
+      member?.ids.add(id.toString(16));
+    }
+    return member !== undefined;
+  }
+
+  ownerOfRun({ id, file, origin }: Run, isOnlyLog: boolean): Member {
+    const folder = folderOf(file);
+    const path = `${file}/${origin}`;
+    const isCompatible = ({ ids }: Member) => id === undefined || ids.size === 0;
+    const neighbors = this.members.filter(member => this.placesOf(member).some(place => place.startsWith(folder)));
+    const [neighbor] =
+      neighbors.length === 1 && !neighbors[0]?.runs.some(run => run.file === file && run.origin !== origin)
+        ? neighbors
+        : [];
+    const listed = this.members.flatMap(initialClusterOf).find(([name]) => mentions(path, name));
+    const place =
+      folder.split('/').findLast(name => !/^(?:etcd|logs?|var|\.*)$/.test(name)) || file.replace(/\.\w+$/, '');
+    // The only log can be in any folder, such as Downloads. The name of a node usually has a number.
+    const label = origin || (isOnlyLog && !/^[a-z].*\d/i.test(place) ? 'etcd' : place);
+    return (
+      this.withId(id) ??
+      this.members.find(member => isCompatible(member) && mentions(path, member.name)) ??
+      (listed && this.named(listed[0])) ??
+      (neighbor && isCompatible(neighbor) ? neighbor : undefined) ??
+      this.named(this.members.some(({ name }) => name === label) && id !== undefined ? id : label, false)
+    );
+  }
+
+  /** Returns the member that a file names, or else the only one in the nearest folder that has any. */
+  ownerOfFile(file: ReadFile): Member | undefined {
+    const { name, port, metrics, directory, settings, certificates } = file;
+    if (port) {
+      const host = hostOf(port.url);
+      const known = this.members.filter(
+        each => hostOf(peerUrlOf(each) ?? flagOf(each, 'advertise-client-urls')) === host,
+      );
+      return known.length === 1 ? known[0] : this.named(name.split(' ')[0] ?? '', false);
+    }
+    const named = this.withId(metrics?.id) ?? this.members.filter(each => mentions(name, each.name)).at(-1);
+    let near: readonly Member[] = [];
+    for (let folder = name; near.length === 0 && folder !== ''; ) {
+      folder = folderOf(folder.slice(0, -1));
+      near = this.members.filter(member => this.placesOf(member).some(place => place.startsWith(folder)));
+    }
+    const [only] = near.length === 1 && !(directory && near[0]?.files.some(each => each.directory)) ? near : [];
+    const needsOwner = directory ?? metrics ?? settings ?? (near.length === 0 ? certificates[0] : undefined);
+    return named ?? only ?? (needsOwner && this.named(directory ? name : folderOf(name).slice(0, -1) || name, false));
+  }
+
+  /** Adds the members that the logs and the databases of the others list, and those that they fail to reach. */
+  addPeers(): void {
+    const runs = this.members.flatMap(member => member.runs).sort((a, b) => a.to - b.to);
+    const stored = this.members
+      .flatMap(({ files }) => files)
+      .flatMap(({ directory }) => (typeof directory?.database === 'object' ? directory.database.members : []));
+    for (const { id, name, peerUrls } of stored) {
+      const url = withoutUsers(peerUrls[0] ?? '');
+      const member = this.withId(id.toString(16)) ?? (name ? this.named(name) : this.at(url));
+      member.listedUrl ??= url;
+      member.ids.add(id.toString(16));
+    }
+    for (const run of runs) {
+      for (const [id, url] of run.peerUrls) {
+        const member = this.withId(id) ?? this.at(url);
+        member.ids.add(id);
+        member.listedUrl = url;
+      }
+    }
+    for (const { peer, detail, kind } of runs.flatMap(run => [...run.signals.values()])) {
+      if (peer !== '' && kind === 'peerFailed' && detail !== '' && !this.withId(peer)) {
+        this.at(detail).ids.add(peer);
+      }
+    }
+    for (const { peer } of runs.flatMap(run =>
+      signalsOf(run, 'peerFailed', 'voteRequest', 'otherCluster', 'rejectedRemoved', 'clockDrift'),
+    )) {
+      if (peer !== '' && !this.withId(peer)) {
+        this.named(peer, false).ids.add(peer);
+      }
+    }
+  }
+
+  /** Makes one member of an excerpt that has only an ID, and of the settings that have the peer URL of that ID. */
+  joinNamesWithLogs(): void {
+    for (const { name, files } of this.members.filter(
+      ({ isNamed, runs, ids }) => isNamed && runs.length + ids.size === 0,
+    )) {
+      const named = this.named(name);
+      const logged = this.members.find(each => !each.isNamed && each.listedUrl && each.listedUrl === ownPeerUrl(named));
+      if (logged) {
+        this.members.splice(this.members.indexOf(named), 1);
+        Object.assign(logged, { name, isNamed: true }).files.push(...files);
+      }
+    }
+  }
+
+  private placesOf({ runs, files }: Member): readonly string[] {
+    return [...new Set([...runs.map(({ file }) => file), ...files.map(({ name }) => name)])];
+  }
+}

@@ -1,0 +1,63 @@
+/** Asks a port what it says without credentials. A member without a quorum answers on its peer port, but not on its client port. */
+import type { X509Certificate } from 'node:crypto';
+import { once } from 'node:events';
+import { connect as connectTcp, isIP, type Socket } from 'node:net';
+import { connect as connectTls } from 'node:tls';
+import { throwIfAborted } from '../base/errors';
+
+export interface PortAnswer {
+  readonly url: string;
+  readonly side: 'client' | 'peer';
+  /** `silent`: it accepts a connection, but says nothing. `noAnswer`: not even that. */
+  readonly state: 'answers' | 'silent' | 'refused' | 'noAnswer';
+  /** It is not verified, so anybody on the network path can have sent it. */
+  readonly certificate?: X509Certificate | undefined;
+  readonly version?: string | undefined;
+}
+
+const timeoutMilliseconds = 3000;
+const maxAnswer = 4096;
+
+/**
+ * Sends nothing but a request for `/version`.
+ * @param url With `http` or `https`, and a port.
+ * @throws EtcdscopeError `cancelled`.
+ */
+export async function probePort(url: string, side: PortAnswer['side'], cancel?: AbortSignal): Promise<PortAnswer> {
+  const { hostname, port, protocol } = new URL(url);
+  const host = hostname.replace(/^\[|\]$/g, '');
+  const signal = AbortSignal.any([AbortSignal.timeout(timeoutMilliseconds), ...(cancel ? [cancel] : [])]);
+  const tcp = connectTcp({ host, port: Number(port) || (protocol === 'https:' ? 443 : 80) }).on(
+    'error',
+    () => undefined,
+  );
+  let socket: Socket = tcp;
+  let state: PortAnswer['state'] = 'noAnswer';
+  let certificate: X509Certificate | undefined;
+  let text = '';
+  try {
+    await once(tcp, 'connect', { signal });
+    state = 'silent';
+    if (protocol === 'https:') {
+      const tls = connectTls({ socket: tcp, rejectUnauthorized: false, ...(isIP(host) === 0 && { servername: host }) });
+      socket = tls.on('error', () => undefined);
+      await once(tls, 'secureConnect', { signal });
+      [state, certificate] = ['answers', tls.getPeerX509Certificate()];
+    }
+    socket.on('data', (chunk: Buffer) => {
+      text += chunk.toString('latin1', 0, maxAnswer);
+      state = 'answers';
+      return text.length > maxAnswer && socket.destroy();
+    });
+    socket.write(`GET /version HTTP/1.0\r\nHost: ${hostname}\r\n\r\n`);
+    await once(socket, 'close', { signal });
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    state = code === 'ECONNREFUSED' ? 'refused' : state === 'silent' && code !== 'ABORT_ERR' ? 'answers' : state;
+  } finally {
+    socket.destroy();
+    tcp.destroy();
+  }
+  throwIfAborted(cancel);
+  return { url, side, state, certificate, version: /"etcdserver":"([\w.-]{1,30})"/.exec(text)?.[1] };
+}

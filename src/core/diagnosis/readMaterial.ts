@@ -1,0 +1,156 @@
+/** Reads whatever a person has, and finds out what each file is. */
+import { throwIfAborted, throwUnless } from '../base/errors';
+import { yieldIfDue } from '../base/yieldIfDue';
+import type { MemberMetrics } from '../health/metrics/memberMetrics';
+import { readMemberMetrics } from '../health/metrics/readMemberMetrics';
+import type { Evidence } from './evidence';
+import { type FoundCertificate, readCertificates } from './files/certificateFile';
+import { type DataDirectory, readDataDirectory } from './files/dataDirectory';
+import { type PastedOutput, readPastedOutput } from './files/pastedOutput';
+import { readSettings, type SettingsFile } from './files/settingsFile';
+import { LogReader } from './logs/logReader';
+import type { Run } from './logs/run';
+import type { PortAnswer } from './probePort';
+
+/** Why something was not read. `unknown`: it was read, but has nothing of etcd. */
+export type UnreadReason = 'unknown' | 'binary' | 'link' | 'privateKey' | 'unreadable' | 'tooMany' | 'snapshot';
+
+/** `name` is the path as the user knows it, with `/` between its segments. Its folders say whose file it is. */
+export type MaterialFile = { readonly name: string } & (
+  | { readonly kind: 'text'; readonly content: AsyncIterable<Uint8Array> | Iterable<Uint8Array> }
+  /** `path` is the folder `member` on this machine. */
+  | { readonly kind: 'dataDirectory'; readonly path: string }
+  | { readonly kind: 'port'; readonly answer: PortAnswer }
+  /** `error` is an `EtcdscopeError` that says more. */
+  | { readonly kind: 'unread'; readonly reason: UnreadReason; readonly error?: unknown }
+);
+
+/** What one file has. A text can have several of these, if it was pasted. */
+export interface ReadFile {
+  readonly name: string;
+  readonly runs: readonly Run[];
+  readonly clients?: Run | undefined;
+  readonly settings?: SettingsFile | undefined;
+  readonly certificates: readonly FoundCertificate[];
+  readonly output?: PastedOutput | undefined;
+  readonly metrics?: (MemberMetrics & { readonly id: string | undefined; readonly evidence: Evidence }) | undefined;
+  readonly directory?: DataDirectory;
+  readonly port?: PortAnswer;
+}
+
+export interface UnreadFile {
+  readonly name: string;
+  readonly reason: UnreadReason;
+  readonly error?: unknown;
+}
+
+export interface ReadMaterial {
+  readonly files: readonly ReadFile[];
+  /** Also files of which only a part was read. */
+  readonly unread: readonly UnreadFile[];
+}
+
+/** The number of signals, settings and certificates in all files, which bounds the memory. */
+const maxFacts = 60_000;
+
+/** @throws EtcdscopeError `cancelled`, and what `material` throws. A file that cannot be read is only listed. */
+export async function readMaterial(material: AsyncIterable<MaterialFile>, signal?: AbortSignal): Promise<ReadMaterial> {
+  const files: ReadFile[] = [];
+  const unread: UnreadFile[] = [];
+  let facts = 0;
+  for await (const file of material) {
+    const { name } = file;
+    const omit: Omit = (reason, error) => {
+      unread.push({ name, reason, error });
+      return [];
+    };
+    try {
+      for (const read of facts > maxFacts ? omit('tooMany') : await readFile(file, omit, signal)) {
+        files.push(read);
+        facts += read.runs.reduce((sum, run) => sum + run.signals.size + run.ranges.size + run.callers.size, 0);
+        facts += 20 + read.certificates.length + (read.settings?.settings.length ?? 0);
+      }
+    } catch (error) {
+      throwUnless(
+        error,
+        'file.unreadable',
+        'snapshot.unreadable',
+        'snapshot.changed',
+        'snapshot.tooLarge',
+        'snapshot.notUnpacked',
+      );
+      omit('unreadable', error);
+    }
+  }
+  return { files, unread };
+}
+
+type Omit = (reason: UnreadReason, error?: unknown) => readonly [];
+
+async function readFile(file: MaterialFile, omit: Omit, signal: AbortSignal | undefined): Promise<readonly ReadFile[]> {
+  const empty = { name: file.name, runs: [], certificates: [] };
+  switch (file.kind) {
+    case 'text':
+      return readText(file, omit, signal);
+    case 'dataDirectory':
+      return [{ ...empty, directory: await readDataDirectory(file.name, file.path, { signal }) }];
+    case 'port':
+      return [{ ...empty, port: file.answer }];
+    case 'unread':
+      return omit(file.reason, file.error);
+  }
+}
+
+async function readText(
+  { name, content }: MaterialFile & { readonly kind: 'text' },
+  omit: Omit,
+  signal: AbortSignal | undefined,
+): Promise<readonly ReadFile[]> {
+  const reader = new LogReader(name);
+  try {
+    for await (const chunk of content) {
+      throwIfAborted(signal);
+      await yieldIfDue();
+      reader.add(chunk);
+    }
+  } catch (error) {
+    // What was read before counts, as of an archive that a full disk has cut off.
+    throwUnless(error, 'file.unreadable', 'snapshot.notUnpacked');
+    omit('unreadable', error);
+  }
+  const { runs, clients, otherLines, isCut } = reader.finish();
+  const metrics = readMetrics(name, otherLines);
+  const [settings, ...ofOthers] = metrics ? [] : readSettings(name, otherLines);
+  const parts = {
+    clients: clients.signals.size > 0 || clients.lines > 0 ? clients : undefined,
+    settings,
+    output: readPastedOutput(name, otherLines),
+    metrics,
+  };
+  const certificates = readCertificates(name, otherLines);
+  if (isCut) {
+    omit('tooMany');
+  }
+  if (runs.length + certificates.length > 0 || Object.values(parts).some(Boolean)) {
+    return [
+      { name, runs, certificates, ...parts },
+      ...ofOthers.map(each => ({ name, runs: [], certificates: [], settings: each })),
+    ];
+  }
+  return omit([...otherLines.values()].some(line => line.includes('PRIVATE KEY-----')) ? 'privateKey' : 'unknown');
+}
+
+function readMetrics(file: string, lines: ReadonlyMap<number, string>): ReadFile['metrics'] {
+  const first = [...lines].find(([, line]) =>
+    /^etcd_(?:disk_wal_fsync_duration_seconds_count|server_has_leader) /.test(line),
+  );
+  const text = first ? `${[...lines.values()].join('\n')}\n` : '';
+  const id = /^etcd_server_id\{server_id="([\da-f]{1,16})"\} 1/m.exec(text)?.[1];
+  return (
+    first && {
+      ...readMemberMetrics(Buffer.from(text), 0),
+      id,
+      evidence: { file, line: first[0], text: first[1], time: 0 },
+    }
+  );
+}

@@ -1,0 +1,215 @@
+/** Causes with which a cluster runs, but refuses writes or is slow. */
+import { countOf, quantile } from '../../health/metrics/histogram';
+import { defaultThresholds } from '../../health/thresholds';
+import { type Cluster, currentRun, isRecent, memberWithId } from '../cluster';
+import { type Evidence, hour, isAfter, latestOf, second } from '../evidence';
+import { certain, type Finding, likely, type Rule } from '../finding';
+import { type Cost, lastOf, type Run, type Signal, type SignalKind, signalsOf } from '../logs/run';
+import { flagOf, type Member } from '../members';
+
+const defaultQuota = 2 * 1024 ** 3;
+
+export const alarms: Rule = cluster => {
+  const { members, clientErrors } = cluster;
+  const runs = members.flatMap(member => member.runs);
+  const linesOf = (kinds: readonly SignalKind[], text: string) =>
+    runs
+      .flatMap(run => signalsOf(run, ...kinds))
+      .filter(({ detail, reason }) => detail === text || reason === text)
+      .map(({ last }) => last);
+  const stored = (alarm: string) =>
+    cluster.files
+      .filter(
+        ({ directory }) =>
+          typeof directory?.database === 'object' && directory.database.alarms.some(each => each.alarm === alarm),
+      )
+      .map(({ name }) => ({ file: name, line: 0, text: alarm, time: 0 }));
+  const standing = (alarm: string, reason: string) => {
+    const disarmed = latestOf(linesOf(['disarmed'], alarm));
+    const lines = [latestOf([...linesOf(['alarm'], alarm)]), latestOf(linesOf(['applyFailed'], reason))];
+    const reported = clientErrors.filter(each => each.reason === reason).map(({ last }) => last);
+    const logged = [...lines, ...reported].filter(line => line !== undefined).filter(line => isAfter(line, disarmed));
+    return [...logged, ...stored(alarm)];
+  };
+  const corrupt = standing('CORRUPT', 'corrupt');
+  const full = standing('NOSPACE', 'noSpace');
+  const metrics = members
+    .flatMap(({ files }) => files.flatMap(file => file.metrics ?? []))
+    .filter(({ databaseSize = 0, quota = defaultQuota }) => databaseSize >= quota && quota > 0);
+  return [
+    ...(corrupt.length > 0 ? [certain('data-inconsistent', [], corrupt)] : []),
+    ...(full.length + metrics.length > 0
+      ? [spaceCause(cluster, [...full, ...metrics.map(({ evidence }) => evidence)])]
+      : []),
+  ];
+};
+
+function spaceCause({ members, files }: Cluster, lines: readonly Evidence[]): Finding {
+  const raised = latestOf(members.flatMap(({ runs }) => runs.map(run => lastOf(run, 'alarm', 'overQuota'))));
+  const printed = files.flatMap(({ output }) => output?.databases ?? []);
+  const uses = members.flatMap(member => {
+    const run = currentRun(member);
+    const listed = member.files.flatMap(({ output, metrics, directory }) => [
+      ...(output?.files.filter(({ name }) => name === 'db').map(({ bytes }) => bytes) ?? []),
+      ...(metrics?.databaseSize ? [metrics.databaseSize] : []),
+      ...(typeof directory?.database === 'object' ? [directory.database.status.totalSize] : []),
+    ]);
+    const logged = isAfter(lastOf(run, 'defragmented', 'opened', 'compacted'), raised) ? run?.databaseBytes : undefined;
+    // The file of a running member is up to 16 MiB larger than its database.
+    const bytes = logged ?? printed.find(({ id }) => member.ids.has(id))?.bytes ?? listed[0];
+    const quota =
+      Number(flagOf(member, 'quota-backend-bytes')) ||
+      member.files.find(({ metrics }) => metrics?.quota)?.metrics?.quota ||
+      defaultQuota;
+    return bytes === undefined ? [] : [bytes / quota];
+  });
+  const isRaisedNow = members.some(member => lastOf(currentRun(member), 'alarm', 'overQuota'));
+  const hasRoom = uses.length > 0 && uses.every(use => use < 0.8);
+  const isDefragmented = members.some(member => isAfter(lastOf(currentRun(member), 'defragmented'), raised));
+  // A member without room refuses a write before it is applied, and logs nothing (etcdserver/api/v3rpc/quota.go).
+  const isApplied = members.some(
+    member =>
+      lastOf(currentRun(member), 'ready') &&
+      signalsOf(currentRun(member), 'applyFailed').some(({ reason }) => reason === 'noSpace'),
+  );
+  const isQuotaKnown = members.some(
+    member =>
+      member.runs.some(({ flags }) => flags.has('quota-backend-bytes')) ||
+      member.files.some(({ settings, metrics }) => settings ?? metrics),
+  );
+  if (hasRoom && (isDefragmented || (!isRaisedNow && (isQuotaKnown || isApplied)))) {
+    return certain('alarm-not-disarmed', [], lines);
+  }
+  return uses.length === 0 && !isRaisedNow && isApplied
+    ? likely('alarm-not-disarmed', [], lines)
+    : certain('quota-exceeded', [], lines);
+}
+
+/** Returns the runs and the signals of the last hour of the logs. Slowness comes and goes, and is still the reason why somebody asks. */
+function lastHour({ end }: Cluster, { runs }: Member, kind: SignalKind): readonly Signal[] {
+  return runs.flatMap(run => signalsOf(run, kind)).filter(({ last }) => last.time === 0 || end - last.time < hour);
+}
+
+/** Returns the lines that show that the whole process of a member stood still. A slow disk delays neither its timers nor its sockets. */
+function pausesOf(cluster: Cluster, member: Member): readonly Evidence[] {
+  const syncs = lastHour(cluster, member, 'slowSync');
+  const timeouts = lastHour(cluster, member, 'peerFailed').filter(
+    ({ reason, count }) => reason === 'silent' && count < 10,
+  );
+  const isNear = (a: Evidence, b: Evidence) => a.time > 0 && Math.abs(a.time - b.time) < second;
+  const ofOthers = cluster.members
+    .flatMap(other => lastHour(cluster, other, 'peerFailed'))
+    .filter(({ reason, peer }) => reason === 'silent' && member.ids.has(peer));
+  const atOnce = timeouts.filter(({ peer, last }) =>
+    timeouts.some(other => other.peer !== peer && isNear(other.last, last)),
+  );
+  // After an outage of the network, both sides time out at the same moment. A paused process notices only when it continues.
+  const isLate = ({ last }: Signal) =>
+    ofOthers.length > 0 &&
+    ofOthers.every(other => last.time - other.last.time > second && last.time - other.last.time < 60 * second);
+  const isAfterSync = ({ last, first }: Signal) =>
+    syncs.some(
+      sync =>
+        sync.longest >= 4 * second && [sync.first, sync.last].some(line => isNear(line, last) || isNear(line, first)),
+    );
+  const heartbeats =
+    syncs.length > 0 ? [] : lastHour(cluster, member, 'lateHeartbeat').filter(({ longest }) => longest >= 2.5 * second);
+  const woken = [...timeouts.filter(isAfterSync), ...atOnce.filter(isLate)];
+  return [
+    ...lastHour(cluster, member, 'stalled'),
+    ...heartbeats,
+    ...woken.slice(0, 1),
+    ...(woken.length > 0 ? syncs : []),
+  ].map(({ last }) => last);
+}
+
+export const slowMember: Rule = cluster =>
+  cluster.members.flatMap((member): readonly Finding[] => {
+    const syncs = lastHour(cluster, member, 'slowSync');
+    const count = syncs.reduce((sum, each) => sum + each.count, 0);
+    const pauses = pausesOf(cluster, member);
+    const metrics = member.files.find(({ metrics: own }) => own?.walFsync && countOf(own.walFsync) >= 20)?.metrics;
+    const p99 = metrics?.walFsync ? (quantile(metrics.walFsync, 0.99) ?? 0) * second : 0;
+    const isMeasured = p99 > defaultThresholds.walFsync.critical;
+    if (pauses.length > 0 && count < 8) {
+      return [likely('process-paused', [member], pauses)];
+    }
+    const subject = String(Math.max(p99, ...syncs.map(each => each.longest)));
+    const lines = [...syncs.flatMap(({ first, last }) => [first, last]), isMeasured ? metrics?.evidence : undefined];
+    if (count >= 3 || isMeasured) {
+      return [certain('slow-disk', [member], lines, { subject })];
+    }
+    return count > 0 && isExcerpt([member]) ? [likely('slow-disk', [member], lines, { subject })] : [];
+  });
+
+/** Returns true if somebody has pasted only the lines that look wrong. */
+function isExcerpt(members: readonly Member[]): boolean {
+  return members.every(({ runs }) => runs.every(({ hasStart, lines }) => !hasStart && lines < 30));
+}
+
+/** Returns what took longest in the logs, by the range of keys or by the address of the client. */
+export function costsOf(
+  { members }: Pick<Cluster, 'members'>,
+  costs: (run: Run) => ReadonlyMap<string, Cost>,
+): readonly (Cost & { readonly name: string })[] {
+  const sums = new Map<string, Cost>();
+  for (const [name, cost] of members.flatMap(({ runs }) => runs).flatMap(run => [...costs(run)])) {
+    const { count = 0, total = 0, maxBytes = 0, maxKeys = 0 } = sums.get(name) ?? {};
+    const most = { maxBytes: Math.max(maxBytes, cost.maxBytes), maxKeys: Math.max(maxKeys, cost.maxKeys) };
+    sums.set(name, { ...cost, ...most, count: count + cost.count, total: total + cost.total });
+  }
+  return [...sums].map(([name, cost]) => ({ name, ...cost })).sort((a, b) => b.total - a.total);
+}
+
+export const expensiveReads: Rule = cluster => {
+  const isLarge = ({ maxBytes, maxKeys }: Cost) => maxBytes >= 5e6 || maxKeys >= 10_000;
+  // An API server lists each resource once when it starts.
+  const isRepeated = ({ count, total }: Cost) => count >= 3 && total >= 2 * second;
+  const ranges = costsOf(cluster, run => run.ranges).filter(
+    cost => isLarge(cost) && cluster.end - cost.last.time < hour,
+  );
+  const range = ranges.find(isRepeated) ?? (isExcerpt(cluster.members) ? ranges[0] : undefined);
+  const [caller] = costsOf(cluster, run => run.callers).filter(isLarge);
+  return range
+    ? [
+        (isRepeated(range) ? certain : likely)('expensive-reads', [], [range.last, caller?.last], {
+          subject: range.name,
+        }),
+      ]
+    : [];
+};
+
+export const clockSkew: Rule = (cluster, earlier) => {
+  const drifts = cluster.members.flatMap(member => {
+    const run = currentRun(member);
+    const isSteady = ({ count, total, last }: Signal) =>
+      total / count > second && run !== undefined && isRecent(run, last) && (count >= 4 || isExcerpt([member]));
+    return signalsOf(run, 'clockDrift').filter(isSteady);
+  });
+  const isStalled = earlier.some(({ id }) => id === 'process-paused' || id === 'slow-disk');
+  const peers = [...new Set(drifts.flatMap(({ peer }) => memberWithId(cluster, peer) ?? []))];
+  return drifts.length > 0 && !isStalled
+    ? [
+        likely(
+          'clock-skew',
+          peers.length === 1 ? peers : [],
+          drifts.map(({ last }) => last),
+        ),
+      ]
+    : [];
+};
+
+/** Returns the members that are slow, and much slower than those that are not listed. */
+export function slowMembers(cluster: Cluster): readonly { readonly member: Member; readonly line: Evidence }[] {
+  const totals = cluster.members.flatMap(member => {
+    const signals = [...lastHour(cluster, member, 'slowRequest'), ...lastHour(cluster, member, 'lateHeartbeat')];
+    const sum = (of: (signal: Signal) => number) => signals.reduce((all, signal) => all + of(signal), 0);
+    const [line, count, total] = [signals[0]?.last, sum(each => each.count), sum(each => each.total)];
+    const lines = member.runs.reduce((all, run) => all + run.lines, 0);
+    const isSlow =
+      (count >= 10 && total >= 10 * second && total / count >= 0.4 * second) ||
+      (count * 2 > lines && isExcerpt([member]));
+    return line && isSlow ? [{ member, line, total }] : [];
+  });
+  return totals.filter(({ total }) => total * 3 > Math.max(...totals.map(each => each.total)));
+}

@@ -1,0 +1,321 @@
+/** Causes between members, or between a client and a member: TLS, certificates, names and firewalls. */
+import { isIP } from 'node:net';
+import { type Cluster, currentRun, isRecent } from '../cluster';
+import { type Evidence, isAfter, second } from '../evidence';
+import type { FoundCertificate } from '../files/certificateFile';
+import { type CauseId, certain, type Finding, isExplained, likely, type Rule } from '../finding';
+import type { Reason } from '../logs/reasons';
+import { endOf, lastAbout, type Signal, signalsOf } from '../logs/run';
+import { addressOf, certificatesOf, flagOf, hostOf, type Member, peerUrlOf } from '../members';
+import { listedUrlOf } from './membershipRules';
+
+/** A handshake that fails. Each side is undefined for a client, and for a member that is unknown. */
+export interface Handshake {
+  readonly reporter: Member | undefined;
+  readonly other: Member | undefined;
+  readonly isBetweenPeers: boolean;
+  readonly signal: Signal;
+}
+
+/** Returns the failing handshakes with one of some reasons, at the end of the logs. */
+export function handshakesOf(cluster: Cluster, ...reasons: readonly Reason[]): readonly Handshake[] {
+  const { members, failures, clientErrors } = cluster;
+  const at = (host: string) =>
+    members.filter(member =>
+      [peerUrlOf(member), flagOf(member, 'advertise-client-urls')].some(url => hostOf(url) === host),
+    );
+  const arePeersRefused = failures.some(({ signal }) => signal.reason === 'ownRefused');
+  const rejections = members.flatMap(reporter => {
+    const run = currentRun(reporter);
+    return signalsOf(run, 'rejected').flatMap(signal => {
+      const [side, host = ''] = signal.detail.split(' ');
+      const callers = at(hostOf(host));
+      const other = side === 'client' || callers.length !== 1 || callers[0] === reporter ? undefined : callers[0];
+      // Only the peer port compares a certificate with the address of the caller.
+      const isBetweenPeers =
+        side === 'peer' ||
+        other !== undefined ||
+        signal.reason === 'missingName' ||
+        (side === '' && signal.reason === 'wrongUsage' && (arePeersRefused || isFlood(signal)));
+      // etcd calls its own client port with its server certificate, which often cannot be used for that.
+      const isGateway =
+        !isBetweenPeers &&
+        signal.reason === 'wrongUsage' &&
+        (callers.includes(reporter) || /^(?:127\.0\.0\.1|\[::1\])$/.test(host));
+      const peers = other ? [...other.ids] : isBetweenPeers ? signalsOf(run, 'connected').map(({ peer }) => peer) : [];
+      const isOver = run && peers.some(peer => isAfter(lastAbout(run, peer, 'connected'), signal.last));
+      return run &&
+        isRecent(run, signal.last) &&
+        !isGateway &&
+        !isOver &&
+        !(endOf(run) && run.to - signal.last.time > 10 * second)
+        ? [{ reporter, other, isBetweenPeers, signal }]
+        : [];
+    });
+  });
+  const joins = members.flatMap(reporter =>
+    signalsOf(currentRun(reporter), 'joinFailed')
+      .filter(() => endOf(currentRun(reporter)))
+      .map(signal => ({ reporter, other: at(hostOf(signal.detail))[0], isBetweenPeers: true, signal })),
+  );
+  return [
+    ...failures.map(({ from, to, signal }) => ({ reporter: from, other: to, isBetweenPeers: true, signal })),
+    ...rejections,
+    ...joins,
+    ...clientErrors.map(signal => ({
+      reporter: undefined,
+      other: at(hostOf(signal.detail))[0] ?? (members.length === 1 ? members[0] : undefined),
+      isBetweenPeers: false,
+      signal,
+    })),
+  ].filter(({ signal }) => reasons.includes(signal.reason as Reason));
+}
+
+/** A peer tries again every 100 ms, a client of gRPC after a second or more. */
+function isFlood({ count, first, last }: Signal): boolean {
+  return count >= 20 && first.time > 0 && (last.time - first.time) / count < 200;
+}
+
+/** Returns the members whose certificates are refused. */
+function subjectsOf(handshakes: readonly Handshake[]): readonly Member[] {
+  return [
+    ...new Set(
+      handshakes.flatMap(({ reporter, other, signal }) => (signal.reason?.startsWith('own') ? reporter : other) ?? []),
+    ),
+  ];
+}
+
+/** Returns the role of the certificate that is refused; empty if the lines do not say on which port that happens. */
+function roleIn(handshakes: readonly Handshake[]): string {
+  const [{ reporter, signal } = {}] = handshakes;
+  if (handshakes.some(({ isBetweenPeers }) => isBetweenPeers)) {
+    return 'peer';
+  }
+  const isPortKnown = reporter ? signal?.detail.startsWith('client') : !signal?.last.text.startsWith('x509');
+  return isPortKnown ? (signal?.reason?.startsWith('own') === (reporter !== undefined) ? 'server' : 'client') : '';
+}
+
+/** Returns the one member that takes part in all failures with two others: the same error appears on both sides. */
+function oddOneOut(handshakes: readonly Handshake[]): readonly Member[] | undefined {
+  const pairs = handshakes.filter(({ reporter, other }) => reporter && other);
+  const all = [...new Set(pairs.flatMap(({ reporter, other }) => [reporter, other]))];
+  const odd = all.find(member => pairs.every(({ reporter, other }) => reporter === member || other === member));
+  return odd && all.length > 2 ? [odd] : undefined;
+}
+
+/** Returns one line of each log. */
+function linesOf(handshakes: readonly Handshake[]): readonly Evidence[] {
+  return [...new Map(handshakes.map(({ signal }) => [signal.last.file, signal.last])).values()];
+}
+
+/** A scanner, or a client that is still being set up, fails once or twice. */
+function isPersistent(handshakes: readonly Handshake[], minCount = 3): boolean {
+  return handshakes.some(
+    ({ isBetweenPeers, reporter, signal }) =>
+      isBetweenPeers || !reporter || signal.count >= minCount || (currentRun(reporter)?.lines ?? 0) < 10,
+  );
+}
+
+export const schemeMismatch: Rule = (cluster, earlier) => {
+  const all = handshakesOf(cluster, 'otherScheme');
+  const ofPeers = all.filter(({ isBetweenPeers }) => isBetweenPeers);
+  const changed = cluster.members.filter(member => {
+    const [own, listed] = [flagOf(member, 'listen-peer-urls') ?? '', listedUrlOf(member).url ?? ''];
+    return (
+      own.startsWith('https') !== listed.startsWith('https') &&
+      [own, listed].every(url => url.startsWith('http')) &&
+      (cluster.voters?.length ?? 0) > 1 &&
+      !isExplained(earlier, member)
+    );
+  });
+  const isCutOff = changed.some(member => cluster.failures.some(({ from, to }) => from === member || to === member));
+  if (ofPeers.length > 0 || isCutOff) {
+    return [
+      certain(
+        'scheme-mismatch',
+        changed,
+        [...linesOf(ofPeers), ...changed.map(member => listedUrlOf(member).evidence)],
+        { subject: 'peer' },
+      ),
+    ];
+  }
+  // People try a URL with curl a few times.
+  return isPersistent(all, 10) ? [likely('scheme-mismatch', [], linesOf(all), { subject: 'client' })] : [];
+};
+
+interface OwnedCertificate extends FoundCertificate {
+  readonly member: Member | undefined;
+}
+
+export function allCertificates({ members, files }: Cluster): readonly OwnedCertificate[] {
+  const owned = members.flatMap(member => certificatesOf(member).map(found => ({ ...found, member })));
+  const others = files.filter(file => !members.some(member => member.files.includes(file)));
+  return [
+    ...owned,
+    ...others.flatMap(({ certificates }) => certificates.map(found => ({ ...found, member: undefined }))),
+  ];
+}
+
+/**
+ * Returns a cause for errors in the logs and for certificates that have the same flaw.
+ * @param isSuspected False if a flawed certificate alone proves nothing, because the logs show no trouble with TLS.
+ */
+function certificateCause(
+  id: CauseId,
+  logged: readonly Handshake[],
+  flawed: readonly OwnedCertificate[],
+  isSuspected: boolean,
+  time?: number,
+): readonly Finding[] {
+  const owners = flawed.flatMap(({ member, role }) => (member && role !== 'client' ? [member] : []));
+  const members =
+    owners.length > 0 ? owners : ((id === 'cert-wrong-ca' ? oddOneOut(logged) : undefined) ?? subjectsOf(logged));
+  const subject = [...new Set(flawed.map(({ role }) => role))].join() || roleIn(logged);
+  const lines = [...linesOf(logged).slice(0, 3), ...flawed.map(({ evidence }) => evidence)];
+  return isPersistent(logged) || (flawed.length > 0 && isSuspected)
+    ? [certain(id, members, lines, { subject, time })]
+    : [];
+}
+
+export const certificates: Rule = (cluster, earlier) => {
+  const { now, members } = cluster;
+  const all = allCertificates(cluster).filter(({ member }) => !member || !isExplained(earlier, member));
+  const hasLogs = members.some(({ runs }) => runs.length > 0);
+  const refusals = handshakesOf(
+    cluster,
+    'ownRefused',
+    'ownExpired',
+    'ownUnknownCa',
+    'unknownCa',
+    'missingName',
+    'wrongUsage',
+  );
+  const isSuspected = !hasLogs || refusals.length > 0 || cluster.clientErrors.length > 0;
+  // A bundle can keep an authority that was replaced.
+  const isExpired = ({ certificate, role, chain }: OwnedCertificate) =>
+    (role === 'ca' ? chain : [certificate]).every(({ validTo }) => Date.parse(validTo) < now);
+  const expired = all.filter(isExpired);
+  const expiries = handshakesOf(cluster, 'expired', 'ownExpired');
+  const logged = expiries.flatMap(({ signal }) => /is after (\S+?Z)/.exec(signal.last.text)?.[1] ?? []);
+  const time = Math.min(...[...expired.map(({ certificate }) => certificate.validTo), ...logged].map(Date.parse));
+  const early = handshakesOf(cluster, 'notYetValid');
+  const clientAuth = '1.3.6.1.5.5.7.3.2';
+  const onlyForServers = all.filter(
+    ({ role, certificate: { keyUsage } }) =>
+      (role === 'client' || (role === 'peer' && members.length > 1)) && keyUsage && !keyUsage.includes(clientAuth),
+  );
+  const found = [
+    ...certificateCause('cert-expired', expiries, expired, true, Number.isFinite(time) ? time : undefined),
+    ...certificateCause(
+      'cert-wrong-ca',
+      // A member that was started without TLS has no CA.
+      handshakesOf(cluster, 'unknownCa', 'ownUnknownCa').filter(
+        ({ reporter }) =>
+          !earlier.some(({ id, members: own }) => id === 'scheme-mismatch' && own.includes(reporter as Member)),
+      ),
+      ofOtherAuthority(all),
+      isSuspected,
+    ),
+    ...certificateCause('cert-usage', handshakesOf(cluster, 'wrongUsage'), onlyForServers, isSuspected),
+    ...(early.length > 0
+      ? [
+          likely(
+            'clock-skew',
+            early.flatMap(({ reporter }) => reporter ?? []),
+            linesOf(early),
+          ),
+        ]
+      : []),
+  ];
+  const moved = (handshake: Handshake) =>
+    earlier.some(({ id, members: own }) => id === 'address-changed' && own.includes(handshake.other as Member));
+  const unnamed = handshakesOf(cluster, 'missingName').filter(each => !moved(each));
+  return [
+    ...found,
+    ...certificateCause('cert-missing-san', unnamed, all.filter(lacksName), isSuspected && found.length === 0),
+  ];
+};
+
+/** Returns the certificates that the authority of most members has not signed. */
+function ofOtherAuthority(all: readonly OwnedCertificate[]): readonly OwnedCertificate[] {
+  const authorities = all.filter(({ role }) => role === 'ca');
+  const leaves = all.filter(({ role, member }) => role !== 'ca' && (role !== 'client' || member)).slice(0, 60);
+  const signs = (authority: OwnedCertificate, { certificate, chain }: OwnedCertificate) =>
+    [certificate, ...chain].some(
+      each => each.checkIssued(authority.certificate) && each.verify(authority.certificate.publicKey),
+    );
+  const isTrusted = (leaf: OwnedCertificate) => {
+    // k3s has one authority for peers and one for clients, so only files with the same name are compared.
+    const issuers = authorities.slice(0, 60).filter(authority => signs(authority, leaf));
+    const nameOf = ({ evidence }: OwnedCertificate) => evidence.file.slice(evidence.file.lastIndexOf('/') + 1);
+    const holders = (list: readonly OwnedCertificate[]) => new Set(list.map(({ member }) => member)).size;
+    const rivals = authorities.filter(authority => issuers.some(issuer => nameOf(issuer) === nameOf(authority)));
+    const hasOwnAuthority = authorities.some(
+      ({ member, certificate }) =>
+        member === leaf.member && (certificate.subject === leaf.certificate.issuer || leaf.role !== 'client'),
+    );
+    return issuers.length === 0 ? !hasOwnAuthority : holders(issuers) * 2 >= holders(rivals);
+  };
+  return leaves.filter(leaf => !isTrusted(leaf));
+}
+
+function lacksName({ certificate, role, member, evidence }: OwnedCertificate): boolean {
+  const probed = member?.files.find(({ name }) => name === evidence.file)?.port?.url;
+  const flagged =
+    member &&
+    (role === 'peer' ? peerUrlOf(member) : role === 'server' ? flagOf(member, 'advertise-client-urls') : undefined);
+  // The file can be the certificate of a different program.
+  const flag = member && flagOf(member, role === 'peer' ? 'peer-cert-file' : 'cert-file');
+  const isUsed = flag === undefined || evidence.file.endsWith(flag.slice(flag.lastIndexOf('/') + 1));
+  const hosts = (probed ?? (isUsed ? flagged : undefined) ?? '')
+    .split(',')
+    .filter(url => url.startsWith('https:'))
+    .map(hostOf)
+    .filter(host => /^[\w.:-]+$/.test(host) && host !== '0.0.0.0');
+  return hosts.some(
+    host => !(isIP(host) ? certificate.checkIP(host) : certificate.checkHost(host, { subject: 'never' })),
+  );
+}
+
+export const unreachablePeers: Rule = (cluster, earlier) => {
+  const { failures, states } = cluster;
+  const open = failures.filter(({ to }) => !isExplained(earlier, to) && !endOf(currentRun(to)));
+  const runsStill = ({ to, signal }: (typeof open)[number]) =>
+    (currentRun(to)?.to ?? 0) >= signal.last.time - 10 * second;
+  const dropped = open.filter(
+    each =>
+      each.signal.reason === 'noAnswer' ||
+      (['silent', 'noRoute'].includes(each.signal.reason ?? '') && each.signal.count > 2 && runsStill(each)),
+  );
+  const unresolved = open.filter(({ signal }) => signal.reason === 'noAddress');
+  const asHandshakes = (list: typeof open) =>
+    list.map(({ from, to, signal }) => ({ reporter: from, other: to, isBetweenPeers: true, signal }));
+  const blamed = (list: typeof open) => {
+    const odd = oddOneOut(asHandshakes(list));
+    // One log cannot show whether its member is cut off or all are.
+    return odd?.every(member => list.some(({ to }) => to === member))
+      ? odd
+      : new Set(list.map(({ to }) => to)).size > 1
+        ? []
+        : list.map(({ to }) => to);
+  };
+  const isProven = dropped.some(each => runsStill(each) && states.get(each.to) !== 'down');
+  const subjectOf = (list: typeof open) =>
+    [...new Set(list.map(({ to, signal }) => addressOf(to.listedUrl) || signal.detail))].join(', ');
+  return [
+    ...(dropped.length > 0
+      ? [
+          (isProven ? certain : likely)('peer-unreachable', blamed(dropped), linesOf(asHandshakes(dropped)), {
+            subject: subjectOf(dropped),
+          }),
+        ]
+      : []),
+    ...(unresolved.length > 0
+      ? [
+          likely('peer-name-unknown', blamed(unresolved), linesOf(asHandshakes(unresolved)), {
+            subject: subjectOf(unresolved),
+          }),
+        ]
+      : []),
+  ];
+};

@@ -1,0 +1,136 @@
+/** What is wrong without a known cause, and what is only worth knowing. */
+
+import { defaultThresholds } from '../../health/thresholds';
+import { currentRun } from '../cluster';
+import { hour } from '../evidence';
+import { certain, type Finding, isExplained, likely, type RemarkId, type Rule, type SymptomId } from '../finding';
+import { endOf, faultsOf, lastOf, signalsOf } from '../logs/run';
+import { ownPeerUrl } from '../members';
+import { slowMembers } from './loadRules';
+import { defaultPeerUrl, listedUrlOf } from './membershipRules';
+import { allCertificates, handshakesOf } from './networkRules';
+import { isRetired } from './startRules';
+
+export const symptoms: Rule<SymptomId> = (cluster, causes) => {
+  const { members, states, failures, clientErrors, voters } = cluster;
+  const hasCause = isExplained(causes);
+  const ofMembers = members
+    .filter(member => !isExplained(causes, member) && !isRetired(cluster, member))
+    .flatMap((member): readonly Finding<SymptomId>[] => {
+      const run = currentRun(member);
+      const ports = member.files.flatMap(({ name, port }) =>
+        port ? [{ ...port, line: { file: name, line: 0, text: '', time: 0 } }] : [],
+      );
+      const failure = failures.findLast(({ to }) => to === member)?.signal.last;
+      if (faultsOf(run).some(({ reason }) => reason === 'join-failed')) {
+        return hasCause ? [] : [certain('join-failed', [member], [lastOf(run, 'joinFailed'), endOf(run)])];
+      }
+      // A member that is in no list any more has left on purpose.
+      if (states.get(member) === 'down' && (voters?.includes(member) !== false || failure || ports.length > 0)) {
+        return [certain('member-down', [member], [endOf(run), failure, ...ports.map(({ line }) => line)])];
+      }
+      if (!hasCause && ports.length > 0 && ports.every(({ state }) => state === 'noAnswer')) {
+        return [
+          certain(
+            'member-down',
+            [member],
+            ports.map(({ line }) => line),
+          ),
+        ];
+      }
+      const waits = ports.find(({ side, state }) => side === 'client' && state === 'silent');
+      if (!hasCause && (states.get(member) === 'leaderless' || waits)) {
+        return [certain('no-leader', [member], [lastOf(run, 'noLeader'), waits?.line])];
+      }
+      return !hasCause && states.get(member) === 'starting' && run?.hasStart
+        ? [certain('start-unfinished', [member], [lastOf(run, 'starting', 'opened', 'identity')])]
+        : [];
+    });
+  const refused = handshakesOf(cluster, 'ownRefused').filter(
+    ({ isBetweenPeers, signal }) => isBetweenPeers || signal.count >= 10,
+  );
+  const slow = causes.length === 0 ? slowMembers(cluster) : [];
+  const found = [
+    ...ofMembers,
+    ...(refused.length > 0 && !hasCause
+      ? [
+          certain(
+            'tls-failed',
+            refused.flatMap(({ reporter }) => reporter ?? []),
+            refused.map(({ signal }) => signal.last),
+          ),
+        ]
+      : []),
+    ...(slow.length > 0
+      ? [
+          certain(
+            'slow',
+            slow.map(({ member }) => member),
+            slow.map(({ line }) => line),
+          ),
+        ]
+      : []),
+  ];
+  const isAlone = found.length + causes.length === 0 && clientErrors.length > 0;
+  return isAlone
+    ? [
+        certain(
+          'client-failed',
+          [],
+          clientErrors.map(({ last }) => last),
+        ),
+      ]
+    : found;
+};
+
+export const remarks: Rule<RemarkId> = (cluster, causes) => {
+  const soon = cluster.now + defaultThresholds.certificateExpiry.warning * 24 * hour;
+  const expiring = allCertificates(cluster).filter(
+    ({ certificate: { validTo } }) => Date.parse(validTo) >= cluster.now && Date.parse(validTo) < soon,
+  );
+  const ofMembers = cluster.members.flatMap(member => {
+    const run = currentRun(member);
+    const past = member.runs
+      .filter(each => each !== run)
+      .flatMap(each => faultsOf(each)[0]?.first ?? lastOf(each, 'killed') ?? [])
+      .at(-1);
+    const minorsOf = (detail: string) => detail.split(' ').map(version => Number(version.split('.')[1]));
+    const skip = signalsOf(run, 'upgraded').find(({ detail }) => {
+      const [from = 0, to = 0] = minorsOf(detail);
+      // A new cluster begins at 3.0.
+      return from > 0 && to - from > 1;
+    });
+    const listed = listedUrlOf(member);
+    const isFine = !isExplained(causes, member);
+    const isDefault =
+      isFine && listed.url === defaultPeerUrl && (ownPeerUrl(member) ?? defaultPeerUrl) !== defaultPeerUrl;
+    const gateway = signalsOf(run, 'rejected').find(
+      ({ reason }) => reason === 'wrongUsage' && !causes.some(({ id }) => id === 'cert-usage'),
+    );
+    return [
+      ...(lastOf(run, 'forced') && isFine ? [certain('force-flag-set', [member], [lastOf(run, 'forced')])] : []),
+      ...(gateway ? [likely('gateway-refused', [member], [gateway.last])] : []),
+      ...(past && isFine && !endOf(run) ? [certain('earlier-fault', [member], [past], { time: past.time })] : []),
+      ...(skip ? [certain('release-skipped', [member], [skip.last])] : []),
+      ...(isDefault ? [certain('default-peer-url', [member], [listed.evidence])] : []),
+      ...(isRetired(cluster, member)
+        ? [certain('removed-and-stopped', [member], [endOf(run)], { time: endOf(run)?.time })]
+        : []),
+    ];
+  });
+  const time = Math.min(...expiring.map(({ certificate }) => Date.parse(certificate.validTo)));
+  const owners = expiring.flatMap(({ member }) => member ?? []);
+  return [
+    ...ofMembers,
+    ...(expiring.length > 0
+      ? [
+          certain(
+            'cert-expires-soon',
+            owners,
+            expiring.map(({ evidence }) => evidence),
+            { time },
+          ),
+        ]
+      : []),
+  ];
+};
