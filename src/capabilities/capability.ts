@@ -2,6 +2,7 @@
 
 import { EtcdscopeError } from '../core/base/errors';
 import { count, flag, list, oneOf, optional, record, type Shape, text } from '../core/base/shape';
+import type { MaterialFile } from '../core/diagnosis/readMaterial';
 import type { ReadOptions } from '../core/inspection/inspect';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import type { ReportView } from '../report/reportView';
@@ -26,6 +27,8 @@ export interface Sources {
   readonly cluster: ClusterSource;
   readonly snapshot: SnapshotFile;
   readonly file: FileSource;
+  /** Logs, settings and other files of members, which can be read once. */
+  readonly material: AsyncIterable<MaterialFile>;
 }
 
 export interface RunContext extends Pick<ReadOptions, 'signal' | 'decrypt'> {
@@ -103,6 +106,7 @@ export function completenessOf(
 export function neededSource(needs: keyof Sources, source: Source): Sources[keyof Sources] {
   const { configuration } = source;
   const sources: { readonly [Needs in keyof Sources]: Sources[Needs] | false } = {
+    material: false,
     keyspace: source,
     cluster: source.kind === 'cluster' && source,
     file: source.kind !== 'cluster' && source,

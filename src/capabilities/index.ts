@@ -7,6 +7,7 @@ import type { Capability } from './capability';
 const access = () => import('./access');
 const backups = () => import('./backups');
 const browse = () => import('./browse');
+const diagnosis = () => import('./diagnosis');
 const encryption = () => import('./encryption');
 const exportSubject = () => import('./export');
 const health = () => import('./health');
@@ -28,6 +29,7 @@ function entry<Name extends string>(
 }
 
 const list = {
+  diagnose: entry(diagnosis, 'diagnoseCapability', 'etcd_check'),
   health: entry(health, 'healthCapability', 'etcd_check'),
   members: entry(health, 'membersCapability', 'etcd_check'),
   load: entry(health, 'loadCapability', 'etcd_check'),
@@ -62,6 +64,8 @@ const list = {
   defragment: entry(maintenance, 'defragmentCapability', 'etcd_prepare_change'),
   disarm: entry(maintenance, 'disarmCapability', 'etcd_prepare_change'),
   'move-leader': entry(maintenance, 'moveLeaderCapability', 'etcd_prepare_change'),
+  'member add': entry(maintenance, 'addMemberCapability', 'etcd_prepare_change'),
+  'member update': entry(maintenance, 'updateMemberCapability', 'etcd_prepare_change'),
   'member remove': entry(maintenance, 'removeMemberCapability', 'etcd_prepare_change'),
   'member promote': entry(maintenance, 'promoteMemberCapability', 'etcd_prepare_change'),
   'access show': entry(access, 'accessCapability'),

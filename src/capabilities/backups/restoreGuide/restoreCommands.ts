@@ -29,9 +29,9 @@ export interface RestoredCluster {
  * Sets the data of a member aside, if its disk still has any. The data directory itself stays: it can be the mount point of a disk, which
  * cannot be renamed, and it shows whose the data is. The time keeps a second attempt apart from the first one.
  */
-export function setMemberAside(dataDirectory: string): string {
+export function setMemberAside(dataDirectory: string, occasion = 'restore'): string {
   const member = `${dataDirectory}/member`;
-  return `[ ! -e ${member} ] || mv ${member} ${member}.before-restore.$(date +%s)`;
+  return `[ ! -e ${member} ] || mv ${member} ${member}.before-${occasion}.$(date +%s)`;
 }
 
 /** Returns the commands that restore one member. */

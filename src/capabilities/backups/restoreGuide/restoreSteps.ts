@@ -123,8 +123,8 @@ function moveManifests(from: string, to: string, names: readonly string[]): stri
   return `for name in ${names.join(' ')}; do [ ! -e ${from}/$name.yaml ] || mv ${from}/$name.yaml ${to}/; done`;
 }
 
-const manifests = '/etc/kubernetes/manifests';
-const stoppedManifests = '/etc/kubernetes/stopped';
+export const manifests = '/etc/kubernetes/manifests';
+export const stoppedManifests = '/etc/kubernetes/stopped';
 
 function startServices(facts: RestoreFacts): readonly RestoreStep[] {
   return [

@@ -51,6 +51,11 @@ export function inputTexts(): ErrorTexts<'input'> {
           'There is nothing to compare with. Name a snapshot, a write-ahead log or a connection, or give a revision or a time.',
         ),
     },
+    'input.noMaterial': {
+      summary: l10n.t('nothing to diagnose'),
+      sentence: ({ fact }) =>
+        `${l10n.t('There is nothing to diagnose: no log, settings, certificate or data directory of etcd was found.')} ${fact('reasons') ?? ''}`.trim(),
+    },
     'input.severalRegistries': {
       summary: l10n.t('several Kubernetes clusters'),
       sentence: () =>

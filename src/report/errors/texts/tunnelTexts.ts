@@ -20,6 +20,7 @@ export type TunnelReason =
   | 'nothingFound'
   | 'severalFound'
   | 'onlyOnNode'
+  | 'noSudo'
   | 'silent'
   | 'portTaken'
   | 'ended';
@@ -73,6 +74,8 @@ export function tunnelReason(fact: ErrorSubject['fact']): string {
       return l10n.t('{program} found several in {target}: {path}. Choose one of them.', names);
     case 'silent':
       return l10n.t('Nothing answers through the tunnel of {program}. See the log for its messages.', names);
+    case 'noSudo':
+      return l10n.t('Most logs on {target} can be read only as root, or with sudo without a password.', names);
     case 'onlyOnNode':
       return l10n.t('Only the nodes of {target} have the certificates of this etcd. Connect through ssh.', names);
     default:

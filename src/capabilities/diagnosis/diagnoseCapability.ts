@@ -1,0 +1,42 @@
+import * as l10n from '@vscode/l10n';
+import { EtcdscopeError } from '../../core/base/errors';
+import type { Shape, ShapeType } from '../../core/base/shape';
+import { type Diagnosis, diagnose } from '../../core/diagnosis/diagnose';
+import { jsonText } from '../../report/writers/dataFormats';
+import { type Capability, field, inputOf } from '../capability';
+import { diagnosisData, diagnosisView, unreadLines } from './diagnosisView';
+
+const isTime: Shape<string> = (value): value is string =>
+  typeof value === 'string' && /^\d{4}-\d\d-\d\d/.test(value) && Date.parse(value) > 0;
+
+const input = inputOf({
+  now: field.text(
+    l10n.t('The time at which certificates are judged, such as 2026-12-26T02:14:00Z. Default: now.'),
+    isTime,
+  ),
+});
+
+export const diagnoseCapability: Capability<'material', ShapeType<typeof input>, Diagnosis> = {
+  title: l10n.t('Diagnose'),
+  description: l10n.t(
+    'Finds out why etcd does not start or does not work, from its logs and files. Needs no connection.',
+  ),
+  needs: 'material',
+  effect: 'reads',
+  input,
+  run: async (material, { now }, { signal }) => {
+    const diagnosis = await diagnose(material, { now: now === undefined ? undefined : Date.parse(now), signal });
+    if (diagnosis.cluster.files.length === 0) {
+      throw new EtcdscopeError('input.noMaterial', { reasons: unreadLines(diagnosis).slice(0, 3).join(' ') });
+    }
+    return diagnosis;
+  },
+  report: diagnosisView,
+  formats: [
+    {
+      ending: 'json',
+      description: l10n.t('the causes, with their evidence'),
+      write: result => jsonText(diagnosisData(result)),
+    },
+  ],
+};

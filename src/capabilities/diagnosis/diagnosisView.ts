@@ -1,0 +1,265 @@
+import * as l10n from '@vscode/l10n';
+import type { Cluster } from '../../core/diagnosis/cluster';
+import { currentRun } from '../../core/diagnosis/cluster';
+import type { Diagnosis } from '../../core/diagnosis/diagnose';
+import type { Evidence } from '../../core/diagnosis/evidence';
+import type { CauseId, Finding } from '../../core/diagnosis/finding';
+import type { Run } from '../../core/diagnosis/logs/run';
+import { idOf } from '../../core/diagnosis/members';
+import { costsOf } from '../../core/diagnosis/rules/loadRules';
+import { plainSentence } from '../../report/errors/plainSentence';
+import {
+  andMore,
+  millisecondsText,
+  numberText,
+  shortened,
+  textLanguage,
+  withoutControls,
+} from '../../report/messageText';
+import { quantityText } from '../../report/quantityText';
+import {
+  againAction,
+  exportAction,
+  type Prose,
+  type ReportFinding,
+  type ReportSection,
+  type ReportView,
+} from '../../report/reportView';
+import { goodIfSeen, type Verdict } from '../../report/verdict';
+import { type CauseText, type Words, wordsOf } from './causeText';
+import { directoriesOf, directorySection } from './directorySection';
+import { hostCauseTexts } from './hostCauseTexts';
+import { lanesOf } from './lanes';
+import { memberCauseTexts } from './memberCauseTexts';
+import { type OtherText, remarkTexts, symptomTexts, unreadText } from './otherTexts';
+import { namesOfMembers, type Remedy } from './remedies';
+
+const causeTexts: Readonly<Record<CauseId, (words: Words) => CauseText>> = { ...memberCauseTexts, ...hostCauseTexts };
+
+const maxRows = 5;
+const maxUnread = 20;
+
+/** The id of the action that opens a line begins with this, and continues with its index in {@link evidenceOf}. */
+export const lineAction = 'line:';
+
+export function evidenceOf({ causes, symptoms, remarks }: Diagnosis): readonly Evidence[] {
+  return [...causes, ...symptoms, ...remarks].flatMap(({ evidence }) => evidence);
+}
+
+function textOf(diagnosis: Diagnosis, cause: Finding): CauseText & { readonly danger: string } {
+  const text = causeTexts[cause.id](wordsOf(diagnosis, cause));
+  return {
+    ...text,
+    title: cause.certainty === 'likely' ? l10n.t('Probably: {0}', text.title) : text.title,
+    danger:
+      text.danger ??
+      l10n.t(
+        'Do not empty a data directory, restore a backup or use --force-new-cluster: nothing shows that the data is the problem.',
+      ),
+  };
+}
+
+export function diagnosisView(diagnosis: Diagnosis): ReportView {
+  const { cluster, causes, symptoms, remarks } = diagnosis;
+  const all = evidenceOf(diagnosis);
+  const linesOf = ({ evidence }: Finding<string>): Pick<ReportFinding, 'items' | 'itemActions'> => ({
+    items: evidence.map((line): Prose => [{ strong: placeText(line) }, line.text && ` ${line.text}`]),
+    itemActions: evidence.map(line =>
+      line.line > 0 ? { id: `${lineAction}${all.indexOf(line)}`, label: placeText(line) } : undefined,
+    ),
+  });
+  const others = <Id extends string>(
+    findings: readonly Finding<Id>[],
+    texts: Readonly<Record<Id, (words: Words) => OtherText>>,
+    level: 'warning' | 'information',
+  ) =>
+    findings.map((finding): ReportFinding => {
+      const { title, advice } = texts[finding.id](wordsOf(diagnosis, finding));
+      const isVerdict = causes.length === 0 && finding === (symptoms[0] as Finding<string>);
+      return {
+        level,
+        title: isVerdict ? l10n.t('What shows it') : title,
+        ...linesOf(finding),
+        paragraphs: [{ text: [advice] }],
+        commands: [],
+      };
+    });
+  const findings = causes.map((cause): ReportFinding => {
+    const { title, meaning, remedy, danger, commands = [], alternative = [], plan } = textOf(diagnosis, cause);
+    const paragraphs = [
+      ...(meaning ? [{ text: [meaning] }] : []),
+      { label: l10n.t('What to do'), text: [remedy] },
+      { label: l10n.t('What loses data'), text: [danger] },
+    ];
+    // The verdict has the title of a single cause.
+    const heading = causes.length === 1 ? l10n.t('What shows it') : title;
+    return {
+      level: 'bad',
+      title: heading,
+      ...linesOf(cause),
+      paragraphs,
+      commands: [commands, alternative].filter(lines => lines.length > 0).map(lines => lines.join('\n')),
+      action: plan && planAction(plan),
+    };
+  });
+  const lanes = lanesOf(cluster);
+  const isSlow = [...causes, ...symptoms].some(({ id }) => /slow|expensive|paused/.test(id));
+  const sections: readonly (ReportSection | false | undefined)[] = [
+    findings.length > 0 && { title: causes.length === 1 ? l10n.t('Cause') : l10n.t('Causes'), findings },
+    symptoms.length > 0 && { title: l10n.t('Not Explained'), findings: others(symptoms, symptomTexts, 'warning') },
+    ...directorySection(cluster),
+    lanes && { title: l10n.t('Timeline'), lanes },
+    isSlow && costSection(cluster, l10n.t('Slowest Ranges'), run => run.ranges),
+    isSlow && costSection(cluster, l10n.t('Slowest Clients'), run => run.callers),
+    remarks.length > 0 && { title: l10n.t('Worth Knowing'), findings: others(remarks, remarkTexts, 'information') },
+    unreadSection(diagnosis),
+  ];
+  const { size: length } = new Set(cluster.files.map(({ name }) => name));
+  return {
+    title: l10n.t('Diagnosis'),
+    facts: [namesOfMembers(cluster.members), length === 1 ? l10n.t('1 file') : l10n.t('{0} files', numberText(length))],
+    verdict: verdictOf(diagnosis),
+    sections: sections.filter(section => section !== false && section !== undefined),
+    actions: [
+      { id: againAction, label: l10n.t('Diagnose Again'), isRefresh: true },
+      { id: exportAction, label: l10n.t('Export…') },
+    ],
+  };
+}
+
+function placeText({ file, line }: Evidence): string {
+  const name = withoutControls(file);
+  return `${name.length > 200 ? `…${name.slice(-200)}` : name}${line > 0 ? `:${line}` : ''}`;
+}
+
+function planAction(plan: NonNullable<Remedy['plan']>) {
+  return {
+    id: plan,
+    label: { members: l10n.t('Show Members'), restore: l10n.t('Plan a Restore…'), freeSpace: l10n.t('Free Space…') }[
+      plan
+    ],
+  };
+}
+
+function verdictOf(diagnosis: Diagnosis): Verdict {
+  const { cluster, causes, symptoms, consequences, unread } = diagnosis;
+  const [[cause], [symptom]] = [causes, symptoms];
+  const state = quorumText(cluster);
+  if (cause) {
+    const more = causes.length > 1 && l10n.t('Further causes: {0}.', numberText(causes.length - 1));
+    const echoes =
+      consequences >= 10 &&
+      l10n.t(
+        '{0} further lines, about connections and elections, are probably consequences.',
+        numberText(consequences),
+      );
+    return {
+      level: 'bad',
+      sentence: textOf(diagnosis, cause).title,
+      detail: [state, more, echoes].filter(Boolean).join(' '),
+    };
+  }
+  if (symptom) {
+    return { level: 'warning', sentence: symptomTexts[symptom.id](wordsOf(diagnosis, symptom)).title, detail: state };
+  }
+  const sentence = l10n.t('No fault found');
+  const unseen = cluster.members.filter(member => cluster.states.get(member) !== 'serving');
+  const hasLogs = cluster.members.some(({ runs }) => runs.length > 0);
+  const isAllRead = unread.every(({ reason }) => ['unknown', 'privateKey', 'snapshot'].includes(reason));
+  // Since 3.6, etcd raises the alarm NOSPACE without a line in its log. No release repeats an alarm at its start.
+  const logsAlarms = cluster.members.every(member => /^3\.[45]\./.test(currentRun(member)?.version ?? ''));
+  const isAllSeen = hasLogs && unseen.length === 0 && isAllRead && logsAlarms;
+  const alarms = hasLogs && l10n.t('A log need not show an alarm: check with etcdctl alarm list.');
+  const missing = hasLogs
+    ? unseen.length > 0 && l10n.t('Nothing shows the state of {0}.', namesOfMembers(unseen))
+    : l10n.t('There is no log of etcd in it.');
+  return goodIfSeen(
+    isAllSeen,
+    { sentence, detail: `${state} ${l10n.t('This holds up to the end of the logs.')} ${alarms}` },
+    {
+      level: 'information',
+      sentence: l10n.t('No fault found in this material'),
+      detail: [state, missing, !isAllRead && l10n.t('Some files were not read.'), alarms].filter(Boolean).join(' '),
+    },
+  );
+}
+
+function quorumText({ quorum, members, states, voters }: Cluster): string {
+  const serving = members.filter(member => states.get(member) === 'serving');
+  if (quorum === 'lost') {
+    return voters?.length === 1 ? l10n.t('The only member is down.') : l10n.t('There is no quorum.');
+  }
+  return quorum === 'kept' ? l10n.t('Running, with a leader: {0}.', namesOfMembers(serving)) : '';
+}
+
+function costSection(cluster: Cluster, title: string, costs: (run: Run) => Run['ranges']): ReportSection | false {
+  const rows = costsOf(cluster, costs)
+    .slice(0, maxRows)
+    .map(({ name, count, total, maxBytes }) => [
+      [{ code: shortened(name) || '…' }],
+      [numberText(count)],
+      [millisecondsText(total)],
+      [quantityText(maxBytes, 'bytes', textLanguage)],
+    ]);
+  const head = [[''], [l10n.t('Slow requests')], [l10n.t('Total time')], [l10n.t('Largest response')]];
+  return rows.length > 0 && { title, table: { head, rows, numbers: [1, 2, 3] } };
+}
+
+/** Returns a sentence for each file that was not used. */
+export function unreadLines({ unread }: Pick<Diagnosis, 'unread'>): readonly string[] {
+  // What could not be read comes before what is irrelevant.
+  const ordered = unread.toSorted((a, b) => Number(a.reason === 'unknown') - Number(b.reason === 'unknown'));
+  const lines = ordered
+    .slice(0, maxUnread)
+    .map(({ name, reason, error }) =>
+      `${placeText({ file: name, line: 0, text: '', time: 0 })} ${unreadText(reason)}. ${error ? plainSentence(error, { all: [] }) : ''}`.trim(),
+    );
+  return [...lines, ...andMore(unread.length - lines.length)];
+}
+
+function unreadSection(diagnosis: Diagnosis): ReportSection | false {
+  const isFolded = diagnosis.unread.every(({ reason }) => reason === 'unknown' || reason === 'privateKey');
+  return (
+    diagnosis.unread.length > 0 && {
+      title: l10n.t('Not Used'),
+      isFolded,
+      items: unreadLines(diagnosis).map(line => [line]),
+    }
+  );
+}
+
+/** Returns a diagnosis as data. docs/troubleshooting.md describes it. */
+export function diagnosisData(diagnosis: Diagnosis): object {
+  const { cluster, causes, symptoms, remarks, unread } = diagnosis;
+  const dataOf = ({ id, members, certainty, evidence }: Finding<string>) => ({
+    id,
+    members: members.map(({ name }) => name),
+    certainty,
+    evidence: evidence.map(({ file, line, text }) => ({ file, line, text })),
+  });
+  return {
+    verdict: verdictOf(diagnosis),
+    causes: causes.map(cause => {
+      const { title, remedy, commands = [], alternative, danger } = textOf(diagnosis, cause);
+      return { ...dataOf(cause), title, remedy, commands, alternative, danger };
+    }),
+    symptoms: symptoms.map(each => ({ ...dataOf(each), ...symptomTexts[each.id](wordsOf(diagnosis, each)) })),
+    remarks: remarks.map(each => ({ ...dataOf(each), ...remarkTexts[each.id](wordsOf(diagnosis, each)) })),
+    quorum: cluster.quorum,
+    members: cluster.members.map(member => ({
+      name: member.name,
+      id: idOf(member),
+      state: cluster.states.get(member),
+      version: member.runs.at(-1)?.version,
+    })),
+    dataDirectories: directoriesOf(cluster).map(({ name, member, problem = null, release, log }) => ({
+      name,
+      member,
+      problem,
+      release,
+      lastIndex: log?.lastIndex,
+      lastTerm: log?.lastTerm,
+    })),
+    notUsed: unread.map(({ name, reason }) => ({ file: name, reason })),
+  };
+}

@@ -1,0 +1,310 @@
+/** Causes outside of the data: settings, the machine, the network and certificates. */
+import * as l10n from '@vscode/l10n';
+import { flagName } from '../../core/diagnosis/files/settingsFile';
+import { ownPeerUrl } from '../../core/diagnosis/members';
+import { refusedFlagsOf } from '../../core/diagnosis/rules/startRules';
+import { shellWord } from '../../report/etcdctlCommand';
+import { millisecondsText } from '../../report/messageText';
+import type { CauseText, Words } from './causeText';
+import { chained } from './memberCommands';
+import { peerPortOf, reissue, updatePeerUrl } from './remedies';
+
+const noRestart = ({ on }: Words) =>
+  on.isRancher ? '' : ` ${l10n.t('etcd reads a new certificate without a restart.')}`;
+const notAtFault = () => l10n.t('etcd is not at fault.');
+
+function rolesText(roles = ''): string {
+  const texts: Readonly<Record<string, string>> = {
+    '': l10n.t('A certificate'),
+    ca: l10n.t('The CA certificate'),
+    server: l10n.t('The server certificate'),
+    peer: l10n.t('The peer certificate'),
+    client: l10n.t('A client certificate'),
+  };
+  return texts[roles] ?? l10n.t('More than one certificate');
+}
+
+/** Returns such as "The peer certificate of cp-1". */
+function certificateText({ subject, members, names }: Words): string {
+  return members.length > 0
+    ? l10n.t('{certificate} of {members}', { certificate: rolesText(subject), members: names })
+    : rolesText(subject);
+}
+
+export const hostCauseTexts = {
+  'unknown-flag': ({ names, subject, each }) => ({
+    title: l10n.t('{0} cannot start: this release of etcd does not know one of its flags', names),
+    remedy: l10n.t('Remove or replace each such flag. etcd names only the first, and some have become feature gates.'),
+    commands: each((on, member) => {
+      const known = refusedFlagsOf(member, subject);
+      const gates = known.flatMap(({ replacement, isOff }) =>
+        replacement?.startsWith('feature-gates=') ? [`${replacement.slice(14)}=${!isOff}`] : [],
+      );
+      const renamed = known.flatMap(({ replacement, setting }) =>
+        replacement && setting && !replacement.includes('=') ? [[replacement, setting.value] as const] : [],
+      );
+      const removed = [...(subject ? [subject] : []), ...known.map(({ name }) => name)].map(
+        name => [name, undefined] as const,
+      );
+      const merged =
+        gates.length > 0 ? [['feature-gates', [on.flag('feature-gates') ?? [], gates].flat().join(',')] as const] : [];
+      return [...on.set(Object.fromEntries([...removed, ...renamed, ...merged])), ...on.restart(true)];
+    }),
+  }),
+  'env-shadows-flag': ({ names, subject, each }) => ({
+    title: l10n.t('{0} cannot start: a setting is given both as a flag and as a variable', names),
+    remedy: l10n.t('Set it in one place only, even if both values are the same. These commands keep the variable.'),
+    commands: each((on, { files }) => {
+      const all = files.flatMap(({ settings }) => settings?.settings ?? []);
+      const both = all
+        .filter(
+          ({ form, name }) => form === 'flag' && all.some(other => other.form === 'variable' && other.name === name),
+        )
+        .map(({ name }) => name);
+      const flags = [...both, ...(subject ? [flagName(subject)] : [])];
+      return [...on.set(Object.fromEntries(flags.map(name => [name, undefined]))), ...on.restart(true)];
+    }),
+  }),
+  'invalid-flags': ({ names }) => ({
+    title: l10n.t('{0} cannot start: its settings are not valid', names),
+    remedy: l10n.t(
+      'Correct what the error names. --name and --initial-advertise-peer-urls must match an entry of --initial-cluster.',
+    ),
+  }),
+  'unknown-error': ({ names }) => ({
+    title: l10n.t('{0} ends with an error that etcdscope does not know', names),
+    remedy: l10n.t(
+      'Read the error in the evidence. To check the files of the member, diagnose a copy of its data directory too.',
+    ),
+    danger: l10n.t('Keep a copy of the data directory before you change anything in it.'),
+  }),
+  'port-in-use': ({ names, subject = '', quoted, each }) => ({
+    title: l10n.t('{0} cannot start: a different process listens on {1}', names, quoted),
+    remedy: l10n.t('Find that process, and stop it. It is often a second etcd.'),
+    commands: each(() => [`ss -ltnp 'sport = :${/:(\d+)$/.exec(subject)?.[1] ?? 2379}'`]),
+  }),
+  'data-dir-locked': ({ names, each }) => ({
+    title: l10n.t('{0} cannot start: a different process has locked its files', names),
+    meaning: l10n.t('A very large database also causes this message while it opens.'),
+    remedy: l10n.t('Find that process, and stop it.'),
+    commands: each(on => [`fuser -v ${on.dataDirectory}/member/snap/db`]),
+    danger: l10n.t('Do not delete or replace the database file while the other process uses it.'),
+  }),
+  'data-dir-permission': ({ names, each }) => ({
+    title: l10n.t('{0} cannot start: its user has no permission for the data directory', names),
+    remedy: l10n.t(
+      'Give the directory to the user that runs etcd. After a restore or a copy, it often belongs to root.',
+    ),
+    commands: each((on, { files }) => {
+      const user =
+        files.find(({ settings }) => settings?.user)?.settings?.user ??
+        (on.system === 'systemd' ? '"$(systemctl show etcd --property=User --value)"' : undefined);
+      const directory = on.dataDirectory;
+      // The material can name any folder.
+      const isDataDirectory = `{ [ -d ${directory}/member/snap ] || [ -z "$(ls -A ${directory})" ]; }`;
+      return user
+        ? chained([isDataDirectory, `chown -R ${user}: ${directory}`, `chmod -R u+rwX ${directory}`, ...on.restart()])
+        : [`ls -lanZR ${on.dataDirectory}`];
+    }),
+  }),
+  'disk-full': ({ names, each }) => ({
+    title: l10n.t('The disk of {0} is full', names),
+    remedy: l10n.t('Move other files away, such as backups, then start etcd. It needs no repair.'),
+    commands: each(on => [
+      `df -h ${on.dataDirectory}`,
+      `du -ahx "$(df --output=target ${on.dataDirectory} | tail -n 1)" | sort -h | tail -n 20`,
+    ]),
+    danger: l10n.t('Do not delete anything in the folder member to make room: the files in wal and snap are the data.'),
+  }),
+  'disk-failure': ({ names, each }) => ({
+    title: l10n.t('The disk of {0} fails, or is read-only', names),
+    remedy: l10n.t(
+      'Check the disk and its file system. If they cannot be trusted, replace the member on a different disk.',
+    ),
+    commands: each(on => [`findmnt --target ${on.dataDirectory}`, 'dmesg --level=err,crit | tail -n 30']),
+    danger: l10n.t('Keep a copy of the data directory before you change anything in it.'),
+  }),
+  'stopped-by-signal': ({ names, subject, on, each }) => ({
+    title: subject
+      ? l10n.t('Something outside of etcd stops {0} repeatedly', names)
+      : l10n.t('Something outside of etcd has stopped {0}', names),
+    meaning:
+      `${notAtFault()} ${on.system === 'systemd' ? '' : l10n.t('Under a kubelet, the usual reasons are a failing probe, or a container runtime without SystemdCgroup = true.')}`.trim(),
+    remedy: l10n.t('Find out what sends the signal.'),
+    commands: each(({ system, service }) =>
+      system === 'kubeadm' || system === 'other'
+        ? [
+            "journalctl -u kubelet --since=-30min | grep -iE 'killing|probe|sandbox' | tail -n 30",
+            'containerd config dump | grep SystemdCgroup',
+          ]
+        : [`journalctl --since=-30min | grep -B 5 'Stopping.*${service}' | tail -n 30`],
+    ),
+  }),
+  killed: ({ names, each }) => ({
+    title: l10n.t('Something outside of etcd kills {0}', names),
+    meaning: `${notAtFault()} ${l10n.t('The usual reason is a lack of memory.')}`,
+    remedy: l10n.t('Check the log of the kernel, and the memory limit of etcd.'),
+    commands: each(() => ["journalctl -k --since=-2h | grep -iE 'oom|killed process' | tail -n 30"]),
+  }),
+  'process-paused': ({ names, each }) => ({
+    title: l10n.t('The whole process of {0} pauses for seconds', names),
+    meaning: l10n.t('Its messages about a slow disk or a clock drift follow from that.'),
+    remedy: l10n.t('Check for a frozen virtual machine, swapping and a CPU limit.'),
+    commands: each(() => ['vmstat 1 10', 'cat /proc/pressure/cpu /proc/pressure/memory']),
+  }),
+  'slow-disk': ({ names, subject, each }) => ({
+    title: l10n.t('The disk of {0} is too slow: a sync takes up to {1}', names, millisecondsText(Number(subject))),
+    remedy: l10n.t('Give etcd a faster disk, or one that nothing else writes to. A sync should take less than 10 ms.'),
+    commands: each(() => ['iostat -x 1 10']),
+    danger: l10n.t('Do not use --unsafe-no-fsync or a tmpfs: a crash then loses data. A restore does not help.'),
+  }),
+  'expensive-reads': ({ quoted }) => ({
+    title: l10n.t('A client repeatedly reads a large range: {0}', quoted),
+    remedy: l10n.t(
+      'Make that client read in pages, or watch. If it is an API server, its audit log names the real client.',
+    ),
+    danger: l10n.t('Do not delete these keys blindly. A restore does not help.'),
+  }),
+  'clock-skew': () => ({
+    title: l10n.t('The clocks of the machines differ'),
+    remedy: l10n.t('Check the time synchronization on each of them.'),
+    commands: ['timedatectl'],
+  }),
+  'address-changed': ({ cluster, members, names, quoted, subject, on, each }) => {
+    const isDown = members.some(member => cluster.states.get(member) === 'down');
+    return {
+      title:
+        subject === undefined
+          ? l10n.t('The address of {0} differs from the one in the member list', names)
+          : l10n.t('{0} no longer has the address {1}', names, quoted),
+      meaning: isDown ? l10n.t('If only a flag has a wrong address, correct that flag.') : undefined,
+      remedy: on.isRancher
+        ? l10n.t(
+            'Give the machine its old address back. Otherwise, let it join again, or reset a single server with --cluster-reset.',
+          )
+        : isDown
+          ? l10n.t(
+              'Give the machine its old address back. Otherwise, change three things: the flags, the certificates and the member list.',
+            )
+          : l10n.t(
+              'Correct its peer URL in the member list. With TLS, its certificates must name the new address too.',
+            ),
+      commands: on.isRancher
+        ? []
+        : each((own, member) => {
+            const url = ownPeerUrl(member);
+            const moved = isDown ? url?.replace(/\/\/.*(?=:\d+$)/, '//NEW_ADDRESS') : (url ?? 'NEW_PEER_URL');
+            const edit =
+              own.system === 'kubeadm' && /^[\d.]+$/.test(subject ?? '')
+                ? [
+                    `sed -i 's/\\b${subject?.replaceAll('.', '\\.')}\\b/NEW_ADDRESS/g' /etc/kubernetes/manifests/etcd.yaml`,
+                  ]
+                : [];
+            const update = updatePeerUrl(cluster, member, moved);
+            return isDown
+              ? [
+                  'ip -brief address',
+                  ...reissue(cluster, members, 'server,peer', false).slice(1),
+                  ...edit,
+                  subject && /^[\w.-]+$/.test(subject) ? update.replaceAll(`//${subject}:`, '//NEW_ADDRESS:') : update,
+                ]
+              : [update];
+          }),
+      plan: isDown ? undefined : 'members',
+    };
+  },
+  'peer-unreachable': ({ cluster, members, quoted }) => ({
+    title: l10n.t('Packets to the peer port get no answer: {0}', quoted),
+    meaning: l10n.t('A firewall or a route drops them, unless the machine is off.'),
+    remedy: l10n.t('Open the peer port between all members, in both directions. They need no restart.'),
+    commands: (members.length > 0 ? members : cluster.members)
+      .map(peerPortOf)
+      .flatMap(([host, port]) => (!/^\w/.test(host) ? [] : `nc -vz -w 3 ${shellWord(host)} ${port}`)),
+  }),
+  'peer-name-unknown': ({ quoted }) => ({
+    title: l10n.t('The name of a member cannot be resolved: {0}', quoted),
+    remedy: l10n.t(
+      'Check DNS. In Kubernetes, the Pod must exist, and its headless Service needs publishNotReadyAddresses.',
+    ),
+  }),
+  'scheme-mismatch': ({ subject }) =>
+    subject === 'peer'
+      ? {
+          title: l10n.t('One side of the peer connections uses TLS, and the other does not'),
+          meaning: l10n.t('Members call each other at the URLs in the member list. Flags do not change that list.'),
+          remedy: l10n.t(
+            'Listen with the scheme of the member list again. To change it, take one member at a time: member update, then its flags, then a restart.',
+          ),
+        }
+      : {
+          title: l10n.t('A client and etcd disagree about TLS'),
+          remedy: l10n.t('Give the client the same scheme as in --listen-client-urls, http or https.'),
+        },
+  'cert-expired': words => ({
+    title: words.time
+      ? l10n.t('{0} expired at {1}', certificateText(words), words.time)
+      : l10n.t('{0} has expired', certificateText(words)),
+    // kubeadm, k3s and RKE2 issue all of them on the same day.
+    ...(words.subject === 'client' && words.on.system !== 'kubeadm' && !words.on.isRancher
+      ? { remedy: l10n.t('Renew the certificate of that client.') }
+      : {
+          remedy: `${l10n.t('Renew the certificates on ALL members: they usually expire together.')}${noRestart(words)}`,
+          commands: reissue(
+            words.cluster,
+            words.cluster.members.length > 1 ? words.cluster.members : words.members,
+            words.subject?.includes('ca') ? '' : 'server,peer,client',
+            true,
+          ),
+        }),
+    danger: l10n.t(
+      'Do not restart a member that runs: it loses the connections that still work. The data is intact, so do not restore a backup.',
+    ),
+  }),
+  'cert-wrong-ca': words => ({
+    title: l10n.t('{0} is not signed by the CA that the other side trusts', certificateText(words)),
+    remedy: l10n.t(
+      "Install the cluster's CA there, issue the certificates from it, and RESTART etcd: it does not read the CA file again.",
+    ),
+    commands: [
+      ...reissue(words.cluster, words.members, words.subject ?? '', true),
+      ...(words.on.system === 'kubeadm' && words.members.length > 0 ? words.on.restart() : []),
+    ],
+  }),
+  'cert-missing-san': words => ({
+    title: l10n.t('{0} does not name the address at which it is used', certificateText(words)),
+    meaning: l10n.t(
+      'It can be the certificate of a different member, or the member calls from a different network interface.',
+    ),
+    remedy: `${l10n.t('Issue it again, with that address.')}${noRestart(words)}`,
+    commands: reissue(words.cluster, words.members, words.subject ?? '', false),
+  }),
+  'cert-usage': words => ({
+    title: l10n.t('{0} cannot be used for outgoing connections: it lacks the usage clientAuth', certificateText(words)),
+    remedy: `${l10n.t('Issue it again, with both serverAuth and clientAuth.')}${noRestart(words)}`,
+    commands: reissue(words.cluster, words.members, words.subject ?? '', false),
+  }),
+  'cert-key-mismatch': ({ names, each }) => ({
+    title: l10n.t('{0} cannot start: a private key does not belong to its certificate', names),
+    remedy: l10n.t(
+      'Install a certificate and a key that belong together. These commands print nothing for such a pair.',
+    ),
+    commands: each(on =>
+      ['', 'peer-'].flatMap(side => {
+        const [certificate, key] = [
+          on.flag(`${side}cert-file`) ?? (side ? '' : 'CERTIFICATE'),
+          on.flag(`${side}key-file`) ?? 'KEY',
+        ];
+        return certificate && key
+          ? [
+              `cmp <(openssl x509 -in ${shellWord(certificate)} -noout -pubkey) <(openssl pkey -in ${shellWord(key)} -pubout)`,
+            ]
+          : [];
+      }),
+    ),
+  }),
+  'cert-unreadable': ({ names, subject, each }) => ({
+    title: l10n.t('{0} cannot start: it cannot read a certificate or a key', names),
+    remedy: l10n.t('Check that the file exists, is in PEM format, and can be read by the user that runs etcd.'),
+    commands: each(() => (subject ? [`namei -l ${shellWord(subject)}`] : [])),
+  }),
+} satisfies Record<string, (words: Words) => CauseText>;

@@ -1,0 +1,2 @@
+export { diagnoseCapability } from './diagnoseCapability';
+export { evidenceOf, lineAction } from './diagnosisView';

@@ -1,0 +1,66 @@
+/** The picture of what each member did. */
+import * as l10n from '@vscode/l10n';
+import type { Cluster } from '../../core/diagnosis/cluster';
+import { hour } from '../../core/diagnosis/evidence';
+import { endOf, faultsOf, lastOf, type Run } from '../../core/diagnosis/logs/run';
+import { nameText, textLanguage } from '../../report/messageText';
+import type { LaneState, ReportLanes } from '../../report/reportView';
+import { dateTimeText } from '../../report/timeText';
+
+const cellCount = 60;
+const maxSpan = 12 * hour;
+
+/** Returns undefined if no log has times. */
+export function lanesOf({ members, end }: Cluster): ReportLanes | undefined {
+  const logged = members.filter(({ runs }) => runs.some(({ from }) => from > 0));
+  const start = Math.max(end - maxSpan, Math.min(...logged.flatMap(({ runs }) => runs.map(({ from }) => from || end))));
+  const step = (end - start) / cellCount;
+  if (!(step > 1000 / cellCount)) {
+    return undefined;
+  }
+  const cellOf = (time: number) => Math.min(cellCount - 1, Math.floor((time - start) / step));
+  const lanes = logged.map(({ name, runs }) => {
+    const cells = Array<LaneState>(cellCount).fill('unknown');
+    const paint = (state: LaneState, from: number, to = from) =>
+      from > 0 && to >= start && cells.fill(state, Math.max(0, cellOf(from)), cellOf(to) + 1);
+    for (const run of runs) {
+      // A member that has nothing to say logs nothing.
+      paint(run.hasStart ? 'leaderless' : 'running', run.from, end);
+      for (const { role, time } of run.roles) {
+        paint(role, time, end);
+      }
+      for (const [from, to] of run.slowSpans) {
+        paint('slow', from, to);
+      }
+      paint('down', endOf(run) || run !== runs.at(-1) ? run.to : 0, end);
+    }
+    for (const run of runs) {
+      paint('start', run.hasStart ? run.from : 0);
+    }
+    for (const run of runs) {
+      paint(hasFailed(run) ? 'failure' : 'stop', endOf(run)?.time ?? 0);
+    }
+    return { name: nameText(name), cells };
+  });
+  const labels = {
+    start: l10n.t('start'),
+    leader: l10n.t('leader'),
+    follower: l10n.t('follower'),
+    running: l10n.t('running'),
+    leaderless: l10n.t('no leader'),
+    slow: l10n.t('slow'),
+    stop: l10n.t('stop'),
+    failure: l10n.t('failure'),
+    down: l10n.t('down'),
+    unknown: l10n.t('no log'),
+  };
+  const times = Array.from({ length: cellCount + 1 }, (_, index) => dateTimeText(start + index * step, textLanguage));
+  const legend = (Object.entries(labels) as [LaneState, string][]).filter(([state]) =>
+    lanes.some(({ cells }) => cells.includes(state)),
+  );
+  return { lanes, times, legend };
+}
+
+function hasFailed(run: Run): boolean {
+  return faultsOf(run).length > 0 || lastOf(run, 'killed') !== undefined;
+}

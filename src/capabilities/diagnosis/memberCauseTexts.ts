@@ -1,0 +1,287 @@
+/** Causes in the data of a member, and in who the members are. */
+import * as l10n from '@vscode/l10n';
+import { currentRun } from '../../core/diagnosis/cluster';
+import { endOf } from '../../core/diagnosis/logs/run';
+import { idOf, type Member, ownPeerUrl } from '../../core/diagnosis/members';
+import { defaultPeerUrl } from '../../core/diagnosis/rules/membershipRules';
+import { shellWord } from '../../report/etcdctlCommand';
+import { shortened } from '../../report/messageText';
+import { forceNewClusterAdvice } from '../../report/quorumText';
+import type { CauseText, Words } from './causeText';
+import { chained, comment, MemberCommands } from './memberCommands';
+import {
+  freeSpace,
+  initialClusterFor,
+  join,
+  namesOfMembers,
+  othersAreNewer,
+  othersOf,
+  rejoin,
+  replace,
+  updatePeerUrl,
+} from './remedies';
+
+const replaced =
+  (title: (names: string) => string, meaning?: () => string) =>
+  (words: Words): CauseText => ({
+    title: title(words.names),
+    meaning: meaning?.(),
+    ...replace(words.cluster, words.members, words.causes),
+  });
+
+const keepSnapshot = () => l10n.t('Keep the snapshot, and do not start anew with empty data directories.');
+
+export const memberCauseTexts = {
+  'member-removed': ({ cluster, members, names, time }) => {
+    const isListed = (member: Member) =>
+      othersOf(cluster, member).some(other =>
+        [...member.ids].some(id => id !== idOf(member) && currentRun(other)?.peerUrls.has(id)),
+      );
+    const commands = members.flatMap(member => rejoin(cluster, member, isListed(member) ? 'start' : 'add'));
+    const removed = time
+      ? l10n.t('{0} was removed from the cluster at {1}, and starts again with its old data', names, time)
+      : l10n.t('{0} was removed from the cluster, and starts again with its old data', names);
+    const texts = members.every(isListed)
+      ? {
+          title: l10n.t('{0} was removed and added again, but starts with its old ID', names),
+          remedy: l10n.t('Start it without its data, and with the state existing.'),
+        }
+      : {
+          title: removed,
+          remedy: l10n.t('To bring it back, add it again and start it without its old data. It needs both.'),
+        };
+    return { ...texts, commands, danger: othersAreNewer(), plan: 'members' };
+  },
+  'already-bootstrapped': replaced(
+    names =>
+      l10n.t('{0} cannot start: its data directory is empty, but the cluster knows it as a member with data', names),
+    () => l10n.t('First check that its disk is mounted and that --data-dir is right: then nothing else is needed.'),
+  ),
+  'raft-log-lost': replaced(names => l10n.t('{0} has lost a part of its write-ahead log, or all of it', names)),
+  'db-damaged': replaced(names => l10n.t('The database file of {0} is corrupted', names)),
+  'wal-damaged': replaced(names => l10n.t('The write-ahead log or a snap file of {0} is corrupted or missing', names)),
+  'db-not-recoverable': replaced(
+    names => l10n.t('{0} cannot start: its database is missing, or older than its write-ahead log requires', names),
+    () => l10n.t('This is usual after a power failure. The .snap.db file that etcd asks for has never existed.'),
+  ),
+  'data-inconsistent': ({ cluster, on }) => ({
+    title: l10n.t('The members have different data'),
+    remedy: l10n.t('Compare their hashes, replace the member that differs from the majority, then disarm the alarm.'),
+    commands: [...on.onWithEtcdctl(), on.etcdctl(['endpoint hashkv -w table'], cluster.voters ?? cluster.members)],
+    danger: l10n.t(
+      'Do not disarm the alarm first: clients would write based on wrong data. Save a snapshot of each member.',
+    ),
+    plan: 'members',
+  }),
+  'restore-refused': () => ({
+    title: l10n.t('The restore has refused its snapshot: the digest is missing or wrong'),
+    remedy: l10n.t('Check the file. Only a copy of member/snap/db has no digest, and needs --skip-hash-check.'),
+    commands: ['etcdscope snapshot status BACKUP.db'],
+    danger: keepSnapshot(),
+    plan: 'restore',
+  }),
+  'member-list-differs': ({ cluster, members: [first], names, each }) => {
+    const danger = l10n.t(
+      'Do not start it with the state new, which makes a second cluster. Do not empty a member that runs.',
+    );
+    const [own, listed] = [first && ownPeerUrl(first), first?.listedUrl];
+    if (own === undefined || listed === undefined || own === listed) {
+      return {
+        title: l10n.t('{0} cannot join: its --initial-cluster differs from the member list', names),
+        remedy: l10n.t('Add the member if it is not listed, then start it with exactly the members of the list.'),
+        commands: each((on, member) =>
+          on.isRancher ? [] : chained([...on.stop(), ...join(cluster, member, member.listedUrl !== undefined)]),
+        ),
+        danger,
+        plan: 'members',
+      };
+    }
+    const isLost = cluster.quorum === 'lost' || (cluster.voters?.length === 2 && !first?.listed?.isLearner);
+    return {
+      title: l10n.t(
+        '{0} cannot join: it was added as {1}, but starts as {2}',
+        names,
+        shortened(listed),
+        shortened(own),
+      ),
+      remedy: isLost
+        ? `${l10n.t('Without a quorum, the list cannot be corrected. Start it with the URL of the list. Otherwise:')} ${forceNewClusterAdvice().replaceAll('`', '')}`
+        : l10n.t('Correct its peer URL in the member list. With TLS, its certificates must name the new address too.'),
+      commands: isLost
+        ? []
+        : each((on, member) => chained([...on.stop(), updatePeerUrl(cluster, member), ...join(cluster, member, true)])),
+      danger,
+    };
+  },
+  'cluster-id-mismatch': ({ cluster, members, names }) => ({
+    title:
+      members.length > 0
+        ? l10n.t('{0} has the data of a different cluster than the other members', names)
+        : l10n.t('Members of two different clusters call each other'),
+    meaning: l10n.t(
+      'Each side can look healthy and accept writes. The usual reasons are an old data directory, or a restore of only one member.',
+    ),
+    remedy: l10n.t(
+      'Decide which side has the right data. Save what clients wrote to the other one, then let it join without its data.',
+    ),
+    commands: members.flatMap(member => {
+      const on = new MemberCommands(cluster, member);
+      // If it has run in the right cluster before, it must be removed there first.
+      const hasRunThere = member.runs.some(({ clusterId }) =>
+        othersOf(cluster, member).some(other => clusterId !== undefined && currentRun(other)?.clusterId === clusterId),
+      );
+      const save = on.etcdctl(['snapshot save', '~/etcd-before-rejoin.db'], [member]);
+      return rejoin(
+        cluster,
+        member,
+        hasRunThere ? 'remove' : 'start',
+        cluster.states.get(member) === 'serving' ? [save] : [],
+      );
+    }),
+    danger: l10n.t('Do not empty a member before you know which side has the right data.'),
+  }),
+  'forced-new-cluster': ({ names, each }) => ({
+    title: l10n.t('{0} was started with --force-new-cluster while other members were running', names),
+    meaning: l10n.t('Remove that flag. With it, each start removes all other members.'),
+    remedy: l10n.t('Then add the others again, one at a time, and start them without their old data.'),
+    commands: each(on => chained([...on.set({ 'force-new-cluster': undefined }), ...on.restart(true)])),
+    danger: l10n.t('Keep the data directories of the others: they can have writes that this member lacks.'),
+    plan: 'members',
+  }),
+  'restored-alone': ({ cluster, members, names, on }) => ({
+    title: l10n.t('{0} was restored from a snapshot while the other members kept their data', names),
+    remedy: l10n.t(
+      'Choose: if the restore was meant, restore ALL members from the same snapshot. If not, replace this member.',
+    ),
+    commands: [comment(l10n.t('EITHER keep the restore, and lose all writes since the snapshot:')), on.restorePlan],
+    alternative: [
+      comment(l10n.t('OR keep the data of the others, and lose the restore:')),
+      ...members.flatMap(member => rejoin(cluster, member, 'remove')),
+    ],
+    danger: l10n.t('Each choice discards the data of one side. Save a snapshot of the other members first.'),
+    plan: 'restore',
+  }),
+  'restored-wrong-identity': ({ cluster, members, names, subject, quoted, on }) => {
+    const canUpdate =
+      subject === defaultPeerUrl && members.length === 1 && cluster.states.get(members[0] as Member) === 'serving';
+    const joiners = cluster.members.filter(member => !members.includes(member) && endOf(currentRun(member)));
+    const updated = {
+      ...cluster,
+      voters: undefined,
+      members: cluster.members.map(each =>
+        members.includes(each) ? { ...each, listedUrl: on.flag('initial-advertise-peer-urls') } : each,
+      ),
+    };
+    const correct = (joiner: Member) => {
+      const own = new MemberCommands(cluster, joiner);
+      const list = initialClusterFor(updated, joiner);
+      const promote =
+        joiner.listed?.isLearner === false
+          ? []
+          : [`until ${own.etcdctl(['member promote', idOf(joiner) ?? 'MEMBER_ID'], members)}; do sleep 5; done`];
+      return [...own.onWithEtcdctl(), ...own.set({ 'initial-cluster': list }), ...own.restart(true), ...promote];
+    };
+    return {
+      title:
+        subject === undefined
+          ? l10n.t('Several members have the same ID: a restore was given a wrong name or peer URL')
+          : l10n.t('The restore of {0} was given a wrong name or peer URL: the member list has {1}', names, quoted),
+      meaning:
+        subject === defaultPeerUrl && members.length > 1
+          ? l10n.t('Each of them is a separate cluster, and accepts writes.')
+          : undefined,
+      remedy: canUpdate
+        ? l10n.t('Correct its peer URL in the member list, and in --initial-cluster of each member that is to join.')
+        : l10n.t(
+            'Restore again from the same snapshot, each member with its own --name and --initial-advertise-peer-urls.',
+          ),
+      commands: canUpdate
+        ? [
+            ...on.onWithEtcdctl(),
+            updatePeerUrl({ ...cluster, members, voters: members }, members[0] as Member),
+            ...joiners.flatMap(correct),
+          ]
+        : [on.restorePlan],
+      danger: keepSnapshot(),
+      plan: canUpdate ? 'members' : 'restore',
+    };
+  },
+  'added-member-not-started': ({ cluster, names, members }) => ({
+    title: l10n.t('{0} was added as a voting member and has never started, so there is no quorum', names),
+    remedy: l10n.t('Start it with these settings. It cannot be removed instead: that needs a quorum too.'),
+    commands: members.flatMap(member => [
+      new MemberCommands(cluster, member).on(),
+      comment(l10n.t('Set {0}', shellWord(`--initial-cluster=${initialClusterFor(cluster, member)}`))),
+      comment(l10n.t('Set {0}', '--initial-cluster-state=existing')),
+      comment(l10n.t('Start etcd.')),
+    ]),
+    danger: l10n.t(
+      'Do not empty {0}, and do not restore a backup: there is no other copy of the newest data.',
+      namesOfMembers(othersOf(cluster, members[0])),
+    ),
+  }),
+  'learner-not-promoted': ({ cluster, members, names, on }) => ({
+    title:
+      members.length > 0
+        ? l10n.t('{0} has joined as a learner, and was never promoted', names)
+        : l10n.t('A learner was never promoted'),
+    meaning: l10n.t('A learner has no vote and refuses most requests. No further member can join as one.'),
+    remedy: l10n.t('Promote it. A restart does not help.'),
+    commands: [
+      ...on.onWithEtcdctl(),
+      ...(members.length > 0
+        ? members.map(member =>
+            on.etcdctl(['member promote', on.idOf(member, othersOf(cluster, member))], othersOf(cluster, member)),
+          )
+        : [on.etcdctl(['member list'], [])]),
+    ],
+    plan: 'members',
+  }),
+  'quorum-lost': ({ cluster, members, names }) => {
+    const survivors = (cluster.voters ?? cluster.members).filter(member => !members.includes(member));
+    const on = new MemberCommands(cluster, survivors[0]);
+    return {
+      title: l10n.t('Quorum is lost. Down: {0}', names),
+      meaning: l10n.t('{0} shows no fault. Writes and linearizable reads are blocked.', namesOfMembers(survivors)),
+      remedy: l10n.t(
+        'Save a snapshot of a member that runs, before you restart it. Then start the others with their data, or diagnose their logs.',
+      ),
+      commands: [
+        ...on.onWithEtcdctl(),
+        on.etcdctl(['snapshot save', '~/etcd-without-quorum.db'], survivors.slice(0, 1)),
+      ],
+      danger: l10n.t(
+        'Do not empty a member or restore an older backup. Do not use --force-new-cluster while the others can return: that splits the cluster.',
+      ),
+    };
+  },
+  'data-of-newer-release': ({ names, subject }) => ({
+    title: l10n.t('{0} cannot start: its data was written by a newer release of etcd', names),
+    remedy: subject ? l10n.t('Run etcd {0} on it again.', subject) : l10n.t('Run the newer release on it again.'),
+    danger: l10n.t('Do not empty the data directory to make the older release start.'),
+  }),
+  'v2-data': ({ names, each }) => ({
+    title: l10n.t('{0} cannot start: its data has writes of the v2 API, which etcd 3.6 and later refuse', names),
+    remedy: l10n.t(
+      'Run etcd 3.5 again. Move the clients of the v2 API to v3, and delete their keys. Upgrade when this check passes.',
+    ),
+    commands: each(on => [`etcdutl check v2store --data-dir ${on.dataDirectory}`]),
+  }),
+  'quota-exceeded': ({ cluster }) => ({
+    title: l10n.t('The database has reached its quota, and refuses writes'),
+    remedy: l10n.t(
+      'Compact, defragment each member, then disarm the alarm. Without the compaction, the alarm returns.',
+    ),
+    commands: freeSpace(cluster, false),
+    danger: l10n.t(
+      'Do not delete keys blindly, and do not restore a backup. The compaction removes the history, but no key.',
+    ),
+    plan: 'freeSpace',
+  }),
+  'alarm-not-disarmed': ({ cluster }) => ({
+    title: l10n.t('There is room in the database again, but the alarm NOSPACE was never disarmed'),
+    remedy: l10n.t('Disarm it. It outlasts a compaction, a defragmentation, a higher quota and a restart.'),
+    commands: freeSpace(cluster, true),
+    plan: 'freeSpace',
+  }),
+} satisfies Record<string, (words: Words) => CauseText>;
