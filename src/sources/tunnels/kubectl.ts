@@ -87,6 +87,22 @@ export async function listEtcdPods(
   return pods;
 }
 
+/** Returns the last lines of the container `etcd` of a Pod, each with its time. */
+export function readPodLog(
+  scope: Scope,
+  pod: string,
+  { isPrevious, maxLines }: { readonly isPrevious: boolean; readonly maxLines: number },
+  tools: ProgramTools,
+  signal: AbortSignal,
+): Promise<string> {
+  const options = ['--container=etcd', '--timestamps', `--tail=${maxLines}`, `--previous=${isPrevious}`];
+  return outputOf(
+    invocation(scope, ['logs', ...options, '--', checkedName('kubectl', pod, nameGrammar)]),
+    tools,
+    signal,
+  );
+}
+
 async function listPods(scope: EtcdPods, tools: ProgramTools, signal: AbortSignal): Promise<readonly JsonValue[]> {
   const selector = `--selector=${checkedName('kubectl', scope.selector, selectorGrammar)}`;
   return listAt(await jsonOf(invocation(scope, ['get', '--output=json', selector, 'pods']), tools, signal), 'items');

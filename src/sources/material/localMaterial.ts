@@ -1,0 +1,251 @@
+/** Files, folders and archives on this machine. */
+import { createWriteStream } from 'node:fs';
+import { mkdir, readdir, realpath, stat } from 'node:fs/promises';
+import { basename, dirname, join, relative, sep } from 'node:path';
+import { pipeline, Readable } from 'node:stream';
+import { pipeline as pipeTo } from 'node:stream/promises';
+import { createGunzip } from 'node:zlib';
+import { EtcdscopeError, hasCode, throwIfAborted } from '../../core/base/errors';
+import { fullPath, openRegularFile } from '../../core/base/regularFile';
+import type { MaterialFile } from '../../core/diagnosis/readMaterial';
+import { formatOf, withStart } from '../../core/snapshot/archive/fileFormat';
+import { limited, readFormat, requireSpace, unpackError } from '../../core/snapshot/archive/unpacking';
+import { archiveEntries } from '../../core/snapshot/archive/unpackLogFiles';
+import { type TemporaryFolder, temporaryFolder } from '../files/temporaryFolder';
+
+export interface LocalOptions {
+  readonly signal: AbortSignal;
+  /** Receives the path of each text, for a front end that opens it at a line. Texts that are no files are then copied into `folder`. */
+  readonly opens?: { readonly folder: string; readonly paths: Map<string, string> };
+}
+
+type Content = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
+
+/** Limits for one path. A support bundle has some thousand files. */
+const [maxFiles, maxDepth, maxDirectories] = [20_000, 16, 20];
+/** Bytes. Larger reads are no faster, and the texts made from them are freed later. */
+const chunkBytes = 64 * 1024;
+
+const privateKeyName = /(?:[.-]key(?:\.pem)?|\bid_\w+)$/;
+const memberFile =
+  /^(?:(.*)\/)?(snap\/(?:db|[\da-f]{16}(?:-[\da-f]{16}\.snap|\.snap\.db))|wal\/[\da-f]{16}-[\da-f]{16}\.wal)$/;
+
+/** Returns true for the data directory of a member, and for its folder `member`. */
+export async function isDataDirectory(path: string): Promise<boolean> {
+  return (await isMemberFolder(path)) || isMemberFolder(join(path, 'member'));
+}
+
+async function isMemberFolder(path: string): Promise<boolean> {
+  const [snap, wal] = await Promise.all(
+    ['snap', 'wal'].map(name => readdir(join(path, name)).catch((): string[] => [])),
+  );
+  return [...(snap ?? []).map(name => `snap/${name}`), ...(wal ?? []).map(name => `wal/${name}`)].some(name =>
+    memberFile.test(name),
+  );
+}
+
+/** @throws EtcdscopeError `file.unreadable` if the path does not exist; `cancelled`. */
+export async function* pathMaterial(given: string, options: LocalOptions): AsyncGenerator<MaterialFile, void> {
+  const found = [{ path: fullPath(given), name: given.replaceAll(sep, '/').replace(/(?<=.)\/+$/, ''), depth: 0 }];
+  const root = await realpath(fullPath(given)).catch(() => '');
+  const visited = new Set<string>();
+  // The loop also visits the entries that it adds.
+  for (const { path, name, depth } of found) {
+    throwIfAborted(options.signal);
+    try {
+      const stats = await stat(path, { bigint: true });
+      // /var/log/containers has links to the files in /var/log/pods.
+      if (stats.ino !== 0n && visited.size === visited.add(`${stats.dev} ${stats.ino}`).size) {
+        continue;
+      }
+      if (depth > 0 && (await leaves(root, path))) {
+        yield { name, kind: 'unread', reason: 'link' };
+      } else if (!stats.isDirectory()) {
+        yield* fileMaterial(path, name, options);
+      } else if (await isMemberFolder(path)) {
+        yield {
+          name: basename(path) === 'member' && name.includes('/') ? dirname(name) : name,
+          kind: 'dataDirectory',
+          path,
+        };
+      } else {
+        const names = (await readdir(path)).filter(each => each !== '.git').sort();
+        const room = depth < maxDepth ? Math.max(0, maxFiles - found.length) : 0;
+        found.push(
+          ...names
+            .slice(0, room)
+            .map(each => ({ path: join(path, each), name: name === '.' ? each : `${name}/${each}`, depth: depth + 1 })),
+        );
+        yield* names.length > room ? [{ name, kind: 'unread', reason: 'tooMany' } as const] : [];
+      }
+    } catch (cause) {
+      const { syscall, code } = cause as NodeJS.ErrnoException;
+      const error = syscall === undefined ? cause : new EtcdscopeError('file.unreadable', { path: name, reason: code });
+      if (
+        !hasCode(error, 'file.unreadable', 'snapshot.notUnpacked') ||
+        (depth === 0 && hasCode(error, 'file.unreadable'))
+      ) {
+        throw error;
+      }
+      yield { name, kind: 'unread', reason: 'unreadable', error };
+    }
+  }
+}
+
+/** Returns true if a link leads out of a folder. Only a log may do so, as those in /var/log/containers. */
+async function leaves(root: string, path: string): Promise<boolean> {
+  const real = await realpath(path);
+  return relative(root, real).split(sep)[0] === '..' && !(path.endsWith('.log') && real.endsWith('.log'));
+}
+
+async function* fileMaterial(path: string, name: string, options: LocalOptions): AsyncGenerator<MaterialFile, void> {
+  if (privateKeyName.test(name)) {
+    yield { name, kind: 'unread', reason: 'privateKey' };
+    return;
+  }
+  const { format, content } = await readFormat(path);
+  if (format === 'zip' || content === 'tar') {
+    yield* archiveMaterial(path, name, options);
+    return;
+  }
+  const { handle } = await openRegularFile(path);
+  try {
+    yield* textFile(name, handle.createReadStream({ highWaterMark: chunkBytes, autoClose: false }), options, path);
+  } finally {
+    await handle.close();
+  }
+}
+
+/** The files of members are unpacked under names of our own, and deleted when they have been read. */
+async function* archiveMaterial(
+  path: string,
+  archive: string,
+  options: LocalOptions,
+): AsyncGenerator<MaterialFile, void> {
+  const directories = new Map<string, string>();
+  let folder: TemporaryFolder | undefined;
+  try {
+    for await (const { name: inner, isFile, isSparse, size, content } of archiveEntries(path)) {
+      throwIfAborted(options.signal);
+      const entry = inner.replace(/^\.?\//, '');
+      const name = `${archive}/${entry}`;
+      const [, place = '', file] = memberFile.exec(entry) ?? [];
+      if (isSparse) {
+        yield {
+          name,
+          kind: 'unread',
+          reason: 'unreadable',
+          error: new EtcdscopeError('snapshot.notUnpacked', { path, reason: 'sparse' }),
+        };
+        directories.set(place, '');
+      } else if (file !== undefined && isFile && (directories.has(place) || directories.size < maxDirectories)) {
+        folder ??= await temporaryFolder();
+        const target = directories.get(place) ?? join(folder.path, String(directories.size));
+        directories.set(place, target);
+        await (target && writeCopy(join(target, file), content, size));
+      } else if (isFile) {
+        yield* privateKeyName.test(name)
+          ? [{ name, kind: 'unread', reason: 'privateKey' } as const]
+          : textFile(name, content, options);
+      }
+    }
+    for (const [place, target] of [...directories].filter(([, each]) => each !== '')) {
+      yield { name: `${archive}/${place}`.replace(/\/(?:member)?$/, ''), kind: 'dataDirectory', path: target };
+    }
+  } catch (error) {
+    throw hasCode(error, 'cancelled') ? error : unpackError(error, path);
+  } finally {
+    await folder?.remove();
+  }
+}
+
+async function writeCopy(path: string, content: Content, size = 0): Promise<void> {
+  await mkdir(dirname(path), { recursive: true, mode: 0o700 });
+  await requireSpace(dirname(path), size);
+  await pipeTo(content, createWriteStream(path, { mode: 0o600 }));
+}
+
+/**
+ * Yields bytes as a text, also if they are compressed or in UTF-16, as PowerShell writes the output of a command.
+ * @param file The file that has exactly these bytes, if there is one.
+ */
+export async function* textFile(
+  name: string,
+  given: Content,
+  options: LocalOptions,
+  file?: string,
+): AsyncGenerator<MaterialFile, void> {
+  const packed = await withStart(explained(given, name));
+  const isPacked = formatOf(packed.start) === 'gzip';
+  // The errors of both streams are thrown in the reader.
+  const unpacked = () =>
+    limited(pipeline(Readable.from(packed.content), createGunzip({ chunkSize: chunkBytes }), () => undefined));
+  const { start, content } = isPacked ? await withStart(explained(unpacked(), name)) : packed;
+  const path = isPacked ? undefined : file;
+  const isWide = start[0] === 0xff && start[1] === 0xfe;
+  // A crash leaves zeros in a log, but not in its first line.
+  if ((!isWide && start.subarray(0, 100).includes(0)) || /\.(?:xz|bz2|zst|lz4)$/.test(name)) {
+    yield { name, kind: 'unread', reason: formatOf(start) === 'database' ? 'snapshot' : 'binary' };
+    await drain(file === undefined ? content : []);
+    return;
+  }
+  const text = isWide ? narrowed(content) : content;
+  const { opens } = options;
+  if (opens && path === undefined && !Buffer.from(start).includes('PRIVATE KEY-----')) {
+    const copy = join(
+      opens.folder,
+      String(opens.paths.size),
+      basename(name)
+        .replace(/[^\w.-]|^\.|\.gz$/g, '_')
+        .slice(-100)
+        .replace(/(?<!\.(?:log|txt))$/, '.log'),
+    );
+    yield { name, kind: 'text', content: copied(text, copy) };
+    opens.paths.set(name, copy);
+  } else {
+    yield { name, kind: 'text', content: text };
+    opens?.paths.set(name, path ?? '');
+  }
+}
+
+/** Bytes. The end of a longer text cannot be opened. */
+const maxCopy = 256 * 1024 * 1024;
+
+async function* copied(content: Content, path: string): AsyncGenerator<Uint8Array, void> {
+  await mkdir(dirname(path), { recursive: true, mode: 0o700 });
+  // Without the copy, only the links into the text fail.
+  const file = createWriteStream(path, { mode: 0o600 }).on('error', () => undefined);
+  let size = 0;
+  try {
+    for await (const chunk of content) {
+      size += chunk.length;
+      await (size < maxCopy && new Promise(resolve => file.write(chunk, resolve)));
+      yield chunk;
+    }
+  } finally {
+    await new Promise(resolve => file.close(resolve));
+  }
+}
+
+/** Turns the errors of reading and of zlib into ours. */
+async function* explained(content: Content, name: string): AsyncGenerator<Uint8Array, void> {
+  try {
+    yield* content;
+  } catch (error) {
+    throw hasCode(error, 'cancelled') ? error : unpackError(error, name);
+  }
+}
+
+async function* narrowed(content: Content): AsyncGenerator<Uint8Array, void> {
+  const decoder = new TextDecoder('utf-16le');
+  for await (const chunk of content) {
+    yield Buffer.from(decoder.decode(chunk, { stream: true }));
+  }
+}
+
+/** An entry of an archive must be read completely, or not at all. */
+async function drain(content: Content): Promise<void> {
+  for await (const _ of content) {
+    // Nothing of it is needed.
+  }
+}
