@@ -2,7 +2,7 @@
 
 import { randomBytes } from 'node:crypto';
 import { capabilities } from '../capabilities';
-import { type Capability, completenessOf, neededSource } from '../capabilities/capability';
+import { type Capability, completenessOf, neededSource, type Sources } from '../capabilities/capability';
 import type { ClusterChange } from '../capabilities/clusterChange';
 import { inputWords } from '../capabilities/commandText';
 import { withGaps } from '../capabilities/completeness';
@@ -30,6 +30,8 @@ export interface AgentHost {
   connections(): Promise<OfferedConnections>;
   open(configuration: ConnectionConfiguration): Promise<Source>;
   atRestOf(source: Source): Promise<AtRest>;
+  /** Returns the files that the server was started with, for a diagnosis. */
+  material?(signal: AbortSignal): Promise<Sources['material']>;
   /** Returns the program, and the options that select the connection. */
   commandFor(configuration: ConnectionConfiguration): Promise<readonly [program: string, source: string]>;
 }
@@ -73,7 +75,9 @@ export async function callTool(
       return source;
     };
     const [data, advice] =
-      name === connectionsTool ? listOf(connections) : await run({ ...host, open }, connections, name, input, signal);
+      name === connectionsTool
+        ? listOf(connections, host)
+        : await run({ ...host, open }, connections, name, input, signal);
     return { text: answerOf(data, advice, input), isError: false };
   } catch (error) {
     const all = connections.map(configuration => ({ configuration }));
@@ -87,13 +91,16 @@ export async function callTool(
 
 type Answer = readonly [data: string, advice: string];
 
-function listOf(connections: readonly ConnectionConfiguration[]): Answer {
+function listOf(connections: readonly ConnectionConfiguration[], { material }: AgentHost): Answer {
   const lines = connections.map(({ id, name, file, production }) =>
     [id, file?.kind ?? 'cluster', shortened(name), ...(production ? ['PRODUCTION'] : [])].join('\t'),
   );
   const advice =
     'Production connections, and those excluded in the setting etcdscope.agents.connections, are missing until the user allows them.';
-  return [['id\tkind\tname', ...lines].join('\n'), advice];
+  return [
+    ['id\tkind\tname', ...lines, ...(material ? ['files\tfiles\tlogs and files, only for diagnose'] : [])].join('\n'),
+    advice,
+  ];
 }
 
 async function run(
@@ -117,8 +124,17 @@ async function run(
     }
     return found;
   };
-  const configuration = allowed(connection);
   const capability = await capabilities[choice]();
+  if (capability.needs === 'material') {
+    if (!host.material) {
+      throw new ToolError('This server was started without files. A person can run: etcdscope diagnose --help');
+    }
+    const result = await capability.run(await host.material(signal), checkedInput(capability, choice, given), {
+      signal,
+    });
+    return [textOfReport(capability.report(result)), 'Show the commands to the user. Do not run them yourself.'];
+  }
+  const configuration = allowed(connection);
   const input = checkedInput(capability, choice, given);
   const source = await host.open(configuration);
   const { id } = source.configuration;

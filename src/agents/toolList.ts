@@ -39,7 +39,7 @@ export const tools: Readonly<Record<string, Tool>> = {
   etcd_check: {
     title: 'Check etcd',
     description:
-      'Answers what is wrong with a cluster, what fills its database, whether Secrets are encrypted, what an upgrade breaks, and whether ' +
+      'Answers what is wrong with a cluster, why one does not start (diagnose), what fills its database, whether Secrets are encrypted, what an upgrade breaks, and whether ' +
       'a backup is intact. Each answer has a verdict, its evidence and the remedy.',
     choices: capabilitiesOfTool('etcd_check'),
   },

@@ -3,6 +3,7 @@
 import { access, constants } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { type Command, Option } from 'commander';
+import { type CapabilityName, capabilities } from '../capabilities';
 import {
   type Capability,
   completenessOf,
@@ -28,6 +29,7 @@ import { markdownOfReport } from '../report/writers/reportMarkdown';
 import { textOfReport } from '../report/writers/reportText';
 import { applyChange, reportInterrupted } from './applyChange';
 import { checkOutputs } from './checkOutputs';
+import { areDataDirectories, materialOf } from './material';
 import { exitCodes, type Session } from './session';
 import { type Terminal, UsageError } from './terminal';
 
@@ -49,7 +51,7 @@ function outputsOf({ effect, streams = {}, formats = [] }: Capability): readonly
   return [...new Set([...Object.keys(streams), ...reports, ...formats.map(({ ending }) => ending)])];
 }
 
-export function defineCommand(command: Command, capability: Capability, session: Session): void {
+export function defineCommand(name: CapabilityName, command: Command, capability: Capability, session: Session): void {
   const { description, effect, input, needs } = capability;
   const fields = Object.entries(input.fields);
   const positional = fields.filter(([, { isArgument }]) => isArgument);
@@ -59,6 +61,12 @@ export function defineCommand(command: Command, capability: Capability, session:
   }
   if (needs === 'snapshot' || needs === 'file') {
     command.argument('[files...]', 'Instead of --snapshot and --wal.');
+  }
+  if (needs === 'material') {
+    command.argument(
+      '[paths...]',
+      'Files, folders and archives; - for a pipe. Or use --ssh, also several times, --kube-context or --endpoints.',
+    );
   }
   for (const [name, field] of fields.filter(([, { isArgument }]) => !isArgument)) {
     command.addOption(optionOf(name, field));
@@ -90,7 +98,7 @@ export function defineCommand(command: Command, capability: Capability, session:
     session.isJson = options.output === 'json' || options.output === 'jsonl';
     const values = { ...given, ...Object.fromEntries(positional.map(([name], at) => [name, command.args[at]])) };
     const files = command.args.slice(positional.length);
-    session.exitCode = await run(capability, values, { options, files, session });
+    session.exitCode = await run(capability, values, { command: name, options, files, session });
   });
 }
 
@@ -147,6 +155,7 @@ function parsed({ type }: InputField, value: unknown): unknown {
 }
 
 interface Invocation {
+  readonly command: CapabilityName;
   readonly options: Options;
   readonly files: readonly string[];
   readonly session: Session;
@@ -157,7 +166,7 @@ async function run(
   values: Readonly<Record<string, unknown>>,
   invocation: Invocation,
 ): Promise<number> {
-  const { options, files, session } = invocation;
+  const { command, options, files, session } = invocation;
   const { terminal, sources, signal } = session;
   const input = inputFrom(capability, values);
   if (session.options.dryRun && capability.effect === 'writesFile') {
@@ -167,6 +176,11 @@ async function run(
   await checkFiles(invocation);
   await checkOutputs(capability, { options: session.options, values, files, out: options.out });
   await session.cleanUp();
+  const folders = command === 'snapshot status' ? [...files, ...(session.options.snapshot ?? [])] : [];
+  if (capability.needs === 'material' || (folders.length > 0 && (await areDataDirectories(folders)))) {
+    const material = await materialOf(files, session);
+    return answer(await capabilities.diagnose(), material, input, { signal }, invocation);
+  }
   const opened = await (files.length > 0 ? sources.files(files) : sources.main(capability.effect !== 'changes'));
   const source = neededSource(capability.needs, opened);
   const completeness = completenessOf(capability, opened, input);

@@ -15,12 +15,14 @@ import { UsageError } from './terminal';
 const groups: Readonly<Record<string, string>> = {
   'upgrade-check': 'Checks what an upgrade of Kubernetes or of etcd would break.',
   snapshot: 'Saves a snapshot, checks one, plans a restore, or schedules backups.',
-  member: 'Removes a member, or promotes a learner.',
+  member: 'Adds, changes or removes a member, or promotes a learner.',
   access: 'Lists and changes users, roles and permissions, or enables authentication.',
 };
 
 const epilogue = `
 Examples:
+  etcdscope diagnose --ssh cp-1 --ssh cp-2 --ssh cp-3
+  journalctl -u etcd | etcdscope diagnose -
   etcdscope health --endpoints https://10.0.0.1:2379 --cacert ca.crt \\
     --cert client.crt --key client.key
   etcdscope get /registry/deployments/shop/web --connection production
@@ -66,6 +68,7 @@ export function createProgram(session: Session): { readonly program: Command; re
     .option(
       '--ssh <host>',
       'A control plane node. Its endpoints and certificates are found there. With --endpoints, only a tunnel.',
+      collect,
     )
     .option('--kube-context <name>', 'A context of kubectl, for an etcd that runs in pods.')
     .option('--kube-namespace <name>', 'The namespace of those pods, if several have some.')
@@ -101,7 +104,7 @@ export function createProgram(session: Session): { readonly program: Command; re
     const command = parent.command(second ?? first);
     definitions.set(command, async () => {
       definitions.delete(command);
-      defineCommand(command, await capabilities[name](), session);
+      defineCommand(name, command, await capabilities[name](), session);
     });
   }
   program
@@ -111,7 +114,8 @@ export function createProgram(session: Session): { readonly program: Command; re
   program
     .command('mcp')
     .description('Serves read-only tools for agents on the standard streams (Model Context Protocol).')
-    .action(async () => (await import('./serveMcp')).serveMcp(session));
+    .argument('[paths...]', 'Logs and other files of members, which agents can diagnose.')
+    .action(async (paths: readonly string[]) => (await import('./serveMcp')).serveMcp(session, paths));
   program
     .command('completion')
     .description('Prints the script that completes commands, options and keys.')

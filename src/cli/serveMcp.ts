@@ -23,14 +23,14 @@ import { flagConnection, namesCluster, type SourceOptions, settingsConnection, s
 import { UsageError } from './terminal';
 
 /** Serves the tools until the client closes the input. */
-export async function serveMcp(session: Session): Promise<void> {
+export async function serveMcp(session: Session, paths: readonly string[]): Promise<void> {
   // An agent passes on the environment of whichever shell has started it.
   session.options = { ...session.options, ignoresVariables: true };
   const { options, signal } = session;
   // The standard input carries the protocol, so the server cannot ask for passwords.
   const sources = new OpenedSources(options, { askSecret: async () => undefined }, signal);
   await session.cleanUp();
-  const host = await hostOf(session, sources);
+  const host = await hostOf(session, sources, paths);
   const annotations = { readOnlyHint: true, openWorldHint: false };
   const definitions = (await toolDefinitions()).map(tool => ({ ...tool, annotations }));
   // The transport closes without an event after a message that is too large.
@@ -61,7 +61,7 @@ export async function serveMcp(session: Session): Promise<void> {
 }
 
 /** Returns the connections that the options name, or else those of VS Code. The settings are read again for each call. */
-async function hostOf(session: Session, sources: OpenedSources): Promise<AgentHost> {
+async function hostOf(session: Session, sources: OpenedSources, paths: readonly string[]): Promise<AgentHost> {
   const { options } = session;
   const { connection: names = [] } = options;
   await Promise.all(names.map(name => settingsConnection(name, options)));
@@ -101,9 +101,13 @@ async function hostOf(session: Session, sources: OpenedSources): Promise<AgentHo
     await (entry.source.readable?.knownParts && entry.source.readable.parts());
     return entry.source;
   };
+  const diagnosed = [...paths, ...(options.wal ?? []), ...(options.snapshot ?? [])];
   return {
+    ...(diagnosed.length > 0 && {
+      material: async signal => (await import('../sources/material')).gatherMaterial({ paths: diagnosed }, { signal }),
+    }),
     connections: async () => {
-      if (!isFromFlags && files.length > 0 && names.length === 0) {
+      if (!isFromFlags && diagnosed.length > 0 && names.length === 0) {
         return { connections: files, files: [] };
       }
       const { connections, agentAccess, files: all } = await settingsOf(options);

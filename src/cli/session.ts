@@ -19,8 +19,12 @@ export const exitCodes = { good: 0, failed: 1, error: 2, interrupted: 130 } as c
 /** The limit of listeners on the abort signal. Each concurrent read adds one, and Node.js prints a warning at more than ten. */
 const maxListeners = 1000;
 
+const diagnoseHint = 'If etcd is down, etcdscope diagnose finds out why.';
+
 /** Advice for the command line, by error code. It replaces the advice to edit a connection in VS Code. */
 const hints: { readonly [Code in ErrorCode]?: string } = {
+  'connection.refused': diagnoseHint,
+  'cluster.noLeader': diagnoseHint,
   'connection.plaintextToTls': 'Use https:// in --endpoints, with --cacert, --cert and --key.',
   'connection.tlsToPlaintext': 'If the cluster is meant to be unencrypted, use http:// in --endpoints.',
   'tls.unknownAuthority': 'Give the CA certificate of this cluster with --cacert.',

@@ -12,7 +12,7 @@ export interface SourceOptions {
   readonly connection?: readonly string[];
   readonly snapshot?: readonly string[];
   readonly wal?: readonly string[];
-  readonly ssh?: string;
+  readonly ssh?: readonly string[];
   readonly kubeContext?: string;
   readonly kubeNamespace?: string;
   readonly endpoints?: string;
@@ -46,7 +46,10 @@ export function namesCluster({ endpoints, ssh, kubeContext }: SourceOptions): bo
 
 /** Returns the cluster that etcdctl would use, or the one behind `--ssh` or `--kube-context`. */
 export async function flagConnection(options: SourceOptions, signal: AbortSignal): Promise<ConnectionConfiguration> {
-  const { ssh, kubeContext: context, kubeNamespace: namespace } = options;
+  const { ssh: [ssh, ...otherHosts] = [], kubeContext: context, kubeNamespace: namespace } = options;
+  if (otherHosts.length > 0) {
+    throw new UsageError('Give --ssh only once. One node leads to all members.');
+  }
   // With a tunnel, the ETCDCTL variables are ignored: they describe a cluster that this machine reaches directly.
   const flag = (name: EtcdctlFlag) => ((ssh ?? context) === undefined ? flagOf(options, name) : options[name]);
   const [caFile, certificateFile, keyFile] = (['cacert', 'cert', 'key'] as const).map(name => {
