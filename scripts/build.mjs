@@ -208,6 +208,7 @@ function writeTabIcons() {
     'home',
     'key',
     'pie-chart',
+    'pulse',
     'server',
     'shield',
     'trash',
@@ -237,6 +238,7 @@ cpSync(join(root, 'node_modules/etcd3/proto'), join(root, 'proto'), { recursive:
 // What Explore a Sample Cluster opens.
 cpSync(join(root, 'test/fixtures/kubernetes-a/snapshot.db.gz'), join(root, 'dist/sample-cluster.db.gz'));
 cpSync(join(root, 'test/fixtures/incidents/bad-rollout.tar.gz'), join(root, 'dist/sample-incident.tar.gz'));
+cpSync(join(root, 'test/fixtures/trouble/sample.tar.gz'), join(root, 'dist/sample-diagnosis.tar.gz'));
 
 if (production) {
   const { metafile } = await buildOnce({ ...extension, write: false });

@@ -7,6 +7,7 @@ import { register as registerAgents } from './vscode/agents/register';
 import { register as registerBackups } from './vscode/backups/register';
 import { register as registerBrowse } from './vscode/browse/register';
 import { register as registerConnections } from './vscode/connections/register';
+import { register as registerDiagnosis } from './vscode/diagnosis/register';
 import { register as registerEncryption } from './vscode/encryption/register';
 import { register as registerExport } from './vscode/export/register';
 import { register as registerHealth } from './vscode/health/register';
@@ -78,6 +79,7 @@ export function activate(context: vscode.ExtensionContext): void {
   own(registerBackups({ ...services, openSnapshots, memory, storageUri }));
   own(registerRecovery(services));
   own(registerExport(services));
+  own(registerDiagnosis(services));
   own(registerMaintenance(services));
   own(registerAccess(services));
   own(registerHealth(services));

@@ -23,6 +23,7 @@ export class Quorum {
 
   constructor(run: (remedy: Remedy) => void) {
     this.remedies = {
+      diagnose: button({ label: l10n.t('Diagnose'), isPrimary: true, onClick: () => run('diagnose') }),
       freeSpace: button({ label: l10n.t('Free Space…'), isPrimary: true, onClick: () => run('freeSpace') }),
       moveLeader: button({ label: l10n.t('Move Leader…'), onClick: () => run('moveLeader') }),
     };

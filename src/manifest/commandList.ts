@@ -735,6 +735,15 @@ export const commandList = {
     icon: 'pulse',
     menus: [inCheck('0_health@1', is('connection live'), notKine)],
   },
+  diagnose: {
+    title: 'Diagnose…',
+    icon: 'pulse',
+    menus: [
+      keyspace.title('1_open@1'),
+      keyspace.row('0_overview@2', is('failed'), is('live')),
+      explorer('3_etcd@2', isOnDisk, 'resourceFilename =~ /etcd|^member$|^journal|-json\\.log$/i'),
+    ],
+  },
   showOverview: {
     title: 'Open Overview',
     category: 'etcdscope',

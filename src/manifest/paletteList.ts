@@ -52,6 +52,7 @@ export const userWords: Readonly<Partial<Record<CommandName, string>>> = {
   openSnapshot: 'browse a backup',
   showDashboard: 'members, quorum, leader',
   runHealthCheck: 'slow, down, certificates',
+  diagnose: 'etcd does not start, read its logs',
   freeSpace: 'disk full, quota, compact',
   auditEncryption: 'plaintext secrets',
 };

@@ -12,6 +12,7 @@ export const dashboard = contract({
       refresh: nothing,
       openStatus: nothing,
       checkHealth: nothing,
+      diagnose: nothing,
       freeSpace: nothing,
       moveLeader: nothing,
       copyMember: record({ key: text(100) }),

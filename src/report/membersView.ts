@@ -114,7 +114,7 @@ export interface QuorumView {
   readonly learners: readonly SeatView[];
   readonly notes: readonly NoteView[];
   /** The command that fixes the problem in `sentence`. */
-  readonly remedy?: 'freeSpace' | 'moveLeader';
+  readonly remedy?: 'diagnose' | 'freeSpace' | 'moveLeader';
 }
 
 export interface TileView {

@@ -56,7 +56,7 @@ export function quorumText(facts: Omit<QuorumFacts, 'learners' | 'tolerance'>): 
 
 /** Returns what to do if the only endpoint of a connection is not reachable, which says nothing about the other members. */
 export function onlyEndpointAdvice(): string {
-  return l10n.t('The cluster may still be healthy. Add the endpoints of its other members to this connection.');
+  return l10n.t('If the cluster has other members, they may be healthy: add their endpoints to this connection.');
 }
 
 /** Returns the remedy for a single member that has lost its quorum to a second member that was added but never started. Backticks mark code. */

@@ -9,7 +9,7 @@ import type { ActionNode, LoadedLevel, ParentNode, Scope, TreeNode } from './tre
 
 /** Actions for a cluster that cannot be reached, and for a file that cannot be read. */
 const recoveryActions = {
-  cluster: ['retry', 'showLog', 'edit'],
+  cluster: ['diagnose', 'retry', 'showLog', 'edit'],
   snapshot: ['retry', 'openAnother', 'close'],
 } as const satisfies Record<string, readonly ActionNode['action'][]>;
 

@@ -45,8 +45,11 @@ async function warnOfOutage({ connections }: Pick<Services, 'connections'>, targ
 async function showFailure(sentence: string, target: ConnectionTarget, isSnapshot: boolean): Promise<void> {
   const correct = isSnapshot ? l10n.t('Close File') : l10n.t('Edit Connection…');
   const showLog = l10n.t('Show Log');
-  const answer = await showErrorMessage(sentence, correct, showLog);
-  if (answer === correct) {
+  const diagnose = l10n.t('Diagnose');
+  const answer = await showErrorMessage(sentence, ...(isSnapshot ? [] : [diagnose]), correct, showLog);
+  if (answer === diagnose) {
+    await vscode.commands.executeCommand(commands.diagnose, target);
+  } else if (answer === correct) {
     await vscode.commands.executeCommand(isSnapshot ? commands.closeSnapshot : commands.editConnection, target);
   } else if (answer === showLog) {
     await vscode.commands.executeCommand(commands.showLog);

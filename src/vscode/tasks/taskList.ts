@@ -66,6 +66,7 @@ const groups = (): readonly (readonly [label: string, words: Words])[] => [
     l10n.t('Health and Space'),
     {
       runHealthCheck: l10n.t('slow, down, certificates, latency'),
+      diagnose: l10n.t('does not start, crash, logs, troubleshoot'),
       freeSpace: l10n.t('disk full, quota, NOSPACE, database space exceeded'),
       analyzeSpace: l10n.t('size, largest objects, growth'),
       findLeftovers: l10n.t('orphans, stuck in Terminating, finalizers'),

@@ -44,7 +44,12 @@ const usualRemedies: Readonly<Partial<Record<CheckId, Remedy>>> = {
 };
 
 /** All others change the cluster, and end with a refusal if there is no quorum. */
-const possibleWithoutQuorum: ReadonlySet<Remedy> = new Set(['editConnection', 'planRestore', 'saveSnapshot']);
+const possibleWithoutQuorum: ReadonlySet<Remedy> = new Set([
+  'diagnose',
+  'editConnection',
+  'planRestore',
+  'saveSnapshot',
+]);
 
 /** The maximum number of members or objects listed below one check. The exported facts contain all of them. */
 const maxNamed = 10;
@@ -148,11 +153,12 @@ function usualRemedy(view: Pick<CheckView, 'id' | 'members'>): readonly Remedy[]
   // An endpoint of the connection that leads to no member is no member to replace.
   const isAboutMember = view.members.length === 0 || membersOf(view).some(({ name }) => name !== '');
   const remedy = isAboutMember ? usualRemedies[view.id] : undefined;
-  return remedy ? [remedy] : [];
+  return [...(view.id === 'endpointHealth' ? (['diagnose'] as const) : []), ...(remedy ? [remedy] : [])];
 }
 
 function actionsOf(remedies: readonly Remedy[]): Pick<ReportFinding, 'action' | 'nextAction'> {
   const labels: Readonly<Record<Remedy, string>> = {
+    diagnose: l10n.t('Diagnose'),
     editConnection: l10n.t('Edit Connection…'),
     editPeerUrls: l10n.t('Edit Peer URLs…'),
     freeSpace: l10n.t('Free Space…'),

@@ -46,7 +46,12 @@ export interface ClusterViewOptions {
 export function clusterView(facts: ClusterFacts, options: ClusterViewOptions, context: ViewContext): ClusterView {
   const highestIndex = highestIndexOf(facts.members);
   const failed = levelOfStatus(failedMemberStatus(facts.members));
-  const quorum = quorumView(facts, context, options.history);
+  const quorum = quorumView(
+    facts,
+    context,
+    options.history,
+    options.known?.map(({ member }) => member),
+  );
   const problem = problemOf(facts, context);
   return {
     facts: headFacts(facts, options, context),

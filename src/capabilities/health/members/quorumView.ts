@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { gravestStatus, memberCountStatus, quorumStatus } from '../../../core/health/checks/checkTools';
 import type { ClusterFacts, MemberFacts, QuorumFacts } from '../../../core/health/healthFacts';
+import { wasNotAsked } from '../../../core/health/members/quorum';
 import { isLeaderSlow } from '../../../core/health/members/slowLeader';
 import { unreachedPeers } from '../../../core/health/members/unreachedPeers';
 import { levelOfStatus } from '../../../report/levels';
@@ -23,11 +24,17 @@ const maxLearnerNotes = 5;
  * Returns the state of the cluster in one sentence, which names the most severe problem, and the seats for the picture of the
  * quorum.
  * @param history Earlier samples, which show more than one check.
+ * @param known The members when one was last reachable.
  */
-export function quorumView(facts: ClusterFacts, context: ViewContext, history?: HistoryView): QuorumView | undefined {
+export function quorumView(
+  facts: ClusterFacts,
+  context: ViewContext,
+  history?: HistoryView,
+  known: readonly MemberFacts[] = [],
+): QuorumView | undefined {
   const { members, quorum } = facts;
   if (!quorum) {
-    return isAnyoneReachable(facts) ? undefined : unreachableView(facts);
+    return isAnyoneReachable(facts) ? undefined : unreachableView(facts, known);
   }
   const seats = members.toSorted((a, b) => seatRank(a) - seatRank(b));
   const drawn = (isLearner: boolean) =>
@@ -46,6 +53,10 @@ export function quorumView(facts: ClusterFacts, context: ViewContext, history?: 
 
 type Headline = Pick<QuorumView, 'level' | 'sentence' | 'detail' | 'remedy'>;
 
+function isDown(member: MemberFacts): boolean {
+  return member.endpoint === undefined && !wasNotAsked(member);
+}
+
 function isAnyoneReachable({ members, unmatchedEndpoints }: ClusterFacts): boolean {
   return (
     members.some(({ endpoint }) => endpoint !== undefined) ||
@@ -54,7 +65,8 @@ function isAnyoneReachable({ members, unmatchedEndpoints }: ClusterFacts): boole
 }
 
 /** Returns the view of a cluster without any reachable member. Not even its members are known. */
-function unreachableView(facts: ClusterFacts): QuorumView {
+function unreachableView(facts: ClusterFacts, known: readonly MemberFacts[]): QuorumView {
+  const [only] = known.length === 1 ? known : [];
   const hasOneEndpoint = facts.configuredEndpoints.length === 1;
   const problems = facts.unmatchedEndpoints.map(({ answeredBy }) => answeredBy?.problem?.code);
   const headline =
@@ -63,15 +75,20 @@ function unreachableView(facts: ClusterFacts): QuorumView {
           sentence: l10n.t('No TLS connection to a member can be established.'),
           detail: l10n.t('The servers respond, but a certificate has expired or is not accepted.'),
         }
-      : hasOneEndpoint
-        ? { sentence: l10n.t('The only endpoint of this connection is not reachable.'), detail: onlyEndpointAdvice() }
-        : {
-            sentence: l10n.t('No member is reachable.'),
-            detail: l10n.t(
-              'Check that the members are running, that this machine can reach them, and that they can reach each other. After its start, a member does not answer until there is a quorum.',
-            ),
-          };
-  return { level: 'bad', ...headline, needed: 0, voters: [], learners: [], notes: [] };
+      : only
+        ? {
+            sentence: l10n.t('{0}, the only member, is not reachable.', memberName(only)),
+            detail: l10n.t('If it is down, so is the cluster.'),
+          }
+        : hasOneEndpoint
+          ? { sentence: l10n.t('The only endpoint of this connection is not reachable.'), detail: onlyEndpointAdvice() }
+          : {
+              sentence: l10n.t('No member is reachable.'),
+              detail: l10n.t(
+                'Check that the members are running, that this machine can reach them, and that they can reach each other. After its start, a member does not answer until there is a quorum.',
+              ),
+            };
+  return { level: 'bad', ...headline, remedy: 'diagnose', needed: 0, voters: [], learners: [], notes: [] };
 }
 
 /**
@@ -89,6 +106,7 @@ function headline(
     level: quorumLevel(quorum, context),
     sentence: `${quorumText(quorum)}.`,
     detail: quorumDetail(quorum),
+    ...(facts.members.some(isDown) && { remedy: 'diagnose' }),
   };
   const graver =
     own.level === 'bad'

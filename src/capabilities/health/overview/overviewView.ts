@@ -142,17 +142,21 @@ function headline(
 ): Headline {
   const { state, failure, health } = known;
   const edit = { id: 'editConnection', label: l10n.t('Edit Connection…') };
+  const diagnose = { id: 'diagnose', label: l10n.t('Diagnose'), isPrimary: true };
   const connect = { id: 'connect', label: l10n.t('Connect'), isPrimary: true };
   if (state === 'disconnected') {
     const verdict = { level: 'information', sentence: l10n.t('Not connected'), detail: '' } as const;
     return { verdict, verdictActions: [connect] };
   }
   if (report && health?.kind === 'unreached') {
-    return { verdict: report.verdict, verdictActions: [edit] };
+    return { verdict: report.verdict, verdictActions: [diagnose, edit] };
   }
   if (failure !== undefined) {
     const sentence = l10n.t('The cluster cannot be checked');
-    return { verdict: { level: 'bad', sentence, detail: failure }, verdictActions: [edit, connect] };
+    return {
+      verdict: { level: 'bad', sentence, detail: failure },
+      verdictActions: [diagnose, edit, { ...connect, isPrimary: false }],
+    };
   }
   const [worst, ...others] = problemsOf(known, findings, tiles);
   // Until the health check has ended, only a threat that the members report can become the headline.

@@ -83,6 +83,7 @@ export class DashboardPanel implements Disposable {
             refresh: () => this.refresh(),
             openStatus: () => this.inBackground(() => this.openStatus()),
             checkHealth: () => this.inBackground(() => this.runCommand(commands.runHealthCheck)),
+            diagnose: () => this.inBackground(() => this.runCommand(commands.diagnose)),
             freeSpace: () => this.inBackground(() => this.runCommand(commands.freeSpace)),
             moveLeader: () => this.inBackground(() => this.runCommand(commands.moveLeader)),
             copyMember: ({ key }) => this.inBackground(() => this.copyMember(key)),

@@ -37,7 +37,8 @@ export function registerReport<T>(
     return new ReportTabs(services, name, kind);
   };
   return registerTabs(services, name, create, {
-    [command]: (tabs: Awaited<ReturnType<typeof create>>, target: unknown) => tabs.run(target),
+    [command]: (tabs: Awaited<ReturnType<typeof create>>, target: unknown, selected: unknown) =>
+      tabs.run(target, selected),
   });
 }
 

@@ -48,6 +48,7 @@ export interface ReportKind<T> {
   /** Asks the questions of the command and runs it, also for {@link againAction}. Returns undefined if the user closes a question. */
   readonly run?: (
     target: unknown,
+    selected?: unknown,
   ) => Promise<{ readonly configuration: ConnectionConfiguration; readonly content: T } | undefined>;
   /** For {@link exportAction}: the title of the dialog, the end of the file's name, and the formats besides HTML and Markdown. */
   readonly exported?: {
@@ -135,8 +136,8 @@ export class ReportTabs<T> extends DisposableOwner {
   }
 
   /** Runs the command, and shows its result. Returns what the tab shows; undefined if the user closes a question. */
-  async run(target: unknown): Promise<ReportView | undefined> {
-    const result = await this.kind.run?.(target);
+  async run(target: unknown, selected?: unknown): Promise<ReportView | undefined> {
+    const result = await this.kind.run?.(target, selected);
     return result && this.kind.view(this.show(result.configuration, result.content));
   }
 
@@ -356,7 +357,7 @@ function offers({ actions, finder, verdictActions = [], sections }: ReportView, 
       ...tiles.flatMap(tile => tile.actions),
       ...tasks,
       ...lines.map(line => line.action),
-      ...findings.flatMap(({ action, nextAction }) => [action, nextAction]),
+      ...findings.flatMap(({ action, nextAction, itemActions = [] }) => [action, nextAction, ...itemActions]),
       ...(table?.rowActions ?? []),
       ...(list ? [{ id: list.openAction }, ...list.rowActions] : []),
     ]),

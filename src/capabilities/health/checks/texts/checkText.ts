@@ -2,6 +2,7 @@ import type { CheckId, CheckMeasures, CheckOf, MemberFinding } from '../../../..
 
 /** A command that a finding offers as a button. */
 export type Remedy =
+  | 'diagnose'
   | 'editConnection'
   | 'editPeerUrls'
   | 'freeSpace'

@@ -1,0 +1,155 @@
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import { diagnoseCapability, evidenceOf, lineAction } from '../../capabilities/diagnosis';
+import { isRecord } from '../../core/base/isRecord';
+import type { Diagnosis } from '../../core/diagnosis/diagnose';
+import { commands } from '../../manifest/commands';
+import { shortened } from '../../report/messageText';
+import { type TemporaryFolder, temporaryFolder } from '../../sources/files/temporaryFolder';
+import { gatherMaterial, sourcesOfConnection } from '../../sources/material/gatherMaterial';
+import { programTools } from '../shared/connections/remotePrompts';
+import { withCancellableProgress } from '../shared/dialogs/dialogs';
+import type { ReportKind } from '../shared/panels/reportTabs';
+import type { Services } from '../shared/services';
+import { askMaterial, type ChosenMaterial, materialOfFiles } from './askMaterial';
+
+interface Diagnosed {
+  readonly diagnosis: Diagnosis;
+  readonly material: ChosenMaterial;
+  /** Where each text is on this machine, by its name. Those that were fetched or unpacked are in `copies`. */
+  readonly paths: ReadonlyMap<string, string>;
+  readonly copies: TemporaryFolder;
+}
+
+/** The id of the one tab for material that belongs to no connection. No connection can have it. */
+const looseId = ':diagnosis';
+const addAction = 'add';
+
+const plans = {
+  members: commands.showDashboard,
+  freeSpace: commands.freeSpace,
+  restore: commands.planRestore,
+} as const;
+
+export function diagnosisPage(services: Services): ReportKind<Diagnosed> {
+  /** What each open tab shows. */
+  const shown = new Map<string, Diagnosed>();
+  const diagnose = async (material: ChosenMaterial) => {
+    const content = await read(services, material);
+    const id = material.connectionId ?? looseId;
+    await shown.get(id)?.copies.remove();
+    shown.set(id, content);
+    return { configuration: { id, name: material.name, endpoints: [] }, content };
+  };
+  const materialOf = (target: unknown, selected: unknown) => {
+    if (target instanceof vscode.Uri) {
+      return materialOfFiles(
+        Array.isArray(selected) && selected.length > 0 && selected.every(each => each instanceof vscode.Uri)
+          ? selected
+          : [target],
+      );
+    }
+    const id = isRecord(target) && typeof target.connectionId === 'string' ? target.connectionId : '';
+    const { configuration } = services.connections.find(id) ?? {};
+    const ofConnection = configuration && {
+      ...shown.get(id)?.material,
+      ...sourcesOfConnection(configuration),
+      name: configuration.name,
+      connectionId: id,
+    };
+    return shown.get(id)?.material ?? ofConnection ?? askMaterial(services);
+  };
+  return {
+    title: diagnoseCapability.title,
+    icon: 'pulse',
+    tabTitle: name => l10n.t('Diagnosis: {0}', name),
+    exported: {
+      title: l10n.t('Export the Report'),
+      suffix: 'diagnosis',
+      formats: diagnoseCapability.formats?.map(format => ({
+        ...format,
+        write: ({ diagnosis }) => format.write(diagnosis),
+      })),
+    },
+    view: ({ content, takenAt }) => {
+      const report = diagnoseCapability.report(content.diagnosis);
+      const add = { id: addAction, label: l10n.t('Add Logs or Files…'), isPrimary: report.verdict.level === 'warning' };
+      return { ...report, takenAt, actions: [...report.actions, add] };
+    },
+    run: async (target, selected) => {
+      const material = await materialOf(target, selected);
+      return material && diagnose(material);
+    },
+    act: async (action, { content, connectionId }, change) => {
+      if (action.startsWith(lineAction)) {
+        await openLine(content, Number(action.slice(lineAction.length)));
+      } else if (action === addAction) {
+        const more = await askMaterial(services);
+        await (more && diagnose(joined(content.material, more)).then(result => change(result.content)));
+      } else {
+        const isAboutConnection = action !== 'restore' && connectionId !== looseId;
+        await vscode.commands.executeCommand(
+          plans[action as keyof typeof plans],
+          ...(isAboutConnection ? [{ connectionId }] : []),
+        );
+      }
+    },
+    closed: ({ connectionId, content }) => {
+      shown.delete(connectionId);
+      content.copies.remove().catch(error => services.log.error('Deleting the copies of a diagnosis', error));
+    },
+  };
+}
+
+function joined(first: ChosenMaterial, second: ChosenMaterial): ChosenMaterial {
+  const both = <T>(a: readonly T[] = [], b: readonly T[] = []) => [...new Set([...a, ...b])];
+  const texts = second.texts?.map(({ name, content }) => ({
+    name: `${name} ${(first.texts?.length ?? 0) + 1}`,
+    content,
+  }));
+  return {
+    ...first,
+    paths: both(first.paths, second.paths),
+    texts: both(first.texts, texts),
+    hosts: both(first.hosts, second.hosts),
+    endpoints: both(first.endpoints, second.endpoints),
+    pods: second.pods ?? first.pods,
+  };
+}
+
+async function read({ log }: Services, material: ChosenMaterial): Promise<Diagnosed> {
+  const copies = await temporaryFolder();
+  const opens = { folder: copies.path, paths: new Map<string, string>() };
+  try {
+    const diagnosis = await withCancellableProgress(
+      l10n.t("Diagnosing '{0}'", shortened(material.name)),
+      undefined,
+      (_report, signal) =>
+        diagnoseCapability.run(
+          gatherMaterial(material, { signal, opens, programs: programTools(log) }),
+          {},
+          { signal },
+        ),
+    );
+    log.info(
+      `Diagnosed ${diagnosis.cluster.files.length} files: ${diagnosis.causes.map(({ id }) => id).join(', ') || 'no cause'}`,
+    );
+    return { diagnosis, material, paths: opens.paths, copies };
+  } catch (error) {
+    await copies.remove();
+    throw error;
+  }
+}
+
+async function openLine({ diagnosis, paths }: Diagnosed, index: number): Promise<void> {
+  const { file = '', line = 1 } = evidenceOf(diagnosis)[index] ?? {};
+  const path = paths.get(file);
+  const selection = new vscode.Range(line - 1, 0, line, 0);
+  // Unlike `showTextDocument`, this also opens files above 50 MB. `default` keeps other extensions from opening hostile text.
+  await (path &&
+    vscode.commands.executeCommand('vscode.openWith', vscode.Uri.file(path), 'default', {
+      selection,
+      viewColumn: vscode.ViewColumn.Beside,
+      preview: true,
+    }));
+}

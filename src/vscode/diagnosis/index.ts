@@ -1,0 +1,2 @@
+/** What `register.ts` loads on first use. */
+export { diagnosisPage } from './diagnosisPage';

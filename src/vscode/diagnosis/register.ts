@@ -1,0 +1,8 @@
+import type { Disposable } from '../../core/base/disposable';
+import { registerReport } from '../shared/panels/registerTabs';
+import type { Services } from '../shared/services';
+
+/** Registers Diagnose…, which explains an etcd that does not work from its logs and files. */
+export function register(services: Services): Disposable {
+  return registerReport(services, 'diagnose', 'diagnose', async () => (await import('.')).diagnosisPage(services));
+}
