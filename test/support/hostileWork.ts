@@ -8,6 +8,9 @@ import { positionOfByte } from '../../src/capabilities/values/encodeDocument';
 import { keepLineEndings } from '../../src/capabilities/values/lineEndings';
 import { bytesFromText, emptyBytes } from '../../src/core/base/bytes';
 import { describeError, isEtcdscopeError } from '../../src/core/base/errors';
+import { readPastedOutput } from '../../src/core/diagnosis/files/pastedOutput';
+import { readSettings } from '../../src/core/diagnosis/files/settingsFile';
+import { LogReader } from '../../src/core/diagnosis/logs/logReader';
 import { parseEncryptionConfiguration } from '../../src/core/encryption/configuration/parseEncryptionConfiguration';
 import { parseAtRest } from '../../src/core/encryption/envelope/parseAtRest';
 import { parseEndpoints } from '../../src/core/etcd/endpoint';
@@ -228,6 +231,19 @@ export const workOnTexts: readonly HostileWork<string>[] = [
     run: text => {
       const first = bytesFromText(text);
       return cutAfterFirst({ first, rangeEnd: Uint8Array.of(0xff, 0xff), count: 2 }, first);
+    },
+  },
+  {
+    name: 'log of etcd',
+    run: text => {
+      const reader = new LogReader('log');
+      const starts = ['', '{"level":"fatal","msg":"', '{"level":"info","msg":"Running: ","args":["', 'panic: '];
+      const old = ['request "', 'rejected connection from "a" (error "', 'failed to apply request '];
+      for (const start of [...starts, ...old.map(message => `2026-12-26 12:00:00.0 W | etcdserver: ${message}`)]) {
+        reader.add(Buffer.from(`${start}${text}\n`));
+      }
+      const { otherLines } = reader.finish();
+      return [readSettings('', new Map([...otherLines, [0, '--data-dir=/a']])), readPastedOutput('', otherLines)];
     },
   },
   { name: 'metrics', run: text => readMemberMetrics(Buffer.from(text), 0) },

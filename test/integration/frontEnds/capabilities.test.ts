@@ -12,10 +12,12 @@ import { hasCode } from '../../../src/core/base/errors';
 import { saveSnapshot } from '../../../src/core/operations';
 import { sourceKind } from '../../../src/report/connectionConfiguration';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
+import { gatherMaterial } from '../../../src/sources/material';
 import { openClusterSource } from '../../../src/sources/openCluster';
 import { openFileSource } from '../../../src/sources/openFileSource';
 import { startEtcd } from '../../support/etcd';
 import { repositoryRoot } from '../../support/repositoryRoot';
+import { troubleSample } from '../../support/troubleCases';
 
 // The bundle, which has nothing but Node's own modules outside.
 const { capabilities, capabilityNames } = createRequire(__filename)(
@@ -47,6 +49,7 @@ const savedFile = join(tmpdir(), `etcdscope-capabilities-${randomUUID()}.db`);
 
 /** The input of each capability, and what its report says about these objects. */
 const cases: Readonly<Record<string, readonly [input: object, expected: RegExp]>> = {
+  diagnose: [{}, /cp-2 was removed from the cluster/],
   health: [{ thresholds: { walFsync: { warning: 20 } } }, /Single member: if it fails/],
   'access show': [{ key: '/a' }, /Authentication is disabled/],
   space: [{}, /registry\/secrets\/shop\/db/],
@@ -120,12 +123,19 @@ describe('the capabilities, without VS Code @anyEtcd', () => {
     file: ['snapshot', 'log'],
     cluster: ['cluster'],
     snapshot: ['snapshot'],
+    material: ['material'],
   };
 
   for (const name of capabilityNames.filter(each => each in cases)) {
     const [input, expected] = cases[name] ?? assert.fail(name);
     const run = (capability: Capability, kind = '', signal?: AbortSignal) =>
-      capability.run(neededSource(capability.needs, sources[kind] ?? assert.fail(kind)), input, { signal });
+      capability.run(
+        kind === 'material'
+          ? gatherMaterial({ paths: [troubleSample] }, { signal: signal ?? new AbortController().signal })
+          : neededSource(capability.needs, sources[kind] ?? assert.fail(kind)),
+        input,
+        { signal },
+      );
 
     it(`${name} reports on each kind of source that it takes, without the values of Secrets`, async () => {
       const capability = await capabilities[name]();

@@ -1,5 +1,5 @@
 /**
- * As much of Kubernetes as Debian's kubectl requires to get pods and Secrets, and to forward ports. A real API server cannot forward
+ * As much of Kubernetes as Debian's kubectl requires to get pods, logs and Secrets, and to forward ports. A real API server cannot forward
  * without a kubelet.
  */
 import { once } from 'node:events';
@@ -17,6 +17,8 @@ export interface KubeObject {
   readonly metadata: { name: string; namespace: string; labels?: Record<string, string> } & Record<string, unknown>;
   /** Of a pod: the port of 127.0.0.1 that each of its ports leads to. */
   readonly localPort?: number | undefined;
+  /** Of a pod: the log of its stopped container. The current one has none. */
+  readonly previousLog?: string;
   readonly [field: string]: unknown;
 }
 
@@ -78,6 +80,8 @@ export async function startKubeApi(): Promise<KubeApi> {
       send(200, known);
     } else if (user === 'limited') {
       refuse(403, 'Forbidden');
+    } else if (url.pathname.endsWith('/log')) {
+      response.end(url.searchParams.has('previous') ? items[0]?.previousLog : '');
     } else if (name === undefined) {
       send(200, { kind: 'PodList', apiVersion: 'v1', items });
     } else {

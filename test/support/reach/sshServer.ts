@@ -24,6 +24,8 @@ export interface SshServer {
   readonly environment: NodeJS.ProcessEnv;
   /** The home folder of the user. Programs in its `bin` come first in the user's PATH. */
   readonly home: string;
+  /** The folder that a diagnosis searches as if it were `/`. It does not exist at first. */
+  readonly root: string;
   /** The ssh processes that were started with {@link environment}. */
   clients(): readonly RunningProcess[];
   /** Ends sshd with all its sessions, and starts it again. */
@@ -109,7 +111,7 @@ export async function startSshServer(): Promise<SshServer> {
         `ListenAddress 127.0.0.1:${port}`,
         `HostKey ${at('host')}`,
         `AuthorizedKeysFile ${at('authorized')}`,
-        `SetEnv PATH=${at('home/bin')}:/usr/bin:/bin`,
+        `SetEnv PATH=${at('home/bin')}:/usr/bin:/bin ETCDSCOPE_ROOT=${at('root')}`,
         ...['PidFile none', 'StrictModes no', 'AuthenticationMethods publickey', 'MaxStartups 100'],
       ],
       config: [
@@ -137,6 +139,7 @@ export async function startSshServer(): Promise<SshServer> {
   return {
     environment: { ...process.env, PATH: `${at('bin')}${delimiter}${process.env.PATH}` },
     home: at('home'),
+    root: at('root'),
     clients: () => runningProcesses().filter(({ command }) => command.includes(at('config'))),
     restart: () => kill().then(start),
     stop,

@@ -1,0 +1,67 @@
+import assert from 'node:assert/strict';
+import { freePorts } from '../../support/etcd';
+import { orSkip } from '../../support/reach/debianPrograms';
+import { type SshServer, startSshServer } from '../../support/reach/sshServer';
+import { placeTroubledNode } from '../../support/reach/troubledNode';
+import { assertAccessible } from '../support/accessibility';
+import { useWorkbench } from '../support/journey';
+import { panelPage } from '../support/panel';
+import { clickRow } from '../support/pointer';
+import { enterText, pick, runCommand } from '../support/quickInput';
+import { openViewContainer, treeRow } from '../support/tree';
+
+describe('a diagnosis of a cluster that does not answer', () => {
+  let ssh: SshServer;
+  let endpoint: string;
+  const { PATH } = process.env;
+
+  before(async function () {
+    this.timeout(120_000);
+    ssh = await orSkip(this, startSshServer());
+    await placeTroubledNode(ssh);
+    // Without VSCODE_CLI, VS Code takes the PATH of a login shell.
+    Object.assign(process.env, { PATH: ssh.environment.PATH, VSCODE_CLI: '1' });
+    endpoint = `http://127.0.0.1:${(await freePorts(3))[1]}`;
+  });
+  after(async () => {
+    process.env.PATH = PATH;
+    delete process.env.VSCODE_CLI;
+    await ssh?.stop();
+  });
+
+  const workbench = useWorkbench(() => ({
+    settings: { 'etcdscope.connections': [{ id: 'shop', name: 'shop', endpoints: [endpoint], connectOnStart: true }] },
+  }));
+  const panel = () => panelPage(workbench().page);
+
+  it('begins at the first row below the connection, and says what is missing', async () => {
+    const { page, screenshot } = workbench();
+    await openViewContainer(page, 'etcd');
+    await clickRow(treeRow(page, 'Diagnose'));
+    await panel().getByText('Down, for a reason that this material does not show').first().waitFor();
+    await screenshot('diagnosis without logs');
+  });
+
+  it('fetches the logs through ssh, and opens the line that shows the cause', async () => {
+    const { page, screenshot } = workbench();
+    await panel().getByRole('button', { name: 'Add Logs or Files…' }).click();
+    await pick(page, 'Through ssh…');
+    await enterText(page, 'node');
+    await panel()
+      .getByRole('button', { name: /2\.log:57$/ })
+      .click();
+    await page.locator('.monaco-editor .view-line', { hasText: 'permanently' }).first().waitFor();
+    assert.match((await page.locator('.statusbar').textContent()) ?? '', /Ln 5[78]/);
+    await screenshot('diagnosis with its line');
+  });
+
+  it('has a sample, with a lane for each member', async () => {
+    const { page, pictures } = workbench();
+    await runCommand(page, 'View: Close All Editor Groups');
+    await runCommand(page, 'etcd: Diagnose…');
+    await pick(page, 'Sample');
+    await panel().getByText('cp-2 was removed from the cluster at').first().waitFor();
+    assert.equal(await panel().locator('.lane').count(), 3);
+    await pictures('diagnosis', () => assertAccessible(page));
+  });
+});

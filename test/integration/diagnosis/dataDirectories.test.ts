@@ -1,0 +1,91 @@
+import assert from 'node:assert/strict';
+import { cp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { runCommandLine } from '../../support/commandLine';
+import { withoutPagesOf } from '../../support/etcd/damagedFiles';
+import { type ServiceNodes, startServiceNodes } from '../../support/etcd/serviceNodes';
+import { eventually } from '../../support/eventually';
+import { run } from '../../support/processes';
+import { skip } from '../../support/skip';
+
+describe('the verdict on a data directory @newEtcd @slow', function () {
+  this.timeout(180_000);
+  let cluster: ServiceNodes;
+  const data = (name: string) => join(cluster.folder, name, 'data');
+
+  before(async function () {
+    if (process.platform !== 'linux') {
+      skip(this, 'the nodes are shell scripts for Linux');
+    }
+    cluster = await startServiceNodes(3, { 'snapshot-count': '10' });
+    const [first, second, third] = cluster.nodes;
+    await first.shell('for n in $(seq 25); do printf "%2000s" value | etcdctl put /app/$n; done');
+    await third.shell('systemctl stop etcd');
+    const remove = `etcdctl member remove "$(etcdctl member list | grep -F ${third.peerUrl} | cut -d, -f1)"`;
+    await eventually('the removal', () => first.shell(remove).then(Boolean, () => false));
+    await cluster.untilHealthy(2);
+    await second.shell('systemctl stop etcd');
+    await first.shell('systemctl stop etcd');
+  });
+  after(() => cluster?.stop());
+
+  async function problemsOf(...paths: readonly string[]) {
+    const { code, stdout } = await runCommandLine(['diagnose', ...paths, '-o', 'json']);
+    const { causes, dataDirectories } = JSON.parse(stdout);
+    assert.equal(code, Math.min(1, causes.length));
+    return [
+      ...dataDirectories.map((each: { problem: string }) => each.problem),
+      ...causes.map((each: { id: string }) => each.id),
+    ];
+  }
+
+  /** Returns a copy of the first member's directory, after a change. */
+  async function changed(name: string, change: (member: string) => Promise<unknown>): Promise<string> {
+    const copy = join(cluster.folder, '..', name);
+    await cp(data('m1'), copy, { recursive: true, filter: path => !path.endsWith('.tmp') });
+    await change(join(copy, 'member'));
+    return copy;
+  }
+
+  it('says whose it is, which release it needs, and that etcd starts, also as the status of a snapshot', async () => {
+    const { code, stdout } = await runCommandLine(['snapshot', 'status', data('m1')]);
+    assert.equal(code, 0);
+    assert.match(
+      stdout,
+      /etcd starts with these files.*Database: 26 keys.*Write-ahead log: intact.*Member m1, ID .* It needs etcd 3\.\d/s,
+    );
+  });
+
+  it('finds the newest copy, and the member that the others have removed, also in an archive', async () => {
+    const archive = join(cluster.folder, '..', 'all.tar.gz');
+    await run('tar', ['-czf', archive, '--exclude=*.tmp', '-C', cluster.folder, 'm1/data', 'm3/data']);
+    assert.deepEqual(await problemsOf(data('m3')), [null]);
+    assert.deepEqual(await problemsOf(archive), [null, 'removed', 'member-removed']);
+    assert.match(
+      (await runCommandLine(['diagnose', data('m1'), data('m3')])).stdout,
+      /No other copy is newer.*The copy in \S+m1\/data is newer/s,
+    );
+  });
+
+  it('compares the database with the log', async () => {
+    const without = (path: string) =>
+      changed(path.replace('/', '-'), member => rm(join(member, path), { recursive: true }));
+    assert.deepEqual(await problemsOf(await without('snap/db')), ['databaseBehind', 'db-not-recoverable']);
+    assert.deepEqual(await problemsOf(await without('wal')), ['logMissing', 'raft-log-lost']);
+  });
+
+  it('finds a corrupted database and a corrupted log', async () => {
+    const edited = async (path: string, edit: (bytes: Buffer) => Buffer) => writeFile(path, edit(await readFile(path)));
+    const database = await changed('pages', member =>
+      edited(join(member, 'snap/db'), bytes => withoutPagesOf('/app/12', bytes)),
+    );
+    assert.deepEqual(await problemsOf(database), ['databaseDamaged', 'db-damaged']);
+    const log = await changed('record', async member => {
+      const [name = ''] = await readdir(join(member, 'wal'));
+      await edited(join(member, 'wal', name), bytes =>
+        bytes.fill('b', bytes.indexOf('/app/12'), bytes.indexOf('/app/12') + 1),
+      );
+    });
+    assert.deepEqual(await problemsOf(log), ['logDamaged', 'wal-damaged']);
+  });
+});

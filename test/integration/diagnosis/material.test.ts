@@ -1,0 +1,140 @@
+import assert from 'node:assert/strict';
+import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { gatherMaterial } from '../../../src/sources/material';
+import { ended, runCommandLine, startCommandLine } from '../../support/commandLine';
+import { freePorts, startEtcd } from '../../support/etcd';
+import { withMcpServer } from '../../support/mcpClient';
+import { orSkip } from '../../support/reach/debianPrograms';
+import { startKubeApi } from '../../support/reach/kubeApi';
+import { startSshServer } from '../../support/reach/sshServer';
+import { placeTroubledNode } from '../../support/reach/troubledNode';
+import { filesOfCase, troubleSample } from '../../support/troubleCases';
+import { zipOf } from '../../support/zipOf';
+
+describe('the material of a diagnosis @anyEtcd', function () {
+  this.timeout(120_000);
+  let folder: string;
+  let log: string;
+  const removed = /cp-2 was removed from the cluster/;
+
+  before(async () => {
+    folder = await mkdtemp(join(tmpdir(), 'etcdscope-material-'));
+    log = (await filesOfCase('case-32'))['cp-2/2.log'] ?? '';
+  });
+  after(() => rm(folder, { recursive: true, force: true }));
+
+  it('can be an archive, a pipe, or a file that is compressed or in UTF-16', async () => {
+    const files = {
+      'a.gz': gzipSync(log),
+      'a.zip': zipOf('logs/etcd.log', Buffer.from(log)),
+      'a.txt': Buffer.from(`\uFEFF${log}`, 'utf16le'),
+    };
+    for (const [name, content] of Object.entries(files)) {
+      await writeFile(join(folder, name), content);
+    }
+    const piped = startCommandLine(['diagnose', '-']);
+    piped.stdin.end(log);
+    const paths = [troubleSample, ...Object.keys(files).map(name => join(folder, name))];
+    for (const { code, stdout } of await Promise.all([
+      ended(piped),
+      ...paths.map(path => runCommandLine(['diagnose', path])),
+    ])) {
+      assert.equal(code, 1);
+      assert.match(stdout, removed);
+    }
+  });
+
+  it('is read as far as an archive goes, and what is not used is listed', async () => {
+    const archive = await readFile(troubleSample);
+    await writeFile(join(folder, 'cut.tar.gz'), archive.subarray(0, -3000));
+    await writeFile(join(folder, 'notes.md'), 'permission denied\n');
+    const { stdout } = await runCommandLine(['diagnose', join(folder, 'cut.tar.gz'), join(folder, 'notes.md')]);
+    assert.match(stdout, /was removed.*Not Used.*cannot be read completely.*notes\.md has nothing about etcd/s);
+    for (const [name, message] of [
+      ['notes.md', /nothing to diagnose/],
+      ['typo', /does not exist/],
+    ] as const) {
+      const { code, stderr } = await runCommandLine(['diagnose', join(folder, name)]);
+      assert.deepEqual([code, message.test(stderr)], [2, true]);
+    }
+  });
+
+  it('does not include what a link leads to outside of the folder', async () => {
+    await mkdir(join(folder, 'bundle'));
+    await writeFile(join(folder, 'outside.txt'), log);
+    await symlink(join(folder, 'outside.txt'), join(folder, 'bundle/etcd.log'));
+    assert.match(
+      (await runCommandLine(['diagnose', join(folder, 'bundle')])).stderr,
+      /is a link that leaves the folder/,
+    );
+  });
+
+  it('is available to an agent only if its server was started with it', async () => {
+    const input = { connection: 'files', what: 'diagnose' };
+    assert.match(await withMcpServer([troubleSample], ask => ask('check', input)), removed);
+    assert.match(
+      await withMcpServer([], ask => ask('check', { ...input, paths: [troubleSample] })),
+      /started without files/,
+    );
+  });
+
+  it('includes what an endpoint says without credentials', async () => {
+    const etcd = await startEtcd({ tls: 'mutual' });
+    try {
+      const diagnose = async (...args: readonly string[]) =>
+        JSON.parse((await runCommandLine(['diagnose', ...args, '-o', 'json'])).stdout);
+      assert.deepEqual((await diagnose(`--endpoints=${etcd.endpoints}`)).causes, []);
+      assert.equal((await diagnose(`--endpoints=${etcd.endpoints}`, '--now=2099-01-01')).causes[0].id, 'cert-expired');
+      const [, port] = await freePorts(3);
+      assert.equal((await diagnose(`--endpoints=127.0.0.1:${port}`)).symptoms[0].id, 'member-down');
+    } finally {
+      await etcd.stop();
+    }
+  });
+
+  it('is fetched through a real sshd, without private keys @slow', async function () {
+    const ssh = await orSkip(this, startSshServer());
+    try {
+      await placeTroubledNode(ssh);
+      const { code, stdout } = await runCommandLine(['diagnose', '--ssh', 'node', '--ssh', 'closed'], {
+        PATH: ssh.environment.PATH ?? '',
+      });
+      assert.equal(code, 1);
+      assert.match(stdout, /was removed.*node\/var\/log\/pods\/\S+\/2\.log:57.*closed cannot be read/s);
+      let fetched = '';
+      const options = { signal: new AbortController().signal, programs: { environment: ssh.environment } };
+      for await (const file of gatherMaterial({ hosts: ['node'] }, options)) {
+        for await (const chunk of file.kind === 'text' ? file.content : []) {
+          fetched += Buffer.from(chunk).toString();
+        }
+      }
+      assert.deepEqual(
+        ['BEGIN CERTIFICATE', 'kind: Pod', 'PRIVATE KEY'].map(text => fetched.includes(text)),
+        [true, true, false],
+      );
+    } finally {
+      await ssh.stop();
+    }
+  });
+
+  it('is fetched with a real kubectl, also from a stopped container @slow', async function () {
+    const api = await orSkip(this, startKubeApi());
+    try {
+      const metadata = { name: 'etcd-cp-2', namespace: 'kube-system' };
+      const previousLog = log.replaceAll(' stderr F ', ' ');
+      api.objects.push({ kind: 'Pod', metadata, spec: { containers: [{ name: 'etcd' }] }, previousLog });
+      const { PATH = '', KUBECONFIG = '' } = api.environment;
+      const { stdout } = await runCommandLine(['diagnose', '--kube-context', 'lab'], {
+        PATH,
+        KUBECONFIG,
+        HOME: folder,
+      });
+      assert.match(stdout, /was removed.*etcd-cp-2\/previous\.log:57/s);
+    } finally {
+      await api.stop();
+    }
+  });
+});

@@ -1,0 +1,88 @@
+import assert from 'node:assert/strict';
+import { diagnoseCapability } from '../../../src/capabilities/diagnosis';
+import { textOfReport } from '../../../src/report/writers/reportText';
+import { diagnoseTexts } from '../../support/troubleCases';
+
+const json = (level: string, msg: string, fields: object = {}, indent = 0) =>
+  JSON.stringify({ level, ts: '2026-12-26T12:00:00Z', msg, ...fields }, null, indent);
+const reportOf = async (...lines: readonly string[]) =>
+  textOfReport(diagnoseCapability.report(await diagnoseTexts({ 'Downloads/notes.txt': lines.join('\n') })));
+
+describe('the diagnosis of a few pasted lines', () => {
+  it('reads them without their times, and formatted by jq', async () => {
+    assert.match(
+      await reportOf(
+        'embed: rejected connection from "10.0.0.2:1" (error "remote error: tls: bad certificate", ServerName "")',
+        'x509: certificate has expired or is not yet valid',
+      ),
+      /✕ A certificate of etcd has expired/,
+    );
+    assert.match(
+      await reportOf(
+        json('fatal', 'conflicting environment variable is shadowed', { 'environment-variable': 'ETCD_NAME' }, 2),
+      ),
+      /Remove the setting --name/,
+    );
+  });
+
+  it('knows how etcd ends, even without its fatal line', async () => {
+    assert.match(
+      await reportOf(
+        json('error', 'creating peer listener failed', {
+          error: 'listen tcp 10.0.0.1:2380: bind: cannot assign requested address',
+        }),
+      ),
+      /✕ etcd no longer has the address "10\.0\.0\.1"/,
+    );
+    assert.match(
+      await reportOf('Oct 14 15:56:55 n1 etcd[2]: panic: detected disallowed v2 WAL for stage'),
+      /✕ n1 cannot start: .* v2 API/,
+    );
+    assert.match(
+      await reportOf('Oct 14 15:56:55 n1 etcd[2]: panic: something new'),
+      /✕ n1 ends with an error that etcdscope does not know/,
+    );
+  });
+
+  it('prints placeholders for what they do not say, and no guesses', async () => {
+    const report = await reportOf(
+      json('warn', 'server error', { error: 'the member has been permanently removed from the cluster' }),
+    );
+    assert.match(
+      report,
+      /DATA_DIRECTORY.*=URL_OF_A_HEALTHY_MEMBER etcdctl member add NAME --peer-urls=PEER_URL.*=LIST_THAT/s,
+    );
+    assert.doesNotMatch(report, /127\.0\.0\.1|\/var\/lib|undefined|On Downloads/);
+  });
+
+  it('replaces a member that has heard from a leader, instead of restoring a backup', async () => {
+    const report = await reportOf(
+      'panic: tocommit(9) is out of range [lastIndex(0)]. Was the raft log corrupted, truncated, or lost?',
+    );
+    assert.deepEqual([/member remove/.test(report), /restore-plan/.test(report)], [true, false]);
+  });
+
+  it('says which certificate is refused, and does not restart k3s for a name that it lacks', async () => {
+    const rejected = (remote: string, error: string) =>
+      `Jul 02 12:00:27 n1 k3s[9]: ${json('warn', 'rejected connection', { 'remote-addr': remote, error })}`;
+    const report = await reportOf(
+      rejected('10.0.0.3:1', 'tls: "10.0.0.3" does not match any of DNSNames ["localhost"]'),
+    );
+    assert.deepEqual([/✕ The peer certificate does not name/.test(report), /systemctl/.test(report)], [true, false]);
+    assert.match(
+      await reportOf(rejected('[::1]:1', 'x509: certificate specifies an incompatible key usage')),
+      /No fault found.*only its HTTP gateway fails/s,
+    );
+  });
+
+  it('suspects a lost quorum if a member without a leader cannot reach its only peer', async () => {
+    const report = await reportOf(
+      json('warn', 'failed to publish local member to cluster through raft'),
+      json('warn', 'prober detected unhealthy status', {
+        'remote-peer-id': 'ab12',
+        error: 'dial tcp 10.0.0.2:2380: connect: no route to host',
+      }),
+    );
+    assert.match(report, /✕ Probably: Quorum is lost\. Down: 10\.0\.0\.2/);
+  });
+});
