@@ -76,14 +76,14 @@ describe('the health report of a connection that reaches only a part of the clus
     assert.match(summary, /is not reachable \(http:\/\/10\.0\.0\.1:2379\)$/m);
     assert.match(
       text,
-      /The cluster may still be healthy\. Add the endpoints of its other members to this connection\./,
+      /If the cluster has other members, they may be healthy: add their endpoints to this connection\./,
     );
     assert.doesNotMatch(text + summary, /0 members|only member/);
     const error = new EtcdscopeError('connection.refused', { endpoint: url });
     const unreached = reportText({ kind: 'unreached', configuration, error, takenAt: 0 }).replaceAll('\\', '');
     assert.match(
       unreached,
-      /The only endpoint of this connection is not reachable\. The cluster may still be healthy\./,
+      /The only endpoint of this connection is not reachable\. If the cluster has other members/,
     );
     // What a member does after a restart without a quorum.
     const waiting = new EtcdscopeError('connection.timeout', { endpoint: url, stage: 'http2', isAccepted: true });

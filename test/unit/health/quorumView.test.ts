@@ -171,7 +171,7 @@ describe('the quorum in words', () => {
     assert.ok(quorum);
     const shown = quorumView(rest, context);
     assert.equal(shown?.sentence, 'The only endpoint of this connection is not reachable.');
-    assert.match(shown?.detail ?? '', /^The cluster may still be healthy\. Add the endpoints of its other members/);
+    assert.match(shown?.detail ?? '', /^If the cluster has other members, they may be healthy/);
   });
 
   it('leads with an alarm that stops all writes, but not before a lost quorum', () => {

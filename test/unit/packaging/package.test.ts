@@ -24,6 +24,7 @@ const required = [
   'dist/etcdscope.mjs',
   'dist/folderGuard.mjs',
   'dist/sample-cluster.db.gz',
+  'dist/sample-diagnosis.tar.gz',
   'dist/sample-incident.tar.gz',
   'dist/snapshot.js',
   'dist/kubernetesThread.js',
