@@ -246,7 +246,7 @@ function drawStep({ state, title, detail }: ReportStep): HTMLElement {
 }
 
 function drawFinding(finding: ReportFinding): HTMLElement {
-  const { level, title, items, paragraphs, commands, action, nextAction, listedState } = finding;
+  const { level, title, items, paragraphs, commands, action, nextActions = [], listedState } = finding;
   return findingCard({
     level,
     title,
@@ -259,7 +259,7 @@ function drawFinding(finding: ReportFinding): HTMLElement {
     commands,
     copy,
     buttons: [
-      ...[action, nextAction].flatMap(each => (each ? [actionButton(each)] : [])),
+      ...[action, ...nextActions].flatMap(each => (each ? [actionButton(each)] : [])),
       ...(listedState
         ? [button({ label: l10n.t('Show in Table'), onClick: () => longList?.showOnly(listedState) })]
         : []),

@@ -741,7 +741,7 @@ export const commandList = {
     menus: [
       keyspace.title('1_open@1'),
       keyspace.row('0_overview@2', is('failed'), is('live')),
-      explorer('3_etcd@2', isOnDisk, 'resourceFilename =~ /etcd|^member$|^journal|-json\\.log$/i'),
+      explorer('3_etcd@4', isOnDisk, 'resourceFilename =~ /etcd|^member$|^journal|-json\\.log$/i'),
     ],
   },
   showOverview: {

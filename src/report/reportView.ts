@@ -27,8 +27,8 @@ export interface ReportFinding {
   readonly commands: readonly string[];
   /** What etcdscope itself can do about it. */
   readonly action?: ReportAction;
-  /** The step after {@link action}. */
-  readonly nextAction?: ReportAction;
+  /** The steps after {@link action}. */
+  readonly nextActions?: readonly ReportAction[];
   /** The state of its objects in the list of the report, which a button filters by. */
   readonly listedState?: string;
 }

@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
-import type { Cluster } from '../../core/diagnosis/cluster';
-import { currentRun } from '../../core/diagnosis/cluster';
+import type { Cluster } from '../../core/diagnosis/clusterPicture';
+import { currentRun } from '../../core/diagnosis/clusterPicture';
 import type { Diagnosis } from '../../core/diagnosis/diagnose';
 import type { Evidence } from '../../core/diagnosis/evidence';
 import type { CauseId, Finding } from '../../core/diagnosis/finding';
+import { idOf } from '../../core/diagnosis/findMembers';
 import type { Run } from '../../core/diagnosis/logs/run';
-import { idOf } from '../../core/diagnosis/members';
 import { costsOf } from '../../core/diagnosis/rules/loadRules';
 import { plainSentence } from '../../report/errors/plainSentence';
 import {
@@ -29,7 +29,7 @@ import { goodIfSeen, type Verdict } from '../../report/verdict';
 import { type CauseText, type Words, wordsOf } from './causeText';
 import { directoriesOf, directorySection } from './directorySection';
 import { hostCauseTexts } from './hostCauseTexts';
-import { lanesOf } from './lanes';
+import { lanesOf } from './lanesView';
 import { memberCauseTexts } from './memberCauseTexts';
 import { type OtherText, remarkTexts, symptomTexts, unreadText } from './otherTexts';
 import { namesOfMembers, type Remedy } from './remedies';
@@ -228,7 +228,7 @@ function unreadSection(diagnosis: Diagnosis): ReportSection | false {
   );
 }
 
-/** Returns a diagnosis as data. docs/troubleshooting.md describes it. */
+/** Returns a diagnosis as data. docs/diagnosis.md describes it. */
 export function diagnosisData(diagnosis: Diagnosis): object {
   const { cluster, causes, symptoms, remarks, unread } = diagnosis;
   const dataOf = ({ id, members, certainty, evidence }: Finding<string>) => ({

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { Cluster } from '../../core/diagnosis/cluster';
+import type { Cluster } from '../../core/diagnosis/clusterPicture';
 import {
   type DataDirectory,
   type DirectoryProblem,

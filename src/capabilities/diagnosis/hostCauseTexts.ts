@@ -1,7 +1,7 @@
 /** Causes outside of the data: settings, the machine, the network and certificates. */
 import * as l10n from '@vscode/l10n';
 import { flagName } from '../../core/diagnosis/files/settingsFile';
-import { ownPeerUrl } from '../../core/diagnosis/members';
+import { ownPeerUrl } from '../../core/diagnosis/findMembers';
 import { refusedFlagsOf } from '../../core/diagnosis/rules/startRules';
 import { shellWord } from '../../report/etcdctlCommand';
 import { millisecondsText } from '../../report/messageText';

@@ -1,8 +1,8 @@
 /** Causes in the data of a member, and in who the members are. */
 import * as l10n from '@vscode/l10n';
-import { currentRun } from '../../core/diagnosis/cluster';
+import { currentRun } from '../../core/diagnosis/clusterPicture';
+import { idOf, type Member, ownPeerUrl } from '../../core/diagnosis/findMembers';
 import { endOf } from '../../core/diagnosis/logs/run';
-import { idOf, type Member, ownPeerUrl } from '../../core/diagnosis/members';
 import { defaultPeerUrl } from '../../core/diagnosis/rules/membershipRules';
 import { shellWord } from '../../report/etcdctlCommand';
 import { shortened } from '../../report/messageText';

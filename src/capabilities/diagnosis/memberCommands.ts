@@ -1,7 +1,7 @@
 /** Shell commands for one member, as its distribution runs it. All are for root. What comes from the material is quoted, or is not used. */
 import * as l10n from '@vscode/l10n';
-import type { Cluster } from '../../core/diagnosis/cluster';
-import { flagOf, hostOf, idOf, type Member, peerUrlOf } from '../../core/diagnosis/members';
+import type { Cluster } from '../../core/diagnosis/clusterPicture';
+import { flagOf, hostOf, idOf, type Member, peerUrlOf } from '../../core/diagnosis/findMembers';
 import { shellWord } from '../../report/etcdctlCommand';
 import { nameText } from '../../report/messageText';
 import {

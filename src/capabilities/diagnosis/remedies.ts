@@ -1,10 +1,10 @@
 /** The remedies that several causes share. Each was tried on real members: see test/integration/diagnosis. */
 
 import * as l10n from '@vscode/l10n';
-import { type Cluster, isAlone } from '../../core/diagnosis/cluster';
+import { type Cluster, isAlone } from '../../core/diagnosis/clusterPicture';
 import type { CauseId } from '../../core/diagnosis/finding';
 import { type Finding } from '../../core/diagnosis/finding';
-import { flagOf, hostOf, idOf, initialClusterOf, type Member, peerUrlOf } from '../../core/diagnosis/members';
+import { flagOf, hostOf, idOf, initialClusterOf, type Member, peerUrlOf } from '../../core/diagnosis/findMembers';
 import { shellWord } from '../../report/etcdctlCommand';
 import { firstNames, nameText } from '../../report/messageText';
 import { setMemberAside } from '../backups/restoreGuide/restoreCommands';

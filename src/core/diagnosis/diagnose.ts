@@ -1,11 +1,12 @@
 /** Finds out why an etcd does not work, from its logs and files. A new cause is one entry in `causeRules`, or in `logs/reasons.ts`. */
 
 import { credentialsIn } from '../kubernetes/secrets/credentials';
-import { type Cluster, clusterOf } from './cluster';
+import { type Cluster, clusterOf } from './clusterPicture';
 import type { Evidence } from './evidence';
 import type { Finding, RemarkId, Rule, SymptomId } from './finding';
 import { signalsOf } from './logs/run';
 import { type MaterialFile, readMaterial, type UnreadFile } from './readMaterial';
+import { certificates, schemeMismatch, unreachablePeers } from './rules/connectionRules';
 import { alarms, clockSkew, expensiveReads, slowMember } from './rules/loadRules';
 import {
   addedMemberNotStarted,
@@ -18,7 +19,6 @@ import {
   restoredAlone,
   restoredWrongIdentity,
 } from './rules/membershipRules';
-import { certificates, schemeMismatch, unreachablePeers } from './rules/networkRules';
 import { remarks, symptoms } from './rules/otherFindings';
 import { damagedDirectory, faultInFiles, ownFault, stoppedFromOutside } from './rules/startRules';
 

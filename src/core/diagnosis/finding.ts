@@ -1,7 +1,7 @@
-import type { Cluster } from './cluster';
+import type { Cluster } from './clusterPicture';
 import type { Evidence } from './evidence';
+import type { Member } from './findMembers';
 import type { Fault } from './logs/reasons';
-import type { Member } from './members';
 
 /** What is wrong first, as opposed to what follows from it. */
 export type CauseId =

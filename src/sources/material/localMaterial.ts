@@ -1,12 +1,12 @@
 /** Files, folders and archives on this machine. */
-import { createWriteStream } from 'node:fs';
-import { mkdir, readdir, realpath, stat } from 'node:fs/promises';
+import { randomUUID } from 'node:crypto';
+import { mkdir, readdir, realpath, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join, relative, sep } from 'node:path';
 import { pipeline, Readable } from 'node:stream';
 import { pipeline as pipeTo } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
 import { EtcdscopeError, hasCode, throwIfAborted } from '../../core/base/errors';
-import { fullPath, openRegularFile } from '../../core/base/regularFile';
+import { createPrivateFile, fullPath, openRegularFile } from '../../core/base/regularFile';
 import type { MaterialFile } from '../../core/diagnosis/readMaterial';
 import { formatOf, withStart } from '../../core/snapshot/archive/fileFormat';
 import { limited, readFormat, requireSpace, unpackError } from '../../core/snapshot/archive/unpacking';
@@ -162,7 +162,9 @@ async function* archiveMaterial(
 async function writeCopy(path: string, content: Content, size = 0): Promise<void> {
   await mkdir(dirname(path), { recursive: true, mode: 0o700 });
   await requireSpace(dirname(path), size);
-  await pipeTo(content, createWriteStream(path, { mode: 0o600 }));
+  // An archive can have the same name twice. The last one counts, as for tar.
+  await rm(path, { force: true });
+  await pipeTo(content, (await createPrivateFile(path)).createWriteStream());
 }
 
 /**
@@ -194,7 +196,7 @@ export async function* textFile(
   if (opens && path === undefined && !Buffer.from(start).includes('PRIVATE KEY-----')) {
     const copy = join(
       opens.folder,
-      String(opens.paths.size),
+      randomUUID(),
       basename(name)
         .replace(/[^\w.-]|^\.|\.gz$/g, '_')
         .slice(-100)
@@ -214,16 +216,16 @@ const maxCopy = 256 * 1024 * 1024;
 async function* copied(content: Content, path: string): AsyncGenerator<Uint8Array, void> {
   await mkdir(dirname(path), { recursive: true, mode: 0o700 });
   // Without the copy, only the links into the text fail.
-  const file = createWriteStream(path, { mode: 0o600 }).on('error', () => undefined);
+  const file = await createPrivateFile(path).catch(() => undefined);
   let size = 0;
   try {
     for await (const chunk of content) {
       size += chunk.length;
-      await (size < maxCopy && new Promise(resolve => file.write(chunk, resolve)));
+      await (size < maxCopy && file?.writeFile(chunk).catch(() => undefined));
       yield chunk;
     }
   } finally {
-    await new Promise(resolve => file.close(resolve));
+    await file?.close();
   }
 }
 

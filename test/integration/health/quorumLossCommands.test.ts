@@ -30,7 +30,10 @@ it('the commands against a lost quorum are those for the cluster that was there 
     assert.match(commandsOf(after), /crictl/);
     assert.doesNotMatch(commandsOf(after), /systemctl/);
     const [finding] = findingsOf(after);
-    assert.deepEqual([finding?.action?.label, finding?.nextAction?.label], ['Save Snapshot…', 'Restore Plan…']);
+    assert.deepEqual(
+      [finding?.action, ...(finding?.nextActions ?? [])].map(each => each?.label),
+      ['Diagnose', 'Save Snapshot…', 'Restore Plan…'],
+    );
     // Together, since each waits for the members that are gone.
     const [next, first] = await Promise.all([check(after), check()]);
     assert.match(commandsOf(next), /crictl/);

@@ -178,7 +178,13 @@ describe('keyspace model', () => {
     const { model, connections } = setUp([]);
     connections.failure = new EtcdscopeError('connection.refused');
     const root = model.connectionNode('a');
-    assert.deepEqual(await rowTexts(model, root), ['problem connection.refused', 'diagnose', 'retry', 'showLog', 'edit']);
+    assert.deepEqual(await rowTexts(model, root), [
+      'problem connection.refused',
+      'diagnose',
+      'retry',
+      'showLog',
+      'edit',
+    ]);
     await rowTexts(model, root);
     assert.equal(connections.connects, 1);
   });

@@ -81,10 +81,7 @@ describe('the health report of a connection that reaches only a part of the clus
     assert.doesNotMatch(text + summary, /0 members|only member/);
     const error = new EtcdscopeError('connection.refused', { endpoint: url });
     const unreached = reportText({ kind: 'unreached', configuration, error, takenAt: 0 }).replaceAll('\\', '');
-    assert.match(
-      unreached,
-      /The only endpoint of this connection is not reachable\. If the cluster has other members/,
-    );
+    assert.match(unreached, /The only endpoint of this connection is not reachable\. If the cluster has other members/);
     // What a member does after a restart without a quorum.
     const waiting = new EtcdscopeError('connection.timeout', { endpoint: url, stage: 'http2', isAccepted: true });
     assert.match(reportText({ kind: 'unreached', configuration, error: waiting, takenAt: 0 }), /--force-new-cluster/);

@@ -174,6 +174,12 @@ describe('the quorum in words', () => {
     assert.match(shown?.detail ?? '', /^If the cluster has other members, they may be healthy/);
   });
 
+  it('names the only member that it has seen before, and offers a diagnosis', () => {
+    const { quorum: _, ...rest } = clusterOf([unreachable(1)], { members: [] });
+    const shown = quorumView(rest, context, undefined, [unreachable(1)]);
+    assert.match(`${shown?.sentence} ${shown?.remedy}`, /^\S+, the only member, is not reachable\. diagnose$/);
+  });
+
   it('leads with an alarm that stops all writes, but not before a lost quorum', () => {
     const alarms = (...types: readonly ('NOSPACE' | 'CORRUPT')[]) => types.map(type => ({ memberId: 0n, type }));
     const headline = (...cluster: readonly MemberFacts[]) => {

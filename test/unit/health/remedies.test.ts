@@ -14,7 +14,7 @@ function findingsOf(facts: HealthFacts): readonly ReportFinding[] {
 }
 
 function buttonsOf(finding: ReportFinding | undefined): readonly (string | undefined)[] {
-  return [finding?.action, finding?.nextAction].flatMap(action => (action ? [action.label] : []));
+  return [finding?.action, ...(finding?.nextActions ?? [])].flatMap(action => (action ? [action.label] : []));
 }
 
 function withPlaintextSecrets(facts: HealthFacts): HealthFacts {
@@ -28,11 +28,11 @@ describe('the remedies of a health report', () => {
     const blocked = { linearizableRead: { problem: { code: 'cluster.noLeader', facts: {} } } } as const;
     const findings = findingsOf(three(memberFacts(1n, blocked), unreachable(2n), unreachable(3n)));
     assert.match(findings[0]?.title ?? '', /^Quorum is lost: 1 of 3 /);
-    assert.deepEqual(buttonsOf(findings[0]), ['Save Snapshot…', 'Restore Plan…']);
+    assert.deepEqual(buttonsOf(findings[0]), ['Diagnose', 'Save Snapshot…', 'Restore Plan…']);
     assert.match(findings[1]?.title ?? '', /^All 3 members are unhealthy$/);
-    assert.deepEqual(findings.slice(1).flatMap(buttonsOf), []);
+    assert.deepEqual(findings.slice(1).flatMap(buttonsOf), ['Diagnose']);
     const oneDown = findingsOf(three(unreachable(2n)));
-    assert.deepEqual(oneDown.flatMap(buttonsOf), ['Replace Member…']);
+    assert.deepEqual(oneDown.flatMap(buttonsOf), ['Diagnose', 'Replace Member…']);
   });
 
   describe('if etcd is slow', () => {

@@ -111,8 +111,8 @@ function buttonOf(id: FindingAction): ReportAction {
 
 function findingSections(views: readonly FindingView[]): readonly ReportSection[] {
   const findings = views.map(view => {
-    const [action, nextAction] = view.actions.map(buttonOf);
-    return { ...reportFinding(view), action, nextAction, listedState: view.state };
+    const [action, ...nextActions] = view.actions.map(buttonOf);
+    return { ...reportFinding(view), action, nextActions, listedState: view.state };
   });
   const problems = findings.filter(({ level }) => level !== 'information');
   const notes = findings.filter(({ level }) => level === 'information');

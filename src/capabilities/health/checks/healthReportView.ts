@@ -156,7 +156,7 @@ function usualRemedy(view: Pick<CheckView, 'id' | 'members'>): readonly Remedy[]
   return [...(view.id === 'endpointHealth' ? (['diagnose'] as const) : []), ...(remedy ? [remedy] : [])];
 }
 
-function actionsOf(remedies: readonly Remedy[]): Pick<ReportFinding, 'action' | 'nextAction'> {
+function actionsOf(remedies: readonly Remedy[]): Pick<ReportFinding, 'action' | 'nextActions'> {
   const labels: Readonly<Record<Remedy, string>> = {
     diagnose: l10n.t('Diagnose'),
     editConnection: l10n.t('Edit Connection…'),
@@ -169,8 +169,8 @@ function actionsOf(remedies: readonly Remedy[]): Pick<ReportFinding, 'action' | 
     replaceMember: l10n.t('Replace Member…'),
     saveSnapshot: l10n.t('Save Snapshot…'),
   };
-  const [action, nextAction] = remedies.map(remedy => ({ id: remedy, label: labels[remedy] }));
-  return { ...(action && { action }), ...(nextAction && { nextAction }) };
+  const [action, ...nextActions] = remedies.map(remedy => ({ id: remedy, label: labels[remedy] }));
+  return { ...(action && { action }), ...(nextActions.length > 0 && { nextActions }) };
 }
 
 function shortList(lines: readonly Prose[]): readonly Prose[] {

@@ -183,12 +183,12 @@ function problemsOf(
 ): readonly Problem[] {
   // `ids[index]` is the check of `findings[index]`.
   const ids = health?.kind === 'examined' ? checkViews(health, wording).map(({ id }) => id) : [];
-  const found = findings.map(({ level, title, action, nextAction }, index): Problem => {
+  const found = findings.map(({ level, title, action, nextActions = [] }, index): Problem => {
     const audit = ids[index] === 'secretsEncryption' && { id: 'auditEncryption', label: l10n.t('Audit Encryption…') };
     return {
       level: level === 'bad' ? level : 'warning',
       sentence: withoutPeriod(title),
-      actions: [action, nextAction, audit].flatMap(each => each || []),
+      actions: [action, ...nextActions, audit].flatMap(each => each || []),
     };
   });
   // The members are read more often than the health check runs, so their tiles can know of a problem first.

@@ -1,7 +1,7 @@
 /** Divides the lines of a file among the processes that wrote them. */
 import { hour } from '../evidence';
+import { type Meaning, meaningOf } from './knownMessages';
 import { decoded, fieldOf, type LogLine, parseLogLine, withoutUsers } from './logLine';
-import { type Meaning, meaningOf } from './messages';
 import { addressIn, faultIn, reasonOf } from './reasons';
 import { newRun, type Run } from './run';
 import { type NumberedLine, RunRecorder } from './runRecorder';

@@ -1,5 +1,5 @@
 import { type Evidence, isAfter, latestOf, second } from '../evidence';
-import type { MessageKind } from './messages';
+import type { MessageKind } from './knownMessages';
 import type { Fault, Reason } from './reasons';
 
 export type SignalKind =

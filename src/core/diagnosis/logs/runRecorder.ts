@@ -1,8 +1,8 @@
 /** Records what the lines of one process say. Memory does not grow with the length of a log. */
 import { type Evidence, second } from '../evidence';
 import { flagName, flagsIn } from '../files/settingsFile';
+import type { Meaning } from './knownMessages';
 import { decoded, durationOf, fieldOf, type LogLine } from './logLine';
-import type { Meaning } from './messages';
 import { addressIn, reasonOf } from './reasons';
 import type { Cost, Run, Signal, SignalKind } from './run';
 

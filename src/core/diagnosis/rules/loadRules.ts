@@ -1,11 +1,11 @@
 /** Causes with which a cluster runs, but refuses writes or is slow. */
 import { countOf, quantile } from '../../health/metrics/histogram';
 import { defaultThresholds } from '../../health/thresholds';
-import { type Cluster, currentRun, isRecent, memberWithId } from '../cluster';
+import { type Cluster, currentRun, isRecent, memberWithId } from '../clusterPicture';
 import { type Evidence, hour, isAfter, latestOf, second } from '../evidence';
 import { certain, type Finding, likely, type Rule } from '../finding';
+import { flagOf, type Member } from '../findMembers';
 import { type Cost, lastOf, type Run, type Signal, type SignalKind, signalsOf } from '../logs/run';
-import { flagOf, type Member } from '../members';
 
 const defaultQuota = 2 * 1024 ** 3;
 

@@ -1,9 +1,9 @@
 /** Causes in who the members are: restores, cluster IDs, the member list. */
-import { type Cluster, currentRun, isCalledBy, isRecent, memberWithId } from '../cluster';
+import { type Cluster, currentRun, isCalledBy, isRecent, memberWithId } from '../clusterPicture';
 import { isAfter, second } from '../evidence';
 import { certain, type Finding, isExplained, likely, type Rule } from '../finding';
+import { addressOf, flagOf, hostOf, type Member, ownPeerUrl } from '../findMembers';
 import { endOf, faultsOf, lastAbout, lastOf, type Run, signalsOf } from '../logs/run';
-import { addressOf, flagOf, hostOf, type Member, ownPeerUrl } from '../members';
 
 /** What `etcdutl snapshot restore` and etcd take without `--initial-advertise-peer-urls`. */
 export const defaultPeerUrl = 'http://localhost:2380';

@@ -1,14 +1,14 @@
 /** What is wrong without a known cause, and what is only worth knowing. */
 
 import { defaultThresholds } from '../../health/thresholds';
-import { currentRun } from '../cluster';
+import { currentRun } from '../clusterPicture';
 import { hour } from '../evidence';
 import { certain, type Finding, isExplained, likely, type RemarkId, type Rule, type SymptomId } from '../finding';
+import { ownPeerUrl } from '../findMembers';
 import { endOf, faultsOf, lastOf, signalsOf } from '../logs/run';
-import { ownPeerUrl } from '../members';
+import { allCertificates, handshakesOf } from './connectionRules';
 import { slowMembers } from './loadRules';
 import { defaultPeerUrl, listedUrlOf } from './membershipRules';
-import { allCertificates, handshakesOf } from './networkRules';
 import { isRetired } from './startRules';
 
 export const symptoms: Rule<SymptomId> = (cluster, causes) => {

@@ -1,11 +1,11 @@
 /** Causes that keep one member from starting, or that end it. */
 import { refusedFlags } from '../../operations/etcdUpgrade/etcdFlags';
-import { type Cluster, currentRun, isAlone } from '../cluster';
+import { type Cluster, currentRun, isAlone } from '../clusterPicture';
 import { type Evidence, minute } from '../evidence';
 import type { DataDirectory, DirectoryProblem } from '../files/dataDirectory';
 import { type CauseId, certain, type Finding, isExplained, likely, type Rule } from '../finding';
+import { flagOf, idOf, type Member } from '../findMembers';
 import { endOf, faultsOf, lastAbout, lastOf, type Run, type Signal } from '../logs/run';
-import { flagOf, idOf, type Member } from '../members';
 import type { ReadFile } from '../readMaterial';
 
 /** What a line names, for each cause that needs it. */

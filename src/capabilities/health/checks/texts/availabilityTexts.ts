@@ -158,7 +158,9 @@ export const availabilityTexts: TextsOf<
     ),
     advice: ({ status, measured }, cluster) => ({
       ...(isQuorumLost(measured) && {
-        remedies: cluster.hasInvalidCertificate ? ['saveSnapshot'] : ['saveSnapshot', 'planRestore'],
+        remedies: cluster.hasInvalidCertificate
+          ? ['diagnose', 'saveSnapshot']
+          : ['diagnose', 'saveSnapshot', 'planRestore'],
       }),
       text:
         status !== 'critical'

@@ -1,7 +1,7 @@
 /** What follows from all members together: who reaches whom, who is down, and whether there is a quorum. */
 import { type Evidence, isAfter, latestOf, minute, second } from './evidence';
+import { findMembers, initialClusterOf, type Member } from './findMembers';
 import { endOf, faultsOf, isLeaderless, lastAbout, lastOf, type Run, type Signal, signalsOf } from './logs/run';
-import { findMembers, initialClusterOf, type Member } from './members';
 import type { ReadFile } from './readMaterial';
 
 /** A member that fails to reach a different one at the end of its log. */

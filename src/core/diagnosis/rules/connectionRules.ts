@@ -1,12 +1,12 @@
 /** Causes between members, or between a client and a member: TLS, certificates, names and firewalls. */
 import { isIP } from 'node:net';
-import { type Cluster, currentRun, isRecent } from '../cluster';
+import { type Cluster, currentRun, isRecent } from '../clusterPicture';
 import { type Evidence, isAfter, second } from '../evidence';
 import type { FoundCertificate } from '../files/certificateFile';
 import { type CauseId, certain, type Finding, isExplained, likely, type Rule } from '../finding';
+import { addressOf, certificatesOf, flagOf, hostOf, type Member, peerUrlOf } from '../findMembers';
 import type { Reason } from '../logs/reasons';
 import { endOf, lastAbout, type Signal, signalsOf } from '../logs/run';
-import { addressOf, certificatesOf, flagOf, hostOf, type Member, peerUrlOf } from '../members';
 import { listedUrlOf } from './membershipRules';
 
 /** A handshake that fails. Each side is undefined for a client, and for a member that is unknown. */
