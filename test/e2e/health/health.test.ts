@@ -90,7 +90,7 @@ describe('checking the health of a cluster', () => {
     await screenshot('health report reloaded');
   });
 
-  it('leads from a lost quorum to a restore plan, with the second button of the headline', async () => {
+  it('leads from a lost quorum to a restore plan, with a button of the headline', async () => {
     const { page } = workbench();
     await etcd.members[1]?.kill();
     await report().locator('.verdict').getByRole('button', { name: 'Restore Plan…' }).click();
