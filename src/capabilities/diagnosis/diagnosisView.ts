@@ -65,7 +65,9 @@ export function diagnosisView(diagnosis: Diagnosis): ReportView {
   const linesOf = ({ evidence }: Finding<string>): Pick<ReportFinding, 'items' | 'itemActions'> => ({
     items: evidence.map((line): Prose => [{ strong: placeText(line) }, line.text && ` ${line.text}`]),
     itemActions: evidence.map(line =>
-      line.line > 0 ? { id: `${lineAction}${all.indexOf(line)}`, label: placeText(line) } : undefined,
+      line.line > 0
+        ? { id: `${lineAction}${all.indexOf(line)}`, label: placeText(line).split('/').slice(-3).join('/') }
+        : undefined,
     ),
   });
   const others = <Id extends string>(
