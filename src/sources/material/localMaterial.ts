@@ -23,8 +23,8 @@ type Content = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 
 /** Limits for one path. A support bundle has some thousand files. */
 const [maxFiles, maxDepth, maxDirectories] = [20_000, 16, 20];
-/** Bytes. Larger reads are no faster, and the texts made from them are freed later. */
-const chunkBytes = 64 * 1024;
+/** Bytes. Each read has a fixed cost, and larger ones take more memory. */
+const chunkBytes = 512 * 1024;
 
 const privateKeyName = /(?:[.-]key(?:\.pem)?|\bid_\w+)$/;
 const memberFile =
@@ -108,9 +108,14 @@ async function* fileMaterial(path: string, name: string, options: LocalOptions):
     yield* archiveMaterial(path, name, options);
     return;
   }
-  const { handle } = await openRegularFile(path);
+  const { handle, size } = await openRegularFile(path);
   try {
-    yield* textFile(name, handle.createReadStream({ highWaterMark: chunkBytes, autoClose: false }), options, path);
+    yield* textFile(
+      name,
+      handle.createReadStream({ highWaterMark: Math.min(chunkBytes, size + 4096), autoClose: false }),
+      options,
+      path,
+    );
   } finally {
     await handle.close();
   }

@@ -25,6 +25,7 @@ const jsonStart = '{"level":"';
 
 /** Characters. A message about a member list has about 200 for each member. */
 const maxMessage = 4000;
+const maxNumber = 40;
 
 const isoTime = String.raw`\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d{1,9})?(?:Z|[+-]\d\d:?\d\d)`;
 
@@ -88,12 +89,36 @@ function fromPrefix(line: string): readonly [Wrapper, string] {
 }
 
 function jsonLine(fields: string, { origin, program, time, clock }: Wrapper): LogLine {
-  const stamp = fieldOf(fields, ',"ts":');
-  // Some builds log seconds since 1970.
-  const own = stamp[4] === '-' ? Date.parse(stamp) : Number.parseFloat(stamp) * 1000;
+  const own = timeIn(fields);
   const level = levelOf(fields[jsonStart.length]);
   const message = fieldOf(fields, ',"msg":');
   return { origin, program, format: 'json', time: Number.isNaN(own) ? time : own, clock, level, message, fields };
+}
+
+/** The last minute that a line had, up to the colon before its seconds, and its time. */
+let minute = { text: '\n', time: 0 };
+
+/** Returns the field `ts`, which follows the level. Parsing a date for each line would take a fifth of the time. */
+function timeIn(fields: string): number {
+  const start = fields.indexOf('"', jsonStart.length) + '","ts":"'.length;
+  const isUsual = fields[start + 19] === '.' && fields[start + 26] === 'Z';
+  if (isUsual && fields.startsWith(minute.text, start)) {
+    return minute.time + digitsAt(fields, start + 17, 2) * 1000 + digitsAt(fields, start + 20, 3);
+  }
+  const stamp = fieldOf(fields, ',"ts":');
+  if (isUsual && stamp.length === 27) {
+    minute = { text: decoded(stamp, 17), time: Date.parse(`${stamp.slice(0, 17)}00Z`) };
+  }
+  // Some builds log seconds since 1970.
+  return stamp[4] === '-' ? Date.parse(stamp) : Number.parseFloat(stamp) * 1000;
+}
+
+function digitsAt(text: string, start: number, count: number): number {
+  let number = 0;
+  for (let at = start; at < start + count; at++) {
+    number = number * 10 + text.charCodeAt(at) - 48;
+  }
+  return number;
 }
 
 function textLine(text: string, wrapper: Wrapper): LogLine {
@@ -166,10 +191,14 @@ export function fieldOf(fields: string, start: string): string {
   if (fields[at] === '"') {
     return stringAt(fields, at + 1);
   }
-  const rest = fields.slice(at, at + maxMessage);
-  return rest[0] === '['
-    ? (rest.slice(1).split('"]', 1)[0] ?? '').replace(/^\].*|"/g, '')
-    : (rest.split(/[,}]/, 1)[0] ?? '');
+  if (fields[at] === '[') {
+    return (fields.slice(at + 1, at + maxMessage).split('"]', 1)[0] ?? '').replace(/^\].*|"/g, '');
+  }
+  let end = at;
+  while (end < at + maxNumber && end < fields.length && fields[end] !== ',' && fields[end] !== '}') {
+    end++;
+  }
+  return fields.slice(at, end);
 }
 
 /** Returns the content of a quoted string, also if the line was cut inside it. */

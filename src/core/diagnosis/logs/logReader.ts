@@ -25,7 +25,7 @@ const [maxLine, maxOtherText] = [64 * 1024, 2 * 1024 * 1024];
 /** Characters. Container runtimes split a line after 16 KiB, and journald after 48 KiB. */
 const minSplitLine = 16_000;
 const maxOtherLines = 30_000;
-const maxCachedMessages = 2000;
+const maxCachedLength = 200;
 
 /** The order of the first lines of a process. A line that does not continue this order begins the next run. */
 const startOrder: Partial<Record<Meaning['kind'], number>> = { variable: 1, arguments: 2, starting: 3, setting: 4 };
@@ -55,7 +55,8 @@ export class LogReader {
   private readonly streams = new Map<string, Stream>();
   private readonly clients: RunRecorder;
   private readonly otherLines = new Map<number, string>();
-  private readonly meanings = new Map<string, Meaning | undefined>();
+  /** The last message of each length. A map of the messages would have to hash each. */
+  private readonly meanings: ({ readonly message: string; readonly meaning: Meaning | undefined } | undefined)[] = [];
   /** The hosts and programs whose last line can continue in the next one. */
   private readonly continued = new Set<string>();
   private hasFailedLogin = false;
@@ -73,14 +74,11 @@ export class LogReader {
 
   /** Reads the next bytes of the file. */
   add(chunk: Uint8Array): void {
-    const text = Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length).toString('latin1');
-    let start = 0;
-    for (let end = text.indexOf('\n'); end >= 0; end = text.indexOf('\n', start)) {
-      const line = text.slice(start, Math.min(text[end - 1] === '\r' ? end - 1 : end, start + maxLine));
-      this.readLine(start === 0 ? this.rest + line : line);
-      start = end + 1;
+    const bytes = Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length);
+    // A longer string would be allocated where garbage stays for long.
+    for (let start = 0; start < bytes.length; start += maxLine) {
+      this.addText(bytes.toString('latin1', start, start + maxLine));
     }
-    this.rest = ((start === 0 ? this.rest : '') + text.slice(start, start + maxLine)).slice(0, maxLine);
     for (const { recorder } of [...this.streams.values(), { recorder: this.clients }]) {
       recorder.flush();
     }
@@ -92,6 +90,16 @@ export class LogReader {
     // k3s starts a temporary member on a copy of its data, to read the certificates in it.
     const real = runs.filter(({ signals, flags }) => signals.size > 0 && !flags.get('data-dir')?.endsWith('etcd-tmp'));
     return { runs: real, clients: this.clients.run, otherLines: this.otherLines, isCut: this.isCut };
+  }
+
+  private addText(text: string): void {
+    let start = 0;
+    for (let end = text.indexOf('\n'); end >= 0; end = text.indexOf('\n', start)) {
+      const line = text.slice(start, Math.min(text[end - 1] === '\r' ? end - 1 : end, start + maxLine));
+      this.readLine(start === 0 ? this.rest + line : line);
+      start = end + 1;
+    }
+    this.rest = ((start === 0 ? this.rest : '') + text.slice(start, start + maxLine)).slice(0, maxLine);
   }
 
   private readLine(given: string): void {
@@ -146,7 +154,12 @@ export class LogReader {
 
   private readServer(at: NumberedLine, known: Stream | undefined): void {
     const { format, level, message, fields, program } = at.line;
-    const meaning = format === 'json' ? this.cachedMeaningOf(message) : meaningOf(message);
+    const meaning =
+      format === 'json'
+        ? message.startsWith('trace')
+          ? undefined
+          : this.cachedMeaningOf(message)
+        : meaningOf(message);
     if (meaning) {
       this.streamOf(at, startOrder[meaning.kind] ?? pastStart)?.recorder.record(meaning, at);
     } else if (level !== 'info' || format === 'logrus' || message.startsWith('db file is flocked')) {
@@ -252,16 +265,17 @@ export class LogReader {
   }
 
   private cachedMeaningOf(message: string): Meaning | undefined {
-    const known = this.meanings.get(message);
-    if (known || message.startsWith('trace') || this.meanings.has(message)) {
-      return known;
+    const known = this.meanings[message.length];
+    if (known?.message === message) {
+      return known.meaning;
     }
-    // The messages of Raft contain numbers, and would fill the cache.
-    if (this.meanings.size >= maxCachedMessages || /\d\d/.test(message) || message.length > 200) {
-      return meaningOf(message);
+    const meaning = meaningOf(message);
+    // A copy, and with it the groups of its meaning, keeps no chunk in memory.
+    if (message.length < maxCachedLength && !/\d/.test(message)) {
+      const copy = Buffer.from(message, 'latin1').toString('latin1');
+      this.meanings[message.length] = { message: copy, meaning: meaningOf(copy) };
     }
-    const copy = Buffer.from(message, 'latin1').toString('latin1');
-    return this.meanings.set(copy, meaningOf(copy)).get(copy);
+    return meaning;
   }
 }
 

@@ -47,7 +47,7 @@ export class RunRecorder {
   /** Counts a line as a signal. A run that has too many different ones keeps only their kinds. */
   signal(kind: SignalKind, at: NumberedLine, { peer = '', reason, detail = '', took = 0 }: Facts = {}): void {
     const { signals } = this.run;
-    const key = `${kind} ${reason} ${peer} ${detail}`;
+    const key = reason || peer || detail ? `${kind} ${reason} ${peer} ${detail}` : kind;
     let signal = signals.get(key);
     if (!signal && signals.size >= maxSignals && kind !== 'fault' && peer + detail !== '') {
       this.signal(kind, at, { reason, took });
@@ -86,15 +86,8 @@ export class RunRecorder {
   record({ kind, groups }: Meaning, at: NumberedLine): void {
     const { run } = this;
     const { fields, message } = at.line;
-    const field = (name: string) => fieldOf(fields, `,"${name}":`);
-    const peer = () =>
-      groups.peer ??
-      /"[a-z-]{0,30}(?:peer-id(?:-from)?|(?:remote|removed)-member-id|peer-server-name)":"([\da-f]{1,16})"/.exec(
-        fields,
-      )?.[1] ??
-      '';
     if (run.id === undefined || kind === 'identity') {
-      this.identify('id', groups.self ?? field('local-member-id'));
+      this.identify('id', groups.self ?? fieldOf(fields, ',"local-member-id":'));
     }
     switch (kind) {
       case 'slowRequest':
@@ -103,7 +96,11 @@ export class RunRecorder {
         break;
       case 'slowSync':
       case 'lateHeartbeat':
-        this.slow(kind, at, durationOf(groups.took ?? field(kind === 'slowSync' ? 'took' : 'exceeded-duration')));
+        this.slow(
+          kind,
+          at,
+          durationOf(groups.took ?? fieldOf(fields, kind === 'slowSync' ? ',"took":' : ',"exceeded-duration":')),
+        );
         break;
       case 'readRetry':
         [this.retryGap, this.retriedAt] = [this.retriedAt && at.time - this.retriedAt, at.time];
@@ -115,23 +112,28 @@ export class RunRecorder {
       case 'clockDrift':
         // A slow answer looks like a drift.
         this.signal(kind, at, {
-          peer: peer(),
-          took: durationOf(groups.took ?? field('clock-drift')) - durationOf(field('rtt')),
+          peer: peerIn(groups, fields),
+          took: durationOf(groups.took ?? fieldOf(fields, ',"clock-drift":')) - durationOf(fieldOf(fields, ',"rtt":')),
         });
         break;
       case 'connected':
       case 'disconnected':
-        this.stream(kind, at, peer(), fields.includes('"stream-writer-type"') || message.endsWith('writer)'));
+        this.stream(
+          kind,
+          at,
+          peerIn(groups, fields),
+          fields.includes('"stream-writer-type"') || message.endsWith('writer)'),
+        );
         break;
       case 'peerFailed':
       case 'joinFailed':
-        this.failure(kind, at, peer(), groups.error ?? field('error'));
+        this.failure(kind, at, peerIn(groups, fields), groups.error ?? fieldOf(fields, ',"error":'));
         break;
       case 'rejected': {
-        const host = (groups.remote ?? field('remote-addr')).replace(/:\d+$/, '');
+        const host = (groups.remote ?? fieldOf(fields, ',"remote-addr":')).replace(/:\d+$/, '');
         // A caller chooses what is in quotes or parentheses, such as its protocols.
         const reason = reasonOf(
-          (groups.error ?? field('error')).replace(/(?<!^tls: \\?(?:"[\da-f.:]{1,45}\\?)?)["(].*/, ''),
+          (groups.error ?? fieldOf(fields, ',"error":')).replace(/(?<!^tls: \\?(?:"[\da-f.:]{1,45}\\?)?)["(].*/, ''),
         );
         // Probes and scanners of ports come from any number of addresses.
         this.signal(kind, at, { reason, detail: reason && reason !== 'closed' ? `${groups.side ?? ''} ${host}` : '' });
@@ -139,7 +141,7 @@ export class RunRecorder {
       }
       case 'applyFailed':
       case 'tooManyLearners':
-        this.signal(kind, at, { reason: reasonOf(groups.error ?? (field('error') || message)) });
+        this.signal(kind, at, { reason: reasonOf(groups.error ?? (fieldOf(fields, ',"error":') || message)) });
         break;
       case 'alarm':
       case 'disarmed':
@@ -151,7 +153,7 @@ export class RunRecorder {
         break;
       case 'noLeader':
         this.role(at, 'leaderless');
-        this.name(field('local-member-attributes'));
+        this.name(fieldOf(fields, ',"local-member-attributes":'));
         this.signal(kind, at);
         break;
       case 'ready':
@@ -159,58 +161,70 @@ export class RunRecorder {
         this.signal(kind, at);
         break;
       case 'otherCluster':
-        this.identify('clusterId', groups.cluster ?? field('local-member-cluster-id'));
-        this.signal(kind, at, { peer: peer() });
+        this.identify('clusterId', groups.cluster ?? fieldOf(fields, ',"local-member-cluster-id":'));
+        this.signal(kind, at, { peer: peerIn(groups, fields) });
         break;
       case 'voteRequest':
       case 'unknownPeer':
       case 'rejectedRemoved':
-        this.signal(kind, at, { peer: peer() });
+        this.signal(kind, at, { peer: peerIn(groups, fields) });
         break;
       case 'added':
       case 'updated':
       case 'removed':
-        this.memberChange(kind, at, peer(), groups.urls ?? /peer-urls":\["([^"]{1,300})/.exec(fields)?.[1] ?? '');
+        this.memberChange(
+          kind,
+          at,
+          peerIn(groups, fields),
+          groups.urls ?? /peer-urls":\["([^"]{1,300})/.exec(fields)?.[1] ?? '',
+        );
         break;
       case 'upgraded':
-        this.signal(kind, at, { detail: `${groups.from ?? field('from')} ${groups.to ?? field('to')}` });
+        this.signal(kind, at, {
+          detail: `${groups.from ?? fieldOf(fields, ',"from":')} ${groups.to ?? fieldOf(fields, ',"to":')}`,
+        });
         break;
       default:
-        this.state({ kind, groups }, at, field);
+        this.state({ kind, groups }, at);
     }
   }
 
   /** Records the settings and the state that a line names. */
-  private state({ kind, groups }: Meaning, at: NumberedLine, field: (name: string) => string): void {
+  private state({ kind, groups }: Meaning, at: NumberedLine): void {
     const { run } = this;
-    const ids = (list = '') => list.split(' ', maxPeers).filter(Boolean).map(hexadecimalId);
+    const { fields } = at.line;
     switch (kind) {
       case 'variable':
-        this.flag(flagName(groups.name ?? field('variable-name')), groups.value ?? field('variable-value'));
+        this.flag(
+          flagName(groups.name ?? fieldOf(fields, ',"variable-name":')),
+          groups.value ?? fieldOf(fields, ',"variable-value":'),
+        );
         return;
       case 'setting':
         this.flag(flagName(groups.name ?? ''), groups.value ?? '');
         return;
       case 'arguments':
-        for (const [name, value] of flagsIn(field('args').replaceAll(/,(?=-)|(?<=,--[\w-]{1,60}),/g, ' '))) {
+        for (const [name, value] of flagsIn(
+          fieldOf(fields, ',"args":').replaceAll(/,(?=-)|(?<=,--[\w-]{1,60}),/g, ' '),
+        )) {
           this.flag(name, value);
         }
         return;
       case 'starting':
-        run.version = decoded(groups.version ?? field('etcd-version'), 20);
+        run.version = decoded(groups.version ?? fieldOf(fields, ',"etcd-version":'), 20);
         for (const name of startFields) {
-          this.flag(name, field(name));
+          this.flag(name, fieldOf(fields, `,"${name}":`));
         }
         // 3.5 calls it this until 3.5.4.
-        this.flag('quota-backend-bytes', field('quota-size-bytes'));
+        this.flag('quota-backend-bytes', fieldOf(fields, ',"quota-size-bytes":'));
         break;
       case 'closing':
         for (const name of ['name', 'data-dir', 'advertise-client-urls', 'initial-advertise-peer-urls']) {
-          this.flag(name, run.flags.has(name) ? '' : field(name.replace('initial-', '')));
+          this.flag(name, run.flags.has(name) ? '' : fieldOf(fields, `,"${name.replace('initial-', '')}":`));
         }
         break;
       case 'identity':
-        this.identify('clusterId', groups.cluster ?? field('cluster-id'));
+        this.identify('clusterId', groups.cluster ?? fieldOf(fields, ',"cluster-id":'));
         break;
       case 'raftState':
         // A restore writes one entry for each member, and marks them as applied (etcdutl/snapshot/v3_snapshot.go).
@@ -219,10 +233,12 @@ export class RunRecorder {
         }
         return;
       case 'configuration':
-        [run.voters, run.learners] = [ids(groups.voters), ids(groups.learners)];
+        [run.voters, run.learners] = [idsIn(groups.voters), idsIn(groups.learners)];
         break;
       default:
-        run.databaseBytes = Number(field('current-db-size-bytes') || field('backend-size-bytes')) || run.databaseBytes;
+        run.databaseBytes =
+          Number(fieldOf(fields, ',"current-db-size-bytes":') || fieldOf(fields, ',"backend-size-bytes":')) ||
+          run.databaseBytes;
         this.isDefragmenting = kind === 'defragmenting' || (this.isDefragmenting && kind !== 'defragmented');
     }
     this.signal(kind, at);
@@ -359,6 +375,16 @@ export class RunRecorder {
   private evidenceOf({ line, number, time }: NumberedLine): Evidence {
     return { file: this.run.file, line: number, time, text: decoded(excerptOf(line), 2000) };
   }
+}
+
+/** The functions for each line are no closures: the build gives each closure its name at run time, which takes longer than a line. */
+function peerIn(groups: Meaning['groups'], fields: string): string {
+  const field = /"[a-z-]{0,30}(?:peer-id(?:-from)?|(?:remote|removed)-member-id|peer-server-name)":"([\da-f]{1,16})"/;
+  return groups.peer ?? field.exec(fields)?.[1] ?? '';
+}
+
+function idsIn(list = ''): readonly string[] {
+  return list.split(' ', maxPeers).filter(Boolean).map(hexadecimalId);
 }
 
 const noLine: Evidence = { file: '', line: 0, time: 0, text: '' };
