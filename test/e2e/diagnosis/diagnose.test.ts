@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
+import { cp, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { freePorts } from '../../support/etcd';
+import { startServiceNodes } from '../../support/etcd/serviceNodes';
 import { orSkip } from '../../support/reach/debianPrograms';
 import { type SshServer, startSshServer } from '../../support/reach/sshServer';
 import { placeTroubledNode } from '../../support/reach/troubledNode';
@@ -55,13 +58,39 @@ describe('a diagnosis of a cluster that does not answer', () => {
     await screenshot('diagnosis with its line');
   });
 
+  it('shows commands that bring a real member back', async () => {
+    const { page } = workbench();
+    const cluster = await startServiceNodes(1);
+    try {
+      const [node] = cluster.nodes;
+      await node.configure({ 'no-such-flag': 'true' });
+      await node.shell('systemctl restart etcd');
+      await node.untilLogged(/flag provided but not defined/);
+      await rm(ssh.root, { recursive: true });
+      await cp(join(node.folder, 'etcd.log'), join(ssh.root, 'var/log/etcd/etcd.log'));
+      await writeFile(join(ssh.home, 'bin/systemctl'), `#!/bin/sh\ncat '${node.folder}/etcd.service'\n`, {
+        mode: 0o755,
+      });
+      await runCommand(page, 'View: Close All Editor Groups');
+      await runCommand(page, 'etcd: Diagnose…');
+      await pick(page, 'Through ssh…');
+      await enterText(page, 'node');
+      await node.shell(await panel().locator('pre', { hasText: 'no-such-flag' }).innerText());
+      await cluster.untilHealthy(1);
+    } finally {
+      await cluster.stop();
+    }
+  });
+
   it('has a sample, with a lane for each member', async () => {
-    const { page, pictures } = workbench();
+    const { page, pictures, screenshot } = workbench();
     await runCommand(page, 'View: Close All Editor Groups');
     await runCommand(page, 'etcd: Diagnose…');
     await pick(page, 'Sample');
     await panel().getByText('cp-2 was removed from the cluster at').first().waitFor();
     assert.equal(await panel().locator('.lane').count(), 3);
     await pictures('diagnosis', () => assertAccessible(page));
+    await panel().locator('.lanes').scrollIntoViewIfNeeded();
+    await screenshot('diagnosis lanes');
   });
 });

@@ -22,6 +22,8 @@ type Wrapper = Pick<LogLine, 'origin' | 'program' | 'time' | 'clock'>;
 
 const unwrapped: Wrapper = { origin: '', program: '', time: Number.NaN, clock: '' };
 const jsonStart = '{"level":"';
+/** On a part of a longer string, this is faster than `startsWith`. */
+const jsonPattern = /^\{"level":"/;
 
 /** Characters. A message about a member list has about 200 for each member. */
 const maxMessage = 4000;
@@ -48,7 +50,7 @@ const klog = /^([IWEF])\d{4} (\d\d:\d\d:\d\d)\.\d{1,9} {1,10}\d{1,10} \S{1,200}\
 const logrus = /^time="([^"]{1,40})" level=([a-z]{4,7}) msg="/;
 
 export function parseLogLine(line: string): LogLine {
-  if (line.startsWith(jsonStart)) {
+  if (jsonPattern.test(line)) {
     return jsonLine(line, unwrapped);
   }
   const [wrapper, rest] = line.startsWith('{') ? fromJsonWrapper(line) : fromPrefix(line.trimStart());
@@ -91,7 +93,8 @@ function fromPrefix(line: string): readonly [Wrapper, string] {
 function jsonLine(fields: string, { origin, program, time, clock }: Wrapper): LogLine {
   const own = timeIn(fields);
   const level = levelOf(fields[jsonStart.length]);
-  const message = fieldOf(fields, ',"msg":');
+  // A search stops at each first character of its text, and commas are frequent.
+  const message = fieldOf(fields, 'msg":');
   return { origin, program, format: 'json', time: Number.isNaN(own) ? time : own, clock, level, message, fields };
 }
 
@@ -102,7 +105,7 @@ let minute = { text: '\n', time: 0 };
 function timeIn(fields: string): number {
   const start = fields.indexOf('"', jsonStart.length) + '","ts":"'.length;
   const isUsual = fields[start + 19] === '.' && fields[start + 26] === 'Z';
-  if (isUsual && fields.startsWith(minute.text, start)) {
+  if (isUsual && fields.slice(start, start + 17) === minute.text) {
     return minute.time + digitsAt(fields, start + 17, 2) * 1000 + digitsAt(fields, start + 20, 3);
   }
   const stamp = fieldOf(fields, ',"ts":');
@@ -232,7 +235,7 @@ function parsed(json: string): unknown {
 /** Returns a duration of Go, such as `1m2.5s`, in milliseconds. */
 export function durationOf(text: string): number {
   if (/^[\d.]+m?s$/.test(text)) {
-    return Number.parseFloat(text) * (text.endsWith('ms') ? 1 : 1000);
+    return Number.parseFloat(text) * (text[text.length - 2] === 'm' ? 1 : 1000);
   }
   const [, hours = 0, minutes = 0, seconds = 0] = /^(?:(\d{1,4})h)?(\d{1,2})m([\d.]{1,20})s$/.exec(text) ?? [];
   return ((Number(hours) * 60 + Number(minutes)) * 60 + Number(seconds)) * 1000;
