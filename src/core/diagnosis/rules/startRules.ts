@@ -153,7 +153,7 @@ export function witnessOfRemoval(files: readonly ReadFile[], { log }: DataDirect
   );
 }
 
-export const damagedDirectory: Rule = ({ members, files }, earlier) =>
+export const damagedDirectory: Rule = ({ members, files, states }, earlier) =>
   members.flatMap(member =>
     member.files.flatMap(({ name, directory }) => {
       const witness = directory && witnessOfRemoval(files, directory);
@@ -162,7 +162,13 @@ export const damagedDirectory: Rule = ({ members, files }, earlier) =>
       // A start that fails leaves an empty database without a log.
       const isEmpty =
         problem === 'logMissing' && (typeof directory?.database !== 'object' || directory.database.status.keys === 0);
-      return problem === undefined || isEmpty || isExplained(earlier, member)
+      // A member that was replaced keeps its old files beside the new ones.
+      const isOldCopy =
+        (problem === 'removed' &&
+          states.get(member) === 'serving' &&
+          idOf(member) !== directory?.log?.memberId.toString(16)) ||
+        member.files.some(({ directory: other }) => other && !other.problem && !witnessOfRemoval(files, other));
+      return problem === undefined || isEmpty || isOldCopy || isExplained(earlier, member)
         ? []
         : [
             certain(
