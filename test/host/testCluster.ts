@@ -135,6 +135,11 @@ export async function answering<T>(
   const original = vscode.window.showWarningMessage;
   const answer = async (message: string, first?: vscode.MessageOptions | string, ...others: readonly string[]) => {
     const choices = typeof first === 'string' ? [first, ...others] : others;
+    const isModal = typeof first === 'object' && first.modal;
+    // The check of an earlier test's restoration can end with a notification at any time.
+    if (!isModal && rest[0] !== undefined && !choices.includes(rest[0])) {
+      return undefined;
+    }
     dialogs.push({ message, detail: (typeof first === 'object' && first.detail) || '', choices });
     const chosen = rest.shift();
     assert.ok(chosen === undefined || choices.includes(chosen), `${chosen} is not among ${choices.join(', ')}`);

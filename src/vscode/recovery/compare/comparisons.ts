@@ -55,6 +55,8 @@ export class Comparisons implements Disposable {
   private current: Comparison | undefined;
   /** The generation of the right side when it was compared: see `Connection.generation`. */
   private generation: number | undefined;
+  /** Resolves when the comparison has followed the last write. Until then, its list can be incomplete. Never rejects. */
+  private following: Promise<unknown> = Promise.resolve();
 
   constructor(private readonly services: Services) {
     this.view = this.disposables.add(new DifferencesView(services.connections));
@@ -114,6 +116,7 @@ export class Comparisons implements Disposable {
 
   /** Restores the key of a row, or the keys of all selected rows. */
   async restoreKey(node: unknown, selected: unknown): Promise<boolean> {
+    await this.untilCurrent();
     const rows = rowsOf(node, selected);
     if (this.current && rows.length > 1) {
       await this.restoreAll(this.current, this.differencesOf(rows));
@@ -156,6 +159,7 @@ export class Comparisons implements Disposable {
 
   /** Restores the selected rows, or all differences that match the filter. */
   async restoreKeys(node: unknown, selected: unknown): Promise<void> {
+    await this.untilCurrent();
     if (this.current) {
       await this.restoreAll(this.current, this.differencesOf(rowsOf(node, selected)));
     }
@@ -171,6 +175,7 @@ export class Comparisons implements Disposable {
 
   /** Copies the keys of some rows to the other side, or those of all that match the filter. */
   private async copyTo(side: Side, nodes: readonly unknown[]): Promise<void> {
+    await this.untilCurrent();
     if (!this.current) {
       return;
     }
@@ -238,6 +243,7 @@ export class Comparisons implements Disposable {
 
   /** Exports the selected rows, or all that match the filter, as they are on the left side. */
   async exportDifferenceManifests(node: unknown, selected: unknown): Promise<void> {
+    await this.untilCurrent();
     if (this.current) {
       const former = this.differencesOf(rowsOf(node, selected)).filter(({ kind }) => kind !== 'created');
       const { connectionId } = this.current.request.left;
@@ -247,6 +253,7 @@ export class Comparisons implements Disposable {
   }
 
   async exportDifferences(): Promise<void> {
+    await this.untilCurrent();
     if (this.current) {
       await exportDifferences(this.current.list);
     }
@@ -323,6 +330,14 @@ export class Comparisons implements Disposable {
     return isDifferenceNode(given) ? given.difference : undefined;
   }
 
+  /** A write in the background starts the comparison again. A command must not act on the part that is listed so far. */
+  private async untilCurrent(): Promise<void> {
+    for (let awaited: unknown; awaited !== this.following; ) {
+      awaited = this.following;
+      await awaited;
+    }
+  }
+
   /** Compares a single key again. After a write to a range, compares everything, because any number of keys can differ. */
   private followChange(change: KeyChange): void {
     const { current } = this;
@@ -333,7 +348,7 @@ export class Comparisons implements Disposable {
       change.rangeEnd === undefined
         ? Promise.all(current.keysTouchedBy(change).map(key => current.compareAgain(key)))
         : this.refreshComparison();
-    following.catch(error => {
+    this.following = following.catch(error => {
       // A newer comparison has replaced this one.
       if (!hasCode(error, 'cancelled')) {
         this.services.log.error('Following a change', error);
