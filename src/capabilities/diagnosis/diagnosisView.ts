@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { hasCode } from '../../core/base/errors';
 import type { Cluster } from '../../core/diagnosis/clusterPicture';
 import { currentRun } from '../../core/diagnosis/clusterPicture';
 import type { Diagnosis } from '../../core/diagnosis/diagnose';
@@ -25,6 +26,7 @@ import {
   type ReportSection,
   type ReportView,
 } from '../../report/reportView';
+import { sentencesOf } from '../../report/sentences';
 import { goodIfSeen, type Verdict } from '../../report/verdict';
 import { type CauseText, type Words, wordsOf } from './causeText';
 import { directoriesOf, directorySection } from './directorySection';
@@ -65,9 +67,7 @@ export function diagnosisView(diagnosis: Diagnosis): ReportView {
   const linesOf = ({ evidence }: Finding<string>): Pick<ReportFinding, 'items' | 'itemActions'> => ({
     items: evidence.map((line): Prose => [{ strong: placeText(line) }, line.text && ` ${line.text}`]),
     itemActions: evidence.map(line =>
-      line.line > 0
-        ? { id: `${lineAction}${all.indexOf(line)}`, label: placeText(line).split('/').slice(-3).join('/') }
-        : undefined,
+      line.line > 0 ? { id: `${lineAction}${all.indexOf(line)}`, label: shortPlaceText(line) } : undefined,
     ),
   });
   const others = <Id extends string>(
@@ -132,6 +132,21 @@ export function diagnosisView(diagnosis: Diagnosis): ReportView {
 function placeText({ file, line }: Evidence): string {
   const name = withoutControls(file);
   return `${name.length > 200 ? `…${name.slice(-200)}` : name}${line > 0 ? `:${line}` : ''}`;
+}
+
+/** Keeps the host of a file that was fetched. A link needs no more to be told apart. */
+function shortPlaceText(line: Evidence): string {
+  const [first = '', ...rest] = placeText(line).split('/');
+  const isLocal = /^(?:|[A-Za-z]:)$/.test(first);
+  return (isLocal ? rest.slice(-3) : [first, ...(rest.length > 2 ? ['…'] : []), ...rest.slice(-2)]).join('/');
+}
+
+function reasonText(error: unknown): string {
+  const sentences = sentencesOf(plainSentence(error, { all: [] }));
+  // The first sentence of an error of ssh or kubectl is about a connection to a cluster.
+  return sentences
+    .slice(Number(hasCode(error, 'connection.tunnelDown', 'connection.tunnelRefused') && sentences.length > 1))
+    .join(' ');
 }
 
 function planAction(plan: NonNullable<Remedy['plan']>) {
@@ -214,7 +229,7 @@ export function unreadLines({ unread }: Pick<Diagnosis, 'unread'>): readonly str
   const lines = ordered
     .slice(0, maxUnread)
     .map(({ name, reason, error }) =>
-      `${placeText({ file: name, line: 0, text: '', time: 0 })} ${unreadText(reason)}. ${error ? plainSentence(error, { all: [] }) : ''}`.trim(),
+      `${placeText({ file: name, line: 0, text: '', time: 0 })} ${unreadText(reason)}. ${error ? reasonText(error) : ''}`.trim(),
     );
   return [...lines, ...andMore(unread.length - lines.length)];
 }

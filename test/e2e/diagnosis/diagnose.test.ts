@@ -68,14 +68,13 @@ describe('a diagnosis of a cluster that does not answer', () => {
       await node.untilLogged(/flag provided but not defined/);
       await rm(ssh.root, { recursive: true });
       await cp(join(node.folder, 'etcd.log'), join(ssh.root, 'var/log/etcd/etcd.log'));
-      await writeFile(join(ssh.home, 'bin/systemctl'), `#!/bin/sh\ncat '${node.folder}/etcd.service'\n`, {
-        mode: 0o755,
-      });
+      await cp(join(node.folder, 'etcd.service'), join(ssh.root, 'unit'));
+      await writeFile(join(ssh.home, 'bin/systemctl'), `#!/bin/sh\ncat "$ETCDSCOPE_ROOT/unit"\n`, { mode: 0o755 });
       await runCommand(page, 'View: Close All Editor Groups');
       await runCommand(page, 'etcd: Diagnose…');
       await pick(page, 'Through ssh…');
       await enterText(page, 'node');
-      await node.shell(await panel().locator('pre', { hasText: 'no-such-flag' }).innerText());
+      await node.shell(await panel().locator('code', { hasText: 'systemctl' }).innerText());
       await cluster.untilHealthy(1);
     } finally {
       await cluster.stop();
