@@ -2,8 +2,7 @@
 
 import * as l10n from '@vscode/l10n';
 import { type Cluster, isAlone } from '../../core/diagnosis/clusterPicture';
-import type { CauseId } from '../../core/diagnosis/finding';
-import { type Finding } from '../../core/diagnosis/finding';
+import type { CauseId, Finding } from '../../core/diagnosis/finding';
 import { flagOf, hostOf, idOf, initialClusterOf, type Member, peerUrlOf } from '../../core/diagnosis/findMembers';
 import { shellWord } from '../../report/etcdctlCommand';
 import { firstNames, nameText } from '../../report/messageText';

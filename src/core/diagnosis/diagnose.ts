@@ -72,7 +72,10 @@ export async function diagnose(
 ): Promise<Diagnosis> {
   const { files, unread } = await readMaterial(material, signal);
   const cluster = clusterOf(files, now);
-  const causes = causeRules.reduce<readonly Finding[]>((earlier, rule) => [...earlier, ...rule(cluster, earlier)], []);
+  const causes: Finding[] = [];
+  for (const rule of causeRules) {
+    causes.push(...rule(cluster, causes));
+  }
   const since = Math.min(...causes.flatMap(({ evidence }) => evidence.map(({ time }) => time || cluster.end)));
   const echoes = cluster.members
     .flatMap(({ runs }) => runs)

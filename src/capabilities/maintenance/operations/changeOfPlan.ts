@@ -75,7 +75,9 @@ export async function changeOfPlan<P extends Plan>(
           progress?.((event.index + Number(event.state === 'ended')) / plan.steps.length);
           onStep?.(event);
           if (event.state !== 'ended' && plan.steps[event.index]?.kind === 'awaitMember') {
-            texts.startCommands?.(plan).forEach(command => warn?.(command));
+            for (const command of texts.startCommands?.(plan) ?? []) {
+              warn?.(command);
+            }
           }
         },
       });
