@@ -71,7 +71,8 @@ export function* checkDigest(file: number, fileSize: number): Generator<number, 
   return { digest: isRight ? 'right' : 'wrong', extraBytes: 0 };
 }
 
-function* readIntoHash(hash: Hash, file: number, from: number, to: number): Generator<number, void> {
+/** Adds a range of a file to a hash, and yields the progress from 0 to 1. */
+export function* readIntoHash(hash: Hash, file: number, from: number, to: number): Generator<number, void> {
   const chunk = new Uint8Array(Math.min(chunkBytes, to - from));
   for (let at = from; at < to; at += chunkBytes) {
     const wanted = chunk.subarray(0, Math.min(chunkBytes, to - at));

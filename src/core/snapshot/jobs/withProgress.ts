@@ -8,3 +8,14 @@ export function* withProgress<T>(steps: Generator<void, T>, share: () => number)
     yield share();
   }
 }
+
+/** Converts the progress of a part of the work to that of the whole. */
+export function* scaled<T>(steps: Generator<number, T>, from: number, to: number): Generator<number, T> {
+  for (;;) {
+    const step = steps.next();
+    if (step.done) {
+      return step.value;
+    }
+    yield from + step.value * (to - from);
+  }
+}

@@ -36,7 +36,7 @@ const revisionBytes = 17;
  * states of others that have not been overwritten yet. If two leaves overlap, the one that begins earlier contains every
  * entry that the other one has in its range, because entries are only appended, and removed by compactions.
  */
-function* strayLeaves(reader: PageReader): Generator<number, readonly StrayLeaf[]> {
+export function* strayLeaves(reader: PageReader): Generator<number, readonly StrayLeaf[]> {
   const { pageCount, pageSize } = reader.layout;
   const leaves: StrayLeaf[] = [];
   let readUpTo = 0;

@@ -26,8 +26,8 @@ export interface StoredRecord {
 }
 
 export const revisionBytes = 17;
-const deletionMark = 0x74;
-const separator = 0x5f;
+export const deletionMark = 0x74;
+export const separator = 0x5f;
 
 export function emptyRecord(): StoredRecord {
   return {

@@ -29,7 +29,7 @@ export type ElementVisitor = (
 ) => void;
 
 export const pageHeaderBytes = 16;
-const elementBytes = 16;
+export const elementBytes = 16;
 
 /**
  * The maximum size of a page with its overflow in bytes. A page contains at least two values, and etcd's largest value is
@@ -37,10 +37,10 @@ const elementBytes = 16;
  */
 export const largestRun = 64 * 1024 * 1024;
 
-const branchFlag = 1;
-const leafFlag = 2;
+export const branchFlag = 1;
+export const leafFlag = 2;
 export const freelistFlag = 16;
-const bucketFlag = 1;
+export const bucketFlag = 1;
 
 /** Validates the start of a page's header before its overflow is read. */
 export function pageKind(bytes: Uint8Array, at: number, id: number): 'branch' | 'leaf' | DamageReason {

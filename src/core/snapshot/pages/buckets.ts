@@ -24,6 +24,8 @@ export interface Bucket {
   readonly rootPage: number;
   /** A copy of an inline bucket's page. */
   readonly inline?: Uint8Array;
+  /** The offset of that page in its holder, in bytes. */
+  readonly inlineStart?: number;
   /** The page that contains the bucket's entry, for damage reports. */
   readonly holder: number;
 }
@@ -78,7 +80,12 @@ export function* bucketsIn(walk: Walk, parent: Bucket): Generator<void, readonly
 }
 
 /** Returns the bucket in an element that is marked as one; undefined if its value is invalid. */
-export function bucketAt({ bytes, id }: Page, keyStart: number, keyEnd: number, valueEnd: number): Bucket | undefined {
+export function bucketAt(
+  { bytes, id, start }: Page,
+  keyStart: number,
+  keyEnd: number,
+  valueEnd: number,
+): Bucket | undefined {
   const valueLength = valueEnd - keyEnd;
   if (valueLength < bucketHeaderBytes) {
     return undefined;
@@ -90,7 +97,13 @@ export function bucketAt({ bytes, id }: Page, keyStart: number, keyEnd: number, 
   }
   const isWhole = valueLength >= bucketHeaderBytes + pageHeaderBytes && valueLength <= maxInlineBytes;
   return isWhole
-    ? { name, rootPage, inline: bytes.slice(keyEnd + bucketHeaderBytes, valueEnd), holder: id }
+    ? {
+        name,
+        rootPage,
+        inline: bytes.slice(keyEnd + bucketHeaderBytes, valueEnd),
+        inlineStart: keyEnd + bucketHeaderBytes - start,
+        holder: id,
+      }
     : undefined;
 }
 
@@ -127,7 +140,7 @@ export function* walkBucket(
   yield* walkPages(walk, claimAll(walk, [bucket.rootPage]), 0, visit, share);
 }
 
-function inlinePage(bytes: Uint8Array, holder: number): Page | 'wrongType' | 'badCount' {
+export function inlinePage(bytes: Uint8Array, holder: number): Page | 'wrongType' | 'badCount' {
   if (pageKind(bytes, 0, 0) !== 'leaf') {
     return 'wrongType';
   }

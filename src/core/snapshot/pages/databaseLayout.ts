@@ -17,14 +17,16 @@ export interface DatabaseLayout {
   readonly rootPage: number;
   /** Absent if the list of free pages is not stored in the file. */
   readonly freelistPage?: number;
+  /** The root of the transaction before. bbolt does not overwrite its pages until it writes the next one. */
+  readonly previousRootPage?: number;
   readonly transaction: bigint;
   /** 1 if the other meta page is invalid, for example after a crash during a write. */
   readonly validMetaPages: 1 | 2;
 }
 
-const magic = 0xed0cdaed;
-const formatVersion = 2;
-const metaBytes = 64;
+export const magic = 0xed0cdaed;
+export const formatVersion = 2;
+export const metaBytes = 64;
 const pageHeaderBytes = 16;
 
 /** Bytes. bbolt uses the operating system's page size. 4 KB and 16 KB are common, 64 KB occurs on ARM and POWER. */
@@ -67,6 +69,7 @@ export function readDatabaseLayout(file: number, fileSize: number): DatabaseLayo
     pageCount,
     rootPage: newest.rootPage,
     ...(newest.freelistPage < noFreelist && { freelistPage: newest.freelistPage }),
+    ...(older && { previousRootPage: older.rootPage }),
     transaction: newest.transaction,
     validMetaPages: older ? 2 : 1,
   };
@@ -128,7 +131,7 @@ function metaProblem(meta: Uint8Array): Meta['problem'] {
 }
 
 /** Computes the 64-bit FNV-1a hash (Fowler, Noll and Vo). */
-function fnv1a64(bytes: Uint8Array): bigint {
+export function fnv1a64(bytes: Uint8Array): bigint {
   let hash = 0xcbf29ce484222325n;
   for (const byte of bytes) {
     hash = BigInt.asUintN(64, (hash ^ BigInt(byte)) * 0x100000001b3n);

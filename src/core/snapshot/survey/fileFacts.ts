@@ -3,9 +3,11 @@
  * leniently, because one unreadable fact must not hide the others. Contains only the names of users and roles, and no keys
  * of leases.
  */
+
 import { hexFromBytes, textFromBytes } from '../../base/bytes';
 import { revisionIn } from '../keyIndex/buildKeyIndex';
 import type { BucketEntry } from '../pages/buckets';
+import { protobufFields } from '../smallMessages';
 
 export interface SnapshotMember {
   readonly id: bigint;
@@ -181,62 +183,4 @@ function texts(value: unknown): string[] {
 
 function withoutUndefined<T extends object>(facts: { [K in keyof T]: T[K] | undefined }): T {
   return Object.fromEntries(Object.entries(facts).filter(([, value]) => value !== undefined)) as T;
-}
-
-interface ProtobufField {
-  readonly number: number;
-  /** The unsigned value of a varint; absent for bytes. */
-  readonly value?: bigint;
-  readonly bytes?: Uint8Array;
-}
-
-/** The maximum number of fields in one message. etcd's own messages have fewer than ten, but a user has one field per role. */
-const maxFields = 10_000;
-
-/** Returns the fields in order, as views into `message`; undefined if it is malformed. */
-function protobufFields(message: Uint8Array): readonly ProtobufField[] | undefined {
-  const fields: ProtobufField[] = [];
-  let at = 0;
-  while (at < message.length) {
-    const tag = varintAt(message, at);
-    if (!tag || fields.length === maxFields) {
-      return undefined;
-    }
-    const number = Number(tag.value >> 3n);
-    const wireType = Number(tag.value & 7n);
-    at = tag.end;
-    if (wireType === 0 || wireType === 2) {
-      const varint = varintAt(message, at);
-      if (!varint) {
-        return undefined;
-      }
-      at = varint.end;
-      if (wireType === 0) {
-        fields.push({ number, value: varint.value });
-        continue;
-      }
-      if (varint.value > BigInt(message.length - at)) {
-        return undefined;
-      }
-      fields.push({ number, bytes: message.subarray(at, at + Number(varint.value)) });
-      at += Number(varint.value);
-    } else if (wireType === 1 || wireType === 5) {
-      at += wireType === 1 ? 8 : 4;
-    } else {
-      return undefined;
-    }
-  }
-  return at === message.length ? fields : undefined;
-}
-
-function varintAt(bytes: Uint8Array, start: number): { readonly value: bigint; readonly end: number } | undefined {
-  let value = 0n;
-  for (let at = start; at < bytes.length && at < start + 10; at++) {
-    const byte = bytes[at] as number;
-    value |= BigInt(byte & 0x7f) << BigInt(7 * (at - start));
-    if (byte < 0x80) {
-      return { value: BigInt.asUintN(64, value), end: at + 1 };
-    }
-  }
-  return undefined;
 }

@@ -32,12 +32,12 @@ export class EntryRequests {
     private readonly firstSource: number,
   ) {}
 
-  /** Calls a function for each entry. Yields the progress from 0 to 1. */
-  *visit({ first, last }: EntryRange, visit: RequestVisitor): Generator<number, void> {
+  /** Calls a function for each entry, until `isDone` returns true. Yields the progress from 0 to 1. */
+  *visit({ first, last }: EntryRange, visit: RequestVisitor, isDone?: () => boolean): Generator<number, void> {
     let current = -1;
     let requests = new RequestReader(this.memory.bytes);
     let source: RequestSource = { ...viewed(this.memory.bytes), source: 0 };
-    for (let index = first; index <= last; index++) {
+    for (let index = first; index <= last && !isDone?.(); index++) {
       const { segment, start, end } = this.entries.requestAt(index);
       if (segment !== current) {
         current = segment;

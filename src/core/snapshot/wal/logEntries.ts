@@ -36,6 +36,8 @@ export class LoggedEntries {
   clusterId = 0n;
   /** The number of files that end with a corrupted record although others follow. */
   corruptedFiles = 0;
+  /** True if the last file ends within a record, or lacks the zeros that etcd allocates in advance. Later entries can be lost then. */
+  isEndLost = false;
   /** True if the log begins with the first write to an empty keyspace. */
   isFromBeginning = true;
   readonly voters = new LoggedVoters();
@@ -192,6 +194,7 @@ export function* readEntries(segments: readonly JobFile[], memory: SegmentMemory
     }
     const isCorrupted = !isIntact || records.isCut;
     entries.corruptedFiles += (isCorrupted && segment < segments.length - 1) || records.hasUnreadRest ? 1 : 0;
+    entries.isEndLost = isCorrupted || records.hasUnreadRest || records.position + 8 > memory.bytes.length;
     // The next file begins with the right sum.
     sum = isCorrupted ? 0 : records.sum;
     yield (segment + 1) / segments.length;

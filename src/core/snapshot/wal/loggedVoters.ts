@@ -6,6 +6,8 @@ const change = { addVoter: 0, remove: 1, update: 2, addLearner: 3 } as const;
 
 /** More than any cluster has. */
 const maxVoters = 100;
+/** A member has a name and a few URLs. */
+const maxMemberBytes = 64 * 1024;
 
 /**
  * The voting members of a cluster, as far as the log of a member names them. A log from the beginning has every change. Others have
@@ -16,6 +18,8 @@ export class LoggedVoters {
   private ids: Set<bigint> | undefined = new Set();
   /** The Raft index of the last change. */
   private changedAt = 0;
+  /** The members that the log adds, as the JSON that a database has of them. */
+  readonly added = new Map<bigint, Uint8Array>();
 
   /**
    * Returns true if the member that wrote the log was the only voting one for all entries after a committed one. Then each of them was
@@ -45,10 +49,22 @@ export class LoggedVoters {
     this.changedAt = index;
     const kind = readRaftNumber(reader, start, end, 2);
     const member = readRaftId(reader, start, end, 3);
+    readFields(reader, start, end, tag => {
+      const isContext = tag === 4 * 8 + 2 && kind === change.addVoter && this.added.size < maxVoters;
+      if (isContext) {
+        const from = reader.lengthDelimited();
+        this.added.set(
+          member,
+          Uint8Array.from(reader.bytes.subarray(from, Math.min(reader.position, from + maxMemberBytes))),
+        );
+      }
+      return isContext;
+    });
     if (kind === change.addVoter) {
       this.ids?.add(member);
     } else if (kind === change.remove || kind === change.addLearner) {
       this.ids?.delete(member);
+      this.added.delete(member);
     } else if (kind !== change.update) {
       this.ids = undefined;
     }

@@ -2,6 +2,7 @@ import { equalBytes } from '../../base/bytes';
 import { EtcdscopeError } from '../../base/errors';
 import { noValue } from '../../base/keyValue';
 import { checkDigest } from '../jobs/digest';
+import { scaled } from '../jobs/withProgress';
 import type { KeyIndexData } from '../keyIndex/keyIndexData';
 import { keyHash } from '../keyIndex/keyTable';
 import { hasNewTransaction } from '../pages/databaseLayout';
@@ -226,23 +227,28 @@ function* readLogs(
  * Compares the newest request that two logs have in common. Clusters that were created with the same flags have the same IDs, but each
  * request has its own.
  * @param firstOther The number of the other log's first file.
+ * @returns undefined if they have none in common.
  */
-function hasSameRequest(
+export function hasSameRequest(
   entries: LoggedEntries,
   other: LoggedEntries,
   segments: readonly JobFile[],
   firstOther: number,
-): boolean {
+): boolean | undefined {
   const read = ({ segment, start, end }: ReturnType<LoggedEntries['requestAt']>, first: number) =>
     readExactly(segments[first + segment]?.file ?? -1, start, end - start);
-  for (let index = Math.min(entries.committed, other.committed); index >= entries.first; index--) {
+  for (
+    let index = Math.min(entries.committed, other.committed);
+    index >= Math.max(entries.first, other.first);
+    index--
+  ) {
     const [one, two] = [entries.requestAt(index), other.requestAt(index)];
     if (one.end > one.start && two.end > two.start) {
       const [left, right] = [read(one, 0), read(two, firstOther)];
       return left !== undefined && right !== undefined && equalBytes(left, right);
     }
   }
-  return false;
+  return undefined;
 }
 
 /** Removes the databases that have other writes at the same revisions as the one beside the log. Returns their number. */
@@ -283,17 +289,6 @@ function storedValue(
   }
   const segment = files.segments[source - 1 - files.databases.length];
   return (segment && readExactly(segment.file, position, rows.length[row] as number)) ?? noValue;
-}
-
-/** Converts the progress of a part of the work to that of the whole. */
-function* scaled<T>(steps: Generator<number, T>, from: number, to: number): Generator<number, T> {
-  for (;;) {
-    const step = steps.next();
-    if (step.done) {
-      return step.value;
-    }
-    yield from + step.value * (to - from);
-  }
 }
 
 /** More changes than any transaction of Kubernetes makes. Further ones are not compared. */
@@ -341,7 +336,8 @@ function placeOf({ revision, change }: DatabaseRow): number {
   return Number(revision) * maxChanges + change;
 }
 
-function hashOfRow({ source, key, value }: DatabaseRow): number {
+/** Returns a hash of a key and its value, by which a write in a log and its revision in a database are recognized. */
+export function hashOfRow({ source, key, value }: Pick<DatabaseRow, 'source' | 'key' | 'value'>): number {
   const end = { start: Math.max(value.start, value.end - comparedBytes), end: value.end };
   return hashOf(key, source) ^ (31 * hashOf(end, source) + value.end - value.start);
 }
