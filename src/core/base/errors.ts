@@ -68,6 +68,7 @@ export type ErrorCode =
   | 'snapshot.closed'
   | 'snapshot.notUnpacked'
   | 'snapshot.notSaved'
+  | 'snapshot.notRebuilt'
   // Write-ahead logs
   | 'log.valueMissing'
   // Guided operations

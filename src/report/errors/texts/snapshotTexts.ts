@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { numberText, numberTexts } from '../../messageText';
-import { type ErrorTexts, ending, sentences, withoutFullStop } from './errorText';
+import { type ErrorSubject, type ErrorTexts, ending, sentences, withoutFullStop } from './errorText';
 
 /** Returns the texts of errors about snapshot files. */
 export function snapshotTexts(): ErrorTexts<'snapshot'> {
@@ -221,6 +221,10 @@ export function snapshotTexts(): ErrorTexts<'snapshot'> {
         }
       },
     },
+    'snapshot.notRebuilt': {
+      summary: l10n.t('snapshot was not rebuilt'),
+      sentence: ({ fact }) => sentences(l10n.t('Nothing was written.'), notRebuiltText(fact)),
+    },
     'snapshot.closed': {
       summary: l10n.t('snapshot was closed'),
       sentence: ({ fact }) =>
@@ -229,6 +233,51 @@ export function snapshotTexts(): ErrorTexts<'snapshot'> {
         }),
     },
   };
+}
+
+function notRebuiltText(fact: ErrorSubject['fact']): string {
+  const paths = { path: fact('path') ?? '', other: fact('otherPath') ?? '' };
+  const number = (name: string, added = 0) => numberText(Number(fact(name) ?? 0) + added);
+  switch (fact('reason')) {
+    case 'otherCluster':
+      return l10n.t(
+        '{path} and {other} are of different clusters, or one is from before a restore. Leave one of them out.',
+        paths,
+      );
+    case 'otherHistory':
+      return l10n.t(
+        '{path} and {other} have different writes at the same revisions: they are of different clusters, one is from before a restore, or one is corrupted. Leave one of them out.',
+        paths,
+      );
+    case 'future':
+      return sentences(
+        l10n.t('The sources end at revision {0}.', number('lastRevision')),
+        ending(fact('from'), () =>
+          l10n.t(
+            'The log does not continue from there: the Raft entries {0} to {1} are missing. Add a newer backup.',
+            number('from'),
+            number('to'),
+          ),
+        ),
+      );
+    case 'inGap':
+      return l10n.t(
+        'No source has the changes from revision {from} to {to}: they are compacted or unreadable. Choose a revision before or after them, or add a backup or a log from that time.',
+        { from: number('from'), to: number('to') },
+      );
+    case 'nothingReadable':
+      return fact('hasLog') === 'true'
+        ? l10n.t(
+            'The log lacks its beginning, and no database is readable. Add a backup from the time that the log covers.',
+          )
+        : l10n.t('{path} has no readable database or log of etcd.', paths);
+    case 'isSource':
+      return l10n.t('{path} is a part of {other}, which must stay unchanged. Choose a different name.', paths);
+    case 'tooMany':
+      return l10n.t('At most {0} sources can be combined.', number('limit'));
+    default:
+      return l10n.t('The new file differed from what was written when it was read again. Try a different disk.');
+  }
 }
 
 /** Names a file that is no database of etcd, and says what to do with it. */
@@ -241,7 +290,7 @@ function wrongFormatText(format: string | undefined, path: string): string {
   switch (format) {
     case 'sqlite':
       return l10n.t(
-        '{path} is an SQLite database, not one of etcd. k3s with a single server keeps its keys in such a file: to restore it, stop k3s, and copy the folder server/db and the file server/token back.',
+        '{path} is an SQLite database that is compressed, or is not one of kine. If it is state.db of k3s, unpack it, and open the result.',
         { path },
       );
     case 'zstd':

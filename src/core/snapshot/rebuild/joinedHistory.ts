@@ -1,0 +1,499 @@
+/**
+ * Puts one history together from what the databases still have and what the log replays.
+ *
+ * The changes in databases are facts. The log has requests without revisions, so a replay must begin at a known place: the first entry of
+ * the cluster, the last entry that a database has applied, or an entry that writes exactly what a database has at some revision. From there
+ * it is compared with the databases wherever they have a change. What it has produced since the last agreement is taken back if they
+ * disagree. Revisions that neither provides are gaps.
+ */
+import { equalBytes } from '../../base/bytes';
+import { SmallMessage } from '../smallMessages';
+import { guardOf } from '../wal/guardedWrite';
+import { changesIn, type LoggedRequest, type LoggedTransaction, putsIn } from '../wal/loggedRequest';
+import type { RequestSource } from '../wal/replay';
+import { type ChangeTable, mark } from './changeTable';
+import type { JoinedLog } from './joinedLog';
+import { appendRange, commonRanges, type RevisionRange, rangeWith } from './revisionRanges';
+import type { SideState } from './sideState';
+import {
+  maxChangedValues,
+  otherHistory,
+  type StoredChange,
+  type StoredRevision,
+  StoredRevisions,
+} from './storedRevisions';
+import type { StoredTree } from './storedTree';
+
+/** A key that a request names whose outcome is not certain. */
+export interface Doubt {
+  readonly key: number;
+  /** The revision before the request. */
+  readonly revision: number;
+}
+
+/** A replay from one known place. */
+interface Run {
+  /** True if its first entry certainly follows the revision that it began at. */
+  isProven: boolean;
+  /** The number of revisions in which it has agreed with a database. */
+  agreements: number;
+  /** The state after the last agreement. */
+  agreed: ReturnType<JoinedHistory['state']>;
+  isOver: boolean;
+}
+
+/** The same value can have been written to a key twice, once before the log begins. It takes this many agreements to rule that out. */
+const minAgreements = 3;
+/** The number of revisions between two yields. */
+const step = 256;
+
+export class JoinedHistory {
+  /** The revisions of which no source has all changes, because they are compacted or unreadable. */
+  gaps: RevisionRange[] = [];
+  readonly doubts: Doubt[] = [];
+  /** The revisions that the log has compacted. */
+  readonly compactions: number[] = [];
+  /** The number of values that a database has with different bytes than the log, or than a different database. */
+  private repairedValues = 0;
+  /** The first revision at which a member's database contradicts its own log. */
+  contradiction: number | undefined;
+  /** The last entry of the log that is included up to the wanted revision, and the last one at all. */
+  indexAtTarget: { readonly index: number; readonly revision: number } | undefined;
+  lastIndex = 0;
+  /** True while every key is known to be as the cluster had it. */
+  private isExact = true;
+  private readonly stored: StoredRevisions;
+  /** The trees in the order of their compactions, and the number of those that were passed. */
+  private readonly compacted: readonly StoredTree[];
+  private passed = 0;
+  private readonly startedFrom = new Set<StoredTree>();
+  /** The entries that runs may still waste, so that the work stays linear. */
+  private entriesLeft: number;
+
+  constructor(
+    readonly table: ChangeTable,
+    readonly trees: readonly StoredTree[],
+    private readonly log: JoinedLog | undefined,
+    private readonly side: SideState,
+    private readonly target: number,
+  ) {
+    this.stored = new StoredRevisions(trees, table.replay.keys, log !== undefined);
+    this.compacted = trees.filter(({ kind }) => kind !== 'stray').sort((a, b) => a.compactRevision - b.compactRevision);
+    this.entriesLeft = 4 * (log?.entries.count ?? 0);
+  }
+
+  get revision(): number {
+    return Number(this.table.replay.revision);
+  }
+
+  get changedValues(): number {
+    return this.repairedValues + this.stored.changedValues;
+  }
+
+  /** @throws EtcdscopeError `snapshot.notRebuilt` with the reason `otherHistory`; the errors of reading files. */
+  *build(): Generator<number, void> {
+    const { log, stored, table } = this;
+    if (log?.entries.isFromBeginning) {
+      yield* this.replay(log, 1, true, []);
+    }
+    for (let [steps, tried] = [0, 0]; ; ) {
+      const next = stored.current;
+      const ended = this.compacted.find(
+        tree =>
+          tree.hasEnded && !this.startedFrom.has(tree) && tree.revision < (next?.revision ?? Number.POSITIVE_INFINITY),
+      );
+      const entry =
+        log && next && next.revision > tried ? log.entryOf(next.changes.find(({ hash }) => hash !== 0)?.hash ?? 0) : 0;
+      if (ended) {
+        this.startedFrom.add(ended);
+        this.skipTo(ended.revision);
+        if (log?.reaches(ended) && this.revision === ended.revision) {
+          yield* this.replay(
+            log,
+            ended.index + 1,
+            true,
+            ended.facts.alarms.map(({ alarm }) => alarm),
+          );
+        }
+      } else if (log && next && entry > this.lastIndex && this.entriesLeft > 0) {
+        tried = next.revision;
+        this.skipTo(next.revision - 1);
+        yield* this.replay(log, entry, false, []);
+      } else if (next) {
+        this.take(next);
+      } else {
+        this.skipTo(Math.max(1, ...this.compacted.map(({ revision }) => revision)));
+        return;
+      }
+      if (++steps % step === 0) {
+        yield table.rows.count / (table.rows.count + 100_000);
+      }
+    }
+  }
+
+  /** Returns the gaps up to a revision in which keys can be lost: those that no database bridges with the keys that its compaction has left. */
+  lostUpTo(revision: number): readonly RevisionRange[] {
+    return this.compacted.reduce(
+      (lost, { compactRevision: compacted, holes }) => {
+        const unknown = commonRanges(holes, [{ from: 0, to: compacted }]);
+        appendRange(unknown, compacted + 1, revision);
+        return compacted <= revision ? commonRanges(lost, unknown) : lost;
+      },
+      commonRanges(this.gaps, [{ from: 0, to: revision }]),
+    );
+  }
+
+  /** Returns the revision up to which the databases alone show that a row is the last change of its key. */
+  lastUntil(row: number): number {
+    const holders = this.table.holders[row] as number;
+    let until = this.table.revisionOf(row);
+    for (let number = 0; holders >> number !== 0; number++) {
+      const { compactRevision, finishedCompaction, holes } = this.trees[number] as StoredTree;
+      // A compaction that was interrupted has left earlier changes, whose successors can be in a hole.
+      until =
+        (holders >> number) & 1 ? Math.max(until, holes.length > 0 ? finishedCompaction : compactRevision) : until;
+    }
+    return until;
+  }
+
+  private take({ revision, changes, isWhole }: StoredRevision): void {
+    this.skipTo(revision - 1);
+    this.passCompactions(revision - 1);
+    for (const change of changes) {
+      this.table.addStored(change);
+    }
+    this.moveTo(revision, isWhole);
+    this.stored.advance();
+    this.passCompactions(revision);
+  }
+
+  /** Moves on over revisions that nothing is known about. */
+  private skipTo(revision: number): void {
+    for (
+      let next = this.compacted[this.passed];
+      next && next.compactRevision <= revision;
+      next = this.compacted[this.passed]
+    ) {
+      this.moveTo(next.compactRevision, false);
+      this.passCompactions(this.revision);
+    }
+    this.moveTo(revision, false);
+  }
+
+  private moveTo(revision: number, isKnown: boolean): void {
+    if (revision > this.revision) {
+      if (!isKnown) {
+        appendRange(this.gaps, this.revision + 1, revision);
+        this.isExact = false;
+      }
+      this.table.replay.revision = BigInt(revision);
+    }
+  }
+
+  /** A database has exactly the keys that existed at its last compaction. Removes the others, whose deletions were in a gap. */
+  private passCompactions(revision: number): void {
+    const { table, compacted } = this;
+    const { keys } = table.replay;
+    for (; (compacted[this.passed]?.compactRevision ?? Number.POSITIVE_INFINITY) <= revision; this.passed++) {
+      const tree = compacted[this.passed] as StoredTree;
+      const { compactRevision } = tree;
+      table.replay.compactRevision = BigInt(Math.max(compactRevision, Number(table.replay.compactRevision)));
+      if (this.isExact) {
+        continue;
+      }
+      const lastGap = this.gaps.at(-1)?.to ?? 0;
+      const lastLost = this.lostUpTo(compactRevision).at(-1)?.to ?? 0;
+      let isExact = lastLost === 0;
+      for (let key = 0; key < keys.table.count; key++) {
+        const row = keys.rowOf(key);
+        if (row === undefined || (this.lastUntil(row) >= lastGap && !table.has(row, mark.estimated))) {
+          continue;
+        }
+        const isLacking =
+          ((table.holders[row] as number) & (1 << this.trees.indexOf(tree))) === 0 &&
+          !rangeWith(tree.holes, table.revisionOf(row));
+        if (isLacking) {
+          table.addInferredDeletion(key, compactRevision, lastLost >= table.revisionOf(row) ? mark.maybe : 0);
+        }
+        isExact &&= isLacking;
+      }
+      this.isExact = isExact;
+    }
+  }
+
+  private state() {
+    const { table, revision, isExact, passed, doubts, compactions, indexAtTarget, lastIndex } = this;
+    const { compactRevision } = table.replay;
+    return {
+      rows: table.rows.count,
+      revision,
+      compactRevision,
+      isExact,
+      passed,
+      doubts: doubts.length,
+      compactions: compactions.length,
+      indexAtTarget,
+      lastIndex,
+    };
+  }
+
+  private *replay(
+    log: JoinedLog,
+    first: number,
+    isProven: boolean,
+    alarms: readonly string[],
+  ): Generator<number, void> {
+    const { table } = this;
+    for (const alarm of ['NOSPACE', 'CORRUPT']) {
+      table.replay.setAlarm(alarm, alarms.includes(alarm));
+    }
+    const run: Run = { isProven, agreements: 0, agreed: this.state(), isOver: false };
+    if (isProven) {
+      this.recordIndex(first - 1);
+      run.agreed = this.state();
+    }
+    yield* log.requests.visit(
+      { first, last: log.last },
+      (index, request, source) => {
+        this.entriesLeft--;
+        const [firstRow, revision] = [table.rows.count, this.revision];
+        if (request) {
+          this.apply(log, index, request, source);
+        }
+        const isAgreed = this.revision > revision && this.compare(log, run, firstRow);
+        if (!run.isOver) {
+          this.passCompactions(this.revision);
+          this.recordIndex(index);
+          if (this.passDatabases(run, log, index) || isAgreed) {
+            this.agree(run);
+          }
+        }
+      },
+      () => run.isOver,
+    );
+    if (run.isOver || !(run.isProven || run.agreements >= minAgreements)) {
+      this.takeBack(run.agreed);
+    }
+  }
+
+  private recordIndex(index: number): void {
+    this.lastIndex = index;
+    if (this.revision <= this.target) {
+      this.indexAtTarget = { index, revision: this.revision };
+    }
+  }
+
+  private apply(log: JoinedLog, index: number, request: LoggedRequest, source: RequestSource): void {
+    const { table, side } = this;
+    const { replay, rows } = table;
+    const [firstRow, revision] = [rows.count, this.revision];
+    const auth = side.authAt(index - 1);
+    const verdict = auth?.isEnabled
+      ? auth.judge(new SmallMessage(log.wholeRequest(index, source.bytes)), request, source.bytes)
+      : 'permitted';
+    if (verdict !== 'permitted' || !this.isExact) {
+      for (const { key } of changesIn(request)) {
+        this.doubts.push({ key: replay.keys.numberOf(source, key), revision });
+      }
+    }
+    if (verdict === 'denied') {
+      return;
+    }
+    for (const { lease } of putsIn(request)) {
+      if (lease !== 0n && side.hasLease(lease, index)) {
+        replay.leases.grant(lease);
+      } else if (lease !== 0n) {
+        replay.leases.revoke(lease);
+      }
+    }
+    const { compactRevision } = replay;
+    const guess = this.isExact ? undefined : this.guess(request, source);
+    replay.apply(guess?.isAssumed ? { ...(request as LoggedTransaction), compares: [] } : request, source);
+    const isEstimated = verdict === 'unknown' || !this.isExact;
+    table.register(mark.replayed | mark.verified | (isEstimated ? mark.estimated : 0));
+    if (guess && rows.count > firstRow) {
+      guess.correct(firstRow);
+    }
+    if (replay.compactRevision !== compactRevision) {
+      this.compactions.push(Number(replay.compactRevision));
+    }
+  }
+
+  /**
+   * Decides a write of Kubernetes while changes are missing. It names the revision that the key has, which a client has read. If that
+   * revision can be in a gap, the write is assumed to succeed.
+   */
+  private guess(
+    request: LoggedRequest,
+    source: RequestSource,
+  ): { readonly isAssumed: boolean; correct(row: number): void } | undefined {
+    const { table } = this;
+    const { rows, replay } = table;
+    const guard = guardOf(request, source.bytes);
+    if (!guard) {
+      return undefined;
+    }
+    const key = replay.keys.numberOf(source, guard.key);
+    const last = table.lastRowOf(key);
+    const named = Number(guard.number);
+    const known =
+      last < 0
+        ? 0
+        : table.has(last, mark.maybe)
+          ? table.revisionOf(table.before[last] as number)
+          : this.lastUntil(last);
+    const isUnknown = known < (this.gaps.at(-1)?.to ?? 0) || table.has(last, mark.estimated);
+    const isAssumed =
+      isUnknown && (guard.target === 'version' || named === 0 || (named > known && named <= this.revision));
+    const existed = replay.keys.rowOf(key) !== undefined;
+    if (isAssumed && !existed && named > 0 && (request as LoggedTransaction).success[0]?.kind === 'delete') {
+      // The deletion of a lost key takes a revision too. Any row will do until it is deleted.
+      replay.keys.put(key, 0);
+    }
+    return {
+      isAssumed,
+      correct: row => {
+        if (rows.isDeletion[row] === 0 && isAssumed) {
+          const isNew = named === 0;
+          rows.createRevision[row] = isNew
+            ? (rows.revision[row] as bigint)
+            : existed
+              ? (rows.createRevision[row] as bigint)
+              : guard.target === 'mod'
+                ? guard.number
+                : 2n;
+          rows.version[row] = isNew
+            ? 1n
+            : guard.target === 'version'
+              ? guard.number + 1n
+              : (rows.version[row] as bigint) + 1n;
+        }
+        // Only an agreement is missing for these: their numbers follow from the request and a known row.
+        rows.isLikely[row] =
+          named === 0 || rows.isDeletion[row] === 1 || (!isAssumed && rows.isLikely[last] === 0) ? 0 : 1;
+        this.guarded.add(row);
+      },
+    };
+  }
+
+  /** The rows since the last agreement that {@link guess} has decided. */
+  private readonly guarded = new Set<number>();
+
+  /** Compares the revision that was just replayed with the databases. Returns true if they have it, and agree. Ends the run if they differ. */
+  private compare(log: JoinedLog, run: Run, firstRow: number): boolean {
+    const { table, stored } = this;
+    const { rows } = table;
+    const next = stored.current;
+    if (next?.revision !== this.revision) {
+      return false;
+    }
+    const isCertain = run.isProven && run.agreed.isExact;
+    const rowOf = ({ row }: StoredChange) => firstRow + row.change;
+    const isSameWrite = (change: StoredChange) => {
+      const row = rowOf(change);
+      const hasSameNumbers =
+        change.row.isDeletion || (rows.version[row] === change.row.version && rows.lease[row] === change.row.lease);
+      return (
+        row < rows.count &&
+        rows.key[row] === change.key &&
+        (rows.isDeletion[row] === 1) === change.row.isDeletion &&
+        (hasSameNumbers || !isCertain)
+      );
+    };
+    const isSameValue = (change: StoredChange) =>
+      change.row.isDeletion || equalBytes(Uint8Array.from(table.valueOf(rowOf(change))), table.storedValue(change));
+    const isRepairable = (change: StoredChange) =>
+      table.valueOf(rowOf(change)).length === change.row.value.end - change.row.value.start &&
+      (change.row.hasEmptyPage ||
+        (change.value !== 'verified' &&
+          (run.isProven || run.agreements >= minAgreements) &&
+          this.repairedValues++ < maxChangedValues));
+    // A page that nothing refers to is no evidence against a replay that is certain.
+    const changes = next.changes.filter(({ holders }) => holders !== 0 || !isCertain);
+    const different =
+      changes.find(change => !isSameWrite(change) || !(isSameValue(change) || isRepairable(change))) ??
+      (next.isWhole && changes.length < rows.count - firstRow ? changes[0] : undefined);
+    if (different) {
+      const { source } = different.tree.database;
+      if (isCertain && source !== log.source && this.doubts.length === 0) {
+        throw otherHistory(log.source, source, next.revision);
+      }
+      this.contradiction ??= isCertain && this.doubts.length === run.agreed.doubts ? next.revision : undefined;
+      run.isOver = true;
+      return false;
+    }
+    for (const change of changes) {
+      const row = rowOf(change);
+      [rows.createRevision[row], rows.version[row], rows.isLikely[row]] = [
+        change.row.createRevision,
+        change.row.version,
+        0,
+      ];
+      table.holders[row] = change.holders;
+      table.marks[row] =
+        run.isProven || run.agreements >= minAgreements || change.holders !== 0
+          ? mark.verified
+          : mark.verified | mark.replayed;
+      if (rows.lease[row] !== change.row.lease) {
+        rows.lease[row] = change.row.lease;
+        table.replay.leases.grant(change.row.lease);
+      }
+    }
+    stored.advance();
+    run.agreements++;
+    return true;
+  }
+
+  /** Returns true if a database has applied this entry last, and is at the same revision. Ends the run if it is at an earlier one. */
+  private passDatabases(run: Run, log: JoinedLog, index: number): boolean {
+    let isAgreed = false;
+    for (const tree of this.compacted) {
+      if (tree.index !== index || !tree.hasEnded || !log.reaches(tree)) {
+        continue;
+      }
+      const isCertain = run.isProven && run.agreed.isExact && this.doubts.length === run.agreed.doubts;
+      if (tree.revision === this.revision) {
+        isAgreed = run.isProven = true;
+        this.startedFrom.add(tree);
+      } else if (tree.revision < this.revision && isCertain) {
+        // A copy of a file that etcd was writing to can lack its newest revisions.
+        this.contradiction ??= tree.revision + 1;
+      } else {
+        run.isOver = true;
+      }
+    }
+    return isAgreed && !run.isOver;
+  }
+
+  /** The numbering is right up to here, so the requests since the last agreement had the outcomes that were replayed. */
+  private agree(run: Run): void {
+    const { table, guarded } = this;
+    for (let row = run.agreed.rows; row < table.rows.count; row++) {
+      const hasKnownNumbers =
+        run.agreed.isExact || table.rows.isDeletion[row] === 1 || (guarded.has(row) && table.rows.isLikely[row] === 0);
+      if (hasKnownNumbers) {
+        table.marks[row] = (table.marks[row] as number) & ~mark.estimated;
+      } else if (table.has(row, mark.estimated)) {
+        table.rows.isLikely[row] = 1;
+      }
+    }
+    guarded.clear();
+    this.doubts.length = run.agreed.doubts;
+    run.agreed = this.state();
+  }
+
+  private takeBack(state: Run['agreed']): void {
+    this.table.takeBack(state.rows);
+    this.table.replay.revision = BigInt(state.revision);
+    this.table.replay.compactRevision = state.compactRevision;
+    this.doubts.length = state.doubts;
+    this.compactions.length = state.compactions;
+    this.guarded.clear();
+    ({
+      isExact: this.isExact,
+      passed: this.passed,
+      indexAtTarget: this.indexAtTarget,
+      lastIndex: this.lastIndex,
+    } = state);
+  }
+}

@@ -1,0 +1,153 @@
+/** The write-ahead logs of all sources as one, with what is needed to begin a replay at any of its entries. */
+import { EtcdscopeError } from '../../base/errors';
+import { scaled } from '../jobs/withProgress';
+import type { JobFile } from '../pages/fileReads';
+import { SmallMessage } from '../smallMessages';
+import { EntryRequests } from '../wal/entryRequests';
+import { type LoggedEntries, readEntries } from '../wal/logEntries';
+import { putsIn } from '../wal/loggedRequest';
+import { hashOfRow, hasSameRequest } from '../wal/replayLog';
+import { SegmentMemory } from '../wal/segmentMemory';
+import { otherHistory } from './storedRevisions';
+import type { StoredTree } from './storedTree';
+import { changesUsersOrRoles } from './usersAndRoles';
+
+export interface LogOfSource {
+  /** The number of the source. */
+  readonly source: number;
+  /** Oldest first, without a missing one in between. */
+  readonly segments: readonly JobFile[];
+}
+
+export interface LeaseEvent {
+  readonly index: number;
+  /** Seconds; undefined if the lease is revoked. */
+  readonly timeToLive: bigint | undefined;
+}
+
+/** A `Map` holds 2^24 entries. The newest writes that fit are not needed to begin a replay: an earlier one will do. */
+const maxWrites = 2 ** 22;
+/** Lease grants, and changes of users and roles. Each takes about 100 bytes of a heap of 512 MB. */
+const maxEvents = 2 ** 21;
+
+export class JoinedLog {
+  readonly requests: EntryRequests;
+  /** The Raft index of the last entry that was certainly committed. */
+  last: number;
+  readonly leaseEvents = new Map<bigint, LeaseEvent[]>();
+  readonly authChanges: { readonly index: number; readonly request: Uint8Array }[] = [];
+  /** For each `hashOfRow`, the entry that writes it; 0 if several do. */
+  private readonly writes = new Map<number, number>();
+
+  constructor(
+    /** The source whose log reaches furthest. */
+    readonly source: number,
+    /** Other sources whose logs end before it begins. */
+    readonly unusedSources: readonly number[],
+    readonly entries: LoggedEntries,
+    readonly segments: readonly JobFile[],
+    memory: SegmentMemory,
+    firstSource: number,
+  ) {
+    this.requests = new EntryRequests(entries, segments, memory, firstSource);
+    this.last = entries.committed;
+  }
+
+  /** Returns the only entry that writes a value to a key; 0 if there is none. */
+  entryOf(hash: number): number {
+    return this.writes.get(hash) ?? 0;
+  }
+
+  /** Returns true if the last entry that was applied to a database is in the log, or directly before it. */
+  reaches({ index, facts }: StoredTree): boolean {
+    const { first, last } = this.entries;
+    const term = Number(facts.term ?? 0n);
+    return (
+      index > 0 && index >= first - 1 && index <= last && (term === 0 || (this.entries.termOf(index) ?? term) === term)
+    );
+  }
+
+  /** Returns the whole `InternalRaftRequest` of an entry in the bytes of its file. */
+  wholeRequest(index: number, bytes: Uint8Array): Uint8Array {
+    const { start, end } = this.entries.requestAt(index);
+    return bytes.subarray(start, end);
+  }
+
+  /** Reads the committed entries. What a database has applied was committed too. */
+  *scan(trees: readonly StoredTree[]): Generator<number, void> {
+    this.last = Math.max(this.last, ...trees.filter(tree => this.reaches(tree)).map(({ index }) => index));
+    let events = 0;
+    yield* this.requests.visit({ first: this.entries.first, last: this.last }, (index, request, source) => {
+      if (!request) {
+        const whole = this.wholeRequest(index, source.bytes);
+        if (changesUsersOrRoles(new SmallMessage(whole))) {
+          events += 1 + Math.floor(whole.length / 100);
+          this.authChanges.push({ index, request: Uint8Array.from(whole) });
+        }
+      } else if (request.kind === 'grant' || request.kind === 'revoke') {
+        const grant =
+          request.kind === 'grant' ? new SmallMessage(this.wholeRequest(index, source.bytes)).bytes(8) : undefined;
+        const known = this.leaseEvents.get(request.lease) ?? [];
+        // A server refuses to grant a lease that exists.
+        if (!grant || known.at(-1)?.timeToLive === undefined) {
+          events++;
+          known.push({ index, timeToLive: grant && new SmallMessage(grant).number(1) });
+          this.leaseEvents.set(request.lease, known);
+        }
+      } else if (this.writes.size < maxWrites) {
+        for (const { key, value } of putsIn(request)) {
+          const hash = hashOfRow({ source, key, value });
+          this.writes.set(hash, (this.writes.get(hash) ?? index) === index ? index : 0);
+        }
+      }
+      if (events > maxEvents) {
+        throw new EtcdscopeError('snapshot.tooLarge', { events, limit: maxEvents });
+      }
+    });
+  }
+}
+
+/**
+ * Joins the logs of members of one cluster. Returns undefined if none has an entry. Yields the progress from 0 to 1.
+ * @param firstSource The number of the first file of a log among the files with values.
+ * @throws EtcdscopeError `snapshot.notRebuilt` with the reason `otherCluster` or `otherHistory`; `snapshot.unreadable`, `snapshot.tooLarge`.
+ */
+export function* joinLogs(logs: readonly LogOfSource[], firstSource: number): Generator<number, JoinedLog | undefined> {
+  const memory = new SegmentMemory();
+  const read: (LogOfSource & { readonly entries: LoggedEntries })[] = [];
+  for (const [at, log] of logs.entries()) {
+    const entries = yield* scaled(readEntries(log.segments, memory), at / logs.length, (at + 1) / logs.length);
+    read.push(...(entries.count > 0 ? [{ ...log, entries }] : []));
+  }
+  // Raft elects the member whose last entry has the highest term, so that log has all that was committed.
+  const termOf = ({ entries }: (typeof read)[number]) => entries.termOf(entries.last) ?? 0;
+  const [own, ...others] = read.sort((a, b) => termOf(b) - termOf(a) || b.entries.last - a.entries.last);
+  if (!own) {
+    return undefined;
+  }
+  const { entries } = own;
+  const segments = [...own.segments];
+  const unused: number[] = [];
+  for (const other of others) {
+    const firstOther = segments.length;
+    segments.push(...other.segments);
+    if (other.entries.clusterId !== entries.clusterId && entries.clusterId * other.entries.clusterId !== 0n) {
+      throw otherCluster(own.source, other.source);
+    }
+    const isSame = hasSameRequest(entries, other.entries, segments, firstOther);
+    if (isSame === false) {
+      throw otherHistory(own.source, other.source);
+    }
+    if (isSame) {
+      entries.confirmBy(other.entries);
+      entries.prepend(other.entries, firstOther);
+    } else {
+      unused.push(other.source);
+    }
+  }
+  return new JoinedLog(own.source, unused, entries, segments, memory, firstSource);
+}
+
+export function otherCluster(source: number, otherSource: number): EtcdscopeError {
+  return new EtcdscopeError('snapshot.notRebuilt', { reason: 'otherCluster', source, otherSource });
+}

@@ -1,0 +1,177 @@
+/** Leases, users and roles at any entry of the log, and the other buckets beside the keys. */
+
+import { bytesFromText, textFromBytes } from '../../base/bytes';
+import { firstNotBefore } from '../../base/collections';
+import type { BucketEntry } from '../pages/buckets';
+import { SmallMessage } from '../smallMessages';
+import { factsFrom, type SnapshotMember } from '../survey/fileFacts';
+import type { JoinedLog } from './joinedLog';
+import type { StoredTree } from './storedTree';
+import { authBuckets, UsersAndRoles } from './usersAndRoles';
+import { type Buckets, bigEndian, leaseEntry } from './writeSnapshot';
+
+/** Seconds for a lease whose TTL is lost: that of the Events of Kubernetes. Without a lease, its keys would never expire. */
+export const assumedTimeToLive = 3600n;
+
+/** What is not as the cluster had it at the revision of the result. */
+export interface SideAccount {
+  /** The number of leases that got {@link assumedTimeToLive}. */
+  readonly assumedLeases: number;
+  /** `lost` if no source has users and roles; a revision if they are those of a different one. */
+  readonly usersFrom: 'lost' | number | undefined;
+  readonly usersWithoutPassword: readonly string[];
+  readonly isAuthEnabled: boolean;
+  readonly members: readonly SnapshotMember[];
+  /** The alarms that the newest database has, and the result does not. */
+  readonly clearedAlarms: readonly string[];
+}
+
+interface AuthBase {
+  readonly index: number;
+  readonly buckets: Buckets;
+}
+
+export class SideState {
+  /** For each lease of any database, its entry there. */
+  private readonly storedLeases = new Map<bigint, Uint8Array>();
+  /** True if a lease that neither a database nor the log knows does not exist. */
+  private readonly knowsLeases: boolean;
+  private readonly authBases: readonly AuthBase[];
+  private auth: { readonly base: AuthBase; readonly state: UsersAndRoles; index: number; next: number } | undefined;
+
+  /** @param trees Those with buckets, oldest first. */
+  constructor(
+    private readonly trees: readonly StoredTree[],
+    private readonly log: JoinedLog | undefined,
+  ) {
+    const reached = trees.filter(tree => log?.reaches(tree));
+    const isFromBeginning = log?.entries.isFromBeginning === true;
+    for (const { key, value } of trees.flatMap(({ buckets }) => buckets.get('lease') ?? [])) {
+      this.storedLeases.set(leaseId(key), value);
+    }
+    this.knowsLeases = isFromBeginning || reached.some(({ buckets }) => buckets.has('lease'));
+    this.authBases = [...(isFromBeginning ? [{ index: 0, buckets: new Map() }] : []), ...reached.filter(hasAuth)];
+  }
+
+  /** Returns true if a lease exists after an entry. */
+  hasLease(lease: bigint, index: number): boolean {
+    const events = this.log?.leaseEvents.get(lease);
+    if (!events) {
+      return !this.knowsLeases || this.storedLeases.has(lease);
+    }
+    const last = events[firstNotBefore(at => (events[at]?.index ?? 0) <= index, events.length) - 1];
+    return last
+      ? last.timeToLive !== undefined
+      : events[0]?.timeToLive === undefined && !this.log?.entries.isFromBeginning;
+  }
+
+  /** Returns users and roles after an entry; those of the oldest database if the entry is before it. Valid until the next call. */
+  authAt(index: number): UsersAndRoles | undefined {
+    const base = this.authBases.findLast(each => each.index <= index) ?? this.authBases[0];
+    const changes = this.log?.authChanges ?? [];
+    if (!base) {
+      return undefined;
+    }
+    if (this.auth?.base !== base || this.auth.index > index) {
+      const next = firstNotBefore(at => (changes[at]?.index ?? 0) <= base.index, changes.length);
+      this.auth = { base, state: new UsersAndRoles(base.buckets), index, next };
+    }
+    const { auth } = this;
+    for (auth.index = index; (changes[auth.next]?.index ?? Number.POSITIVE_INFINITY) <= index; auth.next++) {
+      auth.state.apply(new SmallMessage(changes[auth.next]?.request as Uint8Array));
+    }
+    return auth.state;
+  }
+
+  /**
+   * Returns the buckets of the result.
+   * @param index The last entry of the log that it includes; undefined if the log does not reach its revision.
+   * @param usedLeases Those of its keys.
+   */
+  bucketsAt(
+    revision: number,
+    index: number | undefined,
+    usedLeases: ReadonlySet<bigint>,
+  ): { readonly buckets: Buckets; readonly account: SideAccount } {
+    const { trees, log } = this;
+    // The last of the nearest is the newest.
+    const nearest = trees.toSorted((a, b) => Math.abs(b.revision - revision) - Math.abs(a.revision - revision));
+    const buckets = new Map(nearest.flatMap(tree => [...tree.buckets]));
+    // The members are those that the cluster had last, because a restore plan is for them.
+    const added = Array.from(log?.entries.voters.added ?? [], ([id, value]) => ({
+      key: bytesFromText(id.toString(16)),
+      value,
+    }));
+    buckets.set('members', trees.findLast(tree => tree.buckets.has('members'))?.buckets.get('members') ?? added);
+    buckets.set('alarm', []);
+    const isOfTree = nearest.at(-1)?.revision === revision;
+    buckets.set('meta', withIndex(buckets.get('meta') ?? [], index ?? (isOfTree ? undefined : 0), log));
+
+    const leases = new Set(usedLeases);
+    const own = (buckets.get('lease') ?? []).map(({ key }) => leaseId(key));
+    for (const lease of index === undefined ? own : [...own, ...(log?.leaseEvents.keys() ?? [])]) {
+      if (index === undefined || this.hasLease(lease, index)) {
+        leases.add(lease);
+      }
+    }
+    let assumedLeases = 0;
+    const leaseEntries = Array.from(leases, lease => {
+      const granted = log?.leaseEvents
+        .get(lease)
+        ?.findLast(event => event.timeToLive !== undefined && event.index <= (index ?? event.index))?.timeToLive;
+      const stored = this.storedLeases.get(lease);
+      assumedLeases += stored || granted !== undefined ? 0 : 1;
+      return stored ? { key: bigEndian(lease), value: stored } : leaseEntry(lease, granted ?? assumedTimeToLive);
+    });
+    buckets.set('lease', leaseEntries);
+
+    const [firstBase] = this.authBases;
+    const isReplayed =
+      index !== undefined &&
+      firstBase !== undefined &&
+      !log?.authChanges.some(each => each.index > index && each.index <= firstBase.index);
+    const stored = nearest.findLast(hasAuth);
+    const auth = isReplayed ? this.authAt(index) : stored && new UsersAndRoles(stored.buckets);
+    for (const [name, entries] of (auth ?? new UsersAndRoles(new Map())).buckets()) {
+      buckets.set(name, entries);
+    }
+    const isOfOtherRevision =
+      !isReplayed && stored?.revision !== revision && (auth?.isUsed || (log?.authChanges.length ?? 0) > 0);
+    const account: SideAccount = {
+      assumedLeases,
+      usersFrom: !auth ? 'lost' : isOfOtherRevision ? stored?.revision : undefined,
+      usersWithoutPassword: auth?.withoutPassword.slice(0, 100) ?? [],
+      isAuthEnabled: auth?.isEnabled ?? false,
+      members: factsFrom(new Map([['members', buckets.get('members') ?? []]])).members,
+      clearedAlarms: [...new Set(trees.at(-1)?.facts.alarms.map(({ alarm }) => alarm))],
+    };
+    return { buckets, account };
+  }
+}
+
+function hasAuth({ buckets }: StoredTree): boolean {
+  return authBuckets.every(name => buckets.has(name));
+}
+
+/** The key of a lease is its ID (server/lease/lessor.go, int64ToBytes). */
+function leaseId(key: Uint8Array): bigint {
+  return key.length === 8 ? Buffer.from(key).readBigInt64BE() : 0n;
+}
+
+/** Records the last entry that a database includes, so that it can be combined with the log later. A restore overwrites it. */
+function withIndex(
+  meta: readonly BucketEntry[],
+  index: number | undefined,
+  log: JoinedLog | undefined,
+): readonly BucketEntry[] {
+  if (index === undefined) {
+    return meta;
+  }
+  const term = log?.entries.termOf(index);
+  const hasTerm = meta.some(({ key }) => textFromBytes(key) === 'term');
+  const numbers = new Map([['consistent_index', index], ...(hasTerm && term ? [['term', term] as const] : [])]);
+  return [
+    ...meta.filter(({ key }) => !numbers.has(textFromBytes(key) ?? '')),
+    ...Array.from(numbers, ([name, number]) => ({ key: bytesFromText(name), value: bigEndian(BigInt(number)) })),
+  ];
+}

@@ -1,0 +1,161 @@
+/** Reads the trees of all databases side by side, one revision at a time. */
+import { equalBytes } from '../../base/bytes';
+import { EtcdscopeError } from '../../base/errors';
+import type { Span } from '../wal/loggedRequest';
+import type { ReplayedKeys } from '../wal/replayedKeys';
+import { hashOfRow } from '../wal/replayLog';
+import { rangeWith } from './revisionRanges';
+import type { StoredTree, TreeRow } from './storedTree';
+
+export interface StoredChange {
+  /** Its bytes are no longer valid. */
+  readonly row: TreeRow;
+  /** The number of the key. */
+  readonly key: number;
+  /** The tree that the value is read from. */
+  readonly tree: StoredTree;
+  /** A bit for each tree that has the change, by its number. Those found by a search do not count. */
+  readonly holders: number;
+  /** See `hashOfRow`; 0 for a deletion, and if there is no log. */
+  readonly hash: number;
+  /** `verified` by a digest or by an equal copy in a different file; `suspect` if there is a sign that its bytes have changed. */
+  readonly value: 'verified' | 'unchecked' | 'suspect';
+}
+
+export interface StoredRevision {
+  readonly revision: number;
+  readonly changes: readonly StoredChange[];
+  /** True if a database has all changes of the revision: it is neither compacted nor next to a hole. */
+  readonly isWhole: boolean;
+}
+
+/** More values than this do not differ by accident. */
+export const maxChangedValues = 10;
+
+export class StoredRevisions {
+  /** Undefined at the end. */
+  current: StoredRevision | undefined;
+  /** The number of values of which two files have different bytes. */
+  changedValues = 0;
+
+  constructor(
+    readonly trees: readonly StoredTree[],
+    private readonly keys: ReplayedKeys,
+    private readonly needsHashes: boolean,
+  ) {
+    this.advance();
+  }
+
+  /** @throws EtcdscopeError `snapshot.notRebuilt` with the reason `otherHistory`. */
+  advance(): void {
+    const changes: StoredChange[] = [];
+    let revision = 0;
+    for (
+      let first = this.first();
+      first?.row && (changes.length === 0 || first.row.revision === revision);
+      first = this.first()
+    ) {
+      revision = first.row.revision;
+      const change = this.merge(first.row);
+      if (change) {
+        changes.push(change);
+      }
+    }
+    const isWhole = this.trees.some(
+      ({ kind, compactRevision, holes, revision: last }) =>
+        kind !== 'stray' && revision > compactRevision && revision <= last && !rangeWith(holes, revision),
+    );
+    this.current = changes.length > 0 ? { revision, changes, isWhole } : undefined;
+  }
+
+  private first(): StoredTree | undefined {
+    let first: StoredTree | undefined;
+    for (const tree of this.trees) {
+      first = tree.row && (!first?.row || order(tree.row, first.row) < 0) ? tree : first;
+    }
+    return first;
+  }
+
+  /** Returns a change from all trees that have it, and moves them on. Returns undefined for one that a compaction has removed. */
+  private merge(position: TreeRow): StoredChange | undefined {
+    const having = this.trees.filter(({ row }) => row && order(row, position) === 0);
+    const tree = having.reduce((best, next) => (trustIn(next) > trustIn(best) ? next : best));
+    const row = tree.row as TreeRow;
+    let value: StoredChange['value'] =
+      tree.database.digest === 'right'
+        ? 'verified'
+        : row.hasEmptyPage || tree.database.digest === 'wrong'
+          ? 'suspect'
+          : 'unchecked';
+    let [holders, isRemoved] = [0, false];
+    for (const [number, other] of this.trees.entries()) {
+      if (other.kind === 'stray') {
+        continue;
+      }
+      const isOtherFile = other.database !== tree.database && tree.kind !== 'stray';
+      if (having.includes(other)) {
+        holders |= 1 << number;
+        const isSame = other === tree || this.compare(tree, other);
+        value =
+          !isOtherFile || value === 'verified'
+            ? value
+            : isSame && !row.hasEmptyPage
+              ? 'verified'
+              : other.row?.hasEmptyPage
+                ? value
+                : 'suspect';
+      } else if (other.row ? !rangeWith(other.holes, row.revision) : other.hasEnded && row.revision <= other.revision) {
+        isRemoved = true;
+        // A compaction keeps whatever a later one keeps. Only whether it keeps a deletion depends on the release.
+        const isKept =
+          row.revision > other.compactRevision || (!row.isDeletion && other.compactRevision <= tree.finishedCompaction);
+        if (isOtherFile && isKept) {
+          throw otherHistory(tree.database.source, other.database.source, row.revision);
+        }
+      }
+    }
+    const isKnown = holders !== 0 || !isRemoved;
+    const hash = this.needsHashes && !row.isDeletion ? hashOfRow(row) : 0;
+    const change = isKnown
+      ? { row, key: this.keys.numberOf(row.source, row.key), tree, holders, hash, value }
+      : undefined;
+    for (const each of having) {
+      each.advance();
+    }
+    return change;
+  }
+
+  /** Returns true if two trees have the same value in their current rows. */
+  private compare(tree: StoredTree, otherTree: StoredTree): boolean {
+    const [one, other] = [tree.row as TreeRow, otherTree.row as TreeRow];
+    const bytesOf = ({ source }: TreeRow, { start, end }: Span) => source.bytes.subarray(start, end);
+    const [value, otherValue] = [bytesOf(one, one.value), bytesOf(other, other.value)];
+    const isSameWrite =
+      equalBytes(bytesOf(one, one.key), bytesOf(other, other.key)) &&
+      one.version === other.version &&
+      value.length === otherValue.length;
+    if (isSameWrite && equalBytes(value, otherValue)) {
+      return true;
+    }
+    if (tree.database !== otherTree.database && !other.hasEmptyPage) {
+      if (!isSameWrite || otherTree.database.digest === 'right' || ++this.changedValues > maxChangedValues) {
+        throw otherHistory(tree.database.source, otherTree.database.source, one.revision);
+      }
+    }
+    return false;
+  }
+}
+
+function order(one: TreeRow, other: TreeRow): number {
+  return one.revision - other.revision || one.change - other.change;
+}
+
+function trustIn({ database, kind, row }: StoredTree): number {
+  const ofFile = { right: 2, absent: 1, wrong: 0 }[database.digest];
+  return (row?.hasEmptyPage ? 0 : 8) + (kind === 'stray' ? 0 : 4) + ofFile;
+}
+
+/** Returns the error for two sources, by their numbers, that have different changes at the same revision. */
+export function otherHistory(source: number, otherSource: number, revision?: number): EtcdscopeError {
+  return new EtcdscopeError('snapshot.notRebuilt', { reason: 'otherHistory', source, otherSource, revision });
+}
