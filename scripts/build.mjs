@@ -7,6 +7,7 @@
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { brotliCompressSync, gunzipSync, constants as zlib } from 'node:zlib';
 import { build as buildOnce, context } from 'esbuild';
 import { mergeChunks } from './mergeChunks.mjs';
 import { thirdPartyNotices } from './thirdPartyNotices.mjs';
@@ -57,6 +58,23 @@ const grpcForClients = {
   },
 };
 
+/** SQLite reads its WebAssembly from the file beside its code, which is shipped compressed: see `writeCompressed`. */
+const fsForSqlite = `
+  const fs = require('node:fs');
+  const readFileSync = name => require('node:zlib').brotliDecompressSync(fs.readFileSync(name + '.br'));
+  module.exports = { __proto__: fs, readFileSync };`;
+
+/** @type {import('esbuild').Plugin} */
+const compressedSqlite = {
+  name: 'compressed-sqlite',
+  setup(build) {
+    build.onResolve({ filter: /^(node:)?fs$/ }, ({ path, importer }) =>
+      importer.endsWith('node-sqlite3-wasm.js') ? { path, namespace: 'for-sqlite' } : undefined,
+    );
+    build.onLoad({ filter: /.*/, namespace: 'for-sqlite' }, () => ({ contents: fsForSqlite }));
+  },
+};
+
 /** @type {import('esbuild').BuildOptions} */
 const bundle = {
   ...forNode,
@@ -64,7 +82,7 @@ const bundle = {
   minify: production,
   // etcd3 and gRPC find their own classes by name.
   keepNames: true,
-  plugins: [grpcForClients],
+  plugins: [grpcForClients, compressedSqlite],
   // Its main file is a UMD module, which loads its parts in a way that no bundler can follow.
   alias: { 'jsonc-parser': 'jsonc-parser/lib/esm/main.js' },
 };
@@ -221,6 +239,19 @@ function writeTabIcons() {
   }
 }
 
+/**
+ * Writes a large file for the package with Brotli, which saves a third compared with the package's own compression.
+ * @param {number} quality Higher ones take seconds, so only a production build uses it.
+ */
+function writeCompressed(source, name, quality) {
+  const bytes = readFileSync(join(root, source));
+  const params = { [zlib.BROTLI_PARAM_QUALITY]: production ? quality : 1, [zlib.BROTLI_PARAM_LGWIN]: 24 };
+  writeFileSync(
+    join(root, 'dist', `${name}.br`),
+    brotliCompressSync(source.endsWith('.gz') ? gunzipSync(bytes) : bytes, { params }),
+  );
+}
+
 mkdirSync(join(root, 'dist'), { recursive: true });
 rmSync(join(root, 'dist/media'), { recursive: true, force: true });
 writeTabIcons();
@@ -235,9 +266,11 @@ for (const name of readdirSync(join(root, 'dist'))) {
 mkdirSync(join(root, 'proto'), { recursive: true });
 cpSync(join(root, 'node_modules/etcd3/proto'), join(root, 'proto'), { recursive: true });
 
+writeCompressed('node_modules/node-sqlite3-wasm/dist/node-sqlite3-wasm.wasm', 'node-sqlite3-wasm.wasm', 11);
+
 // What Explore a Sample Cluster opens.
-cpSync(join(root, 'test/fixtures/kubernetes-a/snapshot.db.gz'), join(root, 'dist/sample-cluster.db.gz'));
-cpSync(join(root, 'test/fixtures/incidents/bad-rollout.tar.gz'), join(root, 'dist/sample-incident.tar.gz'));
+writeCompressed('test/fixtures/kubernetes-a/snapshot.db.gz', 'sample-cluster.db', 10);
+writeCompressed('test/fixtures/incidents/bad-rollout.tar.gz', 'sample-incident.tar', 9);
 cpSync(join(root, 'test/fixtures/trouble/sample.tar.gz'), join(root, 'dist/sample-diagnosis.tar.gz'));
 
 if (production) {

@@ -21,6 +21,7 @@ rmSync(target, { recursive: true, force: true });
 for (const name of [
   ...files,
   'dist/snapshot.js',
+  'dist/node-sqlite3-wasm.wasm.br',
   'dist/kubernetesThread.js',
   'dist/ThirdPartyNotices.txt',
   'proto',

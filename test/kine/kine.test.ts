@@ -6,6 +6,7 @@ import { KeyCache } from '../../src/core/keyspace/cache/keyCache';
 import { readCached } from '../../src/core/keyspace/cache/readCached';
 import { liveHistory } from '../../src/core/keyspace/history/liveHistory';
 import { listLevel } from '../../src/core/keyspace/listLevel';
+import { openFileSource } from '../../src/sources/openFileSource';
 import { runCommandLine } from '../support/commandLine';
 import { rejectsWith } from '../support/etcd/rejectsWith';
 import { findKine, k3sKeys, kineBuildMilliseconds, type RunningKine, startKine } from '../support/etcd/startKine';
@@ -59,6 +60,14 @@ for (const series of ['0.17', '0.13'] as const) {
       }
       return events.map(({ type, key, value, previous }) => [type, text(key), text(value), text(previous?.value)]);
     };
+
+    it('has the same keys in its database file while it runs', async () => {
+      const file = await openFileSource(kine.database);
+      const inFile = await file.reader.range(prefixRange(emptyBytes)).finally(file.close);
+      const { keyValues } = await store.range(prefixRange(emptyBytes));
+      const shown = ({ key, value, modRevision }: KeyValue) => [text(key), text(value), modRevision];
+      assert.deepEqual(inFile.keyValues.map(shown), keyValues.map(shown));
+    });
 
     it('has its keys kept for a search', async () => {
       const { keys: kept } = new KeyCache();

@@ -13,6 +13,7 @@ export { type JobOptions, runInThread } from './jobs/runJob';
 export { describeSnapshot, openForReading, openSnapshot, snapshotStatus } from './openSnapshot';
 export type { DamagedPage, DamageReason, DamageReport } from './pages/damage';
 export { metaPagesEnd, readDatabaseLayout } from './pages/databaseLayout';
+export { rebuildSnapshot } from './rebuild/rebuildSnapshot';
 export type { SnapshotBucket, SnapshotDescription, SnapshotStatus } from './snapshotDescription';
 export type { SnapshotStore } from './snapshotStore';
 export type { SnapshotAlarm, SnapshotFacts, SnapshotLease, SnapshotMember } from './survey/fileFacts';

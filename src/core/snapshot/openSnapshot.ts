@@ -17,14 +17,26 @@ import { SnapshotStore } from './snapshotStore';
  * not a bbolt database; `snapshot.noKeyBucket` for a database that does not belong to etcd, or whose list of buckets is
  * corrupted; `snapshot.changed` if the file shrinks while it is read; `snapshot.tooLarge`; `cancelled`.
  */
-export async function openSnapshot(path: string, options: JobOptions = {}): Promise<SnapshotStore> {
+export async function openSnapshot(
+  path: string,
+  { isOfKine = false, ...options }: JobOptions & { readonly isOfKine?: boolean } = {},
+): Promise<SnapshotStore> {
   return await namingPath(path, async () => {
     const file = await openForReading(path);
     try {
       const layout = readDatabaseLayout(file.handle.fd, databaseSize(file.size));
       const { data, recoveredLeaves } = await makeIndex(file, options);
       const release = () => file.handle.close();
-      return new SnapshotStore(path, file.handle, file.size, layout, new KeyIndex(data), release, recoveredLeaves);
+      return new SnapshotStore(
+        path,
+        file.handle,
+        file.size,
+        layout,
+        new KeyIndex(data),
+        release,
+        recoveredLeaves,
+        isOfKine,
+      );
     } catch (error) {
       await file.handle.close();
       throw error;

@@ -38,6 +38,8 @@ export class SnapshotStore extends IndexedStore {
      * references are intact.
      */
     readonly recoveredLeaves = 0,
+    /** True if the file was made from the SQLite database of kine. It has the keys and their history, and nothing else of the original. */
+    readonly isOfKine = false,
   ) {
     super(path, index, release);
     this.records = new RecordReader(file, layout.pageSize, index.rows, index.data.inlinePage);
@@ -203,7 +205,13 @@ export class SnapshotStore extends IndexedStore {
     // Copied, because the memory is transferred to a thread.
     const filter = { prefixes: prefixes.map(prefix => new Uint8Array(prefix)), revision };
     const counts = await namingPath(this.path, () => runJob('pastValues', { ...this.jobFile, filter }, options));
-    return { ...counts, compactRevision: this.compactRevision, isConfirmed: true };
+    // The free pages of the SQLite file were not copied.
+    return {
+      ...counts,
+      compactRevision: this.compactRevision,
+      isConfirmed: true,
+      ...(this.isOfKine && { includesFreePages: false }),
+    };
   }
 }
 

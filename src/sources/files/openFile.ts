@@ -4,6 +4,7 @@ import { removeLeftFolders } from '../../core/base/ownNames';
 import type { SnapshotStore } from '../../core/snapshot';
 import { readFormat } from '../../core/snapshot/archive/unpacking';
 import { openSnapshot } from '../../core/snapshot/openSnapshot';
+import { unpackKine } from './unpackKine';
 import { unpackArchivedSnapshot } from './unpackLog';
 import { type UnpackedSnapshot, type UnpackOptions, unpackSnapshot } from './unpackSnapshot';
 
@@ -29,24 +30,39 @@ const unpackingShare = 0.6;
  * @throws EtcdscopeError the errors of `unpackSnapshot` and `openSnapshot`, with the path that the user knows.
  */
 export async function openSnapshotFile(path: string, opening: FileOpening): Promise<OpenedFile<SnapshotStore>> {
-  const { unpackingDirectory, signal } = opening;
+  const { signal } = opening;
   let unpacked: UnpackedSnapshot | undefined;
   try {
-    const { format, content } = await readFormat(path);
-    const isArchive = content === 'zip' || content === 'tar';
-    if (isArchive || format === 'gzip' || format === 'zlib') {
-      await removeLeftFolders(unpackingDirectory);
-      const options = { signal, onProgress: stepProgress(opening, l10n.t('Unpacking…'), 0, unpackingShare) };
-      unpacked = isArchive
-        ? await unpackArchivedSnapshot(path, unpackingDirectory, options)
-        : await unpackSnapshot(path, unpackingDirectory, { ...opening, ...options });
-    }
+    unpacked = await unpackDatabase(path, opening);
     const onProgress = stepProgress(opening, l10n.t('Reading keys…'), unpacked ? unpackingShare : 0);
-    return { store: await openSnapshot(unpacked?.path ?? path, { signal, onProgress }), unpacked };
+    const isOfKine = (await readFormat(path)).format === 'sqlite';
+    return { store: await openSnapshot(unpacked?.path ?? path, { signal, onProgress, isOfKine }), unpacked };
   } catch (error) {
     await unpacked?.remove();
     throw withPath(error, path);
   }
+}
+
+/**
+ * Returns a copy of the database in a file that is compressed, an archive, or of kine; undefined for any other file.
+ * @throws EtcdscopeError the errors of `unpackSnapshot`, `unpackArchivedSnapshot` and `unpackKine`.
+ */
+export async function unpackDatabase(path: string, opening: FileOpening): Promise<UnpackedSnapshot | undefined> {
+  const { unpackingDirectory, signal } = opening;
+  const { format, content } = await readFormat(path);
+  const isPacked = format === 'gzip' || format === 'zlib';
+  const unpack =
+    content === 'zip' || content === 'tar'
+      ? unpackArchivedSnapshot
+      : format === 'sqlite'
+        ? unpackKine
+        : isPacked && unpackSnapshot;
+  if (!unpack) {
+    return undefined;
+  }
+  await removeLeftFolders(unpackingDirectory);
+  const onProgress = stepProgress(opening, l10n.t('Unpacking…'), 0, unpackingShare);
+  return unpack(path, unpackingDirectory, { ...opening, signal, onProgress });
 }
 
 /** Returns the listener for a step that is the part of the whole between `from` and `to`. */

@@ -72,7 +72,7 @@ async function existing(paths: readonly string[]): Promise<readonly string[]> {
 }
 
 /** Returns the paths of the snapshots in a folder; undefined if the path is not a folder. */
-async function snapshotsIn(folder: string): Promise<readonly string[] | undefined> {
+export async function snapshotsIn(folder: string): Promise<readonly string[] | undefined> {
   const names = await readdir(fullPath(folder)).catch(() => undefined);
   return names
     ?.filter(name => name.endsWith('.db'))

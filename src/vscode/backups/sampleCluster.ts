@@ -1,6 +1,8 @@
 /** Opens the recordings of real clusters that ship with the extension, for users who have no etcd. */
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { brotliDecompress, gzip } from 'node:zlib';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../core/base/bytes';
@@ -30,7 +32,8 @@ export async function openSample(services: SnapshotServices, kind: unknown): Pro
     name: isIncident ? l10n.t('Sample incident') : l10n.t('Sample cluster'),
   };
   const connectionId = entry.id;
-  const bytes = await readRegularFile(join(extensionUri.fsPath, 'dist', name), maxBytes);
+  const shipped = await readRegularFile(join(extensionUri.fsPath, 'dist', name.replace(/gz$/, 'br')), maxBytes);
+  const bytes = await promisify(gzip)(await promisify(brotliDecompress)(shipped), { level: 1 });
   // An existing copy is not rewritten: a different window can have it open, and would report that it has changed.
   if ((await statRegularFile(copy).catch(() => undefined))?.size !== bytes.length) {
     await mkdir(storageUri.fsPath, { recursive: true });

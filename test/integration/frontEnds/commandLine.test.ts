@@ -28,7 +28,7 @@ import { putTogether } from '../../support/putTogether';
 import { repositoryRoot } from '../../support/repositoryRoot';
 
 const incident = (name: string) => join(repositoryRoot, 'test/fixtures/incidents', `${name}.tar.gz`);
-const sample = join(repositoryRoot, 'dist/sample-cluster.db.gz');
+const sample = join(repositoryRoot, 'test/fixtures/kubernetes-a/snapshot.db.gz');
 const web = '/registry/deployments/shop/web';
 
 describe('the command line @anyEtcd', function () {
@@ -75,7 +75,7 @@ describe('the command line @anyEtcd', function () {
       [2, /requires a snapshot or a write-ahead log/, 'wal'],
       [2, /has not reached revision 99,999/, 'changes', '--since', '99999'],
       [2, /ends before it begins/, 'changes', '--since', '20', '--until', '10'],
-      [2, /^Revision 5 of \S+sample-cluster.db.gz was compacted/, 'changes', '--until', '5', '--snapshot', sample],
+      [2, /^Revision 5 of \S+snapshot.db.gz was compacted/, 'changes', '--until', '5', '--snapshot', sample],
       [2, /Unknown command 'helth'\n\(Did you mean health\?\)/, 'helth'],
       [2, /Use: etcdscope members/, 'alarm', 'list'],
       [2, /Use: etcdscope list PREFIX/, 'get', '--prefix', '/a'],

@@ -14,7 +14,7 @@ import { withMcpServer } from '../../support/mcpClient';
 import { putTogether } from '../../support/putTogether';
 import { repositoryRoot } from '../../support/repositoryRoot';
 
-const sample = join(repositoryRoot, 'dist/sample-cluster.db.gz');
+const sample = join(repositoryRoot, 'test/fixtures/kubernetes-a/snapshot.db.gz');
 const recent = '/registry/configmaps/shop/recent';
 const [earlyKeys, lateKeys] = [1500, 100];
 

@@ -93,5 +93,5 @@ export async function startKine(program: string) {
     await stop();
     throw error;
   }
-  return { endpoints, server, write, stop };
+  return { endpoints, database: join(directory, 'state.db'), server, write, stop };
 }

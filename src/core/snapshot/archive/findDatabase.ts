@@ -1,7 +1,8 @@
 import { readdir, stat } from 'node:fs/promises';
-import { join } from 'node:path';
-import { EtcdscopeError } from '../../base/errors';
+import { dirname, join } from 'node:path';
+import { EtcdscopeError, hasCode } from '../../base/errors';
 import { fullPath } from '../../base/regularFile';
+import { findLogFolder } from '../wal/logFiles';
 import { type PackedFormat, readFormat } from './unpacking';
 
 /** Names in a folder that are examined. */
@@ -35,11 +36,7 @@ async function only(
 ): Promise<string | undefined> {
   const found: string[] = [];
   for (const file of files) {
-    const isFile = await stat(fullPath(file)).then(
-      each => each.isFile(),
-      () => false,
-    );
-    if (isFile && isWanted(await readFormat(file))) {
+    if ((await isFile(file)) && isWanted(await readFormat(file))) {
       found.push(file);
     }
   }
@@ -47,4 +44,35 @@ async function only(
     throw new EtcdscopeError('snapshot.notUnpacked', { path, reason: 'severalSnapshots' });
   }
   return found[0];
+}
+
+/**
+ * Returns the log and the database of a member, as far as a folder has them. Unlike {@link findDatabase}, it takes a `db` whatever its
+ * first pages look like.
+ * @throws EtcdscopeError `file.unreadable`, also with the reason `severalLogs`; the errors of {@link findDatabase}.
+ */
+export async function findMemberFiles(
+  folder: string,
+): Promise<{ readonly log: string | undefined; readonly database: string | undefined }> {
+  const log = await findLogFolder(folder).catch((error: unknown) => {
+    if (hasCode(error, 'file.unreadable') && error.facts.reason === 'noLog') {
+      return undefined;
+    }
+    throw error;
+  });
+  for (const database of log === undefined
+    ? usualPlaces.map(place => join(folder, place))
+    : [join(dirname(log), 'snap', 'db')]) {
+    if (await isFile(database)) {
+      return { log, database };
+    }
+  }
+  return { log, database: log === undefined ? await findDatabase(folder) : undefined };
+}
+
+function isFile(path: string): Promise<boolean> {
+  return stat(fullPath(path)).then(
+    each => each.isFile(),
+    () => false,
+  );
 }

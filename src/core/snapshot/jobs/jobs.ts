@@ -2,6 +2,7 @@
  * The long-running operations on a file. Each is a generator that yields its progress, so that it can run in a worker
  * thread or interleaved with other work.
  */
+
 import { type LogArchive, unpackLogFiles } from '../archive/unpackLogFiles';
 import { type IncrementFiles, type ReplayedIncrements, replayIncrements } from '../increments/replayIncrements';
 import { buildIndexPart, buildKeyIndex } from '../keyIndex/buildKeyIndex';
@@ -9,8 +10,10 @@ import { joinParts } from '../keyIndex/joinParts';
 import type { KeyIndexData, ReadPart, SharedPart, SortedShare } from '../keyIndex/keyIndexData';
 import { type RecoveredIndex, recoverKeyIndex } from '../keyIndex/recoverKeyIndex';
 import { type RowShare, sortShare } from '../keyIndex/sortShare';
+import { convertKine, type KineFiles } from '../kine/convertKine';
 import type { BucketShare } from '../pages/buckets';
 import type { JobFile } from '../pages/fileReads';
+import { type RebuildAccount, type RebuildFiles, rebuildFile } from '../rebuild/rebuildFile';
 import { countPastValues, type PastValuesFilter, type StoredValues } from '../survey/countPastValues';
 import { countLiveKeys, type LiveKeys } from '../survey/liveKeys';
 import { findRemnants, type Remnants } from '../survey/remnants';
@@ -34,6 +37,8 @@ export interface JobResults {
   readonly logState: LogState;
   readonly increments: ReplayedIncrements;
   readonly unpackedLog: undefined;
+  readonly rebuild: RebuildAccount;
+  readonly kine: undefined;
 }
 
 export type JobName = keyof JobResults;
@@ -56,6 +61,8 @@ export interface JobInputs {
   readonly logState: { readonly segments: readonly JobFile[] };
   readonly increments: IncrementFiles;
   readonly unpackedLog: LogArchive;
+  readonly rebuild: RebuildFiles;
+  readonly kine: KineFiles;
 }
 
 export type Job<Result> = Generator<number, Result> | AsyncGenerator<number, Result>;
@@ -77,6 +84,8 @@ const jobs: Jobs = {
   logState: ({ segments }) => readLogState(segments),
   increments: replayIncrements,
   unpackedLog: unpackLogFiles,
+  rebuild: rebuildFile,
+  kine: convertKine,
 };
 
 /** Runs a job without intermediate steps. Such jobs run only in worker threads, where they do not need to be interrupted. */

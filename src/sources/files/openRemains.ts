@@ -1,0 +1,78 @@
+/** Finds the databases and logs in what a user names for a rebuild. Unlike a source, they need not be readable. */
+import type { Remains } from '../../capabilities/capability';
+import { EtcdscopeError } from '../../core/base/errors';
+import { findMemberFiles } from '../../core/snapshot/archive/findDatabase';
+import { readFormat } from '../../core/snapshot/archive/unpacking';
+import type { RebuildSource } from '../../core/snapshot/rebuild/rebuildSnapshot';
+import { openFileSource } from '../openFileSource';
+import { type FileOpening, unpackDatabase, withPath } from './openFile';
+import { snapshotsIn } from './openLogFolder';
+import { temporaryParent } from './temporaryFolder';
+import { unpackLog } from './unpackLog';
+import type { UnpackedSnapshot } from './unpackSnapshot';
+
+/**
+ * Runs a function with data directories, their folders, snapshots, or archives of these. What was unpacked for it is deleted afterwards.
+ * @throws EtcdscopeError `file.unreadable`, `snapshot.unreadable`, `snapshot.notDatabase`; the errors of unpacking.
+ */
+export async function withRemains<T>(
+  paths: readonly string[],
+  signal: AbortSignal,
+  use: (remains: Remains) => Promise<T>,
+): Promise<T> {
+  const opening = { signal, unpackingDirectory: await temporaryParent() };
+  const unpacked: UnpackedSnapshot[] = [];
+  try {
+    const sources: RebuildSource[] = [];
+    for (const path of new Set(paths)) {
+      const found = await sourcesIn(path, opening, unpacked).catch((error: unknown) => {
+        throw withPath(error, path);
+      });
+      sources.push(...found.map(source => ({ ...source, name: path })));
+    }
+    const [first = '', ...logs] = sources.flatMap(({ log }) => log ?? []);
+    const databases = sources.flatMap(({ log, database }) => (log === undefined && database) || []);
+    const openHistory = () =>
+      first ? openFileSource(first, { signal, logs, databases }) : openFileSource(databases[0] ?? '', { signal });
+    return await use({ sources, openHistory });
+  } finally {
+    await Promise.all(unpacked.map(each => each.remove()));
+  }
+}
+
+/** Returns several for an archive that has snapshots beside a member. */
+async function sourcesIn(
+  path: string,
+  opening: FileOpening,
+  unpacked: UnpackedSnapshot[],
+): Promise<readonly Omit<RebuildSource, 'name'>[]> {
+  const keep = <Copy extends UnpackedSnapshot | undefined>(copy: Copy) => {
+    unpacked.push(...(copy ? [copy] : []));
+    return copy;
+  };
+  if ((await snapshotsIn(path)) !== undefined) {
+    const { log, database } = await findMemberFiles(path);
+    if (log === undefined && database === undefined) {
+      throw new EtcdscopeError('file.unreadable', { path, reason: 'noLog' });
+    }
+    return [{ log, database: database && (keep(await unpackDatabase(database, opening))?.path ?? database) }];
+  }
+  const { content } = await readFormat(path);
+  if (content === 'tar' || content === 'zip') {
+    const folder = keep(await unpackLog(path, opening.unpackingDirectory, { signal: opening.signal })).path;
+    const snapshots = (await snapshotsIn(folder)) ?? [];
+    const member = await findMemberFiles(folder).catch(() => undefined);
+    const isMember =
+      member && (member.log !== undefined || (member.database !== undefined && !snapshots.includes(member.database)));
+    if (!isMember && snapshots.length === 0) {
+      throw new EtcdscopeError('snapshot.notUnpacked', { path, reason: 'noSnapshot' });
+    }
+    return [...(isMember ? [member] : []), ...snapshots.map(database => ({ database }))];
+  }
+  const copy = keep(await unpackDatabase(path, opening));
+  // A database that has lost its first page looks like nothing, or like zeros.
+  if (!copy && content !== undefined && content !== 'database' && content !== 'zeros') {
+    throw new EtcdscopeError('snapshot.notDatabase', { path, format: content });
+  }
+  return [{ database: copy?.path ?? path }];
+}

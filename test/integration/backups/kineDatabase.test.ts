@@ -1,0 +1,73 @@
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { runCommandLine } from '../../support/commandLine';
+import { repositoryRoot } from '../../support/repositoryRoot';
+
+const fixtures = join(repositoryRoot, 'test/fixtures/programs');
+
+describe('the SQLite database of kine', () => {
+  let folder: string;
+  before(async () => {
+    folder = await mkdtemp(join(tmpdir(), 'etcdscope-kine-file-'));
+  });
+  after(() => rm(folder, { recursive: true, force: true }));
+
+  const unpacked = async (series: string, change = (bytes: Buffer) => bytes) => {
+    const path = join(folder, 'state.db');
+    await writeFile(path, change(gunzipSync(await readFile(join(fixtures, `kine-${series}.sqlite.gz`)))));
+    return path;
+  };
+  const textOf = async (path: string, ...words: readonly string[]) => {
+    const { stdout, stderr } = await runCommandLine([...words, '--snapshot', path]);
+    return stdout + stderr;
+  };
+
+  for (const series of ['0.13', '0.17']) {
+    it(`of ${series} has its keys, their history and the deleted ones`, async () => {
+      const path = await unpacked(series);
+      assert.equal(
+        await textOf(path, 'list', '/registry/configmaps/', '--recursive'),
+        '/registry/configmaps/shop/theme\n',
+      );
+      assert.match(
+        await textOf(path, 'history', '/registry/configmaps/shop/theme'),
+        /5 .* green → blue\n +4 .* red → green/,
+      );
+      assert.match(await textOf(path, 'deleted'), / 6 +\/registry\/configmaps\/shop\/old/);
+    });
+  }
+
+  it('is read with its -wal file, and nothing is written to it or beside it', async () => {
+    const running = join(folder, 'running');
+    await mkdir(running);
+    execFileSync('tar', ['-xzf', join(fixtures, 'kine-0.17-running.tar.gz'), '-C', running]);
+    const contents = async () =>
+      Promise.all((await readdir(running)).map(async name => [name, await readFile(join(running, name))]));
+    const before = await contents();
+    assert.match(await textOf(running, 'get', '/registry/configmaps/shop/theme'), /blue/);
+    assert.deepEqual(await contents(), before);
+  });
+
+  it('is not presented as a snapshot of etcd @slow', async () => {
+    const path = await unpacked('0.17');
+    assert.match(
+      await textOf(path, 'snapshot', 'status'),
+      /a database of k3s, not a snapshot of etcd\s+4 keys at revision 9/,
+    );
+    assert.doesNotMatch(await textOf(path, 'snapshot', 'restore-plan', '--system=k3s'), /cluster-reset/);
+    assert.doesNotMatch(await textOf(path, 'changes'), /rebuild|write-ahead/);
+  });
+
+  it('says what is wrong with a file that is cut off, or of a different program @slow', async () => {
+    assert.match(
+      await textOf(await unpacked('0.17', bytes => bytes.subarray(0, 5000)), 'list'),
+      /corrupted or incomplete/,
+    );
+    const renamed = (bytes: Buffer) => Buffer.from(bytes.toString('latin1').replaceAll('kine', 'mine'), 'latin1');
+    assert.match(await textOf(await unpacked('0.17', renamed), 'list'), /is not one of kine/);
+  });
+});
