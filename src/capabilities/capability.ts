@@ -4,6 +4,7 @@ import { EtcdscopeError } from '../core/base/errors';
 import { count, flag, list, oneOf, optional, record, type Shape, text } from '../core/base/shape';
 import type { MaterialFile } from '../core/diagnosis/readMaterial';
 import type { ReadOptions } from '../core/inspection/inspect';
+import type { RebuildSource } from '../core/snapshot/rebuild/rebuildSnapshot';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import type { ReportView } from '../report/reportView';
 import { Completeness, rangesOfInput } from './completeness';
@@ -21,6 +22,13 @@ export interface SnapshotFile {
   readonly isChanged?: boolean;
 }
 
+/** What is left of a cluster: files that can be too corrupted to open as a source. */
+export interface Remains {
+  readonly sources: readonly RebuildSource[];
+  /** Opens their history, for the times in it. The caller closes it. */
+  openHistory(): Promise<FileSource & { close(): Promise<void> }>;
+}
+
 /** What a capability can need, by its name. */
 export interface Sources {
   readonly keyspace: Source;
@@ -29,6 +37,7 @@ export interface Sources {
   readonly file: FileSource;
   /** Logs, settings and other files of members, which can be read once. */
   readonly material: AsyncIterable<MaterialFile>;
+  readonly remains: Remains;
 }
 
 export interface RunContext extends Pick<ReadOptions, 'signal' | 'decrypt'> {
@@ -107,6 +116,7 @@ export function neededSource(needs: keyof Sources, source: Source): Sources[keyo
   const { configuration } = source;
   const sources: { readonly [Needs in keyof Sources]: Sources[Needs] | false } = {
     material: false,
+    remains: false,
     keyspace: source,
     cluster: source.kind === 'cluster' && source,
     file: source.kind !== 'cluster' && source,

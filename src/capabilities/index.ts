@@ -52,6 +52,7 @@ const list = {
   manifests: entry(exportSubject, 'manifestsCapability'),
   'snapshot save': entry(backups, 'saveSnapshotCapability'),
   'snapshot status': entry(backups, 'snapshotStatusCapability', 'etcd_check'),
+  'snapshot rebuild': entry(backups, 'rebuildCapability'),
   'snapshot restore-plan': entry(backups, 'restoreGuideCapability', 'etcd_check'),
   'snapshot schedule': entry(backups, 'backupScheduleCapability'),
   // Not for agents: the answer "already has this value" would confirm a guessed secret.

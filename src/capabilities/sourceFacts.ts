@@ -11,12 +11,23 @@ export interface SourceFacts {
   readonly revision: bigint;
   /** Why keys can be missing. */
   readonly gap?: 'file' | 'permissions';
+  /** True for kine or its database, which have no write-ahead log and no snapshots. */
+  readonly isKine?: true;
 }
 
 /** Returns the facts of a source for a result. Call it after reading, because only a read reveals missing permissions. */
 export function sourceFacts(source: Source, revision: bigint): SourceFacts {
   const [gap] = sourceGaps(source, revision);
-  return { name: source.configuration.name, revision, ...(gap && { gap: gap === 'permissions' ? gap : 'file' }) };
+  return {
+    name: source.configuration.name,
+    revision,
+    ...(gap && { gap: gap === 'permissions' ? gap : 'file' }),
+    ...(isOfKine(source) && { isKine: true }),
+  };
+}
+
+export function isOfKine(source: Source): boolean {
+  return source.kind === 'snapshot' ? source.file.isOfKine : source.store?.isKine === true;
 }
 
 /** Returns the parts of a report that name its source. */

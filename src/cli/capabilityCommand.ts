@@ -42,6 +42,7 @@ interface Options extends Readonly<Record<string, unknown>> {
   readonly failOn?: 'warning' | 'error';
   readonly yes?: boolean;
   readonly confirm?: string;
+  readonly from?: readonly string[];
 }
 
 /** Returns the values of `--output`. */
@@ -66,6 +67,13 @@ export function defineCommand(name: CapabilityName, command: Command, capability
     command.argument(
       '[paths...]',
       'Files, folders and archives; - for a pipe. Or use --ssh, also several times, --kube-context or --endpoints.',
+    );
+  }
+  if (needs === 'remains') {
+    command.requiredOption(
+      '--from <path>',
+      'A data directory, a snapshot, or an archive of them. Give all that you have.',
+      collect,
     );
   }
   for (const [name, field] of fields.filter(([, { isArgument }]) => !isArgument)) {
@@ -169,6 +177,9 @@ async function run(
   const { command, options, files, session } = invocation;
   const { terminal, sources, signal } = session;
   const input = inputFrom(capability, values);
+  if (capability.needs === 'remains') {
+    return runOnRemains(capability, values, invocation);
+  }
   if (session.options.dryRun && capability.effect === 'writesFile') {
     terminal.warn('Nothing was written, because of --dry-run.');
     return exitCodes.good;
@@ -215,6 +226,26 @@ async function run(
     gaps.forEach(terminal.warn);
   }
   return gaps.length > 0 && code === exitCodes.good ? exitCodes.failed : code;
+}
+
+/** With `--dry-run`, it runs without its file, and says what it would write. */
+async function runOnRemains(
+  capability: Capability,
+  values: Readonly<Record<string, unknown>>,
+  invocation: Invocation,
+): Promise<number> {
+  const { options, session } = invocation;
+  const { signal, terminal } = session;
+  const { from: files = [], out } = options;
+  await checkFiles(invocation);
+  await checkOutputs(capability, { options: session.options, values, files, out });
+  await session.cleanUp();
+  const input = inputFrom(capability, { ...values, ...(session.options.dryRun && { file: undefined }) });
+  const { snapshot = [], wal = [] } = session.options;
+  const context: RunContext = { signal, progress: share => terminal.progress(capability.title, share) };
+  const { withRemains } = await import('../sources/files/openRemains');
+  const paths = [...files, ...wal, ...snapshot].map(path => resolve(path));
+  return withRemains(paths, signal, remains => answer(capability, remains, input, context, invocation));
 }
 
 /** Runs a capability, and prints its answer. Returns the exit code. */

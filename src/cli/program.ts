@@ -14,7 +14,7 @@ import { UsageError } from './terminal';
 
 const groups: Readonly<Record<string, string>> = {
   'upgrade-check': 'Checks what an upgrade of Kubernetes or of etcd would break.',
-  snapshot: 'Saves a snapshot, checks one, plans a restore, or schedules backups.',
+  snapshot: 'Saves a snapshot, checks or rebuilds one, plans a restore, or schedules backups.',
   member: 'Adds, changes or removes a member, or promotes a learner.',
   access: 'Lists and changes users, roles and permissions, or enables authentication.',
 };

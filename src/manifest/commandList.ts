@@ -660,10 +660,8 @@ export const commandList = {
       differences.row('5_copy@6', is('changed', 'deleted', 'directory'), hasKubernetes),
     ],
   },
-  planRestore: {
-    title: 'Restore Plan…',
-    menus: [keyspace.row('4_audit@3', is('connection snapshot'), not(is('log')))],
-  },
+  planRestore: { title: 'Restore Plan…', menus: [keyspace.row('4_audit@3', is('connection snapshot'))] },
+  rebuildSnapshot: { title: 'Rebuild Snapshot…', menus: [keyspace.row('4_audit@5', is('connection snapshot'))] },
   startLocalMember: {
     title: 'Start Local Member…',
     palette: [hasSnapshots],

@@ -1,11 +1,18 @@
 /** The capabilities of this subject, and what `src/vscode/backups` uses of their parts. */
+export { type Rebuilt, rebuildCapability } from './rebuild/rebuildCapability';
+export { rebuildActions } from './rebuild/rebuildView';
 export {
   examineCluster,
   isDataDirectory,
   restoreGuideCapability,
   restoreGuideOf,
 } from './restoreGuide/restoreGuideCapability';
-export { type ClusterRestoreGuide, type DamagedCluster, restoreGuideView } from './restoreGuide/restoreGuideView';
+export {
+  type ClusterRestoreGuide,
+  type DamagedCluster,
+  restoreActions,
+  restoreGuideView,
+} from './restoreGuide/restoreGuideView';
 export { type RestoreSystem, usualDataDirectory } from './restoreGuide/restoreSteps';
 export { ageText, type SavedResult, savedText } from './save/savedSnapshotText';
 export { membersToSaveFrom, saveAndAudit, saveSnapshotCapability } from './save/saveSnapshotCapability';

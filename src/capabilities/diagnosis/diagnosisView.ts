@@ -152,9 +152,12 @@ function reasonText(error: unknown): string {
 function planAction(plan: NonNullable<Remedy['plan']>) {
   return {
     id: plan,
-    label: { members: l10n.t('Show Members'), restore: l10n.t('Plan a Restore…'), freeSpace: l10n.t('Free Space…') }[
-      plan
-    ],
+    label: {
+      members: l10n.t('Show Members'),
+      restore: l10n.t('Plan a Restore…'),
+      rebuild: l10n.t('Rebuild Snapshot…'),
+      freeSpace: l10n.t('Free Space…'),
+    }[plan],
   };
 }
 

@@ -18,7 +18,7 @@ export interface Remedy {
   /** What would lose data here. By default: any repair of the data, because it is intact. */
   readonly danger?: string;
   /** The plan of etcdscope that it leads to. */
-  readonly plan?: 'members' | 'restore' | 'freeSpace';
+  readonly plan?: 'members' | 'restore' | 'rebuild' | 'freeSpace';
 }
 
 export function namesOfMembers(members: readonly Member[]): string {
@@ -158,14 +158,9 @@ export function replace(cluster: Cluster, members: readonly Member[], causes: re
       plan: 'members',
     };
   }
-  const isDatabaseIntact = causes.every(({ id }) => id === 'wal-damaged' || id === 'raft-log-lost');
   const survivors = othersOf(cluster, member).filter(each => !members.includes(each) && each.runs.length > 0);
-  const backup =
-    survivors.length > 0
-      ? l10n.t('The newest data is in member/snap/db of {0}.', namesOfMembers(survivors))
-      : isDatabaseIntact
-        ? l10n.t('Its file member/snap/db can be newer than any backup, and can be restored too.')
-        : '';
+  const newest =
+    survivors.length > 0 ? l10n.t('The newest data is in the data directory of {0}.', namesOfMembers(survivors)) : '';
   const given = member?.files.find(({ directory }) => directory)?.name;
   const directory =
     given !== undefined && !on.flag('data-dir') ? shellWord(given.replace(/^-/, './-')) : on.dataDirectory;
@@ -176,22 +171,22 @@ export function replace(cluster: Cluster, members: readonly Member[], causes: re
             'If the cluster has other members, diagnose their logs first: with a quorum, this one is only replaced.',
           )
         : '',
-      l10n.t('Keep a copy of the data directory, then restore the newest backup.'),
-      backup,
+      l10n.t('Keep a copy of the data directory, rebuild a snapshot from what is left in it, and restore that.'),
+      newest,
     ]
       .join(' ')
       .trim(),
     commands: [
       on.on(),
       `cp -a ${directory} ${directory}.copy.$(date +%s)`,
-      comment(l10n.t('Lists what is newer than the backup, as far as the files can be read:')),
-      `etcdscope diff BACKUP.db --wal ${directory}`,
-      on.restorePlan,
+      comment(l10n.t('Add --from for the newest backup, and for the data directory of each other member:')),
+      `etcdscope snapshot rebuild rebuilt.db --from ${directory}`,
+      on.restorePlan.replace('BACKUP.db', 'rebuilt.db'),
     ],
     danger: l10n.t(
       'Do not move or delete the data directory to make etcd start: it then looks healthy, but has no keys.',
     ),
-    plan: 'restore',
+    plan: 'rebuild',
   };
 }
 

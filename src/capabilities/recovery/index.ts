@@ -29,6 +29,7 @@ export {
   type LogActivityContent,
   logActivityActions,
   logActivityView,
+  revisionBefore,
   selectedSpan,
 } from './logActivity/logActivityView';
 export { checkKept, keptVerdict, type RestoredObjects, restoredObjects, settlingTime } from './restore/checkKept';

@@ -1,6 +1,7 @@
 /** What `register.ts` loads on first use. */
 
 export { startLocalMember } from './localMember';
+export { rebuildPage } from './rebuildPage';
 export { restoreGuidePage } from './restoreGuidePage';
 export { openSample } from './sampleCluster';
 export { save as saveSnapshot } from './saveSnapshotCommand';

@@ -26,6 +26,7 @@ export function register(services: SnapshotServices): Disposable {
     registerReport(services, 'showSnapshotStatus', 'snapshotStatus', async () =>
       (await load()).statusReportKind(services),
     ),
+    registerReport(services, 'rebuildSnapshot', 'snapshot rebuild', async () => (await load()).rebuildPage(services)),
     registerReport(services, 'planRestore', 'restorePlan', async () => (await load()).restoreGuidePage(services)),
   );
 }

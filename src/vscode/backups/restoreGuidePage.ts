@@ -6,6 +6,7 @@ import {
   examineCluster,
   isDataDirectory,
   type RestoreSystem,
+  restoreActions,
   restoreGuideOf,
   restoreGuideView,
   usualDataDirectory,
@@ -19,7 +20,6 @@ import { showInputBox, showQuickPick, withCancellableProgress } from '../shared/
 import type { ReportKind } from '../shared/panels/reportTabs';
 import { chooseSnapshot } from './snapshotCommands';
 import type { SnapshotServices } from './snapshotEntry';
-import { readStatus } from './snapshotStatus';
 
 /** Makes checklists for restoring a cluster from a snapshot, one tab per file. Restores nothing itself. */
 export function restoreGuidePage(services: SnapshotServices): ReportKind<ClusterRestoreGuide> {
@@ -30,7 +30,11 @@ export function restoreGuidePage(services: SnapshotServices): ReportKind<Cluster
     exported: { title: l10n.t('Export the Restore Plan'), suffix: 'restore' },
     view: ({ content, name }) => restoreGuideView(content, name),
     run: target => askAndPlan(services, target),
-    act: (_compare, { connectionId }) => vscode.commands.executeCommand(commands.compareWith, { connectionId }),
+    act: (action, { connectionId }) =>
+      vscode.commands.executeCommand(
+        action === restoreActions.rebuild ? commands.rebuildSnapshot : commands.compareWith,
+        { connectionId },
+      ),
   };
 }
 
@@ -47,15 +51,18 @@ async function askAndPlan(services: SnapshotServices, target: unknown) {
     return undefined;
   }
   const { connections } = services;
-  const { configuration, reader, file } = await connectedSource(connections, snapshot.configuration.id);
+  const source = await connectedSource(connections, snapshot.configuration.id);
+  const { configuration } = source;
   const cluster = chosen.connection && (await examine(services, chosen.connection, configuration.id));
-  const { description } = await readStatus(services, snapshot);
-  const plan = await restoreGuideOf({ configuration, databasePath: file?.path ?? '' }, reader, {
-    system,
-    dataDirectory,
-    description,
-    cluster,
-  });
+  if (source.kind === 'cluster') {
+    return undefined;
+  }
+  const plan = await withCancellableProgress(
+    l10n.t("Reading all of '{0}'", shortened(configuration.name)),
+    undefined,
+    (report, signal) =>
+      restoreGuideOf(source, { system, dataDirectory, cluster }, { signal, onProgress: share => report({ share }) }),
+  );
   return { configuration, content: plan };
 }
 

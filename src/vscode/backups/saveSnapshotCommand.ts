@@ -104,14 +104,15 @@ async function chooseMember(facts: ClusterFacts, isQuorumLost: boolean, title: s
   return (await showQuickPick(items, { title, placeHolder }))?.source;
 }
 
-async function choosePath(title: string, name: string): Promise<string | undefined> {
+/** Asks where to write a snapshot. Returns undefined if the user cancels, or chooses a different machine. */
+export async function choosePath(title: string, name: string, canCompress = true): Promise<string | undefined> {
   const uri = await askForFile({
     title,
     // Local time, without characters that a file name cannot contain.
     name: `${name}-${new Date().toLocaleString('sv').replace(' ', '-').replaceAll(':', '')}`,
     ending: 'db',
     format: l10n.t('Snapshots of etcd'),
-    otherFormats: { [l10n.t('Compressed Snapshots of etcd')]: ['gz'] },
+    otherFormats: canCompress ? { [l10n.t('Compressed Snapshots of etcd')]: ['gz'] } : {},
     saveLabel: l10n.t('Save Snapshot'),
     // Not the workspace: a snapshot contains every Secret, and must not end up in a repository.
     folder: vscode.Uri.file(homedir()),

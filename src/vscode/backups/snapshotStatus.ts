@@ -27,7 +27,8 @@ export async function statusReportKind(services: SnapshotServices): Promise<Repo
     view: ({ connectionId, content }) => {
       const configuration = services.connections.find(connectionId)?.configuration;
       const kept = configuration ? results.kept(configuration) : {};
-      return fileOverview(snapshotStatusCapability.report(content), { ...content, kept, now: Date.now() });
+      const status = snapshotStatusCapability.report(content);
+      return content.subject.isOfKine ? status : fileOverview(status, { ...content, kept, now: Date.now() });
     },
     run: async target => {
       const snapshot = await chosen(services, target);
@@ -52,7 +53,7 @@ async function chosen(services: SnapshotServices, target: unknown): Promise<Conn
 }
 
 /** Reads a complete snapshot file, with progress. */
-export async function readStatus(services: SnapshotServices, snapshot: Connection): Promise<Status> {
+async function readStatus(services: SnapshotServices, snapshot: Connection): Promise<Status> {
   const { configuration } = snapshot;
   const isChanged = snapshot.source?.kind === 'snapshot' && snapshot.source.integrity.change !== undefined;
   const source = { configuration, databasePath: await databaseOf(services, snapshot), isChanged };

@@ -7,6 +7,7 @@ import { commands } from '../../manifest/commands';
 import { shortened } from '../../report/messageText';
 import { type TemporaryFolder, temporaryFolder } from '../../sources/files/temporaryFolder';
 import { gatherMaterial, sourcesOfConnection } from '../../sources/material/gatherMaterial';
+import { isDataDirectory } from '../../sources/material/localMaterial';
 import { programTools } from '../shared/connections/remotePrompts';
 import { withCancellableProgress } from '../shared/dialogs/dialogs';
 import type { ReportKind } from '../shared/panels/reportTabs';
@@ -86,6 +87,12 @@ export function diagnosisPage(services: Services): ReportKind<Diagnosed> {
       } else if (action === addAction) {
         const more = await askMaterial(services);
         await (more && diagnose(joined(content.material, more)).then(result => change(result.content)));
+      } else if (action === 'rebuild') {
+        const paths = content.material.paths ?? [];
+        const areDirectories = await Promise.all(paths.map(isDataDirectory));
+        await vscode.commands.executeCommand(commands.rebuildSnapshot, {
+          paths: paths.filter((_, at) => areDirectories[at]),
+        });
       } else {
         const isAboutConnection = action !== 'restore' && connectionId !== looseId;
         await vscode.commands.executeCommand(

@@ -56,6 +56,7 @@ const groups = (): readonly (readonly [label: string, words: Words])[] => [
       saveSnapshot: l10n.t('backup, back up the cluster'),
       scheduleBackups: l10n.t('CronJob, timer'),
       planRestore: l10n.t('restore the cluster from a backup, disaster recovery'),
+      rebuildSnapshot: l10n.t('corrupted member, no backup, point in time'),
       openSnapshot: l10n.t('browse a backup'),
       showSnapshotStatus: l10n.t('verify a backup'),
       startLocalMember: l10n.t('run etcd from a backup'),

@@ -1,17 +1,21 @@
 import { randomUUID } from 'node:crypto';
+import { stat } from 'node:fs/promises';
 import { basename, dirname, resolve } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../../../core/base/errors';
 import { fullPath } from '../../../core/base/regularFile';
 import type { Shape, ShapeType } from '../../../core/base/shape';
 import { collectMembers } from '../../../core/health/members/collectMembers';
-import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
+import { findMemberFiles } from '../../../core/snapshot/archive/findDatabase';
 import { readFormat } from '../../../core/snapshot/archive/unpacking';
-import { describeSnapshot, openSnapshot } from '../../../core/snapshot/openSnapshot';
-import { type Capability, field, inputOf, required, type SnapshotFile } from '../../capability';
+import type { JobOptions } from '../../../core/snapshot/jobs/runJob';
+import { describeSnapshot } from '../../../core/snapshot/openSnapshot';
+import { isCertain } from '../../../core/snapshot/rebuild/rebuildFile';
+import { rebuildSnapshot } from '../../../core/snapshot/rebuild/rebuildSnapshot';
+import { type Capability, field, inputOf, required } from '../../capability';
 import { storesKubernetes } from '../../knownRegistries';
 import { areDifferentClusters } from '../../sameCluster';
-import { type ClusterSource, type Source, snapshotSource } from '../../source';
+import type { ClusterSource, FileSource, Source } from '../../source';
 import { type ClusterRestoreGuide, type DamagedCluster, restoreGuideView } from './restoreGuideView';
 import { restoreSystems, usualDataDirectory } from './restoreSteps';
 
@@ -33,15 +37,15 @@ const input = inputOf({
 });
 
 export const restoreGuideCapability: Capability<
-  'snapshot',
+  'file',
   ShapeType<typeof input>,
   { readonly plan: ClusterRestoreGuide; readonly name: string }
 > = {
   title: l10n.t('Restore Plan'),
   description: l10n.t(
-    'Lists the commands that restore a cluster from a snapshot, and what would be lost. Restores nothing.',
+    'Lists the commands that restore a cluster from a snapshot or a data directory, and what would be lost. Restores nothing.',
   ),
-  needs: 'snapshot',
+  needs: 'file',
   effect: 'reads',
   input,
   run: async (source, given, { signal, progress, openSource }) => {
@@ -51,38 +55,69 @@ export const restoreGuideCapability: Capability<
     if (given.cluster !== undefined && !live?.store) {
       throw new EtcdscopeError('operation.badInput', { reason: 'notCluster' });
     }
-    const description = await describeSnapshot(source.databasePath, { signal, onProgress: progress });
-    const reader = await openSnapshot(source.databasePath, { signal });
-    try {
-      const cluster =
-        live?.kind === 'cluster'
-          ? await examineCluster(live, snapshotSource(source.configuration, reader, {}), signal)
-          : undefined;
-      const plan = await restoreGuideOf(source, reader, { system, dataDirectory, description, cluster });
-      return { plan, name: source.configuration.name };
-    } finally {
-      await reader.close();
-    }
+    const cluster = live?.kind === 'cluster' ? await examineCluster(live, source, signal) : undefined;
+    const plan = await restoreGuideOf(source, { system, dataDirectory, cluster }, { signal, onProgress: progress });
+    return { plan, name: source.configuration.name };
   },
   report: ({ plan, name }) => restoreGuideView(plan, name),
 };
 
-/** Returns the plan for restoring a cluster, completed with the name, the format and the content of the snapshot file. */
+/**
+ * Returns the plan for restoring a cluster, completed with the name, the format and the content of a snapshot or a data directory.
+ * @throws EtcdscopeError `input.wrongSource` for incremental backups; the errors of `describeSnapshot` and `rebuildSnapshot`.
+ */
 export async function restoreGuideOf(
-  { configuration, databasePath }: SnapshotFile,
-  reader: KeyspaceReader,
-  known: Pick<ClusterRestoreGuide, 'system' | 'dataDirectory' | 'description' | 'cluster'>,
+  source: FileSource,
+  known: Pick<ClusterRestoreGuide, 'system' | 'dataDirectory' | 'cluster'>,
+  options: JobOptions,
 ): Promise<ClusterRestoreGuide> {
-  const path = resolve(fullPath(configuration.file?.path ?? databasePath));
+  const { configuration, file, reader } = source;
+  const path = resolve(fullPath(configuration.file?.path ?? file.path));
+  const common = {
+    ...known,
+    hasKubernetes: (await storesKubernetes(reader)) === true,
+    token: `restore-${randomUUID().slice(0, 8)}`,
+  };
+  // The database of a member is older than its log, and the plan moves it aside.
+  if (source.kind === 'wal' || memberPart.test(path)) {
+    return { ...common, ...(await planForMember(source, path, common.token, options)) };
+  }
   const { format, content } = await readFormat(path);
   const compression = content === 'tar' ? content : format === 'gzip' || format === 'zip' ? format : undefined;
   return {
-    ...known,
+    ...common,
+    description: await describeSnapshot(file.path, options),
     folder: dirname(path),
     fileName: basename(path),
-    ...(compression && { compression, isOfMember: /snap[\\/]db$/.test(databasePath) }),
-    hasKubernetes: (await storesKubernetes(reader)) === true,
-    token: `restore-${randomUUID().slice(0, 8)}`,
+    ...(compression && { compression, isOfMember: /snap[\\/]db$/.test(file.path) }),
+    ...(source.file.isOfKine && { isOfKine: true }),
+  };
+}
+
+/** The end of the path of a file or a folder in a data directory. */
+const memberPart = /[\\/]member(?:[\\/](?:wal|snap|snap[\\/]db))?$/;
+
+async function planForMember(
+  source: FileSource,
+  path: string,
+  token: string,
+  options: JobOptions,
+): Promise<Pick<ClusterRestoreGuide, 'description' | 'folder' | 'fileName' | 'rebuild'>> {
+  const files = await findMemberFiles(source.file.path.replace(memberPart, ''));
+  if (source.kind === 'wal' && source.file.report.isFromBackups) {
+    throw new EtcdscopeError('input.wrongSource', { needs: 'snapshot', name: source.configuration.name });
+  }
+  const account = await rebuildSnapshot([{ name: path, ...files }], options);
+  const { revision, members, isAuthEnabled } = account;
+  // The log alone would lose the database beside it.
+  const from =
+    files.database === undefined ? path.replace(memberPart, '') : path.replace(memberPart, '').replace(/[\\/]wal$/, '');
+  const copy = (await stat(from)).isDirectory() ? `${from}.${token}` : undefined;
+  return {
+    description: { status: { revision: BigInt(revision) }, members, isAuthEnabled, digest: 'right' },
+    folder: dirname(from),
+    fileName: `${token}.db`,
+    rebuild: { from, copy, isCertain: isCertain(account) },
   };
 }
 

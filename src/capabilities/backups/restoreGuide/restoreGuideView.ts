@@ -1,7 +1,15 @@
 import * as l10n from '@vscode/l10n';
 import type { SnapshotDescription } from '../../../core/snapshot';
+import { shellWord } from '../../../report/etcdctlCommand';
 import { nameText, numberText } from '../../../report/messageText';
-import { againAction, paragraph, type ReportSection, type ReportView } from '../../../report/reportView';
+import {
+  againAction,
+  paragraph,
+  prose,
+  type ReportFinding,
+  type ReportSection,
+  type ReportView,
+} from '../../../report/reportView';
 import { isCutOff } from '../status/statusReport';
 import type { RestoredMember } from './restoreCommands';
 import { type Compression, type RestoreFacts, type RestoreSystem, restoreSteps } from './restoreSteps';
@@ -24,14 +32,21 @@ export interface ClusterRestoreGuide {
   readonly fileName: string;
   readonly compression?: Compression;
   readonly isOfMember?: boolean;
-  readonly description: SnapshotDescription;
+  /** Of a data directory, only what the snapshot will have that is rebuilt from it. */
+  readonly description: SnapshotDescription | RebuiltDescription;
+  readonly rebuild?: RestoreFacts['rebuild'] & { readonly isCertain: boolean };
+  readonly isOfKine?: boolean;
   readonly hasKubernetes: boolean;
   /** Absent if no member answers any more. */
   readonly cluster?: DamagedCluster;
   readonly token: string;
 }
 
-const restoreActions = { compare: 'compare', export: 'export' } as const;
+type RebuiltDescription = Pick<SnapshotDescription, 'members' | 'isAuthEnabled' | 'digest'> & {
+  readonly status: { readonly revision: bigint };
+};
+
+export const restoreActions = { compare: 'compare', export: 'export', rebuild: 'rebuild' } as const;
 
 /**
  * Added to the highest known revision, for writes that nobody has seen: a week at 1,500 writes per second (etcd.io, "Disaster
@@ -54,7 +69,12 @@ export function restoreGuideView(plan: ClusterRestoreGuide, name: string): Repor
     bump: revisionBump(plan),
     minRevision: description.status.revision + revisionBump(plan),
     hasNoDigest: description.digest === 'absent',
+    isAuthEnabled: description.isAuthEnabled,
   };
+  const refused = refusal(plan);
+  if (refused) {
+    return { title: l10n.t('Restore Plan'), facts: [name], ...refused, actions: [] };
+  }
   return {
     title: l10n.t('Restore Plan'),
     facts: [
@@ -65,6 +85,7 @@ export function restoreGuideView(plan: ClusterRestoreGuide, name: string): Repor
     verdict: verdict(plan),
     sections: [
       lossSection(plan),
+      ...(description.isAuthEnabled ? [authSection()] : []),
       ...restoreSteps(facts).map(
         ({ title: step, text, commands }, index): ReportSection => ({
           title: `${index + 1}. ${step}`,
@@ -97,26 +118,72 @@ function membersOf({ cluster, description }: ClusterRestoreGuide): readonly Rest
   return known.length > 0 ? known : [{ name: l10n.t('NAME'), peerUrls: ['https://ADDRESS:2380'] }];
 }
 
-function verdict({ description, cluster }: ClusterRestoreGuide): ReportView['verdict'] {
-  if (isCutOff(description)) {
+/** Returns what to say instead of steps, which would stop the cluster for a restore that then fails. */
+function refusal({
+  description,
+  folder,
+  fileName,
+  isOfKine,
+}: ClusterRestoreGuide): Pick<ReportView, 'verdict' | 'sections'> | undefined {
+  if (isOfKine) {
+    const detail = l10n.t('To restore it, stop k3s, and copy the folder server/db and the file server/token back.');
     return {
-      level: 'bad',
-      sentence: l10n.t('The snapshot is incomplete'),
-      detail: l10n.t('The file ends before its database does, as after an interrupted backup. Use a different one.'),
+      verdict: { level: 'information', sentence: l10n.t('This is a database of k3s, not a snapshot of etcd'), detail },
+      sections: [],
     };
   }
-  if (description.damage.unreadablePages > 0 || description.digest === 'wrong') {
-    return {
-      level: 'bad',
-      sentence: l10n.t('The snapshot is corrupted'),
-      detail: l10n.t('Use a different one. etcdutl refuses to restore this file.'),
-    };
+  const fault =
+    'damage' in description &&
+    (isCutOff(description)
+      ? 'cutOff'
+      : description.damage.unreadablePages > 0 || description.digest === 'wrong' || description.extraBytes > 0);
+  if (!fault) {
+    return undefined;
   }
+  const finding: ReportFinding = {
+    level: 'information',
+    title: l10n.t('Use a different snapshot, or rebuild one from what is readable in this one'),
+    items: [],
+    paragraphs: [],
+    commands: [`etcdscope snapshot rebuild rebuilt.db --from ${shellWord(`${folder}/${fileName}`)}`],
+    action: { id: restoreActions.rebuild, label: l10n.t('Rebuild Snapshot…') },
+  };
+  const verdict =
+    fault === 'cutOff'
+      ? {
+          sentence: l10n.t('The snapshot is incomplete'),
+          detail: l10n.t('The file ends before its database does, as after an interrupted backup.'),
+        }
+      : { sentence: l10n.t('The snapshot is corrupted'), detail: l10n.t('etcdutl refuses to restore this file.') };
+  return { verdict: { level: 'bad', ...verdict }, sections: [{ title: l10n.t('Next'), findings: [finding] }] };
+}
+
+function authSection(): ReportSection {
+  return {
+    title: l10n.t('Authentication Is On'),
+    text: prose(
+      l10n.t(
+        'Users, passwords and roles return as they are in the snapshot, so a restore does not reset a lost password. If that of root is lost, copy the keys into a new cluster with `etcdscope export` and `etcdscope import`, which need only the file.',
+      ),
+    ),
+  };
+}
+
+function verdict({ cluster, rebuild }: ClusterRestoreGuide): ReportView['verdict'] {
   if (cluster?.isOther) {
     return {
       level: 'bad',
       sentence: l10n.t("The snapshot is of a different Kubernetes cluster than '{name}'", { name: cluster.name }),
       detail: l10n.t('Their namespaces kube-system have different uids. Choose another snapshot, or another cluster.'),
+    };
+  }
+  if (rebuild && !rebuild.isCertain && !cluster?.hasQuorum) {
+    return {
+      level: 'warning',
+      sentence: l10n.t('Not everything in this data directory is certain'),
+      detail: l10n.t(
+        'The step that rebuilds the snapshot lists what is not. Restore only if a majority of the members is lost for good.',
+      ),
     };
   }
   if (cluster?.hasQuorum) {

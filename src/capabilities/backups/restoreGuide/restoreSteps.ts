@@ -36,6 +36,9 @@ export interface RestoreFacts {
   readonly hasKubernetes: boolean;
   /** True for a copy of a database file, which has no digest. */
   readonly hasNoDigest: boolean;
+  readonly isAuthEnabled?: boolean;
+  /** Present if the snapshot must first be rebuilt from a data directory, or from an archive, which needs no copy. */
+  readonly rebuild?: { readonly from: string; readonly copy: string | undefined } | undefined;
 }
 
 export interface RestoreStep {
@@ -49,13 +52,49 @@ export const usualDataDirectory = '/var/lib/etcd';
 
 /** Returns the steps in their order. Every command is to be run as root. */
 export function restoreSteps(facts: RestoreFacts): readonly RestoreStep[] {
-  const { compression, isOfMember, system } = facts;
+  const { compression, isOfMember, system, rebuild, folder, hasNoDigest } = facts;
+  if (rebuild) {
+    return [...rebuildSteps(facts, rebuild), ...systemSteps(facts)];
+  }
+  // Only etcdutl can be told to skip the digest. k3s refuses such a file after it has moved its own database aside (k3s-io/k3s#8824).
+  if (hasNoDigest && system !== 'kubeadm' && system !== 'systemd') {
+    const fileName = `${facts.token}.db`;
+    const step = {
+      title: l10n.t('Give the snapshot a digest'),
+      text: l10n.t('On this machine. The file has none, like any copy of a database, and the restore would refuse it.'),
+      commands: [rebuildCommand(`${folder}/${fileName}`, `${folder}/${facts.fileName}`)],
+    };
+    return [step, ...systemSteps({ ...facts, fileName })];
+  }
   const isRestoredPacked = compression === 'zip' && !isOfMember && (system === 'k3s' || system === 'rke2');
   if (compression === undefined || isRestoredPacked) {
     return systemSteps(facts);
   }
   const fileName = unpackedName(facts.fileName);
   return [unpackStep(facts, fileName), ...systemSteps({ ...facts, fileName })];
+}
+
+function rebuildSteps(
+  { folder, fileName }: RestoreFacts,
+  { from, copy }: NonNullable<RestoreFacts['rebuild']>,
+): readonly RestoreStep[] {
+  const rebuilding = {
+    title: l10n.t('Rebuild a snapshot from the database and the log'),
+    text: l10n.t(
+      'On this machine. Add --from for each backup, and for the data directory of each other member. Read what it says is not certain before you continue.',
+    ),
+    commands: [rebuildCommand(`${folder}/${fileName}`, copy ?? from)],
+  };
+  const copying = {
+    title: l10n.t('Copy the data directory'),
+    text: l10n.t('On this machine, while no etcd uses it. Keep the copy until everything works again.'),
+    commands: [`cp -aT ${shellWord(from)} ${shellWord(copy ?? '')}`],
+  };
+  return copy === undefined ? [rebuilding] : [copying, rebuilding];
+}
+
+function rebuildCommand(file: string, from: string): string {
+  return `etcdscope snapshot rebuild ${shellWord(file)} --from ${shellWord(from)}`;
 }
 
 /** Always ends with `.db`, so that it is never the name of a folder that was unpacked before. */
@@ -150,7 +189,8 @@ function startServices(facts: RestoreFacts): readonly RestoreStep[] {
 }
 
 /** A member that finds no data starts an empty cluster, which is healthy. Only its revision shows that. */
-function healthStep({ minRevision }: RestoreFacts): RestoreStep {
+function healthStep({ minRevision, isAuthEnabled }: RestoreFacts): RestoreStep {
+  const etcdctl = isAuthEnabled ? 'etcdctl --user root' : 'etcdctl';
   return {
     title: l10n.t('Check that they have the restored data'),
     text: l10n.t(
@@ -158,8 +198,8 @@ function healthStep({ minRevision }: RestoreFacts): RestoreStep {
       { revision: String(minRevision) },
     ),
     commands: [
-      'etcdctl endpoint health --cluster',
-      'etcdctl endpoint status --cluster -w fields | grep \'"Revision"\'',
+      `${etcdctl} endpoint health --cluster`,
+      `${etcdctl} endpoint status --cluster -w fields | grep '"Revision"'`,
     ],
   };
 }
@@ -219,10 +259,13 @@ function restoreMembers(facts: RestoreFacts): readonly RestoreStep[] {
     },
     ...members.map(member => ({
       title: l10n.t('Restore the member {name}', { name: nameText(member.name) }),
-      text: l10n.t(
-        'Only on the machine {host}, in the home folder of root. This needs etcdutl 3.5.10 or newer, also for an older etcd.',
-        { host: nameText(hostOf(member.peerUrls)) },
-      ),
+      text: [
+        l10n.t(
+          'Only on the machine {host}, in the home folder of root. This needs etcdutl 3.5.10 or newer, also for an older etcd.',
+          { host: nameText(hostOf(member.peerUrls)) },
+        ),
+        ...(facts.hasNoDigest ? [l10n.t('The file has no digest, so a changed byte in it would not be noticed.')] : []),
+      ].join(' '),
       commands: restoreMemberCommands(member, { ...facts, isService: system === 'systemd' }),
     })),
   ];

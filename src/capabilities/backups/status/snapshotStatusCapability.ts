@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { SnapshotDescription } from '../../../core/snapshot';
+import { readFormat } from '../../../core/snapshot/archive/unpacking';
 import { describeSnapshot } from '../../../core/snapshot/openSnapshot';
 import { type Capability, inputOf } from '../../capability';
 import { type StatusSubject, statusReport } from './statusReport';
@@ -17,7 +18,9 @@ export const snapshotStatusCapability: Capability<'snapshot', object, Status> = 
   input: inputOf({}),
   run: async ({ configuration: { name, file }, databasePath, isChanged = false }, _input, { signal, progress }) => {
     const description = await describeSnapshot(databasePath, { signal, onProgress: progress });
-    return { subject: { name, path: file?.path ?? databasePath, isChanged }, description };
+    const path = file?.path ?? databasePath;
+    const isOfKine = path !== databasePath && (await readFormat(path).catch(() => undefined))?.format === 'sqlite';
+    return { subject: { name, path, isChanged, ...(isOfKine && { isOfKine }) }, description };
   },
   report: ({ subject, description }) => statusReport(subject, description),
 };

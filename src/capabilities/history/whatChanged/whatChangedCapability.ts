@@ -9,11 +9,12 @@ import { hasWriteHistory } from '../../../core/keyspace/history/writeHistory';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { prefixFromInput } from '../../../report/keyInput';
 import { jsonText } from '../../../report/writers/dataFormats';
+import { filesOf } from '../../backups/rebuild/earlierMoment';
 import { argument, type Capability, field, inputOf } from '../../capability';
 import { knownRegistries } from '../../knownRegistries';
 import { sourceFacts } from '../../sourceFacts';
 import { resolveRevision } from '../resolveRevision';
-import { gapTexts, type Story, whatChangedView } from './whatChangedView';
+import { gapTexts, type Story, wholeStory } from './whatChangedView';
 
 const input = inputOf({
   from: argument(
@@ -70,16 +71,18 @@ export const whatChangedCapability: Capability<'keyspace', StoryInput, Story> = 
       await Promise.all([story.since, story.until].map(revision => countKeys(source.reader, emptyBytes, { revision })));
       throw new EtcdscopeError('input.badTime', { reason: 'reversed' });
     }
-    context.completeness?.omit(...gapTexts({ ...story, isSinceUnknown }));
+    const facts = sourceFacts(source, story.until);
+    context.completeness?.omit(...gapTexts({ ...story, isSinceUnknown, source: facts }));
     const { namespace, resource, writer } = asked;
     return {
       ...story,
-      source: sourceFacts(source, story.until),
+      source: facts,
+      files: filesOf(source.configuration),
       earlier: earlier && sourceFacts(earlier, story.since),
       filters: [prefix, namespace, resource, writer].flatMap(text => text || []),
       isSinceUnknown,
     };
   },
-  report: story => whatChangedView(story),
+  report: wholeStory,
   formats: [{ ending: 'json', description: l10n.t('the lines, with their first writes'), write: jsonText }],
 };

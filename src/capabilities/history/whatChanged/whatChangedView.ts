@@ -4,6 +4,7 @@ import { atRevision, nameText, numberText } from '../../../report/messageText';
 import type { ReportAction, ReportFinding, ReportView } from '../../../report/reportView';
 import type { Level } from '../../../report/verdict';
 import { causeText, effectTexts, isHarm, routineTexts } from '../../../report/whatChangedTexts';
+import { beforeThisSections } from '../../backups/rebuild/earlierMoment';
 import { type SourceFacts, sourceHeader } from '../../sourceFacts';
 import { utcSpanText } from '../timeSpanTexts';
 
@@ -14,6 +15,8 @@ export interface Story extends ChangeStory {
   readonly filters: readonly string[];
   /** True if no revision is known for the requested time, so that all history was read. */
   readonly isSinceUnknown: boolean;
+  /** See `filesOf`. */
+  readonly files: readonly string[];
 }
 
 interface StoryViewOptions {
@@ -51,6 +54,20 @@ export function whatChangedView(story: Story, look: StoryViewOptions = {}): Repo
             { title: l10n.t('How to Read This'), isFolded: true, items: readingTexts(story).map(text => [text]) },
           ],
     actions: [],
+  };
+}
+
+/** The maximum number of lines before which a report offers to rebuild the cluster. */
+const maxMoments = 3;
+
+/** Returns the report for a terminal or an agent. A tab has a button in each line instead of the commands. */
+export function wholeStory(story: Story): ReportView {
+  const view = whatChangedView(story);
+  const harmful = story.isDifference ? [] : story.lines.filter(line => levelOf(line) === 'warning');
+  const moments = harmful.slice(0, maxMoments).map(line => ({ name: causeText(line), revision: line.revision - 1n }));
+  return {
+    ...view,
+    sections: view.sections.toSpliced(1, 0, ...beforeThisSections(story.source, story.files, moments)),
   };
 }
 
@@ -101,8 +118,12 @@ export function gapTexts({
   gap,
   since,
   isSinceUnknown,
-}: Pick<Story, 'gap' | 'since' | 'isSinceUnknown'>): readonly string[] {
+  source,
+}: Pick<Story, 'gap' | 'since' | 'isSinceUnknown' | 'source'>): readonly string[] {
   const revision = numberText(since);
+  if (source.isKine && (isSinceUnknown || gap === 'compacted')) {
+    return [l10n.t('This begins at revision {0}: kine has no earlier history.', revision)];
+  }
   const texts = {
     compacted: l10n.t(
       'The history before revision {0} is compacted. The write-ahead log of a member goes back further.',

@@ -117,7 +117,12 @@ function deletedReport({ source, keys, since, isComplete, time, expired, remnant
               ),
             ]
           : []),
-        ...(since > 1n ? [l10n.t('For earlier deletions, read a write-ahead log, or compare with a snapshot.')] : []),
+        ...(since > 1n && !source.isKine
+          ? [l10n.t('For earlier deletions, read a write-ahead log, or compare with a snapshot.')]
+          : []),
+        ...(keys.total > 0 && !source.isKine
+          ? [l10n.t('For the whole cluster as it was before a deletion, see etcdscope changes.')]
+          : []),
         ...(expired > 0 ? [l10n.t('Not listed, because they expire by design: {0}.', keysText(expired))] : []),
       ].join(' '),
     },

@@ -7,10 +7,12 @@ import { nameText, numberText } from '../../../report/messageText';
 import type { ReportSection, ReportView } from '../../../report/reportView';
 import { revisionText } from '../../../report/revisionText';
 import { jsonText } from '../../../report/writers/dataFormats';
+import { beforeThisSections, filesOf } from '../../backups/rebuild/earlierMoment';
 import { type Capability, inputOf } from '../../capability';
 import { keyWord } from '../../commandText';
 import { utcSpanText } from '../../history/timeSpanTexts';
 import type { FileSource } from '../../source';
+import { isOfKine } from '../../sourceFacts';
 import { deletionRequest } from './deletionRequest';
 import { type LostKey, readLogActivity } from './logActivity';
 import {
@@ -21,6 +23,7 @@ import {
   type LogActivityContent,
   logActivityView,
   maxGroups,
+  revisionBefore,
 } from './logActivityView';
 import { fileProblemsOf, unconfirmedText } from './logProblems';
 
@@ -47,6 +50,7 @@ export const logActivityCapability: Capability<'file', object, LogActivityConten
       isPartial: log !== undefined && (isIncompleteAt(log, 0n) || fileProblemsOf(log).length > 0),
       ...(text !== undefined && { unconfirmed: { text, hasDeletion } }),
       limits: limitsOf(file),
+      files: isOfKine(source) ? undefined : filesOf(source.configuration),
     };
   },
   report: wholeLogActivity,
@@ -66,11 +70,6 @@ function wholeLogActivity(content: LogActivityContent): ReportView {
   const groups = groupsOf(lost);
   const requestOf = (keys: readonly LostKey[]) =>
     content.requests?.find(request => keys.some(({ key }) => equalBytes(key, request.key)));
-  const revisionBefore = (keys: readonly LostKey[]) =>
-    keys.reduce(
-      (first, { revision }) => (revision < first ? revision : first),
-      requestOf(keys)?.revision ?? keys[0]?.revision ?? 1n,
-    ) - 1n;
   const rows = groups.slice(0, maxGroups).map(({ name, keys }) => {
     const sorted = keys.toSorted((a, b) => Number(a.revision - b.revision));
     const [first = 1n, last = 1n] = [sorted[0]?.revision, sorted.at(-1)?.revision];
@@ -78,7 +77,7 @@ function wholeLogActivity(content: LogActivityContent): ReportView {
     return [
       [{ code: name }],
       [numberText(keys.length)],
-      [revisionText(revisionBefore(keys), sorted[0]?.isEstimate ?? false)],
+      [revisionText(revisionBefore(keys, content.requests), sorted[0]?.isEstimate ?? false)],
       [utcSpanText(from && to && { from: from.time, to: to.time })],
       [contentsOf(keys)],
     ];
@@ -110,7 +109,7 @@ function wholeLogActivity(content: LogActivityContent): ReportView {
   const commands = namespaces.slice(0, maxNamespaces).flatMap(keys => {
     const { key, namespace = '' } = keys.find(({ isNamespace }) => isNamespace) as LostKey;
     return [
-      `etcdscope manifests --namespace=${shellWord(namespace)} --at=${revisionBefore(keys)} SOURCE`,
+      `etcdscope manifests --namespace=${shellWord(namespace)} --at=${revisionBefore(keys, content.requests)} SOURCE`,
       `etcdscope restore ${keyWord(key)} --from=FILE CLUSTER`,
     ];
   });
@@ -129,6 +128,12 @@ function wholeLogActivity(content: LogActivityContent): ReportView {
           ),
         ];
   });
+  const moments = groups
+    .slice(0, maxNamespaces)
+    .map(({ name, keys }) => ({
+      name: l10n.t('The deletions in {0}', name),
+      revision: revisionBefore(keys, content.requests),
+    }));
   const who = requested.length > 0 ? [l10n.t('Only the audit log of the API server records by whom.')] : [];
   return {
     ...view,
@@ -138,6 +143,7 @@ function wholeLogActivity(content: LogActivityContent): ReportView {
     sections: [
       ...(rows.length > 0 ? [deleted] : []),
       ...(commands.length > 0 ? [{ title: l10n.t('To Restore a Namespace'), text: [advice], commands }] : []),
+      ...beforeThisSections({}, content.files ?? [], content.files ? moments : []),
       ...view.sections.slice(2),
     ],
     actions: [],

@@ -1,10 +1,12 @@
 import * as l10n from '@vscode/l10n';
+import { equalBytes } from '../../../core/base/bytes';
 import { keyText } from '../../../core/keyspace/keyText';
 import { firstNames, nameText, numberText, textLanguage } from '../../../report/messageText';
 import { prose, type ReportTimeline, type ReportView } from '../../../report/reportView';
 import { revisionText } from '../../../report/revisionText';
 import { dateTimeText, timeText } from '../../../report/timeText';
 import { goodIfSeen } from '../../../report/verdict';
+import { beforeThisAction } from '../../backups/rebuild/earlierMoment';
 import type { DeletionRequest } from './deletionRequest';
 import { type LogActivity, type LostKey, lostIn, type Period, type RevisionSpan } from './logActivity';
 
@@ -22,6 +24,8 @@ export interface LogActivityContent {
   readonly limits: readonly string[];
   /** For the deleted namespaces with most keys. */
   readonly requests?: readonly DeletionRequest[];
+  /** See `filesOf`; absent for the database of kine. */
+  readonly files?: readonly string[] | undefined;
 }
 
 export const logActivityActions = { browse: 'browse', deleted: 'deleted', group: 'group ' } as const;
@@ -87,6 +91,17 @@ export function selectedSpan({ timeline: { periods }, selected: [from, to] }: Lo
 export function browsedRevision({ timeline: { periods }, selected: [from] }: LogActivityContent): bigint {
   const first = periods[from]?.from ?? 1n;
   return from === 0 ? first : first - 1n;
+}
+
+/** Returns the last revision before any of some keys was deleted, or was marked for deletion. */
+export function revisionBefore(keys: readonly LostKey[], requests: readonly DeletionRequest[] = []): bigint {
+  const marked = requests.filter(request => keys.some(({ key }) => equalBytes(key, request.key)));
+  return (
+    [...marked, ...keys].reduce(
+      (first, { revision }) => (revision < first ? revision : first),
+      keys[0]?.revision ?? 1n,
+    ) - 1n
+  );
 }
 
 /** Returns the groups of some deleted keys, the largest first. */
@@ -189,6 +204,7 @@ export function logActivityView(content: LogActivityContent): ReportView {
         : []),
     ],
     actions: [
+      ...(found.length > 0 && content.files ? [beforeThisAction()] : []),
       { id: logActivityActions.browse, label: l10n.t('Browse at {moment}', { moment: texts.browsed(content) }) },
       ...(found.length > 0
         ? [

@@ -1,11 +1,13 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { beforeThisAction } from '../../../capabilities/backups/rebuild/earlierMoment';
 import { type Story, type StoryInput, whatChangedCapability, whatChangedView } from '../../../capabilities/history';
 import { emptyBytes } from '../../../core/base/bytes';
 import { prefixRange } from '../../../core/base/keyValue';
 import type { StoryLine, StoryWrite } from '../../../core/inspection/whatChanged/changeStory';
 import { keyText } from '../../../core/keyspace/keyText';
 import { readablePrefixes } from '../../../core/keyspace/readableKeyspace';
+import { commands } from '../../../manifest/commands';
 import { lastSegment } from '../../../report/keyInput';
 import { numberText, shortened, textLanguage } from '../../../report/messageText';
 import { againAction, exportAction, type ReportView } from '../../../report/reportView';
@@ -63,6 +65,11 @@ export function whatChangedPage(services: Services): ReportKind<ShownStory> {
       const write = content.opened?.firstWrites[Number(index)];
       if (name === 'diff' && write) {
         await openWrite(services, connectionId, content, write);
+      } else if (name === beforeThisAction().id && content.opened) {
+        await vscode.commands.executeCommand(commands.rebuildSnapshot, {
+          connectionId,
+          revision: String(content.opened.revision - 1n),
+        });
       } else if (name === 'line' || name === 'story') {
         change({ ...content, opened: content.story.lines[Number(index)] });
       } else {
@@ -119,7 +126,10 @@ function viewOf({ story, opened, input }: ShownStory): ReportView {
     { id: exportAction, label: l10n.t('Export…') },
     { id: againAction, label: l10n.t('Choose Span…'), isPrimary: true },
   ];
-  return opened ? { ...view, ...writesView(opened) } : { ...view, facts, actions };
+  const canRebuild = !story.isDifference && !story.source.isKine;
+  return opened
+    ? { ...view, ...writesView(opened), verdictActions: canRebuild ? [beforeThisAction()] : [] }
+    : { ...view, facts, actions };
 }
 
 function writesView(line: StoryLine): Pick<ReportView, 'verdict' | 'sections' | 'actions'> {

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { beforeThisAction } from '../../../capabilities/backups/rebuild/earlierMoment';
 import {
   browsedRevision,
   groupsOf,
@@ -8,6 +9,7 @@ import {
   logActivityCapability,
   logActivityView,
   lostIn,
+  revisionBefore,
   selectedSpan,
 } from '../../../capabilities/recovery';
 import { areSameClusters } from '../../../capabilities/sameCluster';
@@ -77,6 +79,11 @@ async function act(
     return;
   }
   const found = lostIn(content.timeline.lost, selectedSpan(content));
+  if (action === beforeThisAction().id) {
+    const revision = String(revisionBefore(found, content.requests));
+    await vscode.commands.executeCommand(commands.rebuildSnapshot, { connectionId, revision });
+    return;
+  }
   const group = action.startsWith(logActivityActions.group)
     ? groupsOf(found)[Number(action.slice(logActivityActions.group.length))]
     : undefined;

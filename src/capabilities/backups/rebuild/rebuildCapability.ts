@@ -1,0 +1,65 @@
+import * as l10n from '@vscode/l10n';
+import type { ShapeType } from '../../../core/base/shape';
+import { isCertain } from '../../../core/snapshot/rebuild/rebuildFile';
+import { rebuildSnapshot } from '../../../core/snapshot/rebuild/rebuildSnapshot';
+import { keyFromInput, prefixFromInput } from '../../../report/keyInput';
+import { jsonText } from '../../../report/writers/dataFormats';
+import { argument, type Capability, field, inputOf, type Remains } from '../../capability';
+import { parseRevision, resolveRevision } from '../../history/resolveRevision';
+import { type Rebuilt, rebuildView } from './rebuildView';
+
+export type { Rebuilt };
+
+const input = inputOf({
+  file: argument(field.file(l10n.t('The snapshot to write. Without it, the report only says what it would have.'))),
+  at: field.text(l10n.t('The last revision or time to include: 1469, 30m, 02:40 or 2026-12-24T02:40:00Z.')),
+  withoutHistory: field.flag(l10n.t('Keeps only the last value of each key.')),
+  without: field.texts(l10n.t('Leaves out the keys with this prefix, such as /registry/events/, and all history.')),
+  include: field.texts(l10n.t('Includes the keys with this prefix although they may have been deleted.')),
+  overwrite: field.flag(l10n.t('Replace an existing file, after the new one is verified.')),
+});
+
+export const rebuildCapability: Capability<'remains', ShapeType<typeof input>, Rebuilt> = {
+  title: l10n.t('Rebuild Snapshot'),
+  description: l10n.t('Writes a snapshot from what is left of a member and its backups, also for an earlier moment.'),
+  needs: 'remains',
+  effect: 'writesFile',
+  input,
+  run: async (remains, given, { signal, progress }) => {
+    const account = await rebuildSnapshot(remains.sources, {
+      path: given.file,
+      replacesFile: given.overwrite,
+      revision: given.at === undefined ? undefined : await revisionOf(remains, given.at, signal),
+      isWithoutHistory: given.withoutHistory,
+      // An empty prefix, as from a variable that is not set, would leave out every key.
+      without: given.without?.map(keyFromInput),
+      include: given.include?.map(prefixFromInput),
+      signal,
+      onProgress: progress,
+    });
+    return {
+      path: given.file,
+      sources: remains.sources.map(({ name }) => name),
+      isCertain: isCertain(account),
+      ...account,
+    };
+  },
+  report: rebuildView,
+  fails: result => !result.isCertain,
+  formats: [
+    { ending: 'json', description: l10n.t('the account, with the keys that are not certain'), write: jsonText },
+  ],
+};
+
+async function revisionOf(remains: Remains, text: string, signal: AbortSignal | undefined): Promise<bigint> {
+  const revision = parseRevision(text);
+  if (revision !== undefined) {
+    return revision;
+  }
+  const history = await remains.openHistory();
+  try {
+    return (await resolveRevision(history.reader, text, signal)).revision;
+  } finally {
+    await history.close();
+  }
+}

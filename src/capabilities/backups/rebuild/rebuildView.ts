@@ -1,0 +1,326 @@
+/** The account of a rebuilt snapshot: what is certain, what is not, and what to do next. */
+import * as l10n from '@vscode/l10n';
+import { isShortLived } from '../../../core/kubernetes/registryObjects';
+import { describeRegistryKey, resourceNameOf } from '../../../core/kubernetes/registryPath';
+import type { KeyList } from '../../../core/snapshot/rebuild/chooseKeys';
+import type { DatabaseAccount, RebuildAccount } from '../../../core/snapshot/rebuild/rebuildFile';
+import type { RevisionRange } from '../../../core/snapshot/rebuild/revisionRanges';
+import { shellWord } from '../../../report/etcdctlCommand';
+import { keyItems, maxNamed } from '../../../report/foundObjects';
+import { firstNames, keysText, nameText, numberText, numberTexts, shortened } from '../../../report/messageText';
+import {
+  type Prose,
+  paragraph,
+  type ReportFinding,
+  type ReportSection,
+  type ReportView,
+} from '../../../report/reportView';
+import { goodIfSeen, type Level } from '../../../report/verdict';
+
+export interface Rebuilt extends RebuildAccount {
+  /** Absent if nothing was written. */
+  readonly path: string | undefined;
+  /** Their names, by the numbers that the account uses. */
+  readonly sources: readonly string[];
+  readonly isCertain: boolean;
+}
+
+export const rebuildActions = { include: 'include' } as const;
+
+export function rebuildView(rebuilt: Rebuilt): ReportView {
+  const { path, revision, digest, sources } = rebuilt;
+  const findings = [...keyFindings(rebuilt), ...otherFindings(rebuilt)].filter(finding => finding !== false);
+  const sections: readonly (ReportSection | false)[] = [
+    findings.length > 0 && { title: l10n.t('What Is Not Certain'), findings },
+    revision < rebuilt.lastRevision && discardedSection(rebuilt),
+    { title: l10n.t('What It Has'), items: contentTexts(rebuilt).map(text => [text]) },
+    { title: l10n.t('What Was Read and Checked'), items: sourceTexts(rebuilt) },
+    path !== undefined && {
+      title: l10n.t('Next'),
+      text: [
+        l10n.t(
+          'The plan lists the commands that restore a cluster from this file. Keep the sources until everything works again.',
+        ),
+      ],
+      commands: [`etcdscope snapshot restore-plan ${shellWord(path)} --system SYSTEM`],
+    },
+  ];
+  return {
+    title: l10n.t('Rebuild Snapshot'),
+    facts: [
+      path ?? sources[0] ?? '',
+      l10n.t('revision {0}', numberText(revision)),
+      ...(digest ? [`SHA-256 ${digest}`] : []),
+    ],
+    verdict: verdictOf(rebuilt, findings),
+    sections: sections.filter(section => section !== false),
+    actions: [],
+  };
+}
+
+/** The headline is the worst finding. */
+function verdictOf(
+  { path, keys, revision, isCertain }: Rebuilt,
+  findings: readonly ReportFinding[],
+): ReportView['verdict'] {
+  const names = { ...numberTexts({ revision, certain: keys.certain }), keys: keysText(keys.total) };
+  const state =
+    path === undefined
+      ? l10n.t('Nothing was written yet.')
+      : l10n.t('The snapshot was written, read again and checked.');
+  const worst = findings.find(({ level }) => level === 'bad') ?? findings[0];
+  return goodIfSeen(
+    isCertain,
+    { sentence: l10n.t('{keys} at revision {revision}, all certain', names), detail: state },
+    {
+      level: worst?.level === 'bad' ? 'bad' : 'warning',
+      sentence: worst?.title ?? '',
+      detail: `${state} ${l10n.t('It has {keys} at revision {revision}. Certain: {certain}.', names)}`,
+    },
+  );
+}
+
+function finding(level: Level, title: string, text: string, list?: KeyList): ReportFinding {
+  const texts = [text, ...(list ? resourcesText(list) : [])];
+  return {
+    level,
+    title,
+    items: list ? keyItems({ ...list, keys: importantFirst(list), resource: '' }) : [],
+    paragraphs: texts.map(each => paragraph(each)),
+    commands: [],
+  };
+}
+
+/** Nobody misses Events and Leases. */
+function importantFirst({ keys }: KeyList): readonly Uint8Array[] {
+  const lasting = keys.filter(key => !isShortLived(key, undefined));
+  return lasting.length >= maxNamed ? lasting : [...new Set([...lasting, ...keys])];
+}
+
+function resourcesText({ keys, count }: KeyList): readonly string[] {
+  const counts = new Map<string, number>();
+  for (const key of count > maxNamed && count === keys.length ? keys : []) {
+    const described = describeRegistryKey(key, undefined);
+    if (described) {
+      counts.set(resourceNameOf(described), (counts.get(resourceNameOf(described)) ?? 0) + 1);
+    }
+  }
+  const sorted = [...counts].sort(([, a], [, b]) => b - a);
+  // `paragraph` takes these two characters for markup.
+  const names = firstNames(
+    sorted,
+    maxNamed,
+    ([resource, number]) => `${nameText(resource).replaceAll(/[`*]/g, '?')} ${numberText(number)}`,
+  );
+  return sorted.length > 0 ? [l10n.t('Objects: {0}.', names)] : [];
+}
+
+function rangesText(ranges: readonly RevisionRange[]): string {
+  return firstNames(ranges, maxNamed, ({ from, to }) =>
+    from === to ? numberText(from) : `${numberText(from)}–${numberText(to)}`,
+  );
+}
+
+function keyFindings({ keys, lostRevisions }: Rebuilt): readonly (ReportFinding | false)[] {
+  const { outdated, estimated, suspect, withheld, included, lost } = keys;
+  const about = (list: KeyList, level: Level, title: (keys: string) => string, text: string) =>
+    list.count > 0 && finding(level, title(keysText(list.count)), text, list);
+  const left = about(
+    withheld,
+    'bad',
+    count => l10n.t('Left out because they may have been deleted: {0}', count),
+    l10n.t(
+      'Only an older source or an unreferenced page has them, and what happened to them later is unreadable. A revoked role binding can be among them. To get them back, add `--include PREFIX`.',
+    ),
+  );
+  return [
+    left && { ...left, action: { id: rebuildActions.include, label: l10n.t('Include…') } },
+    lostRevisions.length > 0 &&
+      finding(
+        'bad',
+        l10n.t('Keys can be lost: no source has the revisions {0}', rangesText(lostRevisions)),
+        l10n.t(
+          'A key that was last written in them is missing or has an earlier value, and its name is lost with it. Add a backup, or the data directory of a different member.',
+        ),
+      ),
+    about(
+      lost,
+      'bad',
+      count => l10n.t('Missing, although the log may have written them: {0}', count),
+      l10n.t('It is unknown whether etcd carried out these requests.'),
+    ),
+    about(
+      suspect,
+      'bad',
+      count => l10n.t('The values may be corrupted: {0}', count),
+      l10n.t(
+        'They have a page of zeros, differ from another copy, or are from a file with a wrong digest. Check them in the result. To leave one out, add `--without KEY`.',
+      ),
+    ),
+    about(
+      outdated,
+      'warning',
+      count => l10n.t('May be outdated: {0}', count),
+      l10n.t(
+        'They can have been changed or deleted in the unreadable revisions. The snapshot has their last readable values.',
+      ),
+    ),
+    about(
+      included,
+      'warning',
+      count => l10n.t('Included although they may have been deleted: {0}', count),
+      l10n.t('Check them after the restore, above all role bindings and Secrets.'),
+    ),
+    about(
+      estimated,
+      'warning',
+      count => l10n.t('Replayed from the log without proof: {0}', count),
+      l10n.t('etcd may have refused these writes, or given them different revisions and versions.'),
+    ),
+  ];
+}
+
+function otherFindings(rebuilt: Rebuilt): readonly (ReportFinding | false)[] {
+  const { log, revision, usersFrom, usersWithoutPassword, assumedLeases, changedValues, contradiction } = rebuilt;
+  return [
+    log?.missingEntries !== undefined &&
+      finding(
+        'bad',
+        l10n.t('The writes after revision {0} are missing: the log does not continue from there', numberText(revision)),
+        l10n.t(
+          'No source has the Raft entries {0} in a usable form, so the later ones were not applied. Add a newer backup, or the data directory of a different member. `etcdscope restore` can take single keys from the log.',
+          rangesText([log.missingEntries]),
+        ),
+      ),
+    usersFrom === 'lost' &&
+      finding(
+        'bad',
+        l10n.t('Users and roles are unreadable, so authentication is off'),
+        l10n.t(
+          'If the cluster used authentication, add any backup, or set it up again before clients connect. Kubernetes does not use it.',
+        ),
+      ),
+    rebuilt.isEndLost &&
+      finding(
+        'warning',
+        l10n.t('Writes after revision {0} can be lost', numberText(revision)),
+        l10n.t(
+          'The end of the log or of the database is cut off or unreadable. After a power cut, the last record of a log is often incomplete, and no client was told that it succeeded.',
+        ),
+      ),
+    (log?.uncommitted.count ?? 0) > 0 &&
+      finding(
+        'warning',
+        l10n.t('Writes that may not have been committed are left out'),
+        l10n.t('The log of a different member can confirm them.'),
+        log?.uncommitted,
+      ),
+    contradiction !== undefined &&
+      finding(
+        'warning',
+        l10n.t('A database and its log disagree at revision {0}', numberText(contradiction)),
+        l10n.t('One of them is corrupted, or was copied while etcd was running. Compare the result with a backup.'),
+      ),
+    changedValues > 0 &&
+      finding(
+        'warning',
+        l10n.t('Values with different bytes in two files: {0}', numberText(changedValues)),
+        l10n.t('The copy with a checksum was taken, if there is one. The disk may have changed other values too.'),
+      ),
+    typeof usersFrom === 'number' &&
+      finding(
+        'warning',
+        l10n.t('Users and roles are those of revision {0}', numberText(usersFrom)),
+        l10n.t('No log shows how they changed in between. Check them after the restore.'),
+      ),
+    usersWithoutPassword.length > 0 &&
+      finding(
+        'warning',
+        l10n.t('These users have no password: {0}', firstNames(usersWithoutPassword, maxNamed, nameText)),
+        l10n.t('etcd 3.4 does not log the hashes of passwords. Add a backup that has these users.'),
+      ),
+    assumedLeases > 0 &&
+      finding(
+        'warning',
+        l10n.t('Leases whose TTL is lost: {0}', numberText(assumedLeases)),
+        l10n.t('They expire one hour after the restore.'),
+      ),
+  ];
+}
+
+function discardedSection({ keys, revision, lastRevision }: Rebuilt): ReportSection {
+  const names = {
+    ...numberTexts({ writes: keys.discardedWrites, from: revision + 1, to: lastRevision }),
+    keys: keysText(keys.discarded.count),
+  };
+  return {
+    title: l10n.t('What Is Discarded'),
+    findings: [
+      finding(
+        'warning',
+        l10n.t('Later writes in the revisions {from} to {to}: {writes}, to {keys}', names),
+        l10n.t(
+          'Restoring the cluster undoes all of them. If only some objects were harmed, restore those with `etcdscope restore` instead: the cluster keeps running, and all other writes stay.',
+        ),
+        keys.discarded,
+      ),
+    ],
+  };
+}
+
+function contentTexts({ keys, revision, compactRevision, isAuthEnabled, clearedAlarms }: Rebuilt): readonly string[] {
+  return [
+    compactRevision >= revision
+      ? l10n.t('No history: it is compacted at its last revision.')
+      : l10n.t('The history of the revisions {0}.', rangesText([{ from: Math.max(1, compactRevision), to: revision }])),
+    ...(keys.omitted > 0 ? [l10n.t('Left out on request: {0}.', keysText(keys.omitted))] : []),
+    isAuthEnabled
+      ? l10n.t('Leases, users and roles. Authentication is on.')
+      : l10n.t('Leases, users and roles. Authentication is off.'),
+    ...(clearedAlarms.length > 0
+      ? [l10n.t('These alarms are cleared: {0}.', firstNames(clearedAlarms, maxNamed, nameText))]
+      : []),
+  ];
+}
+
+function sourceTexts({ sources, databases, log, keys }: Rebuilt): readonly Prose[] {
+  const about = (source: number, text: string): Prose => [{ code: shortened(sources[source] ?? '') }, `: ${text}`];
+  const entries = rangesText(log ? [{ from: log.first, to: log.last }] : []);
+  return [
+    ...databases.map(database => about(database.source, databaseText(database))),
+    ...(log
+      ? [
+          about(
+            log.source,
+            log.isCorrupted
+              ? l10n.t('a corrupted log. The Raft entries {0} match their checksums.', entries)
+              : l10n.t('a log with the Raft entries {0}, which match their checksums.', entries),
+          ),
+        ]
+      : []),
+    ...(log?.unusedSources ?? []).map(source =>
+      about(source, l10n.t('its log ends before the other one begins, and was not used.')),
+    ),
+    [
+      keys.unchecked === 0
+        ? l10n.t('Every value matches a digest, a checksum of the log, or another copy.')
+        : l10n.t(
+            'A database has no checksums, so a changed byte would not show in the values of {0}. The others match a digest, the log, or another copy.',
+            keysText(keys.unchecked),
+          ),
+    ],
+  ];
+}
+
+function databaseText({ revisions, digest, isCorrupted }: DatabaseAccount): string {
+  if (!revisions) {
+    return l10n.t('no revision of its database is readable.');
+  }
+  const range = rangesText([revisions]);
+  if (isCorrupted || digest === 'wrong') {
+    return l10n.t('a corrupted database, up to revision {0}.', numberText(revisions.to));
+  }
+  return digest === 'right'
+    ? l10n.t('a snapshot with the revisions {0}, which matches its digest.', range)
+    : l10n.t('a database with the revisions {0}. All its pages are readable.', range);
+}

@@ -1,0 +1,208 @@
+import { basename } from 'node:path';
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import { type Rebuilt, rebuildActions, rebuildCapability } from '../../capabilities/backups';
+import { filesOf } from '../../capabilities/backups/rebuild/earlierMoment';
+import { parseRevision, parseTime } from '../../capabilities/history/resolveRevision';
+import { isRecord } from '../../core/base/isRecord';
+import { commands } from '../../manifest/commands';
+import { isFile } from '../../report/connectionConfiguration';
+import { prefixProblem } from '../../report/keyInput';
+import { shortened } from '../../report/messageText';
+import { exportAction, type ReportView } from '../../report/reportView';
+import { withRemains } from '../../sources/files/openRemains';
+import { showInputBox, showQuickPick, withCancellableProgress } from '../shared/dialogs/dialogs';
+import type { ReportKind } from '../shared/panels/reportTabs';
+import { choosePath } from './saveSnapshotCommand';
+import { open } from './snapshotCommands';
+import { type SnapshotServices, snapshotEntry } from './snapshotEntry';
+
+interface Request {
+  readonly paths: readonly string[];
+  readonly input: Parameters<typeof rebuildCapability.run>[1];
+}
+
+interface Shown extends Request {
+  readonly rebuilt: Rebuilt;
+}
+
+const { title } = rebuildCapability;
+
+/**
+ * Shows what a snapshot would have before it is written, and what it has afterwards. The target is a file in the view with an optional
+ * `revision`, or has the `paths` to begin with.
+ */
+export function rebuildPage(services: SnapshotServices): ReportKind<Shown> {
+  const questions: Readonly<Record<string, (shown: Shown) => Promise<Request | undefined>>> = {
+    add: async ({ paths, input }) => {
+      const more = await askSources(services, paths);
+      return more && { paths: [...paths, ...more], input };
+    },
+    moment: async ({ paths, input }) => {
+      const at = await askMoment(input.at);
+      return at === undefined ? undefined : { paths, input: { ...input, at: at.trim() || undefined } };
+    },
+    smaller: async ({ paths, input }) => {
+      const choice = await askSmaller();
+      return choice && { paths, input: { ...input, ...choice } };
+    },
+    [rebuildActions.include]: async ({ paths, input }) => {
+      const prefix = await showInputBox({
+        title,
+        prompt: l10n.t(
+          'Include the keys with this prefix although they may have been deleted. Leaving this empty includes all of them.',
+        ),
+        validateInput: prefixProblem,
+      });
+      return prefix === undefined
+        ? undefined
+        : { paths, input: { ...input, include: [...(input.include ?? []), prefix] } };
+    },
+  };
+  return {
+    title,
+    icon: 'archive',
+    tabTitle: name => l10n.t('Rebuild: {0}', name),
+    exported: {
+      title: l10n.t('Export the Report'),
+      suffix: 'rebuild',
+      formats: rebuildCapability.formats?.map(format => ({ ...format, write: ({ rebuilt }) => format.write(rebuilt) })),
+    },
+    view: ({ content }) => viewOf(content.rebuilt),
+    run: async target => {
+      const { connectionId, revision, paths: given } = isRecord(target) ? target : {};
+      const { configuration } = services.connections.find(String(connectionId)) ?? {};
+      const known = configuration ? filesOf(configuration) : Array.isArray(given) ? given.map(String) : [];
+      const paths = known.length > 0 ? known : await askSources(services, []);
+      const input = { at: revision === undefined ? undefined : String(revision) };
+      // No connection can have this id.
+      const subject = { id: ':rebuild', name: basename(paths?.[0] ?? ''), endpoints: [] };
+      return paths && { configuration: subject, content: await rebuild({ paths, input }) };
+    },
+    act: async (action, { content }, change) => {
+      const { path } = content.rebuilt;
+      if (action === 'write') {
+        // The dialog has asked whether to replace a file.
+        const file = await choosePath(title, 'rebuilt', false);
+        await (file && rebuild(content, { file, overwrite: true }).then(change));
+      } else if (action === 'plan' && path !== undefined) {
+        const isOpen = await open(services, vscode.Uri.file(path), undefined);
+        await (isOpen &&
+          vscode.commands.executeCommand(commands.planRestore, { connectionId: snapshotEntry(path, []).id }));
+      } else {
+        const request = await questions[action]?.(content);
+        await (request && rebuild(request).then(change));
+      }
+    },
+  };
+}
+
+function rebuild({ paths, input }: Request, output: Request['input'] = {}): Promise<Shown> {
+  const progressTitle =
+    output.file === undefined
+      ? l10n.t("Reading all of '{0}'", shortened(basename(paths[0] ?? '')))
+      : l10n.t("Writing '{0}'", shortened(basename(output.file)));
+  return withCancellableProgress(progressTitle, undefined, (report, signal) =>
+    withRemains(paths, signal, async remains => {
+      const rebuilt = await rebuildCapability.run(
+        remains,
+        { ...input, ...output },
+        { signal, progress: share => report({ share }) },
+      );
+      // A time such as "30m" would name a later revision with each run.
+      return { paths, input: { ...input, at: input.at && String(rebuilt.revision) }, rebuilt };
+    }),
+  );
+}
+
+function viewOf(rebuilt: Rebuilt): ReportView {
+  return {
+    ...rebuildCapability.report(rebuilt),
+    verdictActions: [
+      rebuilt.path === undefined
+        ? { id: 'write', label: l10n.t('Write Snapshot…'), isPrimary: true }
+        : { id: 'plan', label: l10n.t('Plan a Restore…'), isPrimary: true },
+    ],
+    actions: [
+      { id: 'add', label: l10n.t('Add Source…') },
+      { id: 'moment', label: l10n.t('Choose Moment…') },
+      { id: 'smaller', label: l10n.t('Make Smaller…') },
+      { id: exportAction, label: l10n.t('Export…') },
+    ],
+  };
+}
+
+async function askSources(
+  { connections }: SnapshotServices,
+  known: readonly string[],
+): Promise<readonly string[] | undefined> {
+  const opened = connections.all
+    .filter(isFile)
+    .flatMap(({ configuration: { name, file } }) =>
+      file && !known.includes(file.path)
+        ? [{ label: shortened(name), detail: shortened(file.path), path: file.path }]
+        : [],
+    );
+  const items: readonly (vscode.QuickPickItem & { readonly isFolder?: boolean; readonly path?: string })[] = [
+    {
+      label: l10n.t('Data Directory…'),
+      detail: l10n.t('Of a member that is stopped, or a copy. It can be corrupted.'),
+      isFolder: true,
+    },
+    {
+      label: l10n.t('Snapshot or Archive…'),
+      detail: l10n.t('A backup fills what is unreadable. Of a cluster that still runs, save a snapshot first.'),
+    },
+    ...opened,
+  ];
+  const chosen = await showQuickPick(items, {
+    title,
+    placeHolder: l10n.t('What is left of the cluster? You can add more afterwards.'),
+  });
+  if (!chosen || chosen.path !== undefined) {
+    return chosen && [chosen.path as string];
+  }
+  // Windows and Linux cannot offer files and folders in one dialog.
+  const { isFolder = false } = chosen;
+  const uris = await vscode.window.showOpenDialog({
+    title,
+    canSelectMany: true,
+    canSelectFiles: !isFolder,
+    canSelectFolders: isFolder,
+  });
+  return uris?.map(({ fsPath }) => fsPath);
+}
+
+function askMoment(value: string | undefined): Thenable<string | undefined> {
+  const examples = l10n.t('The last revision or time to include: 1469, 30m, 02:40 or 2026-12-24T02:40:00Z.');
+  return showInputBox({
+    title,
+    value: value ?? '',
+    prompt: `${examples} ${l10n.t('Leaving this empty includes everything.')}`,
+    validateInput: text =>
+      text.trim() === '' || (parseRevision(text) ?? parseTime(text)) !== undefined ? undefined : examples,
+  });
+}
+
+async function askSmaller(): Promise<Request['input'] | undefined> {
+  const items = [
+    { label: l10n.t('Keep Everything'), without: [], withoutHistory: false },
+    { label: l10n.t('Without History'), without: [], withoutHistory: true },
+    {
+      label: l10n.t('Without History and a Prefix…'),
+      description: l10n.t('Events, or a resource that has flooded etcd'),
+      withoutHistory: true,
+    },
+  ];
+  const chosen = await showQuickPick(items, { title });
+  if (!chosen || chosen.without) {
+    return chosen && { without: chosen.without, withoutHistory: chosen.withoutHistory };
+  }
+  const prefix = await showInputBox({
+    title,
+    value: '/registry/events/',
+    prompt: l10n.t('Leave out the keys with this prefix'),
+    validateInput: prefixProblem,
+  });
+  return prefix ? { without: [prefix], withoutHistory: true } : undefined;
+}
