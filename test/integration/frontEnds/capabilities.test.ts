@@ -12,6 +12,7 @@ import { hasCode } from '../../../src/core/base/errors';
 import { saveSnapshot } from '../../../src/core/operations';
 import { sourceKind } from '../../../src/report/connectionConfiguration';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
+import { withRemains } from '../../../src/sources/files/openRemains';
 import { gatherMaterial } from '../../../src/sources/material';
 import { openClusterSource } from '../../../src/sources/openCluster';
 import { openFileSource } from '../../../src/sources/openFileSource';
@@ -62,6 +63,7 @@ const cases: Readonly<Record<string, readonly [input: object, expected: RegExp]>
   load: [{ seconds: 1 }, /sends the most to clients[\s\S]+Find the Client/],
   'snapshot save': [{ file: savedFile }, /4 keys at revision 5[\s\S]+Plaintext: 1 Secret/],
   'snapshot restore-plan': [{ system: 'kubeadm' }, /etcdutl snapshot restore/],
+  'snapshot rebuild': [{}, /4 keys at revision 5, all certain/],
   'snapshot schedule': [{ system: 'kubernetes' }, /kind: CronJob/],
   get: [{ key: '/registry/namespaces/shop' }, /kind: Namespace/],
   list: [{ prefix: '/registry/' }, /4 keys with the prefix[\s\S]+\/registry\/secrets\//],
@@ -124,18 +126,23 @@ describe('the capabilities, without VS Code @anyEtcd', () => {
     cluster: ['cluster'],
     snapshot: ['snapshot'],
     material: ['material'],
+    remains: ['snapshot', 'log'],
   };
 
   for (const name of capabilityNames.filter(each => each in cases)) {
     const [input, expected] = cases[name] ?? assert.fail(name);
     const run = (capability: Capability, kind = '', signal?: AbortSignal) =>
-      capability.run(
-        kind === 'material'
-          ? gatherMaterial({ paths: [troubleSample] }, { signal: signal ?? new AbortController().signal })
-          : neededSource(capability.needs, sources[kind] ?? assert.fail(kind)),
-        input,
-        { signal },
-      );
+      capability.needs === 'remains'
+        ? withRemains([sources[kind]?.configuration.file?.path ?? ''], new AbortController().signal, remains =>
+            capability.run(remains, input, { signal }),
+          )
+        : capability.run(
+            kind === 'material'
+              ? gatherMaterial({ paths: [troubleSample] }, { signal: signal ?? new AbortController().signal })
+              : neededSource(capability.needs, sources[kind] ?? assert.fail(kind)),
+            input,
+            { signal },
+          );
 
     it(`${name} reports on each kind of source that it takes, without the values of Secrets`, async () => {
       const capability = await capabilities[name]();

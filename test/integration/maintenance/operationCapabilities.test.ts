@@ -21,6 +21,7 @@ import type { ClusterSource } from '../../../src/capabilities/source';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
 import { openClusterSource } from '../../../src/sources/openCluster';
+import { openFileSource } from '../../../src/sources/openFileSource';
 import { fillQuota, type RunningEtcd, rejectsWith, startEtcd } from '../../support/etcd';
 
 const key = bytesFromText('/key');
@@ -110,9 +111,11 @@ describe('operations as capabilities @anyEtcd', function () {
     assert.deepEqual([await readdir(folder), await readFile(file, 'utf8')], [['backup.db'], 'earlier']);
     const { saved } = await saveSnapshotCapability.run(source, { file, overwrite: true }, {});
     assert.equal((await readFile(file)).length, saved.size);
-    const snapshot = { configuration: { id: 'file', name: 'backup', endpoints: [] }, databasePath: file };
+    const snapshot = await openFileSource(file);
     const input = { system: 'systemd', cluster: 'lab' } as const;
-    const plan = await restoreGuideCapability.run(snapshot, input, { openSource: async () => source });
+    const plan = await restoreGuideCapability
+      .run(snapshot, input, { openSource: async () => source })
+      .finally(snapshot.close);
     assert.match(restoreGuideCapability.report(plan).verdict.sentence, /^'lab' still works/);
   });
 

@@ -8,12 +8,14 @@ const pauseMilliseconds = 500;
 /** A kubelet renews its Lease every ten seconds. */
 const roundsPerRenewal = 20;
 
-/** Registers the node, and returns the function that stops it. */
+/** Registers the node unless it exists, and returns the function that stops it. */
 export async function startSimulatedNode(api: ApiClient): Promise<() => Promise<void>> {
   const capacity = { cpu: '64', memory: '256Gi', pods: '250' };
   const conditions = [{ type: 'Ready', status: 'True', lastHeartbeatTime: new Date() }];
-  await api.create('/api/v1/nodes', { metadata: { name }, status: { capacity, allocatable: capacity, conditions } });
-  await api.create(leases, { metadata: { name }, spec: { holderIdentity: name, leaseDurationSeconds: 40 } });
+  if (!(await api.get(`/api/v1/nodes/${name}`))) {
+    await api.create('/api/v1/nodes', { metadata: { name }, status: { capacity, allocatable: capacity, conditions } });
+    await api.create(leases, { metadata: { name }, spec: { holderIdentity: name, leaseDurationSeconds: 40 } });
+  }
   let isStopped = false;
   const running = (async () => {
     for (let round = 0; !isStopped; round++) {

@@ -17,6 +17,8 @@ export interface ControlPlane {
   readonly api: ApiClient;
   /** The new controllers have no caches, and check every object again. */
   restartControllers(): Promise<void>;
+  /** Kills the programs of Kubernetes, and starts them again after some work. */
+  whileStopped(work: () => Promise<void>): Promise<void>;
   /** Ends everything. The end of each program's log stays in test-results. */
   stop(): Promise<void>;
 }
@@ -43,35 +45,40 @@ export async function startControlPlane(): Promise<ControlPlane> {
     const [port] = await freePorts(1);
     const url = `https://127.0.0.1:${port}`;
     const { token, ca, files } = await writeCredentials(folder, url);
-    await start('kube-apiserver', {
-      'etcd-servers': etcd.endpoints.join(),
-      'bind-address': '127.0.0.1',
-      'secure-port': port,
-      // The Service `kubernetes` cannot have an address on loopback.
-      'advertise-address': '127.0.0.1',
-      'endpoint-reconciler-type': 'none',
-      'service-cluster-ip-range': '10.96.0.0/16',
-      'tls-cert-file': files.certificate,
-      'tls-private-key-file': files.key,
-      'token-auth-file': files.tokens,
-      'service-account-issuer': 'https://kubernetes.default.svc',
-      'service-account-key-file': files.signingKey,
-      'service-account-signing-key-file': files.signingKey,
-      // The tests decide when history is compacted.
-      'etcd-compaction-interval': 0,
-    });
+    const startApiServer = () =>
+      start('kube-apiserver', {
+        'etcd-servers': etcd.endpoints.join(),
+        'bind-address': '127.0.0.1',
+        'secure-port': port,
+        // The Service `kubernetes` cannot have an address on loopback.
+        'advertise-address': '127.0.0.1',
+        'endpoint-reconciler-type': 'none',
+        'service-cluster-ip-range': '10.96.0.0/16',
+        'tls-cert-file': files.certificate,
+        'tls-private-key-file': files.key,
+        'token-auth-file': files.tokens,
+        'service-account-issuer': 'https://kubernetes.default.svc',
+        'service-account-key-file': files.signingKey,
+        'service-account-signing-key-file': files.signingKey,
+        // The tests decide when history is compacted.
+        'etcd-compaction-interval': 0,
+      });
+    let apiServer = await startApiServer();
     const api = new ApiClient(url, token, ca);
     undo.push(() => api.close());
-    await retryWhile(
-      'the API server to be ready',
-      () => true,
-      () => api.assertReady(),
-    );
+    const untilReady = () =>
+      retryWhile(
+        'the API server to be ready',
+        () => true,
+        () => api.assertReady(),
+      );
+    await untilReady();
     const client = { kubeconfig: files.kubeconfig, 'secure-port': 0, 'leader-elect': false };
     const startControllers = () => start('kube-controller-manager', { ...client, 'root-ca-file': files.ca });
     let controllers = await startControllers();
-    await start('kube-scheduler', client);
-    undo.push(await startSimulatedNode(api));
+    let scheduler = await start('kube-scheduler', client);
+    let stopNode = await startSimulatedNode(api);
+    undo.push(() => stopNode());
     await eventually(
       'the controllers to create the default ServiceAccount',
       async () => !!(await api.get('/api/v1/namespaces/default/serviceaccounts/default')),
@@ -80,7 +87,16 @@ export async function startControlPlane(): Promise<ControlPlane> {
       await controllers.kill();
       controllers = await startControllers();
     };
-    return { etcd, api, restartControllers, stop };
+    const whileStopped = async (work: () => Promise<void>) => {
+      await stopNode();
+      await Promise.all([apiServer, controllers, scheduler].map(program => program.kill()));
+      await work();
+      apiServer = await startApiServer();
+      await untilReady();
+      [controllers, scheduler] = [await startControllers(), await start('kube-scheduler', client)];
+      stopNode = await startSimulatedNode(api);
+    };
+    return { etcd, api, restartControllers, whileStopped, stop };
   } catch (error) {
     await stop();
     throw error;

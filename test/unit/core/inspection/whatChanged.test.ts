@@ -307,7 +307,7 @@ describe('the story of an invented incident', () => {
     const source = { name: 'prod', revision: 1n } as Story['source'];
     const isQuiet = (facts: Partial<Story>) =>
       /routine/.test(
-        whatChangedView({ ...empty, source, filters: [], isSinceUnknown: false, ...facts }).verdict.sentence,
+        whatChangedView({ ...empty, source, files: [], filters: [], isSinceUnknown: false, ...facts }).verdict.sentence,
       );
     const routineKinds = { ...empty.routineKinds, unread: 1 };
     const doubts = [{ gap: 'limit' }, { isSinceUnknown: true }, { routineKinds }, { omittedLines: 1 }] as const;

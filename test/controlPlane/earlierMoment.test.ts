@@ -1,0 +1,92 @@
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import type { ReportView } from '../../src/report/reportView';
+import { commandLinePath } from '../support/commandLine';
+import { type ControlPlane, startControlPlane } from '../support/controlPlane/startControlPlane';
+import { fillLogFile } from '../support/etcd/fillLogFile';
+import { eventually } from '../support/eventually';
+import { createShop, runningShop, shopState, waitForGarbageCollector } from './shop';
+
+/** The time between the backup and the mistake. ETCDSCOPE_WORK_SECONDS sets a longer one. */
+const workSeconds = Number(process.env.ETCDSCOPE_WORK_SECONDS ?? 5);
+const configMaps = '/api/v1/namespaces/default/configmaps';
+
+describe('a cluster that returns to the moment before a namespace was deleted', function () {
+  this.timeout(300_000 + workSeconds * 1000);
+  let plane: ControlPlane;
+  let folder: string;
+  before(async () => {
+    folder = await mkdtemp(join(tmpdir(), 'etcdscope-moment-'));
+    plane = await startControlPlane();
+  });
+  after(async () => {
+    await plane?.stop();
+    await rm(folder, { recursive: true, force: true });
+  });
+
+  it('runs again after the commands that etcdscope prints', async () => {
+    const { api, etcd } = plane;
+    const directory = etcd.members[0]?.dataDirectory ?? '';
+    // The test starts and stops the processes, and all machines are this one.
+    for (const [name, script] of Object.entries({
+      systemctl: '',
+      scp: '',
+      etcdscope: `exec '${process.execPath}' '${commandLinePath}' "$@"`,
+    })) {
+      await writeFile(join(folder, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+    }
+    const env = {
+      PATH: `${folder}:${[etcd.binaries.etcdctl, etcd.binaries.etcdutl ?? ''].map(dirname).join(':')}:${process.env.PATH}`,
+      HOME: folder,
+      ETCDCTL_ENDPOINTS: etcd.endpoints.join(),
+    };
+    const shell = async (script: string) =>
+      (await promisify(execFile)('sh', ['-e', '-c', script], { cwd: folder, env })).stdout;
+    const names = async () => (await api.list(configMaps)).map(({ metadata }) => metadata.name).sort();
+
+    await fillLogFile(etcd.endpoints[0] ?? '');
+    await etcd.etcdctl(['snapshot', 'save', join(folder, 'backup.db')]);
+    await createShop(api, 'shop');
+    for (let [count, end] = [0, Date.now() + workSeconds * 1000]; Date.now() < end; count++) {
+      await api.create(configMaps, { metadata: { name: `work-${count}` }, data: { count: String(count) } });
+      await (count % 3 === 2 && api.delete(`${configMaps}/work-${count - 1}`));
+      await sleep(100);
+    }
+    const [shop, work] = [await runningShop(api, 'shop'), await names()];
+    await api.delete('/api/v1/namespaces/shop');
+    await eventually('the namespace to be gone', async () => !(await api.get('/api/v1/namespaces/shop')), 120_000);
+    await api.create(configMaps, { metadata: { name: 'after-the-mistake' } });
+    const { header } = JSON.parse(await etcd.etcdctl(['get', '/', '-w', 'json']));
+    await etcd.etcdctl(['compact', '--physical', String(header.revision)]);
+
+    await plane.whileStopped(async () => {
+      await etcd.kill();
+      // As on any member that has run for some hours.
+      await shell(`rm '${directory}'/member/wal/0000000000000000-*`);
+      const printed = async (command: string) =>
+        /etcdscope snapshot rebuild .*/.exec(
+          await shell(`etcdscope ${command} --wal '${directory}' --snapshot backup.db`),
+        )?.[0];
+      const rebuild = (await printed('wal')) ?? '';
+      assert.equal(await printed('changes'), rebuild);
+      const account = await shell(rebuild);
+      assert.match(account, /all certain[\s\S]*What Is Discarded/);
+      const next = /etcdscope snapshot restore-plan .*/.exec(account)?.[0].replace('SYSTEM', 'systemd');
+      const plan: ReportView = JSON.parse(await shell(`${next} --data-directory '${directory}' -o json`));
+      for (const { title, commands = [] } of plan.sections) {
+        await shell(commands.join('\n'));
+        await (title.endsWith('Start all members') && etcd.restart());
+      }
+    });
+
+    await waitForGarbageCollector(api);
+    assert.deepEqual([await shopState(api, 'shop'), await names()], [shop, work]);
+    await createShop(api, 'next');
+    await runningShop(api, 'next');
+  });
+});

@@ -1,0 +1,135 @@
+/**
+ * Loses random pages and the ends of files in copies of a real member. The copies are given only to etcdscope.
+ * ETCDSCOPE_DAMAGED_COPIES sets their number.
+ */
+import assert from 'node:assert/strict';
+import { cp, mkdtemp, readdir, rm, stat, truncate } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { hasCode } from '../../../src/core/base/errors';
+import { openSnapshot, readDatabaseLayout } from '../../../src/core/snapshot';
+import { openForReading } from '../../../src/core/snapshot/openSnapshot';
+import { keyClasses } from '../../../src/core/snapshot/rebuild/chooseKeys';
+import { isCertain, type RebuildAccount } from '../../../src/core/snapshot/rebuild/rebuildFile';
+import { rebuildSnapshot } from '../../../src/core/snapshot/rebuild/rebuildSnapshot';
+import {
+  assertWorks,
+  type DeadMember,
+  type Keyspace,
+  keysOf,
+  losePage,
+  nameOf,
+  recordDeadMember,
+} from '../../support/etcd/deadMember';
+import { type SeededRandom, seededRandom } from '../../support/seededRandom';
+
+const copies = Number(process.env.ETCDSCOPE_DAMAGED_COPIES ?? 20);
+
+/** Returns what was done. */
+async function damage(directory: string, random: SeededRandom): Promise<string> {
+  const database = join(directory, 'member/snap/db');
+  const log = join(directory, 'member/wal', (await readdir(join(directory, 'member/wal'))).sort().at(-1) ?? '');
+  const { handle, size } = await openForReading(database);
+  const { highWater, rootPage } = readDatabaseLayout(handle.fd, size);
+  await handle.close();
+  const kind = random.pick(['pages', 'pages', 'pages', 'root', 'end'] as const);
+  const pages = Array.from({ length: random.pick([1, 1, 3, 20]) }, () => random.below(highWater));
+  for (const page of { pages, root: [random.pick([0, 1, rootPage]), ...pages.slice(1)], end: [] }[kind]) {
+    await losePage(database, page);
+  }
+  await (kind === 'end' && truncate(database, random.below(highWater * 4096)));
+  const ofLog = random.pick(['intact', 'intact', 'intact', 'page', 'end'] as const);
+  const logSize = (await stat(log)).size;
+  await (ofLog === 'page' && losePage(log, random.below(logSize / 4096 - 2)));
+  await (ofLog === 'end' && truncate(log, random.below(logSize)));
+  return `database: ${kind}, log: ${ofLog}`;
+}
+
+/** Checks that the account covers each difference. Returns the number of keys that have their last value. */
+function assertHonest(account: RebuildAccount, found: Keyspace, member: DeadMember): number {
+  const truth = member.keysAt(account.revision);
+  const named = new Set(keyClasses.flatMap(name => account.keys[name].keys.map(nameOf)));
+  const isLost = (state = '') =>
+    account.lostRevisions.some(
+      ({ from, to }) => Number(state.split(' ')[1]) >= from && Number(state.split(' ')[1]) <= to,
+    );
+  const unexplained = [...new Set([...truth.keys(), ...found.keys()])].filter(
+    key => truth.get(key) !== found.get(key) && !named.has(key) && (found.has(key) || !isLost(truth.get(key))),
+  );
+  const shown = (state?: string) => state?.slice(0, 50);
+  assert.deepEqual(
+    unexplained.slice(0, 5).map(key => [key, shown(truth.get(key)), shown(found.get(key))]),
+    [],
+  );
+  assert.ok(
+    account.revision >= member.revision || account.isEndLost || account.log?.missingEntries,
+    'The lost end is not named.',
+  );
+  const last = member.keysAt(member.revision);
+  if (isCertain(account)) {
+    assert.deepEqual(found, last);
+  }
+  return [...last].filter(([key, state]) => state.split(' ')[4] === found.get(key)?.split(' ')[4]).length / last.size;
+}
+
+describe('damaged copies of a member @anyEtcd @slow', function () {
+  this.timeout(120_000 + copies * 5000);
+  let folder: string;
+  before(async () => {
+    folder = await mkdtemp(join(tmpdir(), 'etcdscope-damaged-'));
+  });
+  after(() => rm(folder, { recursive: true, force: true }));
+
+  for (const [number, { requests, isPurged }] of (
+    [
+      { requests: 'registry', isPurged: true },
+      { requests: 'random', isPurged: true },
+      { requests: 'registry', isPurged: false },
+      { requests: 'random', isPurged: false },
+    ] as const
+  ).entries()) {
+    it(`have no key wrong or missing unless the account says so, and start: ${requests}, ${isPurged ? 'without' : 'with'} the first log file`, async () => {
+      const member = await recordDeadMember(join(folder, `member${number}`), { requests, isPurged, seed: number + 1 });
+      const shares: Record<string, number[]> = {};
+      let [certain, refused] = [0, 0];
+      for (let copy = 0; copy < copies / 4; copy++) {
+        const random = seededRandom(7919 * (copy * 4 + number + 1));
+        const [directory, path] = [join(folder, 'copy'), join(folder, 'rebuilt.db')];
+        await rm(directory, { recursive: true, force: true });
+        await cp(member.directory, directory, { recursive: true });
+        const backup = random.pick(['none', 'oldBackup', 'newBackup'] as const);
+        const what = `copy ${copy}, ${await damage(directory, random)}, backup: ${backup}`;
+        const sources = [
+          { name: directory, database: join(directory, 'member/snap/db'), log: join(directory, 'member/wal') },
+          ...(backup === 'none' ? [] : [{ name: backup, database: member[backup] }]),
+        ];
+        shares[backup] ??= [];
+        try {
+          const account = await rebuildSnapshot(sources, {
+            path,
+            replacesFile: true,
+            include: random.below(4) === 0 ? [new Uint8Array(0)] : [],
+          });
+          const store = await openSnapshot(path);
+          const found = await keysOf(store).finally(() => store.close());
+          shares[backup].push(assertHonest(account, found, member));
+          certain += isCertain(account) ? 1 : 0;
+          await assertWorks(path, account.revision, found);
+        } catch (error) {
+          if (!hasCode(error, 'snapshot.notRebuilt') || error.facts.reason !== 'nothingReadable' || backup !== 'none') {
+            throw Object.assign(error as Error, { message: `${what}: ${(error as Error).message}` });
+          }
+          refused++;
+          shares[backup].push(0);
+        }
+      }
+      const mean = (list: readonly number[]) =>
+        `${((100 * list.reduce((sum, next) => sum + next, 0)) / list.length).toFixed(1)} % of ${list.length}`;
+      console.log(
+        'Keys saved, by backup:',
+        Object.entries(shares).map(([name, list]) => `${name} ${mean(list)}`),
+        { certain, refused },
+      );
+    });
+  }
+});

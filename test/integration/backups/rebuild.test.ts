@@ -1,0 +1,372 @@
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { cp, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { bytesFromText as bytes } from '../../../src/core/base/bytes';
+import { openEtcd } from '../../../src/core/etcd';
+import { describeSnapshot, openSnapshot } from '../../../src/core/snapshot';
+import { runCommandLine } from '../../support/commandLine';
+import {
+  etcdVersionUnderTest,
+  fillQuota,
+  findEtcd,
+  rejectsWith,
+  restoreSnapshot,
+  startEtcd,
+  withEtcd,
+} from '../../support/etcd';
+import { withoutPagesOf } from '../../support/etcd/damagedFiles';
+import {
+  assertWorks,
+  type DeadMember,
+  type Keyspace,
+  keysOf,
+  recordDeadMember,
+  withRestored,
+} from '../../support/etcd/deadMember';
+import { postJson } from '../../support/etcd/randomRequests';
+import { seededRandom } from '../../support/seededRandom';
+
+describe('a rebuilt snapshot @anyEtcd @newEtcd', function () {
+  this.timeout(180_000);
+  let folder: string;
+  let member: DeadMember;
+  let files = 0;
+  const newPath = (ending = '') => join(folder, `${files++}${ending}`);
+
+  before(async () => {
+    folder = await mkdtemp(join(tmpdir(), 'etcdscope-rebuild-'));
+    member = await recordDeadMember(newPath(), { requests: 'random', count: 80 });
+  });
+  after(() => rm(folder, { recursive: true, force: true }));
+
+  const rebuild = async (sources: readonly string[], ...options: readonly string[]) => {
+    const path = newPath('.db');
+    const { code, stdout, stderr } = await runCommandLine([
+      'snapshot',
+      'rebuild',
+      path,
+      ...sources.map(source => `--from=${source}`),
+      ...options,
+    ]);
+    return { path, code, text: stdout + stderr };
+  };
+  const certain = async (sources: readonly string[], ...options: readonly string[]) => {
+    const { path, code, text } = await rebuild(sources, ...options);
+    assert.equal(code, 0, text);
+    return path;
+  };
+  const refused = async (expected: RegExp, sources: readonly string[], ...options: readonly string[]) => {
+    const { path, code, text } = await rebuild(sources, ...options);
+    assert.match(text, expected);
+    assert.deepEqual(
+      [code, existsSync(path), (await readdir(folder)).filter(name => name.endsWith('.part'))],
+      [2, false, []],
+    );
+  };
+  const keysIn = async (path: string, revision?: number): Promise<Keyspace> => {
+    const store = await openSnapshot(path);
+    return keysOf(store, revision).finally(() => store.close());
+  };
+  const copyOf = async (directory: string, ...removed: readonly string[]) => {
+    const copy = newPath();
+    await cp(directory, copy, { recursive: true, filter: name => !name.endsWith('.tmp') });
+    await Promise.all(removed.map(name => rm(join(copy, 'member', name), { recursive: true })));
+    return copy;
+  };
+  const changeDatabase = async (directory: string, change: (database: Buffer) => Buffer) => {
+    const path = join(directory, 'member/snap/db');
+    await writeFile(path, change(await readFile(path)));
+  };
+  /** Returns the data directory of a member that has done some work, and was then stopped. */
+  const directoryAfter = async (work: Parameters<typeof withEtcd>[1], options: Parameters<typeof withEtcd>[0] = {}) => {
+    const dataDirectory = newPath();
+    await withEtcd({ ...options, dataDirectory }, work);
+    return dataDirectory;
+  };
+
+  it('has every key of an intact member, is private, and leaves its sources as they are', async () => {
+    const digestOf = async () => {
+      const hash = createHash('sha256');
+      for (const name of (await readdir(member.directory, { recursive: true })).sort()) {
+        hash.update(name).update(await readFile(join(member.directory, name)).catch(() => ''));
+      }
+      return hash.digest('hex');
+    };
+    const before = await digestOf();
+    const path = await certain([member.directory]);
+    assert.equal(await digestOf(), before);
+    assert.equal((await stat(path)).mode & 0o777, 0o600);
+    await assertWorks(path, member.revision, member.keysAt(member.revision));
+    // This runs bbolt's check of all pages.
+    const { etcdutl, etcdctl } = await findEtcd(etcdVersionUnderTest());
+    await promisify(execFile)(etcdutl ?? etcdctl, ['snapshot', 'status', path], { env: { ETCDCTL_API: '3' } });
+    const compacted = Number((await describeSnapshot(path)).finishedCompactRevision);
+    assert.ok(compacted > member.backupRevisions[1] && compacted < member.revision);
+    await withRestored(path, async ({ endpoints }) => {
+      const store = await openEtcd({ endpoints });
+      try {
+        assert.deepEqual(await keysOf(store, compacted), member.keysAt(compacted));
+        await rejectsWith(keysOf(store, compacted - 1), 'revision.compacted');
+      } finally {
+        store.close();
+      }
+    });
+  });
+
+  it('needs no database if the log begins with its first entry @slow', async () => {
+    const path = await certain([await copyOf(member.directory, 'snap')]);
+    await assertWorks(path, member.revision, member.keysAt(member.revision));
+    assert.deepEqual(
+      (await describeSnapshot(path)).members.map(({ name }) => name),
+      ['member1'],
+    );
+  });
+
+  it('has the keys of 20 random revisions @slow', async () => {
+    const random = seededRandom(55);
+    for (let round = 0; round < 20; round++) {
+      const revision = 2 + random.below(member.revision - 1);
+      await assertWorks(await certain([member.directory], `--at=${revision}`), revision, member.keysAt(revision));
+    }
+  });
+
+  it('continues a backup with a log that lacks its beginning, and names a gap between them @slow', async () => {
+    const purged = await recordDeadMember(newPath(), { requests: 'registry', isPurged: true, count: 80 });
+    const log = await copyOf(purged.directory, 'snap');
+    const [old, next] = purged.backupRevisions;
+    const { path, code, text } = await rebuild([log, purged.newBackup], `--at=${next + 20}`);
+    assert.equal(code, 0, text);
+    assert.match(
+      text,
+      new RegExp(`Later writes in the revisions ${next + 21} to ${purged.revision}[\\s\\S]*etcdscope restore`),
+    );
+    await assertWorks(path, next + 20, purged.keysAt(next + 20));
+
+    const short = await rebuild([log, purged.oldBackup]);
+    assert.match(short.text, new RegExp(`✕ The writes after revision ${old} are missing: the log does not continue`));
+    assert.deepEqual([short.code, await keysIn(short.path)], [1, purged.keysAt(old)]);
+    await refused(
+      /The sources end at revision \d+\. The log does not continue/,
+      [log, purged.oldBackup],
+      `--at=${next}`,
+    );
+    await refused(/The log lacks its beginning, and no database is readable/, [log]);
+    const database = await copyOf(purged.directory, 'wal');
+    await refused(/No source has the changes from revision/, [database, purged.oldBackup], `--at=${old + 5}`);
+  });
+
+  it('is smaller on request, and keeps its revision @slow', async () => {
+    const all = member.keysAt(member.revision);
+    const withoutHistory = await certain([member.directory], '--without-history');
+    await assertWorks(withoutHistory, member.revision, all);
+    await rejectsWith(keysIn(withoutHistory, member.revision - 1), 'revision.compacted');
+    const smallest = await certain([member.directory], '--without=/registry/', '--without=/last');
+    await assertWorks(smallest, member.revision, new Map([...all].filter(([key]) => key.startsWith('/random/'))));
+    assert.ok((await stat(smallest)).size < (await stat(withoutHistory)).size / 2);
+    await refused(/at least one byte/, [member.directory], '--without=');
+  });
+
+  it('returns a key of an older backup only on request if it may have been deleted @slow', async () => {
+    const backup = newPath('.db');
+    const directory = await directoryAfter(async ({ etcd, open }) => {
+      const store = await open();
+      for (let index = 0; index < 40; index++) {
+        await store.put(bytes(`/binding/${index}`), bytes(`[${index}]`.repeat(100)));
+      }
+      await etcd.etcdctl(['snapshot', 'save', backup]);
+      await etcd.etcdctl(['del', '/binding/20']);
+      await etcd.etcdctl(['del', '/binding/2']);
+      const { revision } = await store.put(bytes('/new'), bytes('value'));
+      await etcd.etcdctl(['compact', '--physical', String(revision)]);
+      await etcd.etcdctl(['defrag']);
+    });
+    const damaged = await copyOf(directory, 'wal');
+    await changeDatabase(damaged, database => withoutPagesOf('[21][21]', database));
+    const { path, code, text } = await rebuild([damaged, backup]);
+    assert.match(text, /✕ Left out because they may have been deleted[\s\S]*\/binding\/21/);
+    const keys = await keysIn(path);
+    assert.deepEqual(
+      [code, ...['/binding/2', '/binding/20', '/binding/21', '/binding/39', '/new'].map(key => keys.has(key))],
+      [1, false, false, false, true, true],
+    );
+    const asked = await keysIn((await rebuild([damaged, backup], '--include=/binding/')).path);
+    assert.deepEqual(
+      [asked.has('/binding/2'), asked.has('/binding/21')],
+      [false, true],
+      'The database shows that the first one is gone.',
+    );
+    // The log shows which of them was deleted.
+    await cp(join(directory, 'member/wal'), join(damaged, 'member/wal'), { recursive: true });
+    assert.deepEqual(await keysIn(await certain([damaged, backup])), await keysIn(await certain([directory])));
+  });
+
+  it('takes a changed value from the log, and says so @slow', async () => {
+    const directory = await directoryAfter(
+      async ({ open }) => void (await (await open()).put(bytes('/a'), bytes('the right value'))),
+    );
+    await changeDatabase(directory, database =>
+      Buffer.from(database.toString('latin1').replaceAll('the right', 'the wrong'), 'latin1'),
+    );
+    const { path, code, text } = await rebuild([directory]);
+    assert.match(text, /Values with different bytes in two files: 1/);
+    assert.deepEqual([code, (await keysIn(path)).get('/a')], [1, `2 2 1 0 ${btoa('the right value')}`]);
+    assert.match(
+      (await rebuild([await copyOf(directory, 'wal')])).text,
+      /a changed byte would not show in the values of 1 key/,
+    );
+  });
+
+  it('refuses a different cluster, a different history, and to replace a file @slow', async () => {
+    const write =
+      (value: string): Parameters<typeof withEtcd>[1] =>
+      async ({ open }) => {
+        const store = await open();
+        for (let index = 0; index < 30; index++) {
+          await store.put(bytes(`/${value}/${index}`), bytes(value));
+        }
+      };
+    const other = await directoryAfter(write('other'));
+    await refused(/different clusters/, [member.directory, other]);
+    await refused(/different clusters/, [await copyOf(other, 'snap'), member.newBackup]);
+    // Both have the same members.
+    const twins = [];
+    for (const name of ['left', 'right']) {
+      const dataDirectory = await restoreSnapshot(member.oldBackup, { into: newPath() });
+      await withEtcd({ dataDirectory }, write(name));
+      twins.push(dataDirectory);
+    }
+    await refused(/different writes at the same revisions/, twins);
+    await refused(/different writes at the same revisions/, await Promise.all(twins.map(twin => copyOf(twin, 'wal'))));
+    for (const [path, expected, ...options] of [
+      [member.oldBackup, /already exists/],
+      [join(member.directory, 'member/snap/db'), /Nothing was written/, '--overwrite'],
+      [join(member.directory, 'member/wal/new.db'), /must stay unchanged/],
+    ] as const) {
+      const { code, stderr } = await runCommandLine([
+        'snapshot',
+        'rebuild',
+        path,
+        '--from',
+        member.directory,
+        ...options,
+      ]);
+      assert.match(stderr, expected);
+      assert.equal(code, 2);
+    }
+  });
+
+  it('keeps leases, and clears an alarm @slow', async () => {
+    let lease = '';
+    const directory = await directoryAfter(
+      async ({ etcd, open }) => {
+        lease = String((await postJson(etcd.endpoints[0] ?? '', 'lease/grant', { TTL: 777 })).ID);
+        await postJson(etcd.endpoints[0] ?? '', 'kv/put', { key: btoa('/leased'), lease });
+        await fillQuota(await open());
+      },
+      { quota: 1024 * 1024 },
+    );
+    for (const source of [directory, await copyOf(directory, 'snap')]) {
+      await withRestored(await certain([source]), async etcd => {
+        const { grantedTTL, keys } = await postJson(etcd.endpoints[0] ?? '', 'lease/timetolive', {
+          ID: lease,
+          keys: true,
+        });
+        assert.deepEqual([grantedTTL, keys, await etcd.etcdctl(['alarm', 'list'])], ['777', [btoa('/leased')], '']);
+      });
+    }
+  });
+
+  it('replays users and roles, and names a write that was denied @slow', async () => {
+    const backup = newPath('.db');
+    const auth = {
+      rootPassword: 'secret',
+      users: [{ name: 'app', password: 'app', permissions: [{ prefix: '/app/', type: 'readwrite' }] }],
+    } as const;
+    const directory = await directoryAfter(
+      async ({ etcd, open }) => {
+        await etcd.etcdctl(['snapshot', 'save', backup]);
+        for (const command of [
+          'role add late',
+          'role grant-permission late read /late',
+          'role grant-permission late readwrite /b /c',
+          'role revoke-permission late /late',
+          'user grant-role app late',
+          'role add gone',
+          'user grant-role app gone',
+          'role delete gone',
+        ]) {
+          await etcd.etcdctl(command.split(' '));
+        }
+        const store = await open({ auth: { username: 'app', password: 'app' } });
+        await store.put(bytes('/app/a'), bytes('permitted'));
+        await rejectsWith(store.put(bytes('/denied'), bytes('denied')), 'auth.permissionDenied');
+        await store.put(bytes('/b1'), bytes('permitted'));
+      },
+      { auth },
+    );
+    const whole = await certain([directory]);
+    const replayed = await rebuild([await copyOf(directory, 'snap'), backup]);
+    assert.match(replayed.text, /the log may have written them: 1 key[\s\S]*\/denied/);
+    assert.deepEqual([replayed.code, await keysIn(replayed.path)], [1, await keysIn(whole)]);
+    const accessIn = (path: string) =>
+      withRestored(path, async etcd => {
+        const answers = [];
+        for (const command of ['user get app', 'role get late', 'role list', 'get /b1']) {
+          answers.push(await etcd.etcdctl(['--user=root:secret', ...command.split(' ')]));
+        }
+        await assert.rejects(etcd.etcdctl(['get', '/b1']));
+        return [...answers, (await describeSnapshot(path)).authRevision];
+      });
+    assert.deepEqual(await accessIn(replayed.path), await accessIn(whole));
+    const plan = await runCommandLine(['snapshot', 'restore-plan', whole, '--system=systemd']);
+    assert.match(plan.stdout, /Authentication Is On[\s\S]*etcdctl --user root endpoint health/);
+  });
+
+  it('leaves out a write that no majority had, and combines what two members have left @slow', async () => {
+    const etcd = await startEtcd({ members: 3 });
+    try {
+      const statuses = await Promise.all(etcd.endpoints.map(endpoint => postJson(endpoint, 'maintenance/status', {})));
+      const at = statuses.findIndex(({ header, leader }) => (header as { member_id: string }).member_id === leader);
+      const [leader, follower] = [etcd.members[at], etcd.members[(at + 1) % 3]];
+      assert.ok(leader && follower);
+      const put = (key: string, value: string) =>
+        postJson(leader.endpoint, 'kv/put', { key: btoa(key), value: btoa(value) });
+      for (let index = 0; index < 40; index++) {
+        await put(`/key/${index}`, `[${index}]`.repeat(100));
+      }
+      await etcd.etcdctl(['defrag']);
+      await Promise.all(etcd.members.filter(each => each !== leader).map(each => each.kill()));
+      await put('/uncommitted', 'value');
+      await leader.kill();
+      const { path, code, text } = await rebuild([leader.dataDirectory]);
+      assert.match(text, /may not have been committed[\s\S]*\/uncommitted/);
+      const keys = await keysIn(path);
+      assert.deepEqual([code, keys.size], [1, 40]);
+      const [one, two] = [await copyOf(leader.dataDirectory, 'wal'), await copyOf(follower.dataDirectory, 'wal')];
+      await changeDatabase(one, database => withoutPagesOf('[1][1]', database));
+      await changeDatabase(two, database => withoutPagesOf('[25][25]', database));
+      assert.match((await rebuild([one])).text, /✕ Keys can be lost: no source has the revisions 2–/);
+      assert.deepEqual(await keysIn(await certain([one, two])), keys);
+    } finally {
+      await etcd.stop();
+    }
+  });
+
+  it('is what the plan for a data directory begins with, after a copy', async () => {
+    for (const given of [member.directory, join(member.directory, 'member/snap/db')]) {
+      const { stdout } = await runCommandLine(['snapshot', 'restore-plan', given, '--system=k3s', '-o', 'json']);
+      const [copying, rebuilding] = JSON.parse(stdout).sections.flatMap(({ commands = [] }) => commands);
+      assert.match(copying, /^cp -aT /);
+      await promisify(execFile)('sh', ['-e', '-c', copying]);
+      const [, ...words] = rebuilding.split(' ');
+      assert.equal((await runCommandLine(words)).code, 0);
+      assert.deepEqual(await keysIn(words[2]), member.keysAt(member.revision));
+      assert.ok(stdout.includes(`--cluster-reset-restore-path=./${words[2].split('/').at(-1)}`));
+    }
+  });
+});
