@@ -6,7 +6,7 @@ import { type DeadMember, recordDeadMember } from '../../support/etcd/deadMember
 import { assertAccessible } from '../support/accessibility';
 import { useWorkbench } from '../support/journey';
 import { panelPage } from '../support/panel';
-import { enterText, pick, runCommand } from '../support/quickInput';
+import { enterPath, enterText, pick, runCommand } from '../support/quickInput';
 
 describe('a member whose database is corrupted', () => {
   let folder: string;
@@ -25,22 +25,21 @@ describe('a member whose database is corrupted', () => {
   const press = (name: string) => panel().getByRole('button', { name }).click();
 
   it('leads from its diagnosis to what a snapshot would have', async () => {
-    const { page, screenshot } = workbench();
+    const { page, pictures } = workbench();
     await runCommand(page, 'etcd: Diagnose…');
     await pick(page, 'Folder…');
-    await enterText(page, `${member.directory}/`);
+    await enterPath(page, `${member.directory}/`);
     await press('Rebuild Snapshot…');
     await panel().getByText('Keys can be lost: no source has the revisions').first().waitFor();
-    await screenshot('rebuild with lost keys');
-    await assertAccessible(page);
+    await pictures('rebuild', () => assertAccessible(page));
   });
 
   it('is certain with a backup, also at an earlier revision', async () => {
     const { page, screenshot } = workbench();
     await press('Add Source…');
     await pick(page, 'Snapshot or Archive…');
-    await enterText(page, member.newBackup);
-    await panel().getByText(`at revision ${member.revision}, all certain`).waitFor();
+    await enterPath(page, member.newBackup);
+    await panel().getByText(`at revision ${member.revision}, all certain`).first().waitFor();
     await press('Choose Moment…');
     await enterText(page, String(member.revision - 30));
     await panel().getByText('What Is Discarded').waitFor();
@@ -50,7 +49,7 @@ describe('a member whose database is corrupted', () => {
   it('writes the snapshot, and plans its restore', async () => {
     const { page, screenshot } = workbench();
     await press('Write Snapshot…');
-    await enterText(page, join(folder, 'rebuilt.db'));
+    await enterPath(page, join(folder, 'rebuilt.db'));
     await press('Plan a Restore…');
     await pick(page, 'kubeadm');
     await pick(page, /^No Member/);

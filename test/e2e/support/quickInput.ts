@@ -37,6 +37,16 @@ export async function enterText(page: Page, text: string): Promise<void> {
   await acceptInput(page);
 }
 
+/** Answers a file dialog. It overwrites its text when it has listed its first folder, and takes a path only when it has listed that one. */
+export async function enterPath(page: Page, path: string): Promise<void> {
+  const input = quickInput(page);
+  await input.getByText('..', { exact: true }).waitFor();
+  await textInput(page).fill(path);
+  await input.locator('.monaco-progress-container.active').waitFor({ state: 'detached' });
+  await acceptInput(page);
+  await input.waitFor({ state: 'hidden' });
+}
+
 /**
  * Accepts the open input box or quick pick as it is. A key press alone can come before the input has the focus, and would then press the
  * button in a panel that had it before.

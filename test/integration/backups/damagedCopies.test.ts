@@ -25,6 +25,10 @@ import { type SeededRandom, seededRandom } from '../../support/seededRandom';
 
 const copies = Number(process.env.ETCDSCOPE_DAMAGED_COPIES ?? 20);
 
+function filesOf(directory: string) {
+  return { name: directory, database: join(directory, 'member/snap/db'), log: join(directory, 'member/wal') };
+}
+
 /** Returns what was done. */
 async function damage(directory: string, random: SeededRandom): Promise<string> {
   const database = join(directory, 'member/snap/db');
@@ -90,6 +94,8 @@ describe('damaged copies of a member @anyEtcd @slow', function () {
   ).entries()) {
     it(`have no key wrong or missing unless the account says so, and start: ${requests}, ${isPurged ? 'without' : 'with'} the first log file`, async () => {
       const member = await recordDeadMember(join(folder, `member${number}`), { requests, isPurged, seed: number + 1 });
+      const intact = await rebuildSnapshot([filesOf(member.directory)], {});
+      assert.deepEqual([isCertain(intact), intact.keys.total], [true, member.keysAt(member.revision).size]);
       const shares: Record<string, number[]> = {};
       let [certain, refused] = [0, 0];
       for (let copy = 0; copy < copies / 4; copy++) {
@@ -100,7 +106,7 @@ describe('damaged copies of a member @anyEtcd @slow', function () {
         const backup = random.pick(['none', 'oldBackup', 'newBackup'] as const);
         const what = `copy ${copy}, ${await damage(directory, random)}, backup: ${backup}`;
         const sources = [
-          { name: directory, database: join(directory, 'member/snap/db'), log: join(directory, 'member/wal') },
+          filesOf(directory),
           ...(backup === 'none' ? [] : [{ name: backup, database: member[backup] }]),
         ];
         shares[backup] ??= [];

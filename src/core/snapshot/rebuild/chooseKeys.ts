@@ -75,8 +75,11 @@ export function chooseKeys(history: JoinedHistory, revision: number, choices: Ke
     (bits, { database }, number) => (database === newest.database ? bits | (1 << number) : bits),
     0,
   );
+  const exactAt = history.exactAt.findLast(each => each <= revision) ?? 0;
   const doubtedAt = new Map(
-    history.doubts.filter(doubt => doubt.revision <= revision).map(doubt => [doubt.key, doubt.revision]),
+    history.doubts
+      .filter(doubt => doubt.revision >= exactAt && doubt.revision <= revision)
+      .map(doubt => [doubt.key, doubt.revision]),
   );
 
   const lists = Object.fromEntries(keyClasses.map(name => [name, { count: 0, keys: [] as Uint8Array[] }])) as Record<
@@ -106,11 +109,11 @@ export function chooseKeys(history: JoinedHistory, revision: number, choices: Ke
     if (isChangedLater) {
       add('discarded');
     }
-    const isDoubted =
-      table.has(row, mark.estimated) || (doubtedAt.get(key) ?? -1) >= (row < 0 ? 0 : history.lastUntil(row));
+    const isEstimated = table.has(row, mark.estimated) && table.revisionOf(row) > exactAt;
+    const isDoubted = isEstimated || (doubtedAt.get(key) ?? -1) >= (row < 0 ? 0 : history.lastUntil(row));
     if (!exists) {
       if (isDoubted) {
-        add(table.has(row, mark.estimated) ? 'estimated' : 'lost');
+        add(isEstimated ? 'estimated' : 'lost');
       }
       continue;
     }

@@ -6,12 +6,14 @@
  * it is compared with the databases wherever they have a change. What it has produced since the last agreement is taken back if they
  * disagree. Revisions that neither provides are gaps.
  */
+
 import { equalBytes } from '../../base/bytes';
 import { SmallMessage } from '../smallMessages';
 import { guardOf } from '../wal/guardedWrite';
 import { changesIn, type LoggedRequest, type LoggedTransaction, putsIn } from '../wal/loggedRequest';
 import type { RequestSource } from '../wal/replay';
 import { type ChangeTable, mark } from './changeTable';
+import { correctNumbers, guessWrite } from './guessWrite';
 import type { JoinedLog } from './joinedLog';
 import { appendRange, commonRanges, type RevisionRange, rangeWith } from './revisionRanges';
 import type { SideState } from './sideState';
@@ -29,6 +31,8 @@ export interface Doubt {
   readonly key: number;
   /** The revision before the request. */
   readonly revision: number;
+  /** True if the revisions after it cannot show its outcome, because it has a choice between writes. */
+  readonly isLasting: boolean;
 }
 
 /** A replay from one known place. */
@@ -51,6 +55,8 @@ export class JoinedHistory {
   /** The revisions of which no source has all changes, because they are compacted or unreadable. */
   gaps: RevisionRange[] = [];
   readonly doubts: Doubt[] = [];
+  /** The compactions at which a database has made every key certain again. Earlier doubts do not matter after them. */
+  readonly exactAt: number[] = [];
   /** The revisions that the log has compacted. */
   readonly compactions: number[] = [];
   /** The number of values that a database has with different bytes than the log, or than a different database. */
@@ -66,6 +72,8 @@ export class JoinedHistory {
   /** The trees in the order of their compactions, and the number of those that were passed. */
   private readonly compacted: readonly StoredTree[];
   private passed = 0;
+  /** The rows since the last agreement that `guessWrite` has decided. */
+  private readonly guarded = new Set<number>();
   private readonly startedFrom = new Set<StoredTree>();
   /** The entries that runs may still waste, so that the work stays linear. */
   private entriesLeft: number;
@@ -206,18 +214,18 @@ export class JoinedHistory {
       let isExact = lastLost === 0;
       for (let key = 0; key < keys.table.count; key++) {
         const row = keys.rowOf(key);
-        if (row === undefined || (this.lastUntil(row) >= lastGap && !table.has(row, mark.estimated))) {
+        if (row === undefined || table.revisionOf(row) > compactRevision) {
           continue;
         }
-        const isLacking =
-          ((table.holders[row] as number) & (1 << this.trees.indexOf(tree))) === 0 &&
-          !rangeWith(tree.holes, table.revisionOf(row));
-        if (isLacking) {
+        const isHeld = ((table.holders[row] as number) & (1 << this.trees.indexOf(tree))) !== 0;
+        if (isHeld || rangeWith(tree.holes, table.revisionOf(row))) {
+          isExact &&= this.lastUntil(row) >= lastGap && !table.has(row, mark.estimated);
+        } else {
           table.addInferredDeletion(key, compactRevision, lastLost >= table.revisionOf(row) ? mark.maybe : 0);
         }
-        isExact &&= isLacking;
       }
       this.isExact = isExact;
+      this.exactAt.push(...(isExact ? [compactRevision] : []));
     }
   }
 
@@ -232,6 +240,7 @@ export class JoinedHistory {
       passed,
       doubts: doubts.length,
       compactions: compactions.length,
+      exactAt: this.exactAt.length,
       indexAtTarget,
       lastIndex,
     };
@@ -260,7 +269,8 @@ export class JoinedHistory {
         if (request) {
           this.apply(log, index, request, source);
         }
-        const isAgreed = this.revision > revision && this.compare(log, run, firstRow);
+        run.isOver = this.changesKeptKey(firstRow);
+        const isAgreed = !run.isOver && this.revision > revision && this.compare(log, run, firstRow);
         if (!run.isOver) {
           this.passCompactions(this.revision);
           this.recordIndex(index);
@@ -274,6 +284,21 @@ export class JoinedHistory {
     if (run.isOver || !(run.isProven || run.agreements >= minAgreements)) {
       this.takeBack(run.agreed);
     }
+  }
+
+  /** Returns true if a replayed row changes a key of which a database shows that it did not change until a later compaction. */
+  private changesKeptKey(firstRow: number): boolean {
+    const { table, trees, revision } = this;
+    for (let row = firstRow; row < table.rows.count; row++) {
+      const holders = table.holders[table.before[row] as number] ?? 0;
+      if (
+        holders !== 0 &&
+        trees.some((tree, number) => (holders >> number) & 1 && tree.finishedCompaction >= revision)
+      ) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private recordIndex(index: number): void {
@@ -292,8 +317,9 @@ export class JoinedHistory {
       ? auth.judge(new SmallMessage(log.wholeRequest(index, source.bytes)), request, source.bytes)
       : 'permitted';
     if (verdict !== 'permitted' || !this.isExact) {
+      const isLasting = !this.isExact && request.kind === 'transaction' && !guardOf(request, source.bytes);
       for (const { key } of changesIn(request)) {
-        this.doubts.push({ key: replay.keys.numberOf(source, key), revision });
+        this.doubts.push({ key: replay.keys.numberOf(source, key), revision, isLasting });
       }
     }
     if (verdict === 'denied') {
@@ -307,77 +333,25 @@ export class JoinedHistory {
       }
     }
     const { compactRevision } = replay;
-    const guess = this.isExact ? undefined : this.guess(request, source);
+    const guess = this.isExact ? undefined : guessWrite(this, request, source);
+    if (guess?.isDeletionOfLostKey) {
+      // It takes a revision too. Any row will do until it is deleted.
+      replay.keys.put(guess.key, 0);
+    }
     replay.apply(guess?.isAssumed ? { ...(request as LoggedTransaction), compares: [] } : request, source);
+    if (guess?.isDeletionOfLostKey) {
+      replay.keys.delete(guess.key);
+    }
     const isEstimated = verdict === 'unknown' || !this.isExact;
     table.register(mark.replayed | mark.verified | (isEstimated ? mark.estimated : 0));
     if (guess && rows.count > firstRow) {
-      guess.correct(firstRow);
+      this.guarded.add(firstRow);
+      correctNumbers(table, guess, firstRow);
     }
     if (replay.compactRevision !== compactRevision) {
       this.compactions.push(Number(replay.compactRevision));
     }
   }
-
-  /**
-   * Decides a write of Kubernetes while changes are missing. It names the revision that the key has, which a client has read. If that
-   * revision can be in a gap, the write is assumed to succeed.
-   */
-  private guess(
-    request: LoggedRequest,
-    source: RequestSource,
-  ): { readonly isAssumed: boolean; correct(row: number): void } | undefined {
-    const { table } = this;
-    const { rows, replay } = table;
-    const guard = guardOf(request, source.bytes);
-    if (!guard) {
-      return undefined;
-    }
-    const key = replay.keys.numberOf(source, guard.key);
-    const last = table.lastRowOf(key);
-    const named = Number(guard.number);
-    const known =
-      last < 0
-        ? 0
-        : table.has(last, mark.maybe)
-          ? table.revisionOf(table.before[last] as number)
-          : this.lastUntil(last);
-    const isUnknown = known < (this.gaps.at(-1)?.to ?? 0) || table.has(last, mark.estimated);
-    const isAssumed =
-      isUnknown && (guard.target === 'version' || named === 0 || (named > known && named <= this.revision));
-    const existed = replay.keys.rowOf(key) !== undefined;
-    if (isAssumed && !existed && named > 0 && (request as LoggedTransaction).success[0]?.kind === 'delete') {
-      // The deletion of a lost key takes a revision too. Any row will do until it is deleted.
-      replay.keys.put(key, 0);
-    }
-    return {
-      isAssumed,
-      correct: row => {
-        if (rows.isDeletion[row] === 0 && isAssumed) {
-          const isNew = named === 0;
-          rows.createRevision[row] = isNew
-            ? (rows.revision[row] as bigint)
-            : existed
-              ? (rows.createRevision[row] as bigint)
-              : guard.target === 'mod'
-                ? guard.number
-                : 2n;
-          rows.version[row] = isNew
-            ? 1n
-            : guard.target === 'version'
-              ? guard.number + 1n
-              : (rows.version[row] as bigint) + 1n;
-        }
-        // Only an agreement is missing for these: their numbers follow from the request and a known row.
-        rows.isLikely[row] =
-          named === 0 || rows.isDeletion[row] === 1 || (!isAssumed && rows.isLikely[last] === 0) ? 0 : 1;
-        this.guarded.add(row);
-      },
-    };
-  }
-
-  /** The rows since the last agreement that {@link guess} has decided. */
-  private readonly guarded = new Set<number>();
 
   /** Compares the revision that was just replayed with the databases. Returns true if they have it, and agree. Ends the run if they differ. */
   private compare(log: JoinedLog, run: Run, firstRow: number): boolean {
@@ -415,7 +389,7 @@ export class JoinedHistory {
       (next.isWhole && changes.length < rows.count - firstRow ? changes[0] : undefined);
     if (different) {
       const { source } = different.tree.database;
-      if (isCertain && source !== log.source && this.doubts.length === 0) {
+      if (isCertain && source !== log.source && this.doubts.length === run.agreed.doubts) {
         throw otherHistory(log.source, source, next.revision);
       }
       this.contradiction ??= isCertain && this.doubts.length === run.agreed.doubts ? next.revision : undefined;
@@ -478,7 +452,9 @@ export class JoinedHistory {
       }
     }
     guarded.clear();
-    this.doubts.length = run.agreed.doubts;
+    for (const doubt of this.doubts.splice(run.agreed.doubts)) {
+      this.doubts.push(...(doubt.isLasting ? [doubt] : []));
+    }
     run.agreed = this.state();
   }
 
@@ -488,6 +464,7 @@ export class JoinedHistory {
     this.table.replay.compactRevision = state.compactRevision;
     this.doubts.length = state.doubts;
     this.compactions.length = state.compactions;
+    this.exactAt.length = state.exactAt;
     this.guarded.clear();
     ({
       isExact: this.isExact,
