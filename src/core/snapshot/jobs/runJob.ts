@@ -111,7 +111,9 @@ async function endingThreads<T>(
     signal?.removeEventListener('abort', cancel);
   }
   // All jobs are complete, so there is no need to wait.
-  void end();
+  for (const thread of threads) {
+    thread.endSoon();
+  }
   return result;
 }
 

@@ -23,6 +23,9 @@ type JobMessage =
   | { readonly kind: 'done'; readonly result: unknown }
   | { readonly kind: 'failed'; readonly code: ErrorCode; readonly facts: ErrorFacts; readonly cause?: unknown };
 
+/** Milliseconds. */
+const settleTime = 100;
+
 /** Milliseconds between two progress reports. */
 const reportInterval = 100;
 
@@ -101,6 +104,15 @@ export class JobThread {
       const order: JobOrder<Name> = { name, input };
       this.worker.postMessage(order, [...buffersIn(order)]);
     });
+  }
+
+  /**
+   * Ends a thread that has no more jobs, without keeping the process alive. Node 20.20 can abort the whole process if a thread ends while V8
+   * still optimizes its code in the background, so this leaves time for that.
+   */
+  endSoon(): void {
+    this.worker.unref();
+    setTimeout(() => void this.end(), settleTime).unref();
   }
 
   /** Resolves when the thread no longer reads the file. */
