@@ -10,7 +10,7 @@ import type { ReportView } from '../report/reportView';
 import { Completeness, rangesOfInput } from './completeness';
 import type { Concealer } from './concealer';
 import type { AtRest } from './encryption/atRest/atRestValues';
-import type { ClusterSource, FileSource, Source } from './source';
+import type { ClusterSource, FileSource, SnapshotSource, Source } from './source';
 import type { SourceGap } from './sourceGaps';
 
 /** A snapshot as a file, which can be too corrupted to have keys. */
@@ -20,6 +20,7 @@ export interface SnapshotFile {
   readonly databasePath: string;
   /** True if the file has changed since it was opened. */
   readonly isChanged?: boolean;
+  readonly kine?: SnapshotSource['file']['kine'];
 }
 
 /** What is left of a cluster: files that can be too corrupted to open as a source. */
@@ -120,7 +121,7 @@ export function neededSource(needs: keyof Sources, source: Source): Sources[keyo
     keyspace: source,
     cluster: source.kind === 'cluster' && source,
     file: source.kind !== 'cluster' && source,
-    snapshot: source.kind === 'snapshot' && { configuration, databasePath: source.file.path },
+    snapshot: source.kind === 'snapshot' && { configuration, databasePath: source.file.path, kine: source.file.kine },
   };
   const needed = sources[needs];
   if (!needed) {

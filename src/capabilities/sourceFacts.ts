@@ -27,7 +27,7 @@ export function sourceFacts(source: Source, revision: bigint): SourceFacts {
 }
 
 export function isOfKine(source: Source): boolean {
-  return source.kind === 'snapshot' ? source.file.isOfKine : source.store?.isKine === true;
+  return source.kind === 'snapshot' ? source.file.kine !== undefined : source.store?.isKine === true;
 }
 
 /** Returns the parts of a report that name its source. */

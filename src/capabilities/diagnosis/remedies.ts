@@ -154,6 +154,17 @@ export function replace(cluster: Cluster, members: readonly Member[], causes: re
     return {
       remedy: remedies[quorum],
       commands: members.flatMap(each => rejoin(cluster, each, 'remove')),
+      ...(quorum !== 'kept' && {
+        alternative: [
+          comment(
+            l10n.t(
+              'ONLY if a majority of the members is lost for good. Add --from for each other member, and for the newest backup:',
+            ),
+          ),
+          `etcdscope snapshot rebuild rebuilt.db --from ${on.dataDirectory}`,
+          on.restorePlan.replace('BACKUP.db', 'rebuilt.db'),
+        ],
+      }),
       danger: `${othersAreNewer()} ${l10n.t('Do not delete single files of the data directory.')}`,
       plan: 'members',
     };

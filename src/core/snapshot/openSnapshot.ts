@@ -5,6 +5,7 @@ import { databaseSize } from './jobs/digest';
 import { type JobOptions, makeKeyIndex, runJob } from './jobs/runJob';
 import { KeyIndex } from './keyIndex/keyIndex';
 import type { KeyIndexData } from './keyIndex/keyIndexData';
+import type { KineOrigin } from './kine/convertKine';
 import { readDatabaseLayout } from './pages/databaseLayout';
 import { describeFile, readStatus, type SnapshotDescription, type SnapshotStatus } from './snapshotDescription';
 import { SnapshotStore } from './snapshotStore';
@@ -19,7 +20,7 @@ import { SnapshotStore } from './snapshotStore';
  */
 export async function openSnapshot(
   path: string,
-  { isOfKine = false, ...options }: JobOptions & { readonly isOfKine?: boolean } = {},
+  { kine, ...options }: JobOptions & { readonly kine?: KineOrigin | undefined } = {},
 ): Promise<SnapshotStore> {
   return await namingPath(path, async () => {
     const file = await openForReading(path);
@@ -35,7 +36,7 @@ export async function openSnapshot(
         new KeyIndex(data),
         release,
         recoveredLeaves,
-        isOfKine,
+        kine,
       );
     } catch (error) {
       await file.handle.close();

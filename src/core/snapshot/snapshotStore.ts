@@ -10,6 +10,7 @@ import { IndexedStore, namingPath } from './indexedStore';
 import type { DigestCheck } from './jobs/digest';
 import { type JobOptions, runJob } from './jobs/runJob';
 import type { KeyIndex } from './keyIndex/keyIndex';
+import type { KineOrigin } from './kine/convertKine';
 import type { DamageReport } from './pages/damage';
 import { type DatabaseLayout, hasNewTransaction } from './pages/databaseLayout';
 import { type JobFile, loadExactly } from './pages/fileReads';
@@ -38,8 +39,8 @@ export class SnapshotStore extends IndexedStore {
      * references are intact.
      */
     readonly recoveredLeaves = 0,
-    /** True if the file was made from the SQLite database of kine. It has the keys and their history, and nothing else of the original. */
-    readonly isOfKine = false,
+    /** Present if the file was made from the SQLite database of kine. It has the keys and their history, and nothing else of the original. */
+    readonly kine?: KineOrigin,
   ) {
     super(path, index, release);
     this.records = new RecordReader(file, layout.pageSize, index.rows, index.data.inlinePage);
@@ -56,7 +57,7 @@ export class SnapshotStore extends IndexedStore {
   }
 
   get isIncomplete(): boolean {
-    return this.isCutOff || this.damage.unreadablePages > 0;
+    return this.isCutOff || this.damage.unreadablePages > 0 || this.kine?.isCorrupted === true;
   }
 
   private get jobFile(): JobFile {
@@ -210,7 +211,7 @@ export class SnapshotStore extends IndexedStore {
       ...counts,
       compactRevision: this.compactRevision,
       isConfirmed: true,
-      ...(this.isOfKine && { includesFreePages: false }),
+      ...(this.kine && { includesFreePages: false }),
     };
   }
 }

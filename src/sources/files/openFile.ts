@@ -35,8 +35,10 @@ export async function openSnapshotFile(path: string, opening: FileOpening): Prom
   try {
     unpacked = await unpackDatabase(path, opening);
     const onProgress = stepProgress(opening, l10n.t('Reading keys…'), unpacked ? unpackingShare : 0);
-    const isOfKine = (await readFormat(path)).format === 'sqlite';
-    return { store: await openSnapshot(unpacked?.path ?? path, { signal, onProgress, isOfKine }), unpacked };
+    return {
+      store: await openSnapshot(unpacked?.path ?? path, { signal, onProgress, kine: unpacked?.kine }),
+      unpacked,
+    };
   } catch (error) {
     await unpacked?.remove();
     throw withPath(error, path);

@@ -55,7 +55,8 @@ async function sourcesIn(
     if (log === undefined && database === undefined) {
       throw new EtcdscopeError('file.unreadable', { path, reason: 'noLog' });
     }
-    return [{ log, database: database && (keep(await unpackDatabase(database, opening))?.path ?? database) }];
+    const copy = database === undefined ? undefined : keep(await unpackDatabase(database, opening));
+    return [{ log, database: copy?.path ?? database, kine: copy?.kine }];
   }
   const { content } = await readFormat(path);
   if (content === 'tar' || content === 'zip') {
@@ -74,5 +75,5 @@ async function sourcesIn(
   if (!copy && content !== undefined && content !== 'database' && content !== 'zeros') {
     throw new EtcdscopeError('snapshot.notDatabase', { path, format: content });
   }
-  return [{ database: copy?.path ?? path }];
+  return [{ database: copy?.path ?? path, kine: copy?.kine }];
 }

@@ -11,6 +11,9 @@ import { type UnpackedSnapshot, unpackedAt } from './unpackSnapshot';
 /** A running k3s moves its `-wal` file into the database now and then. Copies from before and after that do not fit together. */
 const maxAttempts = 3;
 
+/** The database, its newest transactions, and what shows an interrupted one if it has no `-wal` file. */
+const endings = ['', '-wal', '-journal'];
+
 /**
  * Makes a snapshot from the SQLite database of kine, in a separate folder below `parent`. SQLite gets a copy, because it would write to the
  * file and beside it. Removes everything if that fails.
@@ -22,13 +25,11 @@ export async function unpackKine(path: string, parent: string, options: JobOptio
   try {
     const fileSize = await copyDatabase(await realpath(fullPath(path)), copy, folder, options.signal);
     const output = await open(target, 'wx+', 0o600);
-    try {
-      await runInThread('kine', { path: copy, fileSize, output: output.fd }, options);
-    } finally {
-      await output.close();
-    }
-    await Promise.all([copy, `${copy}-wal`].map(each => rm(each, { force: true })));
-    return unpackedAt(target, folder);
+    const kine = await runInThread('kine', { path: copy, fileSize, output: output.fd }, options).finally(() =>
+      output.close(),
+    );
+    await Promise.all(endings.map(ending => rm(`${copy}${ending}`, { force: true })));
+    return { ...unpackedAt(target, folder), kine };
   } catch (error) {
     await rm(folder, { recursive: true, force: true });
     throw unpackError(error, path);
@@ -44,11 +45,11 @@ async function copyDatabase(
 ): Promise<number> {
   for (let attempts = 0; attempts < maxAttempts; attempts++) {
     const before = await fileVersion(path);
-    const log = await statRegularFile(`${path}-wal`).catch(() => undefined);
-    const bytes = (await statRegularFile(path)).size + (log?.size ?? 0);
+    const found = await Promise.all(endings.map(ending => statRegularFile(`${path}${ending}`).catch(() => undefined)));
+    const bytes = found.reduce((sum, each) => sum + (each?.size ?? 0), 0);
     // The snapshot is at most as large again.
     await requireSpace(folder, 2 * bytes);
-    for (const ending of log ? ['', '-wal'] : ['']) {
+    for (const ending of endings.filter((_, at) => found[at])) {
       throwIfAborted(signal);
       await copyFile(`${path}${ending}`, `${copy}${ending}`, constants.COPYFILE_FICLONE);
       await chmod(`${copy}${ending}`, 0o600);

@@ -8,6 +8,7 @@ import { makeOwnFolder } from '../../core/base/ownNames';
 import { createPrivateFile } from '../../core/base/regularFile';
 import { maxUnpackedBytes, requireSpace, tooLarge, unpackError } from '../../core/snapshot/archive/unpacking';
 import { digestBytes } from '../../core/snapshot/jobs/digest';
+import type { KineOrigin } from '../../core/snapshot/kine/convertKine';
 import { openForReading } from '../../core/snapshot/openSnapshot';
 import { metaPagesEnd, readDatabaseLayout } from '../../core/snapshot/pages/databaseLayout';
 
@@ -33,6 +34,8 @@ export interface UnpackingSizes {
 /** The unpacked copy of a compressed snapshot. Only its owner can read it. */
 export interface UnpackedSnapshot {
   readonly path: string;
+  /** Present if it was made from the database of kine. */
+  readonly kine?: KineOrigin;
   /**
    * Removes the copy synchronously, because a closing window does not wait. Throws if the operating system does not
    * delete open files.

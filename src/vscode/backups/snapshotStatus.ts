@@ -28,7 +28,7 @@ export async function statusReportKind(services: SnapshotServices): Promise<Repo
       const configuration = services.connections.find(connectionId)?.configuration;
       const kept = configuration ? results.kept(configuration) : {};
       const status = snapshotStatusCapability.report(content);
-      return content.subject.isOfKine ? status : fileOverview(status, { ...content, kept, now: Date.now() });
+      return content.subject.kine ? status : fileOverview(status, { ...content, kept, now: Date.now() });
     },
     run: async target => {
       const snapshot = await chosen(services, target);
@@ -56,7 +56,14 @@ async function chosen(services: SnapshotServices, target: unknown): Promise<Conn
 async function readStatus(services: SnapshotServices, snapshot: Connection): Promise<Status> {
   const { configuration } = snapshot;
   const isChanged = snapshot.source?.kind === 'snapshot' && snapshot.source.integrity.change !== undefined;
-  const source = { configuration, databasePath: await databaseOf(services, snapshot), isChanged };
+  const databasePath = await databaseOf(services, snapshot);
+  const opened = services.connections.find(configuration.id)?.source;
+  const source = {
+    configuration,
+    databasePath,
+    isChanged,
+    kine: opened?.kind === 'snapshot' ? opened.file.kine : undefined,
+  };
   const title = l10n.t("Reading all of '{0}'", shortened(configuration.name));
   return withCancellableProgress(title, undefined, (report, signal) =>
     snapshotStatusCapability.run(

@@ -50,6 +50,9 @@ describe('the SQLite database of kine', () => {
     const before = await contents();
     assert.match(await textOf(running, 'get', '/registry/configmaps/shop/theme'), /blue/);
     assert.deepEqual(await contents(), before);
+    const log = await readFile(join(running, 'kine.db-wal'));
+    await writeFile(join(running, 'kine.db-wal'), log.fill(1, log.length - 30_000, log.length - 29_990));
+    assert.match(await textOf(running, 'snapshot', 'status'), /✕ This database of k3s is corrupted/);
   });
 
   it('is not presented as a snapshot of etcd @slow', async () => {
@@ -59,6 +62,10 @@ describe('the SQLite database of kine', () => {
       /a database of k3s, not a snapshot of etcd\s+4 keys at revision 9/,
     );
     assert.doesNotMatch(await textOf(path, 'snapshot', 'restore-plan', '--system=k3s'), /cluster-reset/);
+    assert.match(
+      (await runCommandLine(['snapshot', 'rebuild', '--from', path])).stdout,
+      /No checksum covers the values of 4 keys/,
+    );
     assert.doesNotMatch(await textOf(path, 'changes'), /rebuild|write-ahead/);
   });
 

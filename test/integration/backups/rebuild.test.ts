@@ -14,6 +14,7 @@ import {
   etcdVersionUnderTest,
   fillQuota,
   findEtcd,
+  isEtcdUnderTest,
   rejectsWith,
   restoreSnapshot,
   startEtcd,
@@ -29,6 +30,7 @@ import {
   withRestored,
 } from '../../support/etcd/deadMember';
 import { postJson } from '../../support/etcd/randomRequests';
+import { RegistryRequests } from '../../support/etcd/registryRequests';
 import { seededRandom } from '../../support/seededRandom';
 
 describe('a rebuilt snapshot @anyEtcd @newEtcd', function () {
@@ -168,6 +170,7 @@ describe('a rebuilt snapshot @anyEtcd @newEtcd', function () {
     const smallest = await certain([member.directory], '--without=/registry/', '--without=/last');
     await assertWorks(smallest, member.revision, new Map([...all].filter(([key]) => key.startsWith('/random/'))));
     assert.ok((await stat(smallest)).size < (await stat(withoutHistory)).size / 2);
+    assert.match((await rebuild([member.directory], '--without=/typo')).text, /Nothing was left out for '\/typo'/);
     await refused(/at least one byte/, [member.directory], '--without=');
   });
 
@@ -213,7 +216,7 @@ describe('a rebuilt snapshot @anyEtcd @newEtcd', function () {
       Buffer.from(database.toString('latin1').replaceAll('the right', 'the wrong'), 'latin1'),
     );
     const { path, code, text } = await rebuild([directory]);
-    assert.match(text, /Values with different bytes in two files: 1/);
+    assert.match(text, /Different in two files: 1 key[\s\S]*\/a/);
     assert.deepEqual([code, (await keysIn(path)).get('/a')], [1, `2 2 1 0 ${btoa('the right value')}`]);
     assert.match(
       (await rebuild([await copyOf(directory, 'wal')])).text,
@@ -260,6 +263,72 @@ describe('a rebuilt snapshot @anyEtcd @newEtcd', function () {
     }
   });
 
+  it('continues the snapshot that a cluster was restored from, and refuses the history that it left @slow', async () => {
+    const [revision] = member.backupRevisions;
+    const dataDirectory = await restoreSnapshot(member.oldBackup, { into: newPath() });
+    await withEtcd({ dataDirectory }, async ({ etcd }) => {
+      await etcd.etcdctl(['del', '--prefix', '/random/']);
+      await etcd.etcdctl(['put', '/after', 'the restore']);
+    });
+    const keys = await keysIn(await certain([dataDirectory, member.oldBackup]));
+    const assumed = await rebuild([await copyOf(dataDirectory, 'snap'), member.oldBackup]);
+    assert.match(assumed.text, /▲ The cluster is assumed to have been restored from/);
+    assert.deepEqual([assumed.code, await keysIn(assumed.path), keys.has('/after')], [1, keys, true]);
+    await refused(/different writes/, [dataDirectory, member.newBackup]);
+    if (isEtcdUnderTest({ since: '3.5' })) {
+      const flags = [`--bump-revision=${10 * revision}`, '--mark-compacted'];
+      const raised = await restoreSnapshot(member.oldBackup, { into: newPath(), flags });
+      await withEtcd({ dataDirectory: raised }, async ({ etcd }) => {
+        const requests = new RegistryRequests(seededRandom(3));
+        for (let sent = 0; sent < 40; sent++) {
+          await requests.send(etcd.endpoints[0] ?? '');
+        }
+      });
+      // The requests of Kubernetes show by how much the revisions were raised.
+      const fromLog = await rebuild([await copyOf(raised, 'snap'), member.oldBackup]);
+      assert.deepEqual(await keysIn(fromLog.path), await keysIn(await certain([raised, member.oldBackup])));
+      await refused(/different writes/, [raised, member.newBackup]);
+    }
+  });
+
+  it('reads on after a lost page of the log, and names the keys that it cannot place @slow', async () => {
+    const backup = newPath('.db');
+    const directory = await directoryAfter(async ({ etcd, open }) => {
+      const store = await open();
+      for (let index = 0; index < 90; index++) {
+        await store.put(bytes(`/key/${index}`), bytes(`[${index}]`.repeat(100)));
+        await (index === 60 && etcd.etcdctl(['snapshot', 'save', backup]));
+      }
+    });
+    const log = await copyOf(directory, 'snap');
+    const file = join(log, 'member/wal/0000000000000000-0000000000000000.wal');
+    await writeFile(file, withoutPagesOf('[30][30]', await readFile(file)));
+    const { code, text } = await rebuild([log]);
+    assert.match(text, /✕ The writes after revision \d+ are missing[\s\S]*\/key\/4\d/);
+    assert.equal(code, 1);
+    // The log no longer shows that this member was the only one, so that its last entry was committed.
+    const before = [...(await keysIn(await certain([directory])))].filter(([key]) => key !== '/key/89');
+    assert.deepEqual(await keysIn(await certain([log, backup], '--at=90')), new Map(before));
+  });
+
+  it('is as etcd for a read before a compaction, and for a lease that is too long @slow', async () => {
+    const directory = await directoryAfter(async ({ etcd }) => {
+      const send = (path: string, body: object) => postJson(etcd.endpoints[0] ?? '', path, body);
+      for (const key of ['/a', '/b', '/c']) {
+        await send('kv/txn', {
+          success: [{ request_put: { key: btoa(key) } }, { request_range: { key: btoa(key), revision: 1 } }],
+        });
+      }
+      await send('kv/compaction', { revision: 2, physical: true });
+      await send('lease/grant', { ID: 10, TTL: '9000000001' });
+      await send('kv/put', { key: btoa('/refused'), lease: 10 });
+    });
+    assert.deepEqual(
+      await keysIn(await certain([await copyOf(directory, 'snap')])),
+      await keysIn(await certain([directory])),
+    );
+  });
+
   it('keeps leases, and clears an alarm @slow', async () => {
     let lease = '';
     const directory = await directoryAfter(
@@ -296,6 +365,8 @@ describe('a rebuilt snapshot @anyEtcd @newEtcd', function () {
           'role grant-permission late readwrite /b /c',
           'role revoke-permission late /late',
           'user grant-role app late',
+          'role grant-permission late readwrite /b /d',
+          'role grant-permission late read /b /d',
           'role add gone',
           'user grant-role app gone',
           'role delete gone',
@@ -323,6 +394,10 @@ describe('a rebuilt snapshot @anyEtcd @newEtcd', function () {
         return [...answers, (await describeSnapshot(path)).authRevision];
       });
     assert.deepEqual(await accessIn(replayed.path), await accessIn(whole));
+    await changeDatabase(directory, database =>
+      Buffer.from(database.toString('latin1').replaceAll('/app0', '/zpp0'), 'latin1'),
+    );
+    assert.match((await rebuild([directory])).text, /▲ A database has different users or roles than its log/);
     const plan = await runCommandLine(['snapshot', 'restore-plan', whole, '--system=systemd']);
     assert.match(plan.stdout, /Authentication Is On[\s\S]*etcdctl --user root endpoint health/);
   });

@@ -1,4 +1,5 @@
 /** The account of a rebuilt snapshot: what is certain, what is not, and what to do next. */
+
 import * as l10n from '@vscode/l10n';
 import { isShortLived } from '../../../core/kubernetes/registryObjects';
 import { describeRegistryKey, resourceNameOf } from '../../../core/kubernetes/registryPath';
@@ -7,6 +8,7 @@ import type { DatabaseAccount, RebuildAccount } from '../../../core/snapshot/reb
 import type { RevisionRange } from '../../../core/snapshot/rebuild/revisionRanges';
 import { shellWord } from '../../../report/etcdctlCommand';
 import { keyItems, maxNamed } from '../../../report/foundObjects';
+import { quoted } from '../../../report/keyInput';
 import { firstNames, keysText, nameText, numberText, numberTexts, shortened } from '../../../report/messageText';
 import {
   type Prose,
@@ -29,6 +31,7 @@ export const rebuildActions = { include: 'include' } as const;
 
 export function rebuildView(rebuilt: Rebuilt): ReportView {
   const { path, revision, digest, sources } = rebuilt;
+  const { unmatched } = rebuilt.keys;
   const findings = [...keyFindings(rebuilt), ...otherFindings(rebuilt)].filter(finding => finding !== false);
   const sections: readonly (ReportSection | false)[] = [
     findings.length > 0 && { title: l10n.t('What Is Not Certain'), findings },
@@ -52,6 +55,11 @@ export function rebuildView(rebuilt: Rebuilt): ReportView {
       l10n.t('revision {0}', numberText(revision)),
       ...(digest ? [`SHA-256 ${digest}`] : []),
     ],
+    ...(unmatched.length > 0 && {
+      notice: [
+        l10n.t('Nothing was left out for {0}: no key has this prefix.', firstNames(unmatched, maxNamed, quoted)),
+      ],
+    }),
     verdict: verdictOf(rebuilt, findings),
     sections: sections.filter(section => section !== false),
     actions: [],
@@ -71,7 +79,13 @@ function verdictOf(
   const worst = findings.find(({ level }) => level === 'bad') ?? findings[0];
   return goodIfSeen(
     isCertain,
-    { sentence: l10n.t('{keys} at revision {revision}, all certain', names), detail: state },
+    {
+      sentence: l10n.t('{keys} at revision {revision}, all certain', names),
+      detail:
+        keys.unchecked > 0
+          ? `${state} ${l10n.t('No checksum covers the values of {0}.', keysText(keys.unchecked))}`
+          : state,
+    },
     {
       level: worst?.level === 'bad' ? 'bad' : 'warning',
       sentence: worst?.title ?? '',
@@ -154,7 +168,7 @@ function keyFindings({ keys, lostRevisions }: Rebuilt): readonly (ReportFinding 
       'bad',
       count => l10n.t('The values may be corrupted: {0}', count),
       l10n.t(
-        'They have a page of zeros, differ from another copy, or are from a file with a wrong digest. Check them in the result. To leave one out, add `--without KEY`.',
+        'They have a page of zeros, differ from another copy, or are from a file that fails its own check. Check them in the result. To leave one out, add `--without KEY`.',
       ),
     ),
     about(
@@ -181,16 +195,36 @@ function keyFindings({ keys, lostRevisions }: Rebuilt): readonly (ReportFinding 
 }
 
 function otherFindings(rebuilt: Rebuilt): readonly (ReportFinding | false)[] {
-  const { log, revision, usersFrom, usersWithoutPassword, assumedLeases, changedValues, contradiction } = rebuilt;
+  const { log, revision, usersFrom, usersWithoutPassword, assumedLeases, disputed, contradiction, sources } = rebuilt;
+  const unrelated = rebuilt.databases.flatMap(({ isUnrelated, source }) =>
+    isUnrelated ? (sources[source] ?? []) : [],
+  );
   return [
+    log?.isOfRemovedMember === true &&
+      finding(
+        'bad',
+        l10n.t('This member was removed from its cluster, which has continued without it'),
+        l10n.t(
+          'Everything that was written since is missing. Add the data directory of a member that stayed, or a newer backup.',
+        ),
+      ),
+    log?.origin !== undefined &&
+      finding(
+        'warning',
+        l10n.t('The cluster is assumed to have been restored from {0}', nameText(sources[log.origin] ?? '')),
+        l10n.t(
+          'The log begins with a restore, and does not say from which snapshot. With a different one, the keys are wrong. Revisions can be lower than they were if the restore raised them.',
+        ),
+      ),
     log?.missingEntries !== undefined &&
       finding(
         'bad',
         l10n.t('The writes after revision {0} are missing: the log does not continue from there', numberText(revision)),
         l10n.t(
-          'No source has the Raft entries {0} in a usable form, so the later ones were not applied. Add a newer backup, or the data directory of a different member. `etcdscope restore` can take single keys from the log.',
+          'No source has the Raft entries {0} in a usable form, so the later ones were not applied. Add a newer backup, or the data directory of a different member. These keys were written later; read their values with `etcdscope get KEY --wal`.',
           rangesText([log.missingEntries]),
         ),
+        log.unapplied,
       ),
     usersFrom === 'lost' &&
       finding(
@@ -221,11 +255,24 @@ function otherFindings(rebuilt: Rebuilt): readonly (ReportFinding | false)[] {
         l10n.t('A database and its log disagree at revision {0}', numberText(contradiction)),
         l10n.t('One of them is corrupted, or was copied while etcd was running. Compare the result with a backup.'),
       ),
-    changedValues > 0 &&
+    disputed.count > 0 &&
       finding(
         'warning',
-        l10n.t('Values with different bytes in two files: {0}', numberText(changedValues)),
-        l10n.t('The copy with a checksum was taken, if there is one. The disk may have changed other values too.'),
+        l10n.t('Different in two files: {0}', keysText(disputed.count)),
+        l10n.t('Of two values, the one with a checksum was taken. The disk may have changed others too.'),
+        disputed,
+      ),
+    rebuilt.areUsersDisputed &&
+      finding(
+        'warning',
+        l10n.t('A database has different users or roles than its log'),
+        l10n.t('Check them after the restore.'),
+      ),
+    unrelated.length > 0 &&
+      finding(
+        'warning',
+        l10n.t('Nothing shows that {0} is of the same cluster', firstNames(unrelated, maxNamed, nameText)),
+        l10n.t('It has no change in common with another source. Leave it out unless you are sure.'),
       ),
     typeof usersFrom === 'number' &&
       finding(
@@ -248,7 +295,7 @@ function otherFindings(rebuilt: Rebuilt): readonly (ReportFinding | false)[] {
   ];
 }
 
-function discardedSection({ keys, revision, lastRevision }: Rebuilt): ReportSection {
+function discardedSection({ keys, revision, lastRevision, discardedUserChanges }: Rebuilt): ReportSection {
   const names = {
     ...numberTexts({ writes: keys.discardedWrites, from: revision + 1, to: lastRevision }),
     keys: keysText(keys.discarded.count),
@@ -264,6 +311,17 @@ function discardedSection({ keys, revision, lastRevision }: Rebuilt): ReportSect
         ),
         keys.discarded,
       ),
+      ...(discardedUserChanges > 0
+        ? [
+            finding(
+              'warning',
+              l10n.t('Later changes of users, roles and authentication: {0}', numberText(discardedUserChanges)),
+              l10n.t(
+                'Permissions and passwords that were revoked since are valid again. Repeat these changes after the restore.',
+              ),
+            ),
+          ]
+        : []),
     ],
   };
 }
@@ -283,7 +341,7 @@ function contentTexts({ keys, revision, compactRevision, isAuthEnabled, clearedA
   ];
 }
 
-function sourceTexts({ sources, databases, log, keys }: Rebuilt): readonly Prose[] {
+function sourceTexts({ sources, databases, log, keys, members }: Rebuilt): readonly Prose[] {
   const about = (source: number, text: string): Prose => [{ code: shortened(sources[source] ?? '') }, `: ${text}`];
   const entries = rangesText(log ? [{ from: log.first, to: log.last }] : []);
   return [
@@ -301,6 +359,16 @@ function sourceTexts({ sources, databases, log, keys }: Rebuilt): readonly Prose
     ...(log?.unusedSources ?? []).map(source =>
       about(source, l10n.t('its log ends before the other one begins, and was not used.')),
     ),
+    ...(new Set(sources).size < members.length
+      ? [
+          [
+            l10n.t(
+              'The cluster had {0} members. One that is not among the sources can have later writes.',
+              numberText(members.length),
+            ),
+          ],
+        ]
+      : []),
     [
       keys.unchecked === 0
         ? l10n.t('Every value matches a digest, a checksum of the log, or another copy.')

@@ -90,7 +90,7 @@ export async function restoreGuideOf(
     folder: dirname(path),
     fileName: basename(path),
     ...(compression && { compression, isOfMember: /snap[\\/]db$/.test(file.path) }),
-    ...(source.file.isOfKine && { isOfKine: true }),
+    ...(source.file.kine && { isOfKine: true }),
   };
 }
 

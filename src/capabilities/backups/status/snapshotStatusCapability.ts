@@ -1,6 +1,5 @@
 import * as l10n from '@vscode/l10n';
 import type { SnapshotDescription } from '../../../core/snapshot';
-import { readFormat } from '../../../core/snapshot/archive/unpacking';
 import { describeSnapshot } from '../../../core/snapshot/openSnapshot';
 import { type Capability, inputOf } from '../../capability';
 import { type StatusSubject, statusReport } from './statusReport';
@@ -16,11 +15,13 @@ export const snapshotStatusCapability: Capability<'snapshot', object, Status> = 
   needs: 'snapshot',
   effect: 'reads',
   input: inputOf({}),
-  run: async ({ configuration: { name, file }, databasePath, isChanged = false }, _input, { signal, progress }) => {
+  run: async (
+    { configuration: { name, file }, databasePath, isChanged = false, kine },
+    _input,
+    { signal, progress },
+  ) => {
     const description = await describeSnapshot(databasePath, { signal, onProgress: progress });
-    const path = file?.path ?? databasePath;
-    const isOfKine = path !== databasePath && (await readFormat(path).catch(() => undefined))?.format === 'sqlite';
-    return { subject: { name, path, isChanged, ...(isOfKine && { isOfKine }) }, description };
+    return { subject: { name, path: file?.path ?? databasePath, isChanged, ...(kine && { kine }) }, description };
   },
   report: ({ subject, description }) => statusReport(subject, description),
 };

@@ -11,8 +11,8 @@ export interface StatusSubject {
   readonly path: string;
   /** True if the file has changed since it was opened. */
   readonly isChanged: boolean;
-  /** True if only the keys are those of the file, because it is the SQLite database of kine. */
-  readonly isOfKine?: boolean;
+  /** Present if only the keys are those of the file, because it is the SQLite database of kine. */
+  readonly kine?: { readonly isCorrupted: boolean };
 }
 
 /** The maximum number of leases, users, roles and pages that are listed. Their total number is always shown. */
@@ -20,17 +20,23 @@ const maxNamed = 50;
 
 /** Returns the status of a snapshot file as a report. */
 export function statusReport(subject: StatusSubject, description: SnapshotDescription): ReportView {
-  if (subject.isOfKine) {
+  if (subject.kine) {
     const { keys, revision } = description.status;
     const detail = l10n.t('{keys} keys at revision {revision}.', {
       revision: numberText(revision),
       keys: numberText(keys),
     });
-    const verdict = {
-      level: 'information',
-      sentence: l10n.t('This is a database of k3s, not a snapshot of etcd'),
-      detail,
-    } as const;
+    const verdict = subject.kine.isCorrupted
+      ? ({
+          level: 'bad',
+          sentence: l10n.t('This database of k3s is corrupted'),
+          detail: `${detail} ${l10n.t('The report covers only the readable part.')}`,
+        } as const)
+      : ({
+          level: 'information',
+          sentence: l10n.t('This is a database of k3s, not a snapshot of etcd'),
+          detail,
+        } as const);
     const actions = [{ id: statusActions.audit, label: l10n.t('Audit Encryption…') }];
     return { title: l10n.t('Snapshot Status'), facts: [subject.name, subject.path], verdict, sections: [], actions };
   }

@@ -60,10 +60,15 @@ export function whatChangedView(story: Story, look: StoryViewOptions = {}): Repo
 /** The maximum number of lines before which a report offers to rebuild the cluster. */
 const maxMoments = 3;
 
+/** Returns true if the revision before a line is known. A flood is noticed only some time after it has begun. */
+export function hasMomentBefore({ isDifference, source }: Story, { cause }: StoryLine): boolean {
+  return !isDifference && !source.isKine && cause.action !== 'flood';
+}
+
 /** Returns the report for a terminal or an agent. A tab has a button in each line instead of the commands. */
 export function wholeStory(story: Story): ReportView {
   const view = whatChangedView(story);
-  const harmful = story.isDifference ? [] : story.lines.filter(line => levelOf(line) === 'warning');
+  const harmful = story.lines.filter(line => levelOf(line) === 'warning' && hasMomentBefore(story, line));
   const moments = harmful.slice(0, maxMoments).map(line => ({ name: causeText(line), revision: line.revision - 1n }));
   return {
     ...view,

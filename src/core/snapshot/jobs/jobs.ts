@@ -10,7 +10,7 @@ import { joinParts } from '../keyIndex/joinParts';
 import type { KeyIndexData, ReadPart, SharedPart, SortedShare } from '../keyIndex/keyIndexData';
 import { type RecoveredIndex, recoverKeyIndex } from '../keyIndex/recoverKeyIndex';
 import { type RowShare, sortShare } from '../keyIndex/sortShare';
-import { convertKine, type KineFiles } from '../kine/convertKine';
+import { convertKine, type KineFiles, type KineOrigin } from '../kine/convertKine';
 import type { BucketShare } from '../pages/buckets';
 import type { JobFile } from '../pages/fileReads';
 import { type RebuildAccount, type RebuildFiles, rebuildFile } from '../rebuild/rebuildFile';
@@ -38,7 +38,7 @@ export interface JobResults {
   readonly increments: ReplayedIncrements;
   readonly unpackedLog: undefined;
   readonly rebuild: RebuildAccount;
-  readonly kine: undefined;
+  readonly kine: KineOrigin;
 }
 
 export type JobName = keyof JobResults;

@@ -2,12 +2,14 @@
  * Turns the SQLite database of kine, such as `state.db` of k3s, into a snapshot, so that everything that reads one reads it too. Its table
  * has a row for each change, and the ID of a row is its revision (k3s-io/kine, pkg/drivers/sqlite and pkg/logstructured/sqllog).
  */
+import { closeSync, existsSync, openSync, statSync } from 'node:fs';
 import type { Database } from 'node-sqlite3-wasm';
 import { bytesFromText, equalBytes } from '../../base/bytes';
-import { EtcdscopeError, isEtcdscopeError } from '../../base/errors';
+import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../base/errors';
 import { noValue } from '../../base/keyValue';
 import { KeyTable } from '../keyIndex/keyTable';
 import type { BucketEntry } from '../pages/buckets';
+import { readUpTo } from '../pages/fileReads';
 import { leaseEntry, type WrittenRecord, writeSnapshot } from '../rebuild/writeSnapshot';
 
 export interface KineFiles {
@@ -17,6 +19,11 @@ export interface KineFiles {
   readonly fileSize: number;
   /** An empty file that is open for reading and writing. */
   readonly output: number;
+}
+
+export interface KineOrigin {
+  /** True if rows can be missing or wrong. What was readable before the first fault is there. */
+  readonly isCorrupted: boolean;
 }
 
 /** Not a key: its `prev_revision` is the compacted revision. */
@@ -31,13 +38,15 @@ const maxLeases = 10_000;
  * @throws EtcdscopeError `snapshot.notDatabase` with the format `sqlite` for a database of a different program; `snapshot.notUnpacked` with
  * the reason `damaged`; the errors of `writeSnapshot`.
  */
-export async function* convertKine({ path, fileSize, output }: KineFiles): AsyncGenerator<number, undefined> {
+export async function* convertKine({ path, fileSize, output }: KineFiles): AsyncGenerator<number, KineOrigin> {
   const { Database } = (await import('node-sqlite3-wasm')).default;
   let database: Database | undefined;
   try {
+    // The library does not undo an interrupted transaction (seen with 0.8.62). kine itself uses no journal.
+    const origin = { isCorrupted: hasJournal(`${path}-journal`) };
     database = new Database(path, { fileMustExist: true });
-    // Without shared memory, SQLite reads a `-wal` file only with this lock (sqlite.org/wal.html, 8).
-    database.exec('PRAGMA locking_mode = EXCLUSIVE; PRAGMA trusted_schema = OFF');
+    // Without shared memory, SQLite reads a `-wal` file only with this lock (sqlite.org/wal.html, 8). With the last one, it opens a file that is cut off.
+    database.exec('PRAGMA locking_mode = EXCLUSIVE; PRAGMA trusted_schema = OFF; PRAGMA writable_schema = ON');
     // A view or a computed column of that name could run forever.
     const columns = database.get(
       "SELECT count(*) AS stored, sum(hidden) AS computed FROM pragma_table_xinfo('kine') WHERE EXISTS (SELECT 1 FROM sqlite_schema WHERE name = 'kine' AND rootpage > 0)",
@@ -45,19 +54,31 @@ export async function* convertKine({ path, fileSize, output }: KineFiles): Async
     if (!columns?.stored || columns.computed !== 0) {
       throw new EtcdscopeError('snapshot.notDatabase', { format: 'sqlite' });
     }
-    const { count, compacted } =
-      database.get(
-        'SELECT (SELECT count(*) FROM kine) AS count, max(prev_revision) AS compacted FROM kine WHERE name = ?',
-        compactionRow,
-      ) ?? {};
+    const ask = (query: string) => {
+      try {
+        return Object.values(database?.get(query) ?? {});
+      } catch {
+        origin.isCorrupted = true;
+        return [];
+      }
+    };
+    const commits = lastCommitIn(`${path}-wal`);
+    const [, frames = 0] = ask('PRAGMA wal_checkpoint');
+    // SQLite ignores the frames after one with a wrong checksum, and zeros in the place of a part of a value, without an error.
+    const [state] = ask("PRAGMA quick_check('kine')");
+    origin.isCorrupted ||= state !== 'ok' || Math.max(0, Number(frames)) < commits;
+    const [[count = 0], [compacted]] = [
+      ask('SELECT count(*) FROM kine'),
+      ask(`SELECT prev_revision FROM kine WHERE name = '${compactionRow}'`),
+    ];
     const leases = new Map<bigint, BucketEntry>();
     yield* writeSnapshot(output, {
-      records: recordsOf(database, fileSize, leases),
+      records: recordsOf(database, fileSize, leases, origin),
       count: Number(count),
       compactRevision: integerOf(compacted),
       buckets: () => new Map([['lease', [...leases.values()]]]),
     });
-    return undefined;
+    return origin;
   } catch (error) {
     throw isEtcdscopeError(error)
       ? error
@@ -72,6 +93,7 @@ function* recordsOf(
   database: Database,
   fileSize: number,
   leases: Map<bigint, BucketEntry>,
+  origin: { isCorrupted: boolean },
 ): Generator<WrittenRecord, void> {
   const statement = database.prepare(
     'SELECT id, CAST(name AS BLOB) AS name, created, deleted, create_revision, lease, CAST(value AS BLOB) AS value FROM kine ORDER BY id',
@@ -106,9 +128,51 @@ function* recordsOf(
       const createRevision = row.created ? modRevision : integerOf(row.create_revision) || modRevision;
       yield { key, value, modRevision, createRevision, version: BigInt(versions[number]), lease, isDeletion };
     }
+  } catch (error) {
+    if (last === 0n || hasCode(error, 'snapshot.tooLarge')) {
+      throw error;
+    }
+    origin.isCorrupted = true;
   } finally {
-    statement.finalize();
+    try {
+      statement.finalize();
+    } catch {
+      // It repeats the error of the last row.
+    }
   }
+}
+
+/** A journal that is no longer needed is deleted, empty, or begins with zeros (sqlite.org/fileformat.html, 3). */
+function hasJournal(path: string): boolean {
+  return bytesIn(path, 8).some(byte => byte !== 0);
+}
+
+/** Returns fewer bytes at the end of a file, and none if it does not exist. */
+function bytesIn(path: string, length: number, position = 0): Buffer {
+  const file = existsSync(path) ? openSync(path, 'r') : undefined;
+  try {
+    return Buffer.from(file === undefined ? [] : readUpTo(file, position, length));
+  } finally {
+    void (file !== undefined && closeSync(file));
+  }
+}
+
+/** Returns the number of frames up to the last one that ends a transaction, whatever their checksums are (sqlite.org/fileformat.html, 4.1). */
+function lastCommitIn(path: string): number {
+  const [headerBytes, frameBytes] = [32, 24];
+  const header = bytesIn(path, headerBytes);
+  if (header.length < headerBytes) {
+    return 0;
+  }
+  const length = frameBytes + Math.max(512, header.readUInt32BE(8));
+  for (let frames = Math.floor((statSync(path).size - headerBytes) / length); frames > 0; frames--) {
+    const frame = bytesIn(path, frameBytes, headerBytes + (frames - 1) * length);
+    // The frames of an earlier round have a different salt.
+    if (frame.readUInt32BE(4) !== 0 && frame.subarray(8, 16).equals(header.subarray(16, 24))) {
+      return frames;
+    }
+  }
+  return 0;
 }
 
 /** kine 0.17 stores NULL as the value of a deletion, and 0.13 the last value. */

@@ -1,6 +1,7 @@
 /** Decides which changes a rebuilt snapshot has, and how certain each of its keys is. */
 import { startsWithBytes } from '../../base/bytes';
 import { noValue } from '../../base/keyValue';
+import type { ReplayedKeys } from '../wal/replayedKeys';
 import { mark } from './changeTable';
 import type { JoinedHistory } from './joinedHistory';
 import type { WrittenRecord } from './writeSnapshot';
@@ -44,6 +45,8 @@ export interface KeyAccount extends Readonly<Record<KeyClass, KeyList>> {
   readonly unchecked: number;
   /** The number of keys that were left out on request. */
   readonly omitted: number;
+  /** The prefixes to leave out that no key has. */
+  readonly unmatched: readonly Uint8Array[];
   /** The number of changes after the revision of the result. */
   readonly discardedWrites: number;
 }
@@ -60,6 +63,11 @@ export interface ChosenKeys {
 
 /** Each list must fit into a message between threads, and into a report. */
 const maxNamedKeys = 100_000;
+
+/** @param numbers Those of keys in a table. */
+export function keyListOf(keys: ReplayedKeys, numbers: readonly number[]): KeyList {
+  return { count: numbers.length, keys: numbers.slice(0, maxNamedKeys).map(key => keys.bytesOf(key).slice()) };
+}
 
 export function chooseKeys(history: JoinedHistory, revision: number, choices: KeyChoices): ChosenKeys {
   const { table, trees } = history;
@@ -88,6 +96,7 @@ export function chooseKeys(history: JoinedHistory, revision: number, choices: Ke
   >;
   const counts = { total: 0, certain: 0, unchecked: 0, omitted: 0, discardedWrites: 0 };
   const leases = new Set<bigint>();
+  let unmatched = without;
   /** For each key, the row of its value in the result; -1 if it has none. */
   const current = new Int32Array(replay.keys.table.count).fill(-1);
   for (let key = 0; key < current.length; key++) {
@@ -103,6 +112,7 @@ export function chooseKeys(history: JoinedHistory, revision: number, choices: Ke
     row = isMissed ? (table.before[row] as number) : row;
     const exists = row >= 0 && rows.isDeletion[row] === 0;
     if (without.some(isBelow)) {
+      unmatched = unmatched.filter(prefix => !isBelow(prefix));
       counts.omitted += exists ? 1 : 0;
       continue;
     }
@@ -136,7 +146,7 @@ export function chooseKeys(history: JoinedHistory, revision: number, choices: Ke
       add(doubt);
     }
     counts.total++;
-    counts.certain += doubt ? 0 : 1;
+    counts.certain += doubt || history.disputed.has(key) ? 0 : 1;
     counts.unchecked += table.has(row, mark.verified) ? 0 : 1;
     current[key] = row;
     leases.add(rows.lease[row] as bigint);
@@ -176,7 +186,7 @@ export function chooseKeys(history: JoinedHistory, revision: number, choices: Ke
     }
   }
   return {
-    account: { ...counts, ...lists },
+    account: { ...counts, ...lists, unmatched },
     compactRevision: compactRevision > 1 ? compactRevision : 0,
     leases,
     records: records(),

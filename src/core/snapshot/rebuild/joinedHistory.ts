@@ -24,7 +24,7 @@ import {
   type StoredRevision,
   StoredRevisions,
 } from './storedRevisions';
-import type { StoredTree } from './storedTree';
+import type { DatabaseFile, StoredTree } from './storedTree';
 
 /** A key that a request names whose outcome is not certain. */
 export interface Doubt {
@@ -33,6 +33,12 @@ export interface Doubt {
   readonly revision: number;
   /** True if the revisions after it cannot show its outcome, because it has a choice between writes. */
   readonly isLasting: boolean;
+}
+
+export interface Origin {
+  readonly tree: StoredTree;
+  /** Its own revision, or the one that the restore has raised it to. */
+  readonly revision: number;
 }
 
 /** A replay from one known place. */
@@ -59,19 +65,23 @@ export class JoinedHistory {
   readonly exactAt: number[] = [];
   /** The revisions that the log has compacted. */
   readonly compactions: number[] = [];
-  /** The number of values that a database has with different bytes than the log, or than a different database. */
+  /** The keys of which a database and the log, or two databases, have different changes. */
+  readonly disputed = new Set<number>();
   private repairedValues = 0;
   /** The first revision at which a member's database contradicts its own log. */
   contradiction: number | undefined;
   /** The last entry of the log that is included up to the wanted revision, and the last one at all. */
   indexAtTarget: { readonly index: number; readonly revision: number } | undefined;
   lastIndex = 0;
+  /** The outcomes of the updates of Kubernetes, if there is an origin. With a wrong one, most of them fail. */
+  readonly updates = { succeeded: 0, failed: 0 };
   /** True while every key is known to be as the cluster had it. */
   private isExact = true;
   private readonly stored: StoredRevisions;
   /** The trees in the order of their compactions, and the number of those that were passed. */
   private readonly compacted: readonly StoredTree[];
   private passed = 0;
+  private doubtedUpTo = 0;
   /** The rows since the last agreement that `guessWrite` has decided. */
   private readonly guarded = new Set<number>();
   private readonly startedFrom = new Set<StoredTree>();
@@ -84,6 +94,8 @@ export class JoinedHistory {
     private readonly log: JoinedLog | undefined,
     private readonly side: SideState,
     private readonly target: number,
+    /** The snapshot that the cluster is assumed to be restored from. */
+    private readonly origin?: Origin,
   ) {
     this.stored = new StoredRevisions(trees, table.replay.keys, log !== undefined);
     this.compacted = trees.filter(({ kind }) => kind !== 'stray').sort((a, b) => a.compactRevision - b.compactRevision);
@@ -94,8 +106,9 @@ export class JoinedHistory {
     return Number(this.table.replay.revision);
   }
 
-  get changedValues(): number {
-    return this.repairedValues + this.stored.changedValues;
+  /** Returns true if a database has a change in common with a different one or with the log. */
+  isRelated(database: DatabaseFile): boolean {
+    return this.stored.related.has(database);
   }
 
   /** @throws EtcdscopeError `snapshot.notRebuilt` with the reason `otherHistory`; the errors of reading files. */
@@ -116,6 +129,11 @@ export class JoinedHistory {
         this.startedFrom.add(ended);
         this.skipTo(ended.revision);
         if (log?.reaches(ended) && this.revision === ended.revision) {
+          table.replay.compactRevision = BigInt(ended.compactRevision);
+          if (ended === this.origin?.tree && this.origin.revision > ended.revision) {
+            this.compactions.push(this.origin.revision);
+            this.moveTo(this.origin.revision, true);
+          }
           yield* this.replay(
             log,
             ended.index + 1,
@@ -126,11 +144,15 @@ export class JoinedHistory {
       } else if (log && next && entry > this.lastIndex && this.entriesLeft > 0) {
         tried = next.revision;
         this.skipTo(next.revision - 1);
+        yield* this.doubtAfterHole(log, entry);
         yield* this.replay(log, entry, false, []);
       } else if (next) {
         this.take(next);
       } else {
         this.skipTo(Math.max(1, ...this.compacted.map(({ revision }) => revision)));
+        for (const key of stored.changedValues) {
+          this.disputed.add(key);
+        }
         return;
       }
       if (++steps % step === 0) {
@@ -168,6 +190,10 @@ export class JoinedHistory {
     this.skipTo(revision - 1);
     this.passCompactions(revision - 1);
     for (const change of changes) {
+      const keeper = this.keeperOf(this.table.lastRowOf(change.key), revision);
+      if (keeper && keeper.database !== change.tree.database && change.holders !== 0) {
+        throw otherHistory(keeper.database.source, change.tree.database.source, revision);
+      }
       this.table.addStored(change);
     }
     this.moveTo(revision, isWhole);
@@ -205,7 +231,6 @@ export class JoinedHistory {
     for (; (compacted[this.passed]?.compactRevision ?? Number.POSITIVE_INFINITY) <= revision; this.passed++) {
       const tree = compacted[this.passed] as StoredTree;
       const { compactRevision } = tree;
-      table.replay.compactRevision = BigInt(Math.max(compactRevision, Number(table.replay.compactRevision)));
       if (this.isExact) {
         continue;
       }
@@ -262,14 +287,16 @@ export class JoinedHistory {
       run.agreed = this.state();
     }
     yield* log.requests.visit(
-      { first, last: log.last },
+      { first, last: log.lastFrom(first) },
       (index, request, source) => {
         this.entriesLeft--;
         const [firstRow, revision] = [table.rows.count, this.revision];
         if (request) {
           this.apply(log, index, request, source);
         }
-        run.isOver = this.changesKeptKey(firstRow);
+        for (let row = firstRow; row < table.rows.count; row++) {
+          run.isOver ||= this.keeperOf(table.before[row] as number, this.revision) !== undefined;
+        }
         const isAgreed = !run.isOver && this.revision > revision && this.compare(log, run, firstRow);
         if (!run.isOver) {
           this.passCompactions(this.revision);
@@ -286,19 +313,25 @@ export class JoinedHistory {
     }
   }
 
-  /** Returns true if a replayed row changes a key of which a database shows that it did not change until a later compaction. */
-  private changesKeptKey(firstRow: number): boolean {
-    const { table, trees, revision } = this;
-    for (let row = firstRow; row < table.rows.count; row++) {
-      const holders = table.holders[table.before[row] as number] ?? 0;
-      if (
-        holders !== 0 &&
-        trees.some((tree, number) => (holders >> number) & 1 && tree.finishedCompaction >= revision)
-      ) {
-        return true;
+  /** Returns a tree that shows that a row was still the last change of its key at a revision, because its later compaction has kept it. */
+  private keeperOf(row: number, revision: number): StoredTree | undefined {
+    const holders = this.table.holders[row] ?? 0;
+    return holders === 0
+      ? undefined
+      : this.trees.find((tree, number) => (holders >> number) & 1 && tree.finishedCompaction >= revision);
+  }
+
+  /** Names the keys of the entries between a hole in the log and one at which a replay can begin. Their revisions are in a gap. */
+  private *doubtAfterHole(log: JoinedLog, entry: number): Generator<number, void> {
+    const hole = log.entries.holes.find(({ from, to }) => from === this.lastIndex + 1 && to < entry);
+    const { keys } = this.table.replay;
+    const first = Math.max(this.doubtedUpTo, hole?.to ?? entry) + 1;
+    this.doubtedUpTo = Math.max(this.doubtedUpTo, hole ? entry - 1 : 0);
+    yield* log.requests.visit({ first, last: entry - 1 }, (_index, request, source) => {
+      for (const { key } of request ? putsIn(request) : []) {
+        this.doubts.push({ key: keys.numberOf(source, key), revision: this.gaps.at(-1)?.from ?? 0, isLasting: true });
       }
-    }
-    return false;
+    });
   }
 
   private recordIndex(index: number): void {
@@ -318,8 +351,12 @@ export class JoinedHistory {
       : 'permitted';
     if (verdict !== 'permitted' || !this.isExact) {
       const isLasting = !this.isExact && request.kind === 'transaction' && !guardOf(request, source.bytes);
-      for (const { key } of changesIn(request)) {
-        this.doubts.push({ key: replay.keys.numberOf(source, key), revision, isLasting });
+      for (const change of changesIn(request)) {
+        const key = replay.keys.numberOf(source, change.key);
+        // Deleting a key that is missing loses nothing.
+        if (change.kind === 'put' || replay.keys.rowOf(key) !== undefined) {
+          this.doubts.push({ key, revision, isLasting });
+        }
       }
     }
     if (verdict === 'denied') {
@@ -339,6 +376,9 @@ export class JoinedHistory {
       replay.keys.put(guess.key, 0);
     }
     replay.apply(guess?.isAssumed ? { ...(request as LoggedTransaction), compares: [] } : request, source);
+    if (this.origin && (guardOf(request, source.bytes)?.number ?? 0n) > 0n) {
+      this.updates[rows.count > firstRow ? 'succeeded' : 'failed']++;
+    }
     if (guess?.isDeletionOfLostKey) {
       replay.keys.delete(guess.key);
     }
@@ -381,7 +421,8 @@ export class JoinedHistory {
       (change.row.hasEmptyPage ||
         (change.value !== 'verified' &&
           (run.isProven || run.agreements >= minAgreements) &&
-          this.repairedValues++ < maxChangedValues));
+          this.repairedValues++ < maxChangedValues &&
+          this.disputed.add(change.key)));
     // A page that nothing refers to is no evidence against a replay that is certain.
     const changes = next.changes.filter(({ holders }) => holders !== 0 || !isCertain);
     const different =
@@ -392,7 +433,10 @@ export class JoinedHistory {
       if (isCertain && source !== log.source && this.doubts.length === run.agreed.doubts) {
         throw otherHistory(log.source, source, next.revision);
       }
-      this.contradiction ??= isCertain && this.doubts.length === run.agreed.doubts ? next.revision : undefined;
+      if (isCertain && this.doubts.length === run.agreed.doubts) {
+        this.contradiction ??= next.revision;
+        this.disputed.add(different.key).add(rows.key[Math.min(rowOf(different), rows.count - 1)] as number);
+      }
       run.isOver = true;
       return false;
     }
@@ -404,6 +448,7 @@ export class JoinedHistory {
         0,
       ];
       table.holders[row] = change.holders;
+      stored.related.add(change.tree.database);
       table.marks[row] =
         run.isProven || run.agreements >= minAgreements || change.holders !== 0
           ? mark.verified
@@ -433,6 +478,8 @@ export class JoinedHistory {
         // A copy of a file that etcd was writing to can lack its newest revisions.
         this.contradiction ??= tree.revision + 1;
       } else {
+        // Only its compaction can be at a later revision, since it has no further change.
+        this.contradiction ??= isCertain ? this.revision + 1 : undefined;
         run.isOver = true;
       }
     }

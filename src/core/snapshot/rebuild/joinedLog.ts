@@ -15,7 +15,7 @@ import { changesUsersOrRoles } from './usersAndRoles';
 export interface LogOfSource {
   /** The number of the source. */
   readonly source: number;
-  /** Oldest first, without a missing one in between. */
+  /** Oldest first. */
   readonly segments: readonly JobFile[];
 }
 
@@ -29,6 +29,9 @@ export interface LeaseEvent {
 const maxWrites = 2 ** 22;
 /** Lease grants, and changes of users and roles. Each takes about 100 bytes of a heap of 512 MB. */
 const maxEvents = 2 ** 21;
+
+/** Seconds (server/lease/lessor.go, MaxLeaseTTL). */
+const maxTimeToLive = 9_000_000_000n;
 
 export class JoinedLog {
   readonly requests: EntryRequests;
@@ -58,10 +61,24 @@ export class JoinedLog {
     return this.writes.get(hash) ?? 0;
   }
 
+  /** Returns true if any entry writes a value to a key, by their `hashOfRow`. */
+  hasWrite(hash: number): boolean {
+    return this.writes.has(hash);
+  }
+
+  /** Returns the last entry up to which all are readable and committed, from one on. */
+  lastFrom(first: number): number {
+    return Math.min(
+      this.last,
+      (this.entries.holes.find(({ to }) => to >= first)?.from ?? Number.POSITIVE_INFINITY) - 1,
+    );
+  }
+
   /** Returns true if the last entry that was applied to a database is in the log, or directly before it. */
   reaches({ index, facts }: StoredTree): boolean {
     const { first, last } = this.entries;
-    const term = Number(facts.term ?? 0n);
+    // A restore begins with new terms.
+    const term = index === this.entries.restoredAt ? 0 : Number(facts.term ?? 0n);
     return (
       index > 0 && index >= first - 1 && index <= last && (term === 0 || (this.entries.termOf(index) ?? term) === term)
     );
@@ -73,11 +90,15 @@ export class JoinedLog {
     return bytes.subarray(start, end);
   }
 
-  /** Reads the committed entries. What a database has applied was committed too. */
-  *scan(trees: readonly StoredTree[]): Generator<number, void> {
+  /** What a database has applied was committed. */
+  confirmBy(trees: readonly StoredTree[]): void {
     this.last = Math.max(this.last, ...trees.filter(tree => this.reaches(tree)).map(({ index }) => index));
+  }
+
+  /** Reads all entries. Call it once. */
+  *scan(): Generator<number, void> {
     let events = 0;
-    yield* this.requests.visit({ first: this.entries.first, last: this.last }, (index, request, source) => {
+    yield* this.requests.visit({ first: this.entries.first, last: this.entries.last }, (index, request, source) => {
       if (!request) {
         const whole = this.wholeRequest(index, source.bytes);
         if (changesUsersOrRoles(new SmallMessage(whole))) {
@@ -88,10 +109,11 @@ export class JoinedLog {
         const grant =
           request.kind === 'grant' ? new SmallMessage(this.wholeRequest(index, source.bytes)).bytes(8) : undefined;
         const known = this.leaseEvents.get(request.lease) ?? [];
+        const timeToLive = grant && BigInt.asIntN(64, new SmallMessage(grant).number(1));
         // A server refuses to grant a lease that exists.
-        if (!grant || known.at(-1)?.timeToLive === undefined) {
+        if (timeToLive === undefined || (known.at(-1)?.timeToLive === undefined && timeToLive <= maxTimeToLive)) {
           events++;
-          known.push({ index, timeToLive: grant && new SmallMessage(grant).number(1) });
+          known.push({ index, timeToLive });
           this.leaseEvents.set(request.lease, known);
         }
       } else if (this.writes.size < maxWrites) {
@@ -116,7 +138,7 @@ export function* joinLogs(logs: readonly LogOfSource[], firstSource: number): Ge
   const memory = new SegmentMemory();
   const read: (LogOfSource & { readonly entries: LoggedEntries })[] = [];
   for (const [at, log] of logs.entries()) {
-    const entries = yield* scaled(readEntries(log.segments, memory), at / logs.length, (at + 1) / logs.length);
+    const entries = yield* scaled(readEntries(log.segments, memory, true), at / logs.length, (at + 1) / logs.length);
     read.push(...(entries.count > 0 ? [{ ...log, entries }] : []));
   }
   // Raft elects the member whose last entry has the highest term, so that log has all that was committed.
@@ -145,7 +167,9 @@ export function* joinLogs(logs: readonly LogOfSource[], firstSource: number): Ge
       unused.push(other.source);
     }
   }
-  return new JoinedLog(own.source, unused, entries, segments, memory, firstSource);
+  const log = new JoinedLog(own.source, unused, entries, segments, memory, firstSource);
+  yield* scaled(log.scan(), 1, 1);
+  return log;
 }
 
 export function otherCluster(source: number, otherSource: number): EtcdscopeError {

@@ -2,13 +2,13 @@
 import { EtcdscopeError } from '../../base/errors';
 import { scaled } from '../jobs/withProgress';
 import { hasNewTransaction } from '../pages/databaseLayout';
-import { matchDatabase } from '../wal/databaseMatch';
-import { readIfPossible } from '../wal/databaseStart';
 import { changesIn } from '../wal/loggedRequest';
+import { ReplayedKeys } from '../wal/replayedKeys';
 import { ChangeTable } from './changeTable';
-import { chooseKeys, type KeyAccount, type KeyChoices, type KeyList } from './chooseKeys';
+import { chooseKeys, type KeyAccount, type KeyChoices, type KeyList, keyListOf } from './chooseKeys';
 import { JoinedHistory } from './joinedHistory';
-import { type JoinedLog, joinLogs, type LogOfSource, otherCluster } from './joinedLog';
+import { type JoinedLog, joinLogs, type LogOfSource } from './joinedLog';
+import { findOrigin, matchSources } from './matchSources';
 import { type RevisionRange, rangeWith } from './revisionRanges';
 import { type SideAccount, SideState } from './sideState';
 import { otherHistory } from './storedRevisions';
@@ -30,6 +30,8 @@ export interface DatabaseAccount {
   /** Its oldest and its newest readable revision; undefined if nothing in it is readable. */
   readonly revisions: RevisionRange | undefined;
   readonly isCorrupted: boolean;
+  /** True if it has keys, but no change or entry in common with another source, so that it can be of a different cluster. */
+  readonly isUnrelated: boolean;
 }
 
 export interface LogAccount {
@@ -42,6 +44,12 @@ export interface LogAccount {
   readonly isCorrupted: boolean;
   /** The keys of requests at its end that may not have been committed. They are left out. */
   readonly uncommitted: KeyList;
+  /** The keys of the requests after `missingEntries`. */
+  readonly unapplied: KeyList;
+  /** True if the cluster has removed the member, and has continued without it. */
+  readonly isOfRemovedMember: boolean;
+  /** The source that the cluster is assumed to be restored from, because nothing else is left that its log could continue. */
+  readonly origin: number | undefined;
   readonly unusedSources: readonly number[];
 }
 
@@ -56,8 +64,8 @@ export interface RebuildAccount extends SideAccount {
   readonly lostRevisions: readonly RevisionRange[];
   /** True if the cluster can have had later revisions than the sources still show. */
   readonly isEndLost: boolean;
-  /** The number of values that have different bytes in two files. */
-  readonly changedValues: number;
+  /** The keys of which two files have different changes. */
+  readonly disputed: KeyList;
   /** The first revision at which a database contradicts the log beside it. */
   readonly contradiction: number | undefined;
   readonly databases: readonly DatabaseAccount[];
@@ -68,7 +76,8 @@ export interface RebuildAccount extends SideAccount {
 
 /** Each database has up to three trees, and a change has 31 bits for those that hold it. */
 export const maxSources = 10;
-const maxUncommitted = 1000;
+/** The updates that can fail by chance, more than succeed, because clients have outdated objects. */
+const maxConflicts = 10;
 
 /**
  * Yields the progress from 0 to 1.
@@ -79,20 +88,12 @@ const maxUncommitted = 1000;
 export function* rebuildFile(files: RebuildFiles): Generator<number, RebuildAccount> {
   const { databases, output } = files;
   const log = yield* scaled(joinLogs(files.logs, databases.length + 1), 0, 0.1);
-  let [history, side] = yield* scaled(readHistory(files, log, new Set()), 0.1, 0.4);
-  const corrupted = new Set(
-    databases.filter(database => !history.trees.some(tree => tree.database === database && tree.holes.length === 0)),
-  );
-  if (corrupted.size > 0) {
-    [history, side] = yield* scaled(readHistory(files, log, corrupted), 0.4, 0.5);
-  }
+  const { history, side, corrupted, origin } = yield* scaled(readSources(files, log), 0.1, 0.5);
   const { trees, revision: lastRevision, lastIndex } = history;
   const isLogUsed = log !== undefined && lastIndex === log.last;
   const newestIndex = Math.max(lastIndex, ...trees.map(({ index }) => index));
   const missingEntries =
-    log && !isLogUsed && log.last > newestIndex
-      ? { from: newestIndex + 1, to: log.entries.first > newestIndex + 1 ? log.entries.first - 1 : log.last }
-      : undefined;
+    log && !isLogUsed && log.last > newestIndex ? entriesMissingAfter(log, newestIndex) : undefined;
   const revision = files.revision ?? lastRevision;
   if (history.table.rows.count === 0 && !isLogUsed && !trees.some(tree => tree.hasEnded)) {
     throw new EtcdscopeError('snapshot.notRebuilt', { reason: 'nothingReadable', hasLog: log !== undefined });
@@ -133,8 +134,9 @@ export function* rebuildFile(files: RebuildFiles): Generator<number, RebuildAcco
     compactRevision: chosen.compactRevision,
     keys: chosen.account,
     lostRevisions: history.lostUpTo(revision),
-    isEndLost: isLatest && (isLogShort || (files.logs.length > 0 && !log) || !databases.every(isEndKnown)),
-    changedValues: history.changedValues,
+    isEndLost:
+      isLatest && !missingEntries && (isLogShort || (files.logs.length > 0 && !log) || !databases.every(isEndKnown)),
+    disputed: keyListOf(history.table.replay.keys, [...history.disputed]),
     contradiction: history.contradiction,
     databases: databases.map(database => {
       const own = trees.filter(tree => tree.database === database && (tree.kind !== 'stray' || tree.revision > 1));
@@ -142,96 +144,103 @@ export function* rebuildFile(files: RebuildFiles): Generator<number, RebuildAcco
         from: Math.max(1, own[0].compactRevision),
         to: Math.max(...own.map(tree => tree.revision)),
       };
-      return { source: database.source, digest: database.digest, revisions, isCorrupted: corrupted.has(database) };
+      const hasOthers =
+        databases.filter(each => trees.some(tree => tree.database === each && tree.kind !== 'stray')).length > 1;
+      const isUnrelated =
+        hasOthers &&
+        !database.hasLog &&
+        (revisions?.to ?? 0) > 1 &&
+        !history.isRelated(database) &&
+        !own.some(tree => log?.reaches(tree));
+      return {
+        source: database.source,
+        digest: database.digest,
+        revisions,
+        isCorrupted: corrupted.has(database),
+        isUnrelated,
+      };
     }),
     log: log && {
       source: log.source,
       first: log.entries.first,
       last: log.last,
       missingEntries: isLatest ? missingEntries : undefined,
-      isCorrupted: log.entries.corruptedFiles > 0 || log.entries.isEndLost,
-      uncommitted: isLatest ? yield* scaled(uncommittedKeys(log), 1, 1) : { count: 0, keys: [] },
+      isCorrupted: log.entries.corruptedFiles + log.entries.holes.length > 0 || log.entries.isEndLost,
+      unapplied: yield* scaled(keysInEntries(log, newestIndex + 1, isLatest && missingEntries ? log.last : 0), 1, 1),
+      uncommitted: yield* scaled(keysInEntries(log, log.last + 1, isLatest ? log.entries.last : 0), 1, 1),
+      isOfRemovedMember:
+        isLatest &&
+        newestIndex <= log.entries.last &&
+        (log.entries.voters.removed.has(log.entries.memberId) ||
+          trees.some(({ facts }) => facts.removedMembers.includes(log.entries.memberId))),
+      origin: origin?.tree.database.source,
       unusedSources: log.unusedSources,
     },
     digest,
   };
 }
 
-/** @param searched The databases in which all pages are searched, because their trees are corrupted. */
-function* readHistory(
-  { databases, revision = Number.POSITIVE_INFINITY }: RebuildFiles,
-  log: JoinedLog | undefined,
-  searched: ReadonlySet<DatabaseFile>,
-): Generator<number, readonly [JoinedHistory, SideState]> {
-  const trees: StoredTree[] = [];
-  for (const database of databases) {
-    trees.push(...(yield* scaled(treesOf(database, searched.has(database)), 0, 0)));
-  }
-  if (searched.size === 0) {
-    yield* scaled(checkSameCluster(trees, log), 0, 0);
-  }
-  if (log) {
-    yield* scaled(log.scan(trees), 0, 0.2);
-  }
-  const withBuckets = trees.filter(({ kind }) => kind !== 'stray');
-  const side = new SideState(
-    withBuckets.sort((a, b) => a.index - b.index || Number(a.kind === 'current') - Number(b.kind === 'current')),
-    log,
-  );
-  const history = new JoinedHistory(new ChangeTable(databases, log?.segments ?? []), trees, log, side, revision);
-  yield* scaled(history.build(), 0.2, 1);
-  return [history, side];
-}
-
-/** Refuses sources that have nothing in common. Those with revisions in common are also compared while they are read. */
-function* checkSameCluster(trees: readonly StoredTree[], log: JoinedLog | undefined): Generator<number, void> {
-  const idsOf = ({ facts }: StoredTree) => [...facts.members.map(({ id }) => id), ...facts.removedMembers];
-  for (const tree of trees) {
-    const { source } = tree.database;
-    const ids = idsOf(tree);
-    const other = trees.find(
-      each => ids.length > 0 && idsOf(each).length > 0 && !idsOf(each).some(id => ids.includes(id)),
+/** Reads the sources once, and a second time if that shows more than their headers: corrupted pages, or a log that has lost its database. */
+function* readSources(files: RebuildFiles, log: JoinedLog | undefined) {
+  const { databases, revision = Number.POSITIVE_INFINITY } = files;
+  let earlier: ReadonlySet<DatabaseFile> | undefined;
+  function* read(corrupted: ReadonlySet<DatabaseFile>, known: readonly StoredTree[]) {
+    const trees: StoredTree[] = [];
+    for (const database of databases) {
+      trees.push(...(yield* scaled(treesOf(database, corrupted.has(database)), 0, 0)));
+    }
+    earlier ??= yield* scaled(matchSources(trees, log), 0, 0);
+    const revisionOf = (database: DatabaseFile) => known.find(tree => tree.database === database)?.revision;
+    const origin = yield* scaled(findOrigin(trees, log, earlier, revisionOf), 0, 0);
+    log?.confirmBy(trees);
+    const withBuckets = trees.filter(({ kind }) => kind !== 'stray');
+    const side = new SideState(
+      withBuckets.sort((a, b) => a.index - b.index || Number(a.kind === 'current') - Number(b.kind === 'current')),
+      log,
+      origin?.tree,
     );
-    if (other) {
-      throw otherCluster(source, other.database.source);
+    const history = new JoinedHistory(
+      new ChangeTable(databases, log?.segments ?? []),
+      trees,
+      log,
+      side,
+      revision,
+      origin,
+    );
+    yield* history.build();
+    if (log && origin && history.updates.failed > history.updates.succeeded + maxConflicts) {
+      throw otherHistory(log.source, origin.tree.database.source);
     }
-    if (!log || source === log.source) {
-      continue;
-    }
-    const { entries, requests } = log;
-    const isInLog = tree.index >= entries.first && tree.index <= entries.last;
-    const knowsMember =
-      entries.memberId === 0n || entries.voters.added.size > 0
-        ? undefined
-        : trees.some(each => idsOf(each).includes(entries.memberId));
-    const isMember =
-      knowsMember ??
-      (entries.memberId === 0n || [entries.memberId, ...entries.voters.added.keys()].some(id => ids.includes(id)));
-    if (!isMember && ids.length > 0) {
-      throw otherCluster(log.source, source);
-    }
-    const database = isInLog ? yield* readIfPossible(tree.database) : undefined;
-    const match = database && (yield* matchDatabase({ ...database, members: [] }, entries, requests));
-    if ((isInLog && !log.reaches(tree)) || (match === 'foreign' && tree.database.digest === 'right')) {
-      throw otherHistory(log.source, source);
-    }
+    return { history, side, corrupted, origin };
   }
+  const first = yield* scaled(read(new Set(), []), 0, 0.7);
+  const { trees } = first.history;
+  const corrupted = new Set(
+    databases.filter(database => !trees.some(tree => tree.database === database && tree.holes.length === 0)),
+  );
+  const needsOrigin = trees.length > 0 && trees.every(({ database }) => earlier?.has(database));
+  return corrupted.size > 0 || needsOrigin ? yield* scaled(read(corrupted, trees), 0.7, 1) : first;
 }
 
-function* uncommittedKeys({ requests, entries, last }: JoinedLog): Generator<number, KeyList> {
-  const keys: Uint8Array[] = [];
-  let count = 0;
-  yield* requests.visit(
-    { first: Math.max(entries.first, last + 1), last: entries.last },
-    (_index, request, { bytes }) => {
-      for (const { key } of request ? changesIn(request) : []) {
-        if (count++ < maxUncommitted) {
-          keys.push(Uint8Array.from(bytes.subarray(key.start, key.end)));
-        }
-      }
-    },
+/** Returns the entries after one that keep the rest of the log from being applied: all of it, if none is missing. */
+function entriesMissingAfter({ entries, last }: JoinedLog, index: number): RevisionRange {
+  const from = index + 1;
+  const hole = entries.holes.find(each => each.from <= from && from <= each.to);
+  return { from, to: entries.first > from ? entries.first - 1 : (hole?.to ?? last) };
+}
+
+/** Returns the keys that some entries write or delete, whether or not they succeed. */
+function* keysInEntries({ requests, entries }: JoinedLog, first: number, last: number): Generator<number, KeyList> {
+  const keys = new ReplayedKeys();
+  yield* requests.visit({ first: Math.max(entries.first, first), last }, (_index, request, source) => {
+    for (const { key } of request ? changesIn(request) : []) {
+      keys.numberOf(source, key);
+    }
+  });
+  return keyListOf(
+    keys,
+    Array.from({ length: keys.table.count }, (_, key) => key),
   );
-  return { count, keys };
 }
 
 /** Returns true if the result is exactly what the cluster had at its revision, as far as the sources can show. */
@@ -244,13 +253,17 @@ export function isCertain(account: RebuildAccount): boolean {
     keys.lost.count,
     account.lostRevisions.length,
     account.isEndLost,
-    account.changedValues,
+    account.disputed.count,
+    account.areUsersDisputed,
+    account.databases.some(({ isUnrelated }) => isUnrelated),
     account.contradiction,
     account.assumedLeases,
     account.usersFrom,
     account.usersWithoutPassword.length,
     log?.missingEntries,
     log?.uncommitted.count,
+    log?.isOfRemovedMember,
+    log?.origin !== undefined,
   ];
   return !doubts.some(Boolean);
 }

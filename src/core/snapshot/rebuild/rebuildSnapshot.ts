@@ -5,6 +5,7 @@ import { checkReplaceable, partialPath, removeWithProcess } from '../../base/par
 import { fullPath, type OpenFile, openRegularFile, syncFolder } from '../../base/regularFile';
 import { namingPath } from '../indexedStore';
 import { type JobOptions, runInThread, runJob } from '../jobs/runJob';
+import type { KineOrigin } from '../kine/convertKine';
 import { openForReading } from '../openSnapshot';
 import { readStatus } from '../snapshotDescription';
 import { segmentsIn } from '../wal/logFiles';
@@ -20,6 +21,8 @@ export interface RebuildSource {
   readonly database?: string | undefined;
   /** The folder of a write-ahead log. */
   readonly log?: string | undefined;
+  /** For a database that was made from that of kine, whose digest says nothing about the original. */
+  readonly kine?: KineOrigin | undefined;
 }
 
 export interface RebuildOptions extends KeyChoices, Pick<JobOptions, 'signal' | 'onProgress'> {
@@ -78,7 +81,7 @@ async function openSources(
     return { file: file.handle.fd, fileSize: file.size };
   };
   const [databases, logs]: [DatabaseFile[], LogOfSource[]] = [[], []];
-  for (const [source, { name, database, log }] of sources.entries()) {
+  for (const [source, { name, database, log, kine }] of sources.entries()) {
     if (database !== undefined) {
       const file = keep(await openForReading(database));
       const { digest } = await namingPath(name, () => runJob('digest', file, signal ? { signal } : {})).catch(
@@ -90,11 +93,16 @@ async function openSources(
           throw error;
         },
       );
-      databases.push({ ...file, source, digest });
+      databases.push({
+        ...file,
+        source,
+        hasLog: log !== undefined,
+        digest: kine ? (kine.isCorrupted ? 'wrong' : 'absent') : digest,
+      });
     }
     if (log !== undefined) {
       const segments = [];
-      for (const segment of (await segmentsIn(log)).consecutive) {
+      for (const segment of (await segmentsIn(log)).names) {
         segments.push(keep(await openRegularFile(join(log, segment))));
       }
       logs.push({ source, segments });

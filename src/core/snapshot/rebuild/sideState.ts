@@ -20,6 +20,10 @@ export interface SideAccount {
   /** `lost` if no source has users and roles; a revision if they are those of a different one. */
   readonly usersFrom: 'lost' | number | undefined;
   readonly usersWithoutPassword: readonly string[];
+  /** True if a database has different users or roles than the log has made. Those of the log are taken, since it has checksums. */
+  readonly areUsersDisputed: boolean;
+  /** The number of requests to change users or roles after the revision of the result. */
+  readonly discardedUserChanges: number;
   readonly isAuthEnabled: boolean;
   readonly members: readonly SnapshotMember[];
   /** The alarms that the newest database has, and the result does not. */
@@ -39,17 +43,22 @@ export class SideState {
   private readonly authBases: readonly AuthBase[];
   private auth: { readonly base: AuthBase; readonly state: UsersAndRoles; index: number; next: number } | undefined;
 
-  /** @param trees Those with buckets, oldest first. */
+  /**
+   * @param trees Those with buckets, oldest first.
+   * @param origin The one from before a restore, which has replaced its members.
+   */
   constructor(
     private readonly trees: readonly StoredTree[],
     private readonly log: JoinedLog | undefined,
+    private readonly origin: StoredTree | undefined,
   ) {
     const reached = trees.filter(tree => log?.reaches(tree));
     const isFromBeginning = log?.entries.isFromBeginning === true;
     for (const { key, value } of trees.flatMap(({ buckets }) => buckets.get('lease') ?? [])) {
       this.storedLeases.set(leaseId(key), value);
     }
-    this.knowsLeases = isFromBeginning || reached.some(({ buckets }) => buckets.has('lease'));
+    this.knowsLeases =
+      log?.entries.holes.length === 0 && (isFromBeginning || reached.some(({ buckets }) => buckets.has('lease')));
     this.authBases = [...(isFromBeginning ? [{ index: 0, buckets: new Map() }] : []), ...reached.filter(hasAuth)];
   }
 
@@ -102,7 +111,10 @@ export class SideState {
       key: bytesFromText(id.toString(16)),
       value,
     }));
-    buckets.set('members', trees.findLast(tree => tree.buckets.has('members'))?.buckets.get('members') ?? added);
+    buckets.set(
+      'members',
+      trees.findLast(tree => tree !== this.origin && tree.buckets.has('members'))?.buckets.get('members') ?? added,
+    );
     buckets.set('alarm', []);
     const isOfTree = nearest.at(-1)?.revision === revision;
     buckets.set('meta', withIndex(buckets.get('meta') ?? [], index ?? (isOfTree ? undefined : 0), log));
@@ -121,17 +133,31 @@ export class SideState {
         ?.findLast(event => event.timeToLive !== undefined && event.index <= (index ?? event.index))?.timeToLive;
       const stored = this.storedLeases.get(lease);
       assumedLeases += stored || granted !== undefined ? 0 : 1;
-      return stored ? { key: bigEndian(lease), value: stored } : leaseEntry(lease, granted ?? assumedTimeToLive);
+      // The log has checksums. A checkpoint adds the remaining time to what is stored.
+      const isStored = stored && (granted === undefined || new SmallMessage(stored).number(2) === granted);
+      return isStored ? { key: bigEndian(lease), value: stored } : leaseEntry(lease, granted ?? assumedTimeToLive);
     });
     buckets.set('lease', leaseEntries);
 
-    const [firstBase] = this.authBases;
+    const hasHole = (from: number, to: number) =>
+      log?.entries.holes.some(hole => hole.to > Math.min(from, to) && hole.from <= Math.max(from, to));
+    const base = this.authBases.findLast(each => each.index <= (index ?? 0)) ?? this.authBases[0];
     const isReplayed =
       index !== undefined &&
-      firstBase !== undefined &&
-      !log?.authChanges.some(each => each.index > index && each.index <= firstBase.index);
+      base !== undefined &&
+      !hasHole(base.index, index) &&
+      !log?.authChanges.some(each => each.index > index && each.index <= base.index);
     const stored = nearest.findLast(hasAuth);
-    const auth = isReplayed ? this.authAt(index) : stored && new UsersAndRoles(stored.buckets);
+    let auth = isReplayed ? this.authAt(index) : stored && new UsersAndRoles(stored.buckets);
+    const checking = this.authBases.find(each => isReplayed && each.index < base.index && !hasHole(each.index, index));
+    const logged = checking && new UsersAndRoles(checking.buckets);
+    for (const change of log?.authChanges ?? []) {
+      if (checking && change.index > checking.index && change.index <= (index ?? 0)) {
+        logged?.apply(new SmallMessage(change.request));
+      }
+    }
+    const areUsersDisputed = logged !== undefined && auth !== undefined && !logged.isSameAs(auth);
+    auth = areUsersDisputed && logged.withoutPassword.length === 0 ? logged : auth;
     for (const [name, entries] of (auth ?? new UsersAndRoles(new Map())).buckets()) {
       buckets.set(name, entries);
     }
@@ -139,6 +165,9 @@ export class SideState {
       !isReplayed && stored?.revision !== revision && (auth?.isUsed || (log?.authChanges.length ?? 0) > 0);
     const account: SideAccount = {
       assumedLeases,
+      areUsersDisputed,
+      discardedUserChanges:
+        log?.authChanges.filter(each => each.index > (index ?? log.last) && each.index <= log.last).length ?? 0,
       usersFrom: !auth ? 'lost' : isOfOtherRevision ? stored?.revision : undefined,
       usersWithoutPassword: auth?.withoutPassword.slice(0, 100) ?? [],
       isAuthEnabled: auth?.isEnabled ?? false,

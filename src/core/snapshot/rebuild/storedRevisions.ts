@@ -5,7 +5,7 @@ import type { Span } from '../wal/loggedRequest';
 import type { ReplayedKeys } from '../wal/replayedKeys';
 import { hashOfRow } from '../wal/replayLog';
 import { rangeWith } from './revisionRanges';
-import type { StoredTree, TreeRow } from './storedTree';
+import type { DatabaseFile, StoredTree, TreeRow } from './storedTree';
 
 export interface StoredChange {
   /** Its bytes are no longer valid. */
@@ -35,8 +35,10 @@ export const maxChangedValues = 10;
 export class StoredRevisions {
   /** Undefined at the end. */
   current: StoredRevision | undefined;
-  /** The number of values of which two files have different bytes. */
-  changedValues = 0;
+  /** The keys of the values that have different bytes in two files. */
+  readonly changedValues: number[] = [];
+  /** The databases that have a change in common with another one, or with the log. */
+  readonly related = new Set<DatabaseFile>();
 
   constructor(
     readonly trees: readonly StoredTree[],
@@ -96,6 +98,9 @@ export class StoredRevisions {
       if (having.includes(other)) {
         holders |= 1 << number;
         const isSame = other === tree || this.compare(tree, other);
+        if (isOtherFile) {
+          this.related.add(tree.database).add(other.database);
+        }
         value =
           !isOtherFile || value === 'verified'
             ? value
@@ -138,7 +143,11 @@ export class StoredRevisions {
       return true;
     }
     if (tree.database !== otherTree.database && !other.hasEmptyPage) {
-      if (!isSameWrite || otherTree.database.digest === 'right' || ++this.changedValues > maxChangedValues) {
+      if (
+        !isSameWrite ||
+        otherTree.database.digest === 'right' ||
+        this.changedValues.push(this.keys.numberOf(one.source, one.key)) > maxChangedValues
+      ) {
         throw otherHistory(tree.database.source, otherTree.database.source, one.revision);
       }
     }

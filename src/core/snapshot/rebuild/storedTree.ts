@@ -20,6 +20,8 @@ export interface DatabaseFile extends JobFile {
   /** The number of the source that it belongs to. */
   readonly source: number;
   readonly digest: DigestState;
+  /** True if its source has a log too. */
+  readonly hasLog: boolean;
 }
 
 /** A change in a page. Its bytes are valid until the tree has moved on to the next page. */
@@ -51,12 +53,11 @@ export class StoredTree {
   readonly holes: RevisionRange[] = [];
   /** The newest revision that was read. */
   revision: number;
-  unreadablePages = 0;
   /** As `compactedRevision`, and the last compaction that has removed all that it should. */
   readonly compactRevision: number;
   readonly finishedCompaction: number;
-  /** The Raft index of the last entry that was applied to it; 0 if unknown. */
-  readonly index: number;
+  /** The Raft index of the last entry that was applied to it; 0 if unknown, or if it is from before the cluster was restored. */
+  index: number;
   readonly facts: SnapshotFacts;
   private readonly reader: PageReader;
   private readonly leaves: Generator<Page | undefined, void>;
@@ -103,7 +104,6 @@ export class StoredTree {
       const row = this.rows.pop();
       const { revision, change } = this.last;
       if (!row || row.revision < revision || (row.revision === revision && row.change <= change)) {
-        this.unreadablePages += isAfterHole || this.kind === 'stray' ? 0 : 1;
         isAfterHole = true;
         continue;
       }
@@ -160,7 +160,10 @@ export class StoredTree {
       ) {
         yield undefined;
       } else if (page.isLeaf) {
-        yield page;
+        // bbolt puts the first key directly after the last element. If it is further away, the count is too low.
+        const isShort =
+          page.count > 0 && readUint32(page.bytes, page.start + pageHeaderBytes + 4) !== page.count * elementBytes;
+        yield* isShort ? [page, undefined] : [page];
       } else {
         yield* this.leavesBelow(childPages(page), [...revisions, to], reached, level + 1);
         readUpTo = at + 1;

@@ -87,6 +87,26 @@ export class UsersAndRoles {
     return [...this.users].flatMap(([name, { lacksPassword }]) => (lacksPassword ? [bytesOf(name).toString()] : []));
   }
 
+  /** Returns true if another state permits the same, to users with the same passwords as far as both know them. */
+  isSameAs(other: UsersAndRoles): boolean {
+    const unknown = [...this.withoutPassword, ...other.withoutPassword];
+    const linesOf = ({ isEnabled, users, roles }: UsersAndRoles) => [
+      String(isEnabled),
+      ...Array.from(users, ([name, user]) =>
+        JSON.stringify([name, user.roles, unknown.includes(bytesOf(name).toString()) || nameOf(user.password)]),
+      ),
+      ...Array.from(roles, ([name, permissions]) =>
+        JSON.stringify([
+          name,
+          permissions
+            .map(({ type, key, rangeEnd }) => JSON.stringify([String(type), nameOf(key), nameOf(rangeEnd)]))
+            .sort(),
+        ]),
+      ),
+    ];
+    return linesOf(this).sort().join() === linesOf(other).sort().join();
+  }
+
   /** Applies an `InternalRaftRequest`, unless a server would refuse it. */
   apply(request: SmallMessage): void {
     const field = request.numbers.find(each => changeFields.includes(each)) ?? 0;
@@ -226,11 +246,14 @@ export class UsersAndRoles {
       case change.grant: {
         const granted = permissionOf(request.bytes(2));
         const isValid = granted.key.length > 0 && isBefore(granted.key, endOf(granted));
-        return setRole(
-          isValid &&
-            permissions &&
-            [...without(permissions, granted), granted].sort((a, b) => compareBytes(a.key, b.key)),
-        );
+        // etcd replaces only the first permission with this key, and adds a second one for the same range after any other.
+        const first = permissions?.find(({ key }) => equalBytes(key, granted.key));
+        const changed =
+          permissions &&
+          (first && equalBytes(first.rangeEnd, granted.rangeEnd)
+            ? permissions.map(each => (each === first ? granted : each))
+            : [...permissions, granted]);
+        return setRole(isValid && changed?.toSorted((a, b) => compareBytes(a.key, b.key)));
       }
       default: {
         const rest = permissions && without(permissions, { key: request.bytes(2), rangeEnd: request.bytes(3) });

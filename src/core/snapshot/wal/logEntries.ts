@@ -17,6 +17,9 @@ export interface EntryGap {
 /** More than 200 files of 64 MB can have. */
 const maxEntries = 2 ** 28;
 
+/** The entries that a log with holes can span, and the number of its holes. The index after a hole can be any number. */
+const [maxBridged, maxHoles] = [2 ** 24, 1000];
+
 /** The number of bytes between two yields. */
 const step = 1024 * 1024;
 
@@ -42,6 +45,10 @@ export class LoggedEntries {
   isFromBeginning = true;
   readonly voters = new LoggedVoters();
   gaps: EntryGap[] = [];
+  /** The entries between the first and the last one that are unreadable. They have no request. Only if `keepsHoles`. */
+  holes: { readonly from: number; readonly to: number }[] = [];
+  /** For a member that `etcdutl snapshot restore` has made: the last entry before the first one that continues the snapshot. */
+  restoredAt: number | undefined;
   private segment = new Uint16Array(1024);
   private start = new Uint32Array(1024);
   private end = new Uint32Array(1024);
@@ -49,13 +56,18 @@ export class LoggedEntries {
   private readonly terms: (readonly [index: number, term: number])[] = [];
   private hasRequests = false;
 
+  /** @param keepsHoles True to keep the entries before those that are unreadable. Otherwise only those after them are in effect. */
+  constructor(private readonly keepsHoles = false) {}
+
   get last(): number {
     return this.first + this.count - 1;
   }
 
   /** Returns undefined if the entry is not in the log. */
   termOf(index: number): number | undefined {
-    return index < this.first || index > this.last ? undefined : this.terms.findLast(([from]) => from <= index)?.[1];
+    const isMissing =
+      index < this.first || index > this.last || this.holes.some(({ from, to }) => index >= from && index <= to);
+    return isMissing ? undefined : this.terms.findLast(([from]) => from <= index)?.[1];
   }
 
   /** Returns the file and the position of an entry's request, which is empty for entries that have none. */
@@ -67,8 +79,17 @@ export class LoggedEntries {
   add(index: number, term: number, segment: number, { start, end }: Span): void {
     if (this.count === 0 || index < this.first) {
       this.beginAt(index);
+    } else if (
+      index > this.last + 1 &&
+      this.keepsHoles &&
+      index - this.first < maxBridged &&
+      this.holes.length < maxHoles
+    ) {
+      this.addHole(index, term);
     } else if (index > this.last + 1) {
       this.skipTo(index);
+    } else if (index <= (this.holes.at(-1)?.to ?? 0)) {
+      this.holes = this.holes.flatMap(({ from, to }) => (from < index ? { from, to: Math.min(to, index - 1) } : []));
     }
     this.voters.addEntry(index);
     const at = index - this.first;
@@ -107,12 +128,16 @@ export class LoggedEntries {
     end.set(other.end.subarray(0, missing));
     end.set(this.end.subarray(0, this.count), missing);
     [this.segment, this.start, this.end] = [segment, start, end];
+    this.holes.unshift(
+      ...other.holes.flatMap(({ from, to }) => (from < this.first ? { from, to: Math.min(to, this.first - 1) } : [])),
+    );
     this.terms.unshift(...other.terms.filter(([index]) => index < this.first));
     this.first = other.first;
     this.count = count;
     this.isFromBeginning = other.isFromBeginning;
     this.corruptedFiles = other.corruptedFiles;
     this.gaps = other.gaps;
+    this.restoredAt = other.restoredAt;
     return true;
   }
 
@@ -131,6 +156,7 @@ export class LoggedEntries {
   saveSnapshot(index: number): void {
     if (index > 0 && !this.hasRequests) {
       // `etcdutl snapshot restore` writes this after the entries for the members: the keyspace is not empty.
+      this.restoredAt = this.isFromBeginning && index === this.last ? index : this.restoredAt;
       this.isFromBeginning = false;
     }
     if (index > this.last) {
@@ -145,7 +171,25 @@ export class LoggedEntries {
     this.first = index;
     this.count = 0;
     this.terms.length = 0;
+    this.holes = [];
+    this.restoredAt = undefined;
     this.isFromBeginning &&= index === 1;
+  }
+
+  private addHole(next: number, term: number): void {
+    // With a new leader, the unreadable part can have overwritten entries that were not committed.
+    const from =
+      this.termOf(this.last) === term ? this.last + 1 : Math.max(this.first, Math.min(this.last, this.committed) + 1);
+    while (next - this.first >= this.start.length) {
+      this.enlarge();
+    }
+    this.end.fill(0, from - this.first, next - this.first);
+    this.start.fill(0, from - this.first, next - this.first);
+    this.holes = [
+      ...this.holes.filter(({ to }) => to < from),
+      { from: Math.min(from, ...this.holes.flatMap(hole => (hole.to >= from ? hole.from : []))), to: next - 1 },
+    ];
+    this.voters.forget();
   }
 
   private skipTo(index: number): void {
@@ -170,33 +214,42 @@ export class LoggedEntries {
 
 /**
  * Reads the entries of consecutive files, oldest first. Yields the progress from 0 to 1.
+ * @param keepsHoles True to read on after a corrupted record, and to permit missing files. See `LoggedEntries.holes`.
  * @throws EtcdscopeError `snapshot.unreadable`, `snapshot.tooLarge`.
  */
-export function* readEntries(segments: readonly JobFile[], memory: SegmentMemory): Generator<number, LoggedEntries> {
-  const entries = new LoggedEntries();
+export function* readEntries(
+  segments: readonly JobFile[],
+  memory: SegmentMemory,
+  keepsHoles = false,
+): Generator<number, LoggedEntries> {
+  const entries = new LoggedEntries(keepsHoles);
   let sum = 0;
   for (const [segment, file] of segments.entries()) {
-    const records = new LogRecords(memory.load(file), sum);
+    const records = new LogRecords(memory.load(file), keepsHoles ? 0 : sum);
     const reader = new WireReader(memory.bytes);
     let nextYield = step;
-    let isIntact = true;
+    let isCounted = false;
     // A record that is cut off or corrupted ends a file. If entries follow in the next one, the missing ones are a gap.
-    while (records.next()) {
-      isIntact = records.isIntact();
-      if (!isIntact) {
-        break;
+    do {
+      let isIntact = true;
+      while (records.next()) {
+        isIntact = records.isIntact();
+        if (!isIntact) {
+          break;
+        }
+        readEntry(entries, records, reader, segment);
+        if (records.position >= nextYield) {
+          nextYield = records.position + step;
+          yield (segment + records.position / memory.bytes.length) / segments.length;
+        }
       }
-      readEntry(entries, records, reader, segment);
-      if (records.position >= nextYield) {
-        nextYield = records.position + step;
-        yield (segment + records.position / memory.bytes.length) / segments.length;
-      }
-    }
-    const isCorrupted = !isIntact || records.isCut;
-    entries.corruptedFiles += (isCorrupted && segment < segments.length - 1) || records.hasUnreadRest ? 1 : 0;
-    entries.isEndLost = isCorrupted || records.hasUnreadRest || records.position + 8 > memory.bytes.length;
-    // The next file begins with the right sum.
-    sum = isCorrupted ? 0 : records.sum;
+      const isCorrupted = !isIntact || records.isCut;
+      isCounted ||= (isCorrupted && segment < segments.length - 1) || records.hasUnreadRest;
+      entries.isEndLost = isCorrupted || records.hasUnreadRest || records.position + 8 > memory.bytes.length;
+      // The next file begins with the right sum.
+      sum = isCorrupted ? 0 : records.sum;
+    } while (keepsHoles && records.skipCorrupted());
+    entries.corruptedFiles += isCounted ? 1 : 0;
     yield (segment + 1) / segments.length;
   }
   const { committed, last, memberId, voters } = entries;

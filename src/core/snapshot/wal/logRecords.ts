@@ -8,6 +8,9 @@ export const recordType = { metadata: 1, entry: 2, hardState: 3, checksum: 4, sn
 /** In bytes. etcd refuses requests of more than 1.5 MiB by default (`--max-request-bytes`). */
 const maxRecord = 32 * 1024 * 1024;
 
+/** The length before each record. Records are padded to a multiple of it. */
+const frameBytes = 8;
+
 /** The number of bytes after the last record that must be zero. */
 const maxChecked = 256 * 1024;
 
@@ -28,6 +31,10 @@ export class LogRecords {
   /** True if the file ended with a record that is incomplete or malformed. */
   isCut = false;
   private checksum = 0;
+  /** The position of the current record. */
+  private start = 0;
+  /** The bytes that a search for intact records may still read. A value can contain any number of false ones. */
+  private searchBytes = 16 * maxRecord;
   private readonly view: DataView;
   private readonly reader: WireReader;
 
@@ -43,6 +50,7 @@ export class LogRecords {
   /** Moves to the next record. Returns false at the end. */
   next(): boolean {
     const { bytes, position } = this;
+    this.start = position;
     if (this.isCut || position + 8 > bytes.length) {
       return false;
     }
@@ -67,6 +75,31 @@ export class LogRecords {
     }
     this.sum = crc32cOf(this.sum, this.view, this.dataStart, this.dataEnd);
     return this.sum === this.checksum;
+  }
+
+  /**
+   * Moves on to the next place at which a record is followed by one that continues its checksum, and passes the first of them: nothing can
+   * check it. Returns false if there is none.
+   */
+  skipCorrupted(): boolean {
+    const { bytes, view } = this;
+    for (let at = this.start + frameBytes; at + frameBytes < bytes.length && this.searchBytes > 0; at += frameBytes) {
+      if (bytes[at + frameBytes] !== typeTag || view.getUint16(at + 4) !== 0) {
+        continue;
+      }
+      [this.position, this.isCut] = [at, false];
+      if (this.next()) {
+        const { position, checksum } = this;
+        this.sum = checksum;
+        const continues = this.next() && this.type !== recordType.checksum && this.isIntact();
+        this.searchBytes -= this.dataEnd - at;
+        if (continues) {
+          [this.start, this.position, this.sum] = [at, position, checksum];
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   /**

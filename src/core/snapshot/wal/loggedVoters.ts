@@ -20,6 +20,7 @@ export class LoggedVoters {
   private changedAt = 0;
   /** The members that the log adds, as the JSON that a database has of them. */
   readonly added = new Map<bigint, Uint8Array>();
+  readonly removed = new Set<bigint>();
 
   /**
    * Returns true if the member that wrote the log was the only voting one for all entries after a committed one. Then each of them was
@@ -65,6 +66,9 @@ export class LoggedVoters {
     } else if (kind === change.remove || kind === change.addLearner) {
       this.ids?.delete(member);
       this.added.delete(member);
+      if (kind === change.remove && this.removed.size < maxVoters) {
+        this.removed.add(member);
+      }
     } else if (kind !== change.update) {
       this.ids = undefined;
     }

@@ -40,7 +40,8 @@ export function* replayUnknownStart(
   return anchored.startRevision;
 }
 
-function* findAnchors(
+/** Finds the revisions that the requests of Kubernetes, or a database after them, prove. */
+export function* findAnchors(
   requests: EntryRequests,
   range: EntryRange,
   database: LoggedDatabase | undefined,

@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { beforeThisAction } from '../../../capabilities/backups/rebuild/earlierMoment';
 import { type Story, type StoryInput, whatChangedCapability, whatChangedView } from '../../../capabilities/history';
+import { hasMomentBefore } from '../../../capabilities/history/whatChanged/whatChangedView';
 import { emptyBytes } from '../../../core/base/bytes';
 import { prefixRange } from '../../../core/base/keyValue';
 import type { StoryLine, StoryWrite } from '../../../core/inspection/whatChanged/changeStory';
@@ -126,9 +127,8 @@ function viewOf({ story, opened, input }: ShownStory): ReportView {
     { id: exportAction, label: l10n.t('Export…') },
     { id: againAction, label: l10n.t('Choose Span…'), isPrimary: true },
   ];
-  const canRebuild = !story.isDifference && !story.source.isKine;
   return opened
-    ? { ...view, ...writesView(opened), verdictActions: canRebuild ? [beforeThisAction()] : [] }
+    ? { ...view, ...writesView(opened), verdictActions: hasMomentBefore(story, opened) ? [beforeThisAction()] : [] }
     : { ...view, facts, actions };
 }
 
