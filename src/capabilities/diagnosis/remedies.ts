@@ -154,7 +154,7 @@ export function replace(cluster: Cluster, members: readonly Member[], causes: re
     return {
       remedy: remedies[quorum],
       commands: members.flatMap(each => rejoin(cluster, each, 'remove')),
-      ...(quorum !== 'kept' && {
+      ...(quorum === 'unknown' && {
         alternative: [
           comment(
             l10n.t(
@@ -162,7 +162,6 @@ export function replace(cluster: Cluster, members: readonly Member[], causes: re
             ),
           ),
           `etcdscope snapshot rebuild rebuilt.db --from ${on.dataDirectory}`,
-          on.restorePlan.replace('BACKUP.db', 'rebuilt.db'),
         ],
       }),
       danger: `${othersAreNewer()} ${l10n.t('Do not delete single files of the data directory.')}`,

@@ -15,4 +15,4 @@ export {
   type SourcedRevision,
 } from './revisionRow';
 export { type StoryInput, whatChangedCapability } from './whatChanged/whatChangedCapability';
-export { type Story, whatChangedView } from './whatChanged/whatChangedView';
+export { hasMomentBefore, type Story, whatChangedView } from './whatChanged/whatChangedView';

@@ -99,7 +99,7 @@ export async function revisionAtTime(
     return lastTime <= time ? { kind: 'found', revision: last, time: lastTime } : { kind: 'unknown' };
   }
   const first = await timeOf(firstLater);
-  return first ? { kind: 'tooEarly', first: { revision: firstLater, time: first.from } } : { kind: 'unknown' };
+  return first ? { kind: 'tooEarly', first: { revision: firstLater, time: first.to } } : { kind: 'unknown' };
 }
 
 /**

@@ -1,15 +1,23 @@
-import { constants } from 'node:fs';
-import { chmod, copyFile, open, realpath, rm } from 'node:fs/promises';
+import { realpath, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { pipeline } from 'node:stream/promises';
 import { EtcdscopeError, throwIfAborted } from '../../core/base/errors';
 import { makeOwnFolder } from '../../core/base/ownNames';
-import { fileVersion, fullPath, statRegularFile } from '../../core/base/regularFile';
+import {
+  createPrivateFile,
+  fileVersion,
+  fullPath,
+  openRegularFile,
+  statRegularFile,
+} from '../../core/base/regularFile';
 import { requireSpace, unpackError } from '../../core/snapshot/archive/unpacking';
 import { type JobOptions, runInThread } from '../../core/snapshot/jobs/runJob';
 import { type UnpackedSnapshot, unpackedAt } from './unpackSnapshot';
 
 /** A running k3s moves its `-wal` file into the database now and then. Copies from before and after that do not fit together. */
 const maxAttempts = 3;
+
+const chunkBytes = 1024 * 1024;
 
 /** The database, its newest transactions, and what shows an interrupted one if it has no `-wal` file. */
 const endings = ['', '-wal', '-journal'];
@@ -24,14 +32,24 @@ export async function unpackKine(path: string, parent: string, options: JobOptio
   const [copy, target] = [join(folder, 'kine.sqlite'), join(folder, 'snapshot.db')];
   try {
     const fileSize = await copyDatabase(await realpath(fullPath(path)), copy, folder, options.signal);
-    const output = await open(target, 'wx+', 0o600);
-    const kine = await runInThread('kine', { path: copy, fileSize, output: output.fd }, options).finally(() =>
-      output.close(),
+    const [log, journal] = await Promise.all(
+      endings.slice(1).map(ending => openRegularFile(`${copy}${ending}`).catch(() => undefined)),
     );
+    const [logFile, journalFile] = [log, journal].map(each => each && { file: each.handle.fd, fileSize: each.size });
+    const kine = await createPrivateFile(target)
+      .then(output =>
+        runInThread(
+          'kine',
+          { path: copy, log: logFile, journal: journalFile, fileSize, output: output.fd },
+          options,
+        ).finally(() => output.close()),
+      )
+      .finally(() => Promise.all([log?.handle.close(), journal?.handle.close()]));
     await Promise.all(endings.map(ending => rm(`${copy}${ending}`, { force: true })));
     return { ...unpackedAt(target, folder), kine };
   } catch (error) {
     await rm(folder, { recursive: true, force: true });
+    throwIfAborted(options.signal);
     throw unpackError(error, path);
   }
 }
@@ -50,9 +68,13 @@ async function copyDatabase(
     // The snapshot is at most as large again.
     await requireSpace(folder, 2 * bytes);
     for (const ending of endings.filter((_, at) => found[at])) {
-      throwIfAborted(signal);
-      await copyFile(`${path}${ending}`, `${copy}${ending}`, constants.COPYFILE_FICLONE);
-      await chmod(`${copy}${ending}`, 0o600);
+      await rm(`${copy}${ending}`, { force: true });
+      const target = await createPrivateFile(`${copy}${ending}`);
+      const { handle } = await openRegularFile(`${path}${ending}`).catch(async (error: unknown) => {
+        await target.close();
+        throw error;
+      });
+      await pipeline(handle.createReadStream({ highWaterMark: chunkBytes }), target.createWriteStream(), { signal });
     }
     if ((await fileVersion(path)) === before) {
       return bytes;

@@ -264,7 +264,6 @@ describe('a rebuilt snapshot @anyEtcd @newEtcd', function () {
   });
 
   it('continues the snapshot that a cluster was restored from, and refuses the history that it left @slow', async () => {
-    const [revision] = member.backupRevisions;
     const dataDirectory = await restoreSnapshot(member.oldBackup, { into: newPath() });
     await withEtcd({ dataDirectory }, async ({ etcd }) => {
       await etcd.etcdctl(['del', '--prefix', '/random/']);
@@ -275,8 +274,13 @@ describe('a rebuilt snapshot @anyEtcd @newEtcd', function () {
     assert.match(assumed.text, /▲ The cluster is assumed to have been restored from/);
     assert.deepEqual([assumed.code, await keysIn(assumed.path), keys.has('/after')], [1, keys, true]);
     await refused(/different writes/, [dataDirectory, member.newBackup]);
+    await refused(/Give only the snapshot that was restored/, [
+      await copyOf(dataDirectory, 'snap'),
+      member.newBackup,
+      member.oldBackup,
+    ]);
     if (isEtcdUnderTest({ since: '3.5' })) {
-      const flags = [`--bump-revision=${10 * revision}`, '--mark-compacted'];
+      const flags = ['--bump-revision=1000000000', '--mark-compacted'];
       const raised = await restoreSnapshot(member.oldBackup, { into: newPath(), flags });
       await withEtcd({ dataDirectory: raised }, async ({ etcd }) => {
         const requests = new RegistryRequests(seededRandom(3));
@@ -286,6 +290,7 @@ describe('a rebuilt snapshot @anyEtcd @newEtcd', function () {
       });
       // The requests of Kubernetes show by how much the revisions were raised.
       const fromLog = await rebuild([await copyOf(raised, 'snap'), member.oldBackup]);
+      assert.equal(fromLog.code, 1, fromLog.text);
       assert.deepEqual(await keysIn(fromLog.path), await keysIn(await certain([raised, member.oldBackup])));
       await refused(/different writes/, [raised, member.newBackup]);
     }
@@ -295,20 +300,32 @@ describe('a rebuilt snapshot @anyEtcd @newEtcd', function () {
     const backup = newPath('.db');
     const directory = await directoryAfter(async ({ etcd, open }) => {
       const store = await open();
+      await postJson(etcd.endpoints[0] ?? '', 'lease/grant', { ID: 7, TTL: 600 });
       for (let index = 0; index < 90; index++) {
+        await (index === 30 && postJson(etcd.endpoints[0] ?? '', 'lease/revoke', { ID: 7 }));
         await store.put(bytes(`/key/${index}`), bytes(`[${index}]`.repeat(100)));
         await (index === 60 && etcd.etcdctl(['snapshot', 'save', backup]));
       }
     });
     const log = await copyOf(directory, 'snap');
     const file = join(log, 'member/wal/0000000000000000-0000000000000000.wal');
-    await writeFile(file, withoutPagesOf('[30][30]', await readFile(file)));
+    await writeFile(file, withoutPagesOf('[30][30]', withoutPagesOf('[29][29]', await readFile(file))));
     const { code, text } = await rebuild([log]);
     assert.match(text, /✕ The writes after revision \d+ are missing[\s\S]*\/key\/4\d/);
     assert.equal(code, 1);
+    const second = await copyOf(directory, 'snap');
+    const secondFile = file.replace(log, second);
+    await writeFile(secondFile, withoutPagesOf('[70][70]', await readFile(secondFile)));
+    for (const sources of [
+      [log, second],
+      [second, log],
+    ]) {
+      await certain(sources, '--at=90');
+    }
     // The log no longer shows that this member was the only one, so that its last entry was committed.
     const before = [...(await keysIn(await certain([directory])))].filter(([key]) => key !== '/key/89');
-    assert.deepEqual(await keysIn(await certain([log, backup], '--at=90')), new Map(before));
+    const path = await certain([log, backup], '--at=90');
+    assert.deepEqual([await keysIn(path), (await describeSnapshot(path)).leases], [new Map(before), []]);
   });
 
   it('is as etcd for a read before a compaction, and for a lease that is too long @slow', async () => {
@@ -422,6 +439,10 @@ describe('a rebuilt snapshot @anyEtcd @newEtcd', function () {
       assert.match(text, /may not have been committed[\s\S]*\/uncommitted/);
       const keys = await keysIn(path);
       assert.deepEqual([code, keys.size], [1, 40]);
+      const logs = await Promise.all(
+        etcd.members.filter(each => each !== leader).map(each => copyOf(each.dataDirectory, 'snap')),
+      );
+      assert.deepEqual(await keysIn(await certain(logs)), keys);
       const [one, two] = [await copyOf(leader.dataDirectory, 'wal'), await copyOf(follower.dataDirectory, 'wal')];
       await changeDatabase(one, database => withoutPagesOf('[1][1]', database));
       await changeDatabase(two, database => withoutPagesOf('[25][25]', database));

@@ -64,6 +64,7 @@ const subjects = readdirSync(join(repositoryRoot, 'src/vscode')).filter(name => 
  * for all, as are those at the top of `src/capabilities`.
  */
 const entryFiles: Readonly<Record<string, readonly string[]>> = {
+  backups: ['rebuild/earlierMoment'],
   encryption: [
     'atRest',
     'atRest/atRestValues',
@@ -122,6 +123,7 @@ const loadedOnFirstUse = {
     'src/core/kubernetes/validation/cel',
   ],
   'kinds of source': [
+    'src/sources/files/openRemains',
     'src/sources/material',
     'src/sources/openFileSource',
     'src/sources/tunnels',

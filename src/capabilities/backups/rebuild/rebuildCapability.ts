@@ -5,7 +5,7 @@ import { rebuildSnapshot } from '../../../core/snapshot/rebuild/rebuildSnapshot'
 import { keyFromInput, prefixFromInput } from '../../../report/keyInput';
 import { jsonText } from '../../../report/writers/dataFormats';
 import { argument, type Capability, field, inputOf, type Remains } from '../../capability';
-import { parseRevision, resolveRevision } from '../../history/resolveRevision';
+import { parseRevision, type ResolvedRevision, resolveRevision } from '../../history/resolveRevision';
 import { type Rebuilt, rebuildView } from './rebuildView';
 
 export type { Rebuilt };
@@ -26,10 +26,11 @@ export const rebuildCapability: Capability<'remains', ShapeType<typeof input>, R
   effect: 'writesFile',
   input,
   run: async (remains, given, { signal, progress }) => {
+    const moment = given.at === undefined ? undefined : await momentOf(remains, given.at, signal);
     const account = await rebuildSnapshot(remains.sources, {
       path: given.file,
       replacesFile: given.overwrite,
-      revision: given.at === undefined ? undefined : await revisionOf(remains, given.at, signal),
+      revision: moment?.revision,
       isWithoutHistory: given.withoutHistory,
       // An empty prefix, as from a variable that is not set, would leave out every key.
       without: given.without?.map(keyFromInput),
@@ -39,6 +40,7 @@ export const rebuildCapability: Capability<'remains', ShapeType<typeof input>, R
     });
     return {
       path: given.file,
+      knownAt: moment?.time,
       sources: remains.sources.map(({ name }) => name),
       isCertain: isCertain(account),
       ...account,
@@ -51,14 +53,14 @@ export const rebuildCapability: Capability<'remains', ShapeType<typeof input>, R
   ],
 };
 
-async function revisionOf(remains: Remains, text: string, signal: AbortSignal | undefined): Promise<bigint> {
+async function momentOf(remains: Remains, text: string, signal: AbortSignal | undefined): Promise<ResolvedRevision> {
   const revision = parseRevision(text);
   if (revision !== undefined) {
-    return revision;
+    return { revision };
   }
   const history = await remains.openHistory();
   try {
-    return (await resolveRevision(history.reader, text, signal)).revision;
+    return await resolveRevision(history.reader, text, signal);
   } finally {
     await history.close();
   }

@@ -18,6 +18,7 @@ import {
   type ReportView,
 } from '../../../report/reportView';
 import { goodIfSeen, type Level } from '../../../report/verdict';
+import { utcSpanText } from '../../history/timeSpanTexts';
 
 export interface Rebuilt extends RebuildAccount {
   /** Absent if nothing was written. */
@@ -25,13 +26,28 @@ export interface Rebuilt extends RebuildAccount {
   /** Their names, by the numbers that the account uses. */
   readonly sources: readonly string[];
   readonly isCertain: boolean;
+  /** If a time was asked for: when the revision is last known to have been the current one, in milliseconds since 1970. */
+  readonly knownAt?: number | undefined;
 }
 
 export const rebuildActions = { include: 'include' } as const;
 
 export function rebuildView(rebuilt: Rebuilt): ReportView {
-  const { path, revision, digest, sources } = rebuilt;
+  const { path, revision, digest, sources, knownAt } = rebuilt;
   const { unmatched } = rebuilt.keys;
+  const notices = [
+    ...(knownAt === undefined
+      ? []
+      : [
+          l10n.t(
+            'etcd stores no times. This is the last revision that is known to be before the given time: it is from {0}. Writes in between are discarded too. To be exact, find the revision with etcdscope changes.',
+            utcSpanText({ from: knownAt, to: knownAt }),
+          ),
+        ]),
+    ...(unmatched.length > 0
+      ? [l10n.t('Nothing was left out for {0}: no key has this prefix.', firstNames(unmatched, maxNamed, quoted))]
+      : []),
+  ];
   const findings = [...keyFindings(rebuilt), ...otherFindings(rebuilt)].filter(finding => finding !== false);
   const sections: readonly (ReportSection | false)[] = [
     findings.length > 0 && { title: l10n.t('What Is Not Certain'), findings },
@@ -55,11 +71,7 @@ export function rebuildView(rebuilt: Rebuilt): ReportView {
       l10n.t('revision {0}', numberText(revision)),
       ...(digest ? [`SHA-256 ${digest}`] : []),
     ],
-    ...(unmatched.length > 0 && {
-      notice: [
-        l10n.t('Nothing was left out for {0}: no key has this prefix.', firstNames(unmatched, maxNamed, quoted)),
-      ],
-    }),
+    ...(notices.length > 0 && { notice: [notices.join(' ')] }),
     verdict: verdictOf(rebuilt, findings),
     sections: sections.filter(section => section !== false),
     actions: [],
@@ -226,6 +238,10 @@ function otherFindings(rebuilt: Rebuilt): readonly (ReportFinding | false)[] {
         ),
         log.unapplied,
       ),
+    revision === rebuilt.lastRevision &&
+      log?.missingEntries !== undefined &&
+      rebuilt.discardedUserChanges > 0 &&
+      userChangesFinding(rebuilt.discardedUserChanges),
     usersFrom === 'lost' &&
       finding(
         'bad',
@@ -239,7 +255,7 @@ function otherFindings(rebuilt: Rebuilt): readonly (ReportFinding | false)[] {
         'warning',
         l10n.t('Writes after revision {0} can be lost', numberText(revision)),
         l10n.t(
-          'The end of the log or of the database is cut off or unreadable. After a power cut, the last record of a log is often incomplete, and no client was told that it succeeded.',
+          'The end of the log or of the database is cut off or unreadable. After a power cut, the last record of a log is often incomplete, and was never acknowledged.',
         ),
       ),
     (log?.uncommitted.count ?? 0) > 0 &&
@@ -311,19 +327,19 @@ function discardedSection({ keys, revision, lastRevision, discardedUserChanges }
         ),
         keys.discarded,
       ),
-      ...(discardedUserChanges > 0
-        ? [
-            finding(
-              'warning',
-              l10n.t('Later changes of users, roles and authentication: {0}', numberText(discardedUserChanges)),
-              l10n.t(
-                'Permissions and passwords that were revoked since are valid again. Repeat these changes after the restore.',
-              ),
-            ),
-          ]
-        : []),
+      ...(discardedUserChanges > 0 ? [userChangesFinding(discardedUserChanges)] : []),
     ],
   };
+}
+
+function userChangesFinding(count: number): ReportFinding {
+  return finding(
+    'warning',
+    l10n.t('Later changes of users, roles and authentication: {0}', numberText(count)),
+    l10n.t(
+      'Permissions and passwords that were revoked since are valid again. Repeat these changes after the restore.',
+    ),
+  );
 }
 
 function contentTexts({ keys, revision, compactRevision, isAuthEnabled, clearedAlarms }: Rebuilt): readonly string[] {
@@ -343,7 +359,7 @@ function contentTexts({ keys, revision, compactRevision, isAuthEnabled, clearedA
 
 function sourceTexts({ sources, databases, log, keys, members }: Rebuilt): readonly Prose[] {
   const about = (source: number, text: string): Prose => [{ code: shortened(sources[source] ?? '') }, `: ${text}`];
-  const entries = rangesText(log ? [{ from: log.first, to: log.last }] : []);
+  const entries = rangesText(log?.entries ?? []);
   return [
     ...databases.map(database => about(database.source, databaseText(database))),
     ...(log
@@ -356,7 +372,8 @@ function sourceTexts({ sources, databases, log, keys, members }: Rebuilt): reado
           ),
         ]
       : []),
-    ...(log?.unusedSources ?? []).map(source =>
+    ...(log?.others.used ?? []).map(source => about(source, l10n.t('its log completes and confirms that one.'))),
+    ...(log?.others.unused ?? []).map(source =>
       about(source, l10n.t('its log ends before the other one begins, and was not used.')),
     ),
     ...(new Set(sources).size < members.length

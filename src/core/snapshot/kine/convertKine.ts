@@ -2,20 +2,22 @@
  * Turns the SQLite database of kine, such as `state.db` of k3s, into a snapshot, so that everything that reads one reads it too. Its table
  * has a row for each change, and the ID of a row is its revision (k3s-io/kine, pkg/drivers/sqlite and pkg/logstructured/sqllog).
  */
-import { closeSync, existsSync, openSync, statSync } from 'node:fs';
 import type { Database } from 'node-sqlite3-wasm';
 import { bytesFromText, equalBytes } from '../../base/bytes';
 import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../base/errors';
 import { noValue } from '../../base/keyValue';
 import { KeyTable } from '../keyIndex/keyTable';
 import type { BucketEntry } from '../pages/buckets';
-import { readUpTo } from '../pages/fileReads';
+import { type JobFile, readUpTo } from '../pages/fileReads';
 import { leaseEntry, type WrittenRecord, writeSnapshot } from '../rebuild/writeSnapshot';
 
 export interface KineFiles {
   /** A copy of the database, with its `-wal` file beside it. SQLite writes to both. */
   readonly path: string;
-  /** The bytes of both. */
+  /** That `-wal` file, and the journal of a database without one, if they exist. */
+  readonly log: JobFile | undefined;
+  readonly journal: JobFile | undefined;
+  /** The bytes of all. */
   readonly fileSize: number;
   /** An empty file that is open for reading and writing. */
   readonly output: number;
@@ -38,12 +40,20 @@ const maxLeases = 10_000;
  * @throws EtcdscopeError `snapshot.notDatabase` with the format `sqlite` for a database of a different program; `snapshot.notUnpacked` with
  * the reason `damaged`; the errors of `writeSnapshot`.
  */
-export async function* convertKine({ path, fileSize, output }: KineFiles): AsyncGenerator<number, KineOrigin> {
+export async function* convertKine({
+  path,
+  log,
+  journal,
+  fileSize,
+  output,
+}: KineFiles): AsyncGenerator<number, KineOrigin> {
   const { Database } = (await import('node-sqlite3-wasm')).default;
   let database: Database | undefined;
   try {
     // The library does not undo an interrupted transaction (seen with 0.8.62). kine itself uses no journal.
-    const origin = { isCorrupted: hasJournal(`${path}-journal`) };
+    // One that is no longer needed is deleted, empty, or begins with zeros (sqlite.org/fileformat.html, 3).
+    const origin = { isCorrupted: journal !== undefined && readUpTo(journal.file, 0, 8).some(byte => byte !== 0) };
+    const commits = log ? lastCommitIn(log) : 0;
     database = new Database(path, { fileMustExist: true });
     // Without shared memory, SQLite reads a `-wal` file only with this lock (sqlite.org/wal.html, 8). With the last one, it opens a file that is cut off.
     database.exec('PRAGMA locking_mode = EXCLUSIVE; PRAGMA trusted_schema = OFF; PRAGMA writable_schema = ON');
@@ -62,7 +72,6 @@ export async function* convertKine({ path, fileSize, output }: KineFiles): Async
         return [];
       }
     };
-    const commits = lastCommitIn(`${path}-wal`);
     const [, frames = 0] = ask('PRAGMA wal_checkpoint');
     // SQLite ignores the frames after one with a wrong checksum, and zeros in the place of a part of a value, without an error.
     const [state] = ask("PRAGMA quick_check('kine')");
@@ -142,31 +151,16 @@ function* recordsOf(
   }
 }
 
-/** A journal that is no longer needed is deleted, empty, or begins with zeros (sqlite.org/fileformat.html, 3). */
-function hasJournal(path: string): boolean {
-  return bytesIn(path, 8).some(byte => byte !== 0);
-}
-
-/** Returns fewer bytes at the end of a file, and none if it does not exist. */
-function bytesIn(path: string, length: number, position = 0): Buffer {
-  const file = existsSync(path) ? openSync(path, 'r') : undefined;
-  try {
-    return Buffer.from(file === undefined ? [] : readUpTo(file, position, length));
-  } finally {
-    void (file !== undefined && closeSync(file));
-  }
-}
-
 /** Returns the number of frames up to the last one that ends a transaction, whatever their checksums are (sqlite.org/fileformat.html, 4.1). */
-function lastCommitIn(path: string): number {
+function lastCommitIn({ file, fileSize }: JobFile): number {
   const [headerBytes, frameBytes] = [32, 24];
-  const header = bytesIn(path, headerBytes);
+  const header = Buffer.from(readUpTo(file, 0, headerBytes));
   if (header.length < headerBytes) {
     return 0;
   }
   const length = frameBytes + Math.max(512, header.readUInt32BE(8));
-  for (let frames = Math.floor((statSync(path).size - headerBytes) / length); frames > 0; frames--) {
-    const frame = bytesIn(path, frameBytes, headerBytes + (frames - 1) * length);
+  for (let frames = Math.floor((fileSize - headerBytes) / length); frames > 0; frames--) {
+    const frame = Buffer.from(readUpTo(file, headerBytes + (frames - 1) * length, frameBytes));
     // The frames of an earlier round have a different salt.
     if (frame.readUInt32BE(4) !== 0 && frame.subarray(8, 16).equals(header.subarray(16, 24))) {
       return frames;

@@ -45,8 +45,8 @@ export class JoinedLog {
   constructor(
     /** The source whose log reaches furthest. */
     readonly source: number,
-    /** Other sources whose logs end before it begins. */
-    readonly unusedSources: readonly number[],
+    /** The other sources with logs. Those that are unused end before it begins. */
+    readonly others: { readonly used: readonly number[]; readonly unused: readonly number[] },
     readonly entries: LoggedEntries,
     readonly segments: readonly JobFile[],
     memory: SegmentMemory,
@@ -163,11 +163,28 @@ export function* joinLogs(logs: readonly LogOfSource[], firstSource: number): Ge
     if (isSame) {
       entries.confirmBy(other.entries);
       entries.prepend(other.entries, firstOther);
+      entries.fillFrom(other.entries, firstOther);
     } else {
       unused.push(other.source);
     }
   }
-  const log = new JoinedLog(own.source, unused, entries, segments, memory, firstSource);
+  // An entry is committed once a majority has it from the leader of its own term (Ongaro and Ousterhout, 5.4.2).
+  const used = read.filter(log => !unused.includes(log.source));
+  const current = used.filter(log => termOf(log) === termOf(own));
+  for (const { entries: candidate } of current) {
+    const having = current.filter(log => log.entries.last >= candidate.last).map(log => log.entries.memberId);
+    if (entries.voters.areMajority(having, entries.committed)) {
+      entries.committed = Math.max(entries.committed, candidate.last);
+    }
+  }
+  const log = new JoinedLog(
+    own.source,
+    { used: used.slice(1).map(({ source }) => source), unused },
+    entries,
+    segments,
+    memory,
+    firstSource,
+  );
   yield* scaled(log.scan(), 1, 1);
   return log;
 }

@@ -1,4 +1,5 @@
 /** Checks that sources are of one cluster, and finds those from before it was restored. Their changes are compared later, while they are read. */
+import { EtcdscopeError } from '../../base/errors';
 import { matchDatabase } from '../wal/databaseMatch';
 import { readIfPossible } from '../wal/databaseStart';
 import { visitRows } from '../wal/loggedDatabase';
@@ -71,7 +72,8 @@ function* hasWritesOf(log: JoinedLog, file: DatabaseFile): Generator<number, boo
 }
 
 /**
- * Detaches the trees from before a restore from the log. If they are all that is left, the log is assumed to continue the newest of them.
+ * Detaches the trees from before a restore from the log. If one of them is all that is left, the log is assumed to continue it.
+ * @throws EtcdscopeError `snapshot.notRebuilt` with the reason `severalOrigins`.
  * @param revisionOf Returns the last revision of a database, if that is known already.
  */
 export function* findOrigin(
@@ -81,7 +83,7 @@ export function* findOrigin(
   revisionOf: (database: DatabaseFile) => number | undefined,
 ): Generator<number, Origin | undefined> {
   const before = trees.filter(({ database }) => earlier.has(database));
-  const tree = before.toSorted((a, b) => b.index - a.index).find(({ kind }) => kind === 'current');
+  const [tree, second] = before.filter(({ kind }) => kind === 'current');
   for (const each of before) {
     each.index = 0;
   }
@@ -89,6 +91,13 @@ export function* findOrigin(
   const own = tree && revisionOf(tree.database);
   if (!log || !tree || index === undefined || own === undefined || trees.some(each => each.index > 0)) {
     return undefined;
+  }
+  if (second) {
+    throw new EtcdscopeError('snapshot.notRebuilt', {
+      reason: 'severalOrigins',
+      source: tree.database.source,
+      otherSource: second.database.source,
+    });
   }
   tree.index = index;
   const { anchors, startRevision } = yield* findAnchors(

@@ -36,9 +36,8 @@ export interface DatabaseAccount {
 
 export interface LogAccount {
   readonly source: number;
-  /** The Raft indexes of its first and of its last committed entry. */
-  readonly first: number;
-  readonly last: number;
+  /** The Raft indexes of its readable entries. */
+  readonly entries: readonly RevisionRange[];
   /** The entries between the newest state and the log, if it begins too late to continue that state. */
   readonly missingEntries: RevisionRange | undefined;
   readonly isCorrupted: boolean;
@@ -50,7 +49,7 @@ export interface LogAccount {
   readonly isOfRemovedMember: boolean;
   /** The source that the cluster is assumed to be restored from, because nothing else is left that its log could continue. */
   readonly origin: number | undefined;
-  readonly unusedSources: readonly number[];
+  readonly others: JoinedLog['others'];
 }
 
 export interface RebuildAccount extends SideAccount {
@@ -82,7 +81,7 @@ const maxConflicts = 10;
 /**
  * Yields the progress from 0 to 1.
  * @throws EtcdscopeError `snapshot.notRebuilt` with the reason `otherCluster` or `otherHistory` (facts `source`, `otherSource`),
- * `nothingReadable`, `future` (`lastRevision`, and `from` and `to` for missing entries), or `inGap` (`from`, `to`); `snapshot.notSaved`;
+ * `severalOrigins`, `nothingReadable`, `future` (`lastRevision`, and `from` and `to` for missing entries), or `inGap` (`from`, `to`); `snapshot.notSaved`;
  * `snapshot.changed`, `snapshot.unreadable`, `snapshot.tooLarge`.
  */
 export function* rebuildFile(files: RebuildFiles): Generator<number, RebuildAccount> {
@@ -162,8 +161,7 @@ export function* rebuildFile(files: RebuildFiles): Generator<number, RebuildAcco
     }),
     log: log && {
       source: log.source,
-      first: log.entries.first,
-      last: log.last,
+      entries: log.entries.readable,
       missingEntries: isLatest ? missingEntries : undefined,
       isCorrupted: log.entries.corruptedFiles + log.entries.holes.length > 0 || log.entries.isEndLost,
       unapplied: yield* scaled(keysInEntries(log, newestIndex + 1, isLatest && missingEntries ? log.last : 0), 1, 1),
@@ -174,7 +172,7 @@ export function* rebuildFile(files: RebuildFiles): Generator<number, RebuildAcco
         (log.entries.voters.removed.has(log.entries.memberId) ||
           trees.some(({ facts }) => facts.removedMembers.includes(log.entries.memberId))),
       origin: origin?.tree.database.source,
-      unusedSources: log.unusedSources,
+      others: log.others,
     },
     digest,
   };
@@ -216,7 +214,9 @@ function* readSources(files: RebuildFiles, log: JoinedLog | undefined) {
   const first = yield* scaled(read(new Set(), []), 0, 0.7);
   const { trees } = first.history;
   const corrupted = new Set(
-    databases.filter(database => !trees.some(tree => tree.database === database && tree.holes.length === 0)),
+    databases.filter(
+      database => !trees.some(tree => tree.database === database && tree.holes.length === 0 && !tree.hasLostBuckets),
+    ),
   );
   const needsOrigin = trees.length > 0 && trees.every(({ database }) => earlier?.has(database));
   return corrupted.size > 0 || needsOrigin ? yield* scaled(read(corrupted, trees), 0.7, 1) : first;

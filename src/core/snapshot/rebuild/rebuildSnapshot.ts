@@ -1,8 +1,8 @@
-import { type FileHandle, lstat, open, realpath, rename, rm, stat, statfs } from 'node:fs/promises';
+import { type FileHandle, lstat, realpath, rename, rm, stat, statfs } from 'node:fs/promises';
 import { dirname, join, sep } from 'node:path';
 import { EtcdscopeError, hasCode, isEtcdscopeError, throwIfAborted } from '../../base/errors';
 import { checkReplaceable, partialPath, removeWithProcess } from '../../base/partialFiles';
-import { fullPath, type OpenFile, openRegularFile, syncFolder } from '../../base/regularFile';
+import { createPrivateFile, fullPath, type OpenFile, openRegularFile, syncFolder } from '../../base/regularFile';
 import { namingPath } from '../indexedStore';
 import { type JobOptions, runInThread, runJob } from '../jobs/runJob';
 import type { KineOrigin } from '../kine/convertKine';
@@ -122,7 +122,7 @@ async function writeFile(
   const cleanup = await removeWithProcess([partial]);
   let file: FileHandle | undefined;
   try {
-    file = await open(partial, 'wx+', 0o600);
+    file = await createPrivateFile(partial);
     const { bavail, blocks, bsize } = await statfs(dirname(path));
     // Some network file systems do not report their size.
     const output = { file: file.fd, free: blocks > 0 ? bavail * bsize : Number.POSITIVE_INFINITY };

@@ -119,26 +119,57 @@ export class SideState {
     const isOfTree = nearest.at(-1)?.revision === revision;
     buckets.set('meta', withIndex(buckets.get('meta') ?? [], index ?? (isOfTree ? undefined : 0), log));
 
-    const leases = new Set(usedLeases);
-    const own = (buckets.get('lease') ?? []).map(({ key }) => leaseId(key));
-    for (const lease of index === undefined ? own : [...own, ...(log?.leaseEvents.keys() ?? [])]) {
-      if (index === undefined || this.hasLease(lease, index)) {
-        leases.add(lease);
-      }
+    const { leases, assumedLeases } = this.leasesAt(index, usedLeases, buckets.get('lease') ?? []);
+    buckets.set('lease', leases);
+    const { auth, ...ofUsers } = this.usersAt(revision, index, nearest.findLast(hasAuth));
+    for (const [name, entries] of (auth ?? new UsersAndRoles(new Map())).buckets()) {
+      buckets.set(name, entries);
     }
+    const account: SideAccount = {
+      ...ofUsers,
+      assumedLeases,
+      usersWithoutPassword: auth?.withoutPassword.slice(0, 100) ?? [],
+      isAuthEnabled: auth?.isEnabled ?? false,
+      members: factsFrom(new Map([['members', buckets.get('members') ?? []]])).members,
+      clearedAlarms: [...new Set(trees.at(-1)?.facts.alarms.map(({ alarm }) => alarm))],
+    };
+    return { buckets, account };
+  }
+
+  /** @param nearest The entries of the database that is nearest to the result. */
+  private leasesAt(index: number | undefined, used: ReadonlySet<bigint>, nearest: readonly BucketEntry[]) {
+    const { log } = this;
+    const idsIn = (entries: readonly BucketEntry[]) => entries.map(({ key }) => leaseId(key));
+    // A hole in the log can hide any grant or revocation, so only what follows the last database counts then.
+    const base = log?.entries.holes.length
+      ? this.trees.findLast(tree => log.reaches(tree) && tree.index <= (index ?? 0) && tree.buckets.has('lease'))
+      : undefined;
+    const inBase = new Set(idsIn(base?.buckets.get('lease') ?? []));
+    const eventsOf = (lease: bigint) =>
+      (log?.leaseEvents.get(lease) ?? []).filter(
+        event => event.index > (base?.index ?? 0) && event.index <= (index ?? event.index),
+      );
+    const existing =
+      index === undefined
+        ? idsIn(nearest)
+        : [...inBase, ...idsIn(nearest), ...(log?.leaseEvents.keys() ?? [])].filter(lease =>
+            base && eventsOf(lease).length === 0 ? inBase.has(lease) : this.hasLease(lease, index),
+          );
     let assumedLeases = 0;
-    const leaseEntries = Array.from(leases, lease => {
-      const granted = log?.leaseEvents
-        .get(lease)
-        ?.findLast(event => event.timeToLive !== undefined && event.index <= (index ?? event.index))?.timeToLive;
+    const leases = Array.from(new Set([...used, ...existing]), lease => {
+      const granted = eventsOf(lease).findLast(event => event.timeToLive !== undefined)?.timeToLive;
       const stored = this.storedLeases.get(lease);
       assumedLeases += stored || granted !== undefined ? 0 : 1;
       // The log has checksums. A checkpoint adds the remaining time to what is stored.
       const isStored = stored && (granted === undefined || new SmallMessage(stored).number(2) === granted);
       return isStored ? { key: bigEndian(lease), value: stored } : leaseEntry(lease, granted ?? assumedTimeToLive);
     });
-    buckets.set('lease', leaseEntries);
+    return { leases, assumedLeases };
+  }
 
+  /** @param stored The database with users and roles that is nearest to the result. */
+  private usersAt(revision: number, index: number | undefined, stored: StoredTree | undefined) {
+    const { log } = this;
     const hasHole = (from: number, to: number) =>
       log?.entries.holes.some(hole => hole.to > Math.min(from, to) && hole.from <= Math.max(from, to));
     const base = this.authBases.findLast(each => each.index <= (index ?? 0)) ?? this.authBases[0];
@@ -147,7 +178,6 @@ export class SideState {
       base !== undefined &&
       !hasHole(base.index, index) &&
       !log?.authChanges.some(each => each.index > index && each.index <= base.index);
-    const stored = nearest.findLast(hasAuth);
     let auth = isReplayed ? this.authAt(index) : stored && new UsersAndRoles(stored.buckets);
     const checking = this.authBases.find(each => isReplayed && each.index < base.index && !hasHole(each.index, index));
     const logged = checking && new UsersAndRoles(checking.buckets);
@@ -158,23 +188,16 @@ export class SideState {
     }
     const areUsersDisputed = logged !== undefined && auth !== undefined && !logged.isSameAs(auth);
     auth = areUsersDisputed && logged.withoutPassword.length === 0 ? logged : auth;
-    for (const [name, entries] of (auth ?? new UsersAndRoles(new Map())).buckets()) {
-      buckets.set(name, entries);
-    }
     const isOfOtherRevision =
       !isReplayed && stored?.revision !== revision && (auth?.isUsed || (log?.authChanges.length ?? 0) > 0);
-    const account: SideAccount = {
-      assumedLeases,
+    const included = (isReplayed ? index : stored?.index) ?? 0;
+    return {
+      auth,
       areUsersDisputed,
       discardedUserChanges:
-        log?.authChanges.filter(each => each.index > (index ?? log.last) && each.index <= log.last).length ?? 0,
-      usersFrom: !auth ? 'lost' : isOfOtherRevision ? stored?.revision : undefined,
-      usersWithoutPassword: auth?.withoutPassword.slice(0, 100) ?? [],
-      isAuthEnabled: auth?.isEnabled ?? false,
-      members: factsFrom(new Map([['members', buckets.get('members') ?? []]])).members,
-      clearedAlarms: [...new Set(trees.at(-1)?.facts.alarms.map(({ alarm }) => alarm))],
+        log?.authChanges.filter(each => each.index > included && each.index <= log.last).length ?? 0,
+      usersFrom: !auth ? ('lost' as const) : isOfOtherRevision ? stored?.revision : undefined,
     };
-    return { buckets, account };
   }
 }
 

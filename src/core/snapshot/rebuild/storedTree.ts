@@ -72,6 +72,7 @@ export class StoredTree {
     private readonly keys: Bucket | readonly StrayLeaf[],
     /** The other buckets, as far as they are wholly readable. */
     readonly buckets: ReadonlyMap<string, readonly BucketEntry[]> = new Map(),
+    readonly hasLostBuckets = false,
   ) {
     this.reader = new PageReader(database.file, layout);
     this.facts = factsFrom(new Map([...buckets].filter(([name]) => name !== 'lease')));
@@ -280,6 +281,7 @@ function* treeAt(
   const reached = new ReachedPages(layout.pageSize, layout.pageCount);
   const buckets = new Map<string, readonly BucketEntry[]>();
   let keys: Bucket | undefined;
+  let hasLostBuckets = false;
   for (const bucket of yield* withProgress(
     bucketsIn({ reader, reached, damage: new Damage() }, rootBucket(reader)),
     () => 0,
@@ -292,8 +294,12 @@ function* treeAt(
       const entries = yield* withProgress(entriesOf({ reader, reached, damage }, bucket, maxEntries), () => 0);
       if (damage.report().unreadablePages === 0 && entries.length < maxEntries) {
         buckets.set(name, entries);
+      } else {
+        hasLostBuckets = true;
       }
     }
   }
-  return keys && buckets.has('meta') ? new StoredTree(database, layout, kind, keys, buckets) : undefined;
+  return keys && buckets.has('meta')
+    ? new StoredTree(database, layout, kind, keys, buckets, hasLostBuckets)
+    : undefined;
 }

@@ -63,6 +63,14 @@ export class LoggedEntries {
     return this.first + this.count - 1;
   }
 
+  /** The entries before, between and after the holes. */
+  get readable(): readonly { readonly from: number; readonly to: number }[] {
+    const starts = [this.first, ...this.holes.map(({ to }) => to + 1)];
+    return starts
+      .map((from, at) => ({ from, to: (this.holes[at]?.from ?? this.last + 1) - 1 }))
+      .filter(({ from, to }) => from <= to);
+  }
+
   /** Returns undefined if the entry is not in the log. */
   termOf(index: number): number | undefined {
     const isMissing =
@@ -139,6 +147,34 @@ export class LoggedEntries {
     this.gaps = other.gaps;
     this.restoredAt = other.restoredAt;
     return true;
+  }
+
+  /**
+   * Takes the entries of its holes from the log of another member, as far as that has them and knows that they were committed.
+   * @param firstSegment The number of its first file among all files.
+   */
+  fillFrom(other: LoggedEntries, firstSegment: number): void {
+    const readable = other.readable.map(({ from, to }) => ({ from, to: Math.min(to, other.committed) }));
+    for (const { from, to } of readable) {
+      this.holes = this.holes.flatMap(hole => {
+        const [first, last] = [Math.max(from, hole.from), Math.min(to, hole.to)];
+        for (let index = first; index <= last; index++) {
+          const { segment, start, end } = other.requestAt(index);
+          const at = index - this.first;
+          [this.segment[at], this.start[at], this.end[at]] = [segment + firstSegment, start, end];
+        }
+        if (first > last) {
+          return hole;
+        }
+        const terms = other.terms.filter(([index]) => index > first && index <= last);
+        const kept = this.terms.splice(0).filter(([index]) => index < first || index > last);
+        this.terms.push(...[...kept, [first, other.termOf(first) ?? 0] as const, ...terms].sort(([a], [b]) => a - b));
+        return [
+          { ...hole, to: first - 1 },
+          { ...hole, from: last + 1 },
+        ].filter(rest => rest.from <= rest.to);
+      });
+    }
   }
 
   /**

@@ -31,6 +31,16 @@ export class LoggedVoters {
     return this.ids?.size === 1 && this.ids.has(member) && this.changedAt <= committed;
   }
 
+  /** Returns true if these are known to be a majority of the voting members for all entries after a committed one. */
+  areMajority(members: readonly bigint[], committed: number): boolean {
+    const { ids } = this;
+    return (
+      ids !== undefined &&
+      this.changedAt <= committed &&
+      [...ids].filter(id => members.includes(id)).length > ids.size / 2
+    );
+  }
+
   /** Forgets the members, because entries are missing or unknown, until a later state names them. */
   forget(changedAt = 0): void {
     this.ids = undefined;

@@ -249,6 +249,11 @@ function notRebuiltText(fact: ErrorSubject['fact']): string {
         '{path} and {other} have different writes at the same revisions: they are of different clusters, one is from before a restore, or one is corrupted. Leave one of them out.',
         paths,
       );
+    case 'severalOrigins':
+      return l10n.t(
+        'The log begins with a restore, and does not say whether from {path} or from {other}. Give only the snapshot that was restored.',
+        paths,
+      );
     case 'future':
       return sentences(
         l10n.t('The sources end at revision {0}.', number('lastRevision')),

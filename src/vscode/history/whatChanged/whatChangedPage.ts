@@ -1,8 +1,13 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { beforeThisAction } from '../../../capabilities/backups/rebuild/earlierMoment';
-import { type Story, type StoryInput, whatChangedCapability, whatChangedView } from '../../../capabilities/history';
-import { hasMomentBefore } from '../../../capabilities/history/whatChanged/whatChangedView';
+import {
+  hasMomentBefore,
+  type Story,
+  type StoryInput,
+  whatChangedCapability,
+  whatChangedView,
+} from '../../../capabilities/history';
 import { emptyBytes } from '../../../core/base/bytes';
 import { prefixRange } from '../../../core/base/keyValue';
 import type { StoryLine, StoryWrite } from '../../../core/inspection/whatChanged/changeStory';

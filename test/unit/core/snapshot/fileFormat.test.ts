@@ -9,7 +9,7 @@ import { snapshotTexts } from '../../../../src/report/errors/texts/snapshotTexts
 
 /** The beginning of a file, its format, and a part of what the user reads. */
 const files: readonly (readonly [string, string, RegExp])[] = [
-  ['SQLite format 3\0\x10\0\x02\x02', 'sqlite', /SQLite database.*k3s.*server\/token/],
+  ['SQLite format 3\0\x10\0\x02\x02', 'sqlite', /SQLite database.*state\.db of k3s/],
   ['\x28\xb5\x2f\xfd\x04', 'zstd', /Unpack it with zstd -d/],
   ['\xfd7zXZ\0\0\x04', 'xz', /Unpack it with xz -d/],
   ['BZh91AY&SY', 'bzip2', /Unpack it with bzip2 -d/],
