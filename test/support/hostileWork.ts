@@ -59,6 +59,9 @@ import { outlineOfText } from '../../src/core/kubernetes/text/outlineOfText';
 import { maxAtOnce, maxRenderedAtOnce } from '../../src/core/kubernetes/thread';
 import { refusedFlags } from '../../src/core/operations/etcdUpgrade/etcdFlags';
 import { eventsIn } from '../../src/core/snapshot/increments/incrementEvents';
+import { UsersAndRoles } from '../../src/core/snapshot/rebuild/usersAndRoles';
+import { SmallMessage } from '../../src/core/snapshot/smallMessages';
+import { LogRecords } from '../../src/core/snapshot/wal/logRecords';
 import { RequestReader } from '../../src/core/snapshot/wal/requestReader';
 import { linksOf } from '../../src/core/writes/restoration/objectLinks';
 import { replaceUids } from '../../src/core/writes/restoration/replaceUids';
@@ -283,6 +286,8 @@ export const workOnTexts: readonly HostileWork<string>[] = [
 ];
 
 export const workOnValues: readonly HostileWork<Uint8Array>[] = [
+  { name: 'change of users', run: value => new UsersAndRoles(new Map()).apply(new SmallMessage(value)) },
+  { name: 'next record of a log', run: value => new LogRecords(Buffer.from(value)).skipCorrupted() },
   { name: 'document', run: value => identityMismatches(key, decodeValue(key, value), registryPrefixes) },
   {
     name: 'document, rendered',

@@ -12,6 +12,7 @@ import {
 } from '../../core/base/regularFile';
 import { requireSpace, unpackError } from '../../core/snapshot/archive/unpacking';
 import { type JobOptions, runInThread } from '../../core/snapshot/jobs/runJob';
+import type { KineOrigin } from '../../core/snapshot/kine/convertKine';
 import { type UnpackedSnapshot, unpackedAt } from './unpackSnapshot';
 
 /** A running k3s moves its `-wal` file into the database now and then. Copies from before and after that do not fit together. */
@@ -32,25 +33,26 @@ export async function unpackKine(path: string, parent: string, options: JobOptio
   const [copy, target] = [join(folder, 'kine.sqlite'), join(folder, 'snapshot.db')];
   try {
     const fileSize = await copyDatabase(await realpath(fullPath(path)), copy, folder, options.signal);
-    const [log, journal] = await Promise.all(
-      endings.slice(1).map(ending => openRegularFile(`${copy}${ending}`).catch(() => undefined)),
-    );
-    const [logFile, journalFile] = [log, journal].map(each => each && { file: each.handle.fd, fileSize: each.size });
-    const kine = await createPrivateFile(target)
-      .then(output =>
-        runInThread(
-          'kine',
-          { path: copy, log: logFile, journal: journalFile, fileSize, output: output.fd },
-          options,
-        ).finally(() => output.close()),
-      )
-      .finally(() => Promise.all([log?.handle.close(), journal?.handle.close()]));
+    const kine = await convertCopy(copy, fileSize, target, options);
     await Promise.all(endings.map(ending => rm(`${copy}${ending}`, { force: true })));
     return { ...unpackedAt(target, folder), kine };
   } catch (error) {
     await rm(folder, { recursive: true, force: true });
     throwIfAborted(options.signal);
     throw unpackError(error, path);
+  }
+}
+
+async function convertCopy(path: string, fileSize: number, target: string, options: JobOptions): Promise<KineOrigin> {
+  const output = await createPrivateFile(target);
+  const beside = await Promise.all(
+    endings.slice(1).map(ending => openRegularFile(`${path}${ending}`).catch(() => undefined)),
+  );
+  try {
+    const [log, journal] = beside.map(each => each && { file: each.handle.fd, fileSize: each.size });
+    return await runInThread('kine', { path, log, journal, fileSize, output: output.fd }, options);
+  } finally {
+    await Promise.all([output.close(), ...beside.map(each => each?.handle.close())]);
   }
 }
 

@@ -28,7 +28,7 @@ describe('a member whose database is corrupted', () => {
     const { page, pictures } = workbench();
     await runCommand(page, 'etcd: Diagnose…');
     await pick(page, 'Folder…');
-    await enterPath(page, `${member.directory}/`);
+    await enterPath(page, member.directory, '', 'member');
     await press('Rebuild Snapshot…');
     await panel().getByText('Keys can be lost: no source has the revisions').first().waitFor();
     await pictures('rebuild', () => assertAccessible(page));
@@ -38,7 +38,7 @@ describe('a member whose database is corrupted', () => {
     const { page, screenshot } = workbench();
     await press('Add Source…');
     await pick(page, 'Snapshot or Archive…');
-    await enterPath(page, member.newBackup);
+    await enterPath(page, folder, 'new.db');
     await panel().getByText(`at revision ${member.revision}, all certain`).first().waitFor();
     await press('Choose Moment…');
     await enterText(page, String(member.revision - 30));
@@ -49,7 +49,7 @@ describe('a member whose database is corrupted', () => {
   it('writes the snapshot, and plans its restore', async () => {
     const { page, screenshot } = workbench();
     await press('Write Snapshot…');
-    await enterPath(page, join(folder, 'rebuilt.db'));
+    await enterPath(page, folder, 'rebuilt.db', 'new.db');
     await press('Plan a Restore…');
     await pick(page, 'kubeadm');
     await pick(page, /^No Member/);

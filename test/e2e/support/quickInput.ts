@@ -37,12 +37,17 @@ export async function enterText(page: Page, text: string): Promise<void> {
   await acceptInput(page);
 }
 
-/** Answers a file dialog. It overwrites its text when it has listed its first folder, and takes a path only when it has listed that one. */
-export async function enterPath(page: Page, path: string): Promise<void> {
+/**
+ * Answers a file dialog. It overwrites its text when it has listed a folder, and ignores Enter until then.
+ * @param listed An entry of the folder, which shows that it is listed.
+ */
+export async function enterPath(page: Page, folder: string, name: string, listed = name): Promise<void> {
   const input = quickInput(page);
   await input.getByText('..', { exact: true }).waitFor();
-  await textInput(page).fill(path);
+  await textInput(page).fill(`${folder}/`);
+  await input.getByText(listed, { exact: true }).waitFor();
   await input.locator('.monaco-progress-container.active').waitFor({ state: 'detached' });
+  await textInput(page).pressSequentially(name);
   await acceptInput(page);
   await input.waitFor({ state: 'hidden' });
 }

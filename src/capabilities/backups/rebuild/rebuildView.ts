@@ -1,5 +1,6 @@
 /** The account of a rebuilt snapshot: what is certain, what is not, and what to do next. */
 
+import { basename } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import { isShortLived } from '../../../core/kubernetes/registryObjects';
 import { describeRegistryKey, resourceNameOf } from '../../../core/kubernetes/registryPath';
@@ -67,7 +68,7 @@ export function rebuildView(rebuilt: Rebuilt): ReportView {
   return {
     title: l10n.t('Rebuild Snapshot'),
     facts: [
-      path ?? sources[0] ?? '',
+      path ?? basename(sources[0] ?? ''),
       l10n.t('revision {0}', numberText(revision)),
       ...(digest ? [`SHA-256 ${digest}`] : []),
     ],

@@ -8,18 +8,16 @@ import type { StoredChange } from './storedRevisions';
 export const mark = {
   /** Replayed, and then taken back. */
   void: 1,
-  /** Replayed, and in no database. */
-  replayed: 2,
   /** Replayed from a state that lacks something, so that its outcome or its numbers can be wrong. */
-  estimated: 4,
+  estimated: 2,
   /** The value matches a digest, a checksum of the log, or a different copy. */
-  verified: 8,
+  verified: 4,
   /** There is a sign that bytes of the value have changed. */
-  suspect: 16,
+  suspect: 8,
   /** A deletion that no file has: a database lacks the key, so a compaction has removed it, or its later changes are unreadable. */
-  inferred: 32,
+  inferred: 16,
   /** The second case cannot be ruled out. */
-  maybe: 64,
+  maybe: 32,
 } as const;
 
 /** `RecordedRows` has 32 and 16 bits for a position, which together reach through any file. */

@@ -7,24 +7,16 @@
  * disagree. Revisions that neither provides are gaps.
  */
 
-import { equalBytes } from '../../base/bytes';
-import { SmallMessage } from '../smallMessages';
-import { guardOf } from '../wal/guardedWrite';
-import { changesIn, type LoggedRequest, type LoggedTransaction, putsIn } from '../wal/loggedRequest';
-import type { RequestSource } from '../wal/replay';
+import { putsIn } from '../wal/loggedRequest';
 import { type ChangeTable, mark } from './changeTable';
-import { correctNumbers, guessWrite } from './guessWrite';
 import type { JoinedLog } from './joinedLog';
+import { LogRun } from './logRun';
 import { appendRange, commonRanges, type RevisionRange, rangeWith } from './revisionRanges';
 import type { SideState } from './sideState';
-import {
-  maxChangedValues,
-  otherHistory,
-  type StoredChange,
-  type StoredRevision,
-  StoredRevisions,
-} from './storedRevisions';
+import { otherHistory, type StoredRevision, StoredRevisions } from './storedRevisions';
 import type { DatabaseFile, StoredTree } from './storedTree';
+
+export type HistoryState = ReturnType<JoinedHistory['state']>;
 
 /** A key that a request names whose outcome is not certain. */
 export interface Doubt {
@@ -41,19 +33,6 @@ export interface Origin {
   readonly revision: number;
 }
 
-/** A replay from one known place. */
-interface Run {
-  /** True if its first entry certainly follows the revision that it began at. */
-  isProven: boolean;
-  /** The number of revisions in which it has agreed with a database. */
-  agreements: number;
-  /** The state after the last agreement. */
-  agreed: ReturnType<JoinedHistory['state']>;
-  isOver: boolean;
-}
-
-/** The same value can have been written to a key twice, once before the log begins. It takes this many agreements to rule that out. */
-const minAgreements = 3;
 /** The number of revisions between two yields. */
 const step = 256;
 
@@ -67,7 +46,7 @@ export class JoinedHistory {
   readonly compactions: number[] = [];
   /** The keys of which a database and the log, or two databases, have different changes. */
   readonly disputed = new Set<number>();
-  private repairedValues = 0;
+  repairedValues = 0;
   /** The first revision at which a member's database contradicts its own log. */
   contradiction: number | undefined;
   /** The last entry of the log that is included up to the wanted revision, and the last one at all. */
@@ -76,26 +55,25 @@ export class JoinedHistory {
   /** The outcomes of the updates of Kubernetes, if there is an origin. With a wrong one, most of them fail. */
   readonly updates = { succeeded: 0, failed: 0 };
   /** True while every key is known to be as the cluster had it. */
-  private isExact = true;
-  private readonly stored: StoredRevisions;
+  isExact = true;
+  readonly stored: StoredRevisions;
   /** The trees in the order of their compactions, and the number of those that were passed. */
-  private readonly compacted: readonly StoredTree[];
+  readonly compacted: readonly StoredTree[];
   private passed = 0;
   private doubtedUpTo = 0;
-  /** The rows since the last agreement that `guessWrite` has decided. */
-  private readonly guarded = new Set<number>();
-  private readonly startedFrom = new Set<StoredTree>();
+  /** The trees from whose last entry the log was replayed, or need not be. */
+  readonly startedFrom = new Set<StoredTree>();
   /** The entries that runs may still waste, so that the work stays linear. */
-  private entriesLeft: number;
+  entriesLeft: number;
 
   constructor(
     readonly table: ChangeTable,
     readonly trees: readonly StoredTree[],
     private readonly log: JoinedLog | undefined,
-    private readonly side: SideState,
-    private readonly target: number,
+    readonly side: SideState,
+    readonly target: number,
     /** The snapshot that the cluster is assumed to be restored from. */
-    private readonly origin?: Origin,
+    readonly origin?: Origin,
   ) {
     this.stored = new StoredRevisions(trees, table.replay.keys, log !== undefined);
     this.compacted = trees.filter(({ kind }) => kind !== 'stray').sort((a, b) => a.compactRevision - b.compactRevision);
@@ -115,7 +93,7 @@ export class JoinedHistory {
   *build(): Generator<number, void> {
     const { log, stored, table } = this;
     if (log?.entries.isFromBeginning) {
-      yield* this.replay(log, 1, true, []);
+      yield* new LogRun(this, log, true).from(1, []);
     }
     for (let [steps, tried] = [0, 0]; ; ) {
       const next = stored.current;
@@ -134,10 +112,8 @@ export class JoinedHistory {
             this.compactions.push(this.origin.revision);
             this.moveTo(this.origin.revision, true);
           }
-          yield* this.replay(
-            log,
+          yield* new LogRun(this, log, true).from(
             ended.index + 1,
-            true,
             ended.facts.alarms.map(({ alarm }) => alarm),
           );
         }
@@ -145,7 +121,7 @@ export class JoinedHistory {
         tried = next.revision;
         this.skipTo(next.revision - 1);
         yield* this.doubtAfterHole(log, entry);
-        yield* this.replay(log, entry, false, []);
+        yield* new LogRun(this, log, false).from(entry, []);
       } else if (next) {
         this.take(next);
       } else {
@@ -225,7 +201,7 @@ export class JoinedHistory {
   }
 
   /** A database has exactly the keys that existed at its last compaction. Removes the others, whose deletions were in a gap. */
-  private passCompactions(revision: number): void {
+  passCompactions(revision: number): void {
     const { table, compacted } = this;
     const { keys } = table.replay;
     for (; (compacted[this.passed]?.compactRevision ?? Number.POSITIVE_INFINITY) <= revision; this.passed++) {
@@ -254,7 +230,8 @@ export class JoinedHistory {
     }
   }
 
-  private state() {
+  /** Returns what {@link takeBack} needs to return to this moment. */
+  state() {
     const { table, revision, isExact, passed, doubts, compactions, indexAtTarget, lastIndex } = this;
     const { compactRevision } = table.replay;
     return {
@@ -271,50 +248,8 @@ export class JoinedHistory {
     };
   }
 
-  private *replay(
-    log: JoinedLog,
-    first: number,
-    isProven: boolean,
-    alarms: readonly string[],
-  ): Generator<number, void> {
-    const { table } = this;
-    for (const alarm of ['NOSPACE', 'CORRUPT']) {
-      table.replay.setAlarm(alarm, alarms.includes(alarm));
-    }
-    const run: Run = { isProven, agreements: 0, agreed: this.state(), isOver: false };
-    if (isProven) {
-      this.recordIndex(first - 1);
-      run.agreed = this.state();
-    }
-    yield* log.requests.visit(
-      { first, last: log.lastFrom(first) },
-      (index, request, source) => {
-        this.entriesLeft--;
-        const [firstRow, revision] = [table.rows.count, this.revision];
-        if (request) {
-          this.apply(log, index, request, source);
-        }
-        for (let row = firstRow; row < table.rows.count; row++) {
-          run.isOver ||= this.keeperOf(table.before[row] as number, this.revision) !== undefined;
-        }
-        const isAgreed = !run.isOver && this.revision > revision && this.compare(log, run, firstRow);
-        if (!run.isOver) {
-          this.passCompactions(this.revision);
-          this.recordIndex(index);
-          if (this.passDatabases(run, log, index) || isAgreed) {
-            this.agree(run);
-          }
-        }
-      },
-      () => run.isOver,
-    );
-    if (run.isOver || !(run.isProven || run.agreements >= minAgreements)) {
-      this.takeBack(run.agreed);
-    }
-  }
-
   /** Returns a tree that shows that a row was still the last change of its key at a revision, because its later compaction has kept it. */
-  private keeperOf(row: number, revision: number): StoredTree | undefined {
+  keeperOf(row: number, revision: number): StoredTree | undefined {
     const holders = this.table.holders[row] ?? 0;
     return holders === 0
       ? undefined
@@ -334,185 +269,13 @@ export class JoinedHistory {
     });
   }
 
-  private recordIndex(index: number): void {
-    this.lastIndex = index;
-    if (this.revision <= this.target) {
-      this.indexAtTarget = { index, revision: this.revision };
-    }
-  }
-
-  private apply(log: JoinedLog, index: number, request: LoggedRequest, source: RequestSource): void {
-    const { table, side } = this;
-    const { replay, rows } = table;
-    const [firstRow, revision] = [rows.count, this.revision];
-    const auth = side.authAt(index - 1);
-    const verdict = auth?.isEnabled
-      ? auth.judge(new SmallMessage(log.wholeRequest(index, source.bytes)), request, source.bytes)
-      : 'permitted';
-    if (verdict !== 'permitted' || !this.isExact) {
-      const isLasting = !this.isExact && request.kind === 'transaction' && !guardOf(request, source.bytes);
-      for (const change of changesIn(request)) {
-        const key = replay.keys.numberOf(source, change.key);
-        // Deleting a key that is missing loses nothing.
-        if (change.kind === 'put' || replay.keys.rowOf(key) !== undefined) {
-          this.doubts.push({ key, revision, isLasting });
-        }
-      }
-    }
-    if (verdict === 'denied') {
-      return;
-    }
-    for (const { lease } of putsIn(request)) {
-      if (lease !== 0n && side.hasLease(lease, index)) {
-        replay.leases.grant(lease);
-      } else if (lease !== 0n) {
-        replay.leases.revoke(lease);
-      }
-    }
-    const { compactRevision } = replay;
-    const guess = this.isExact ? undefined : guessWrite(this, request, source);
-    if (guess?.isDeletionOfLostKey) {
-      // It takes a revision too. Any row will do until it is deleted.
-      replay.keys.put(guess.key, 0);
-    }
-    replay.apply(guess?.isAssumed ? { ...(request as LoggedTransaction), compares: [] } : request, source);
-    if (this.origin && (guardOf(request, source.bytes)?.number ?? 0n) > 0n) {
-      this.updates[rows.count > firstRow ? 'succeeded' : 'failed']++;
-    }
-    if (guess?.isDeletionOfLostKey) {
-      replay.keys.delete(guess.key);
-    }
-    const isEstimated = verdict === 'unknown' || !this.isExact;
-    table.register(mark.replayed | mark.verified | (isEstimated ? mark.estimated : 0));
-    if (guess && rows.count > firstRow) {
-      this.guarded.add(firstRow);
-      correctNumbers(table, guess, firstRow);
-    }
-    if (replay.compactRevision !== compactRevision) {
-      this.compactions.push(Number(replay.compactRevision));
-    }
-  }
-
-  /** Compares the revision that was just replayed with the databases. Returns true if they have it, and agree. Ends the run if they differ. */
-  private compare(log: JoinedLog, run: Run, firstRow: number): boolean {
-    const { table, stored } = this;
-    const { rows } = table;
-    const next = stored.current;
-    if (next?.revision !== this.revision) {
-      return false;
-    }
-    const isCertain = run.isProven && run.agreed.isExact;
-    const rowOf = ({ row }: StoredChange) => firstRow + row.change;
-    const isSameWrite = (change: StoredChange) => {
-      const row = rowOf(change);
-      const hasSameNumbers =
-        change.row.isDeletion || (rows.version[row] === change.row.version && rows.lease[row] === change.row.lease);
-      return (
-        row < rows.count &&
-        rows.key[row] === change.key &&
-        (rows.isDeletion[row] === 1) === change.row.isDeletion &&
-        (hasSameNumbers || !isCertain)
-      );
-    };
-    const isSameValue = (change: StoredChange) =>
-      change.row.isDeletion || equalBytes(Uint8Array.from(table.valueOf(rowOf(change))), table.storedValue(change));
-    const isRepairable = (change: StoredChange) =>
-      table.valueOf(rowOf(change)).length === change.row.value.end - change.row.value.start &&
-      (change.row.hasEmptyPage ||
-        (change.value !== 'verified' &&
-          (run.isProven || run.agreements >= minAgreements) &&
-          this.repairedValues++ < maxChangedValues &&
-          this.disputed.add(change.key)));
-    // A page that nothing refers to is no evidence against a replay that is certain.
-    const changes = next.changes.filter(({ holders }) => holders !== 0 || !isCertain);
-    const different =
-      changes.find(change => !isSameWrite(change) || !(isSameValue(change) || isRepairable(change))) ??
-      (next.isWhole && changes.length < rows.count - firstRow ? changes[0] : undefined);
-    if (different) {
-      const { source } = different.tree.database;
-      if (isCertain && source !== log.source && this.doubts.length === run.agreed.doubts) {
-        throw otherHistory(log.source, source, next.revision);
-      }
-      if (isCertain && this.doubts.length === run.agreed.doubts) {
-        this.contradiction ??= next.revision;
-        this.disputed.add(different.key).add(rows.key[Math.min(rowOf(different), rows.count - 1)] as number);
-      }
-      run.isOver = true;
-      return false;
-    }
-    for (const change of changes) {
-      const row = rowOf(change);
-      [rows.createRevision[row], rows.version[row], rows.isLikely[row]] = [
-        change.row.createRevision,
-        change.row.version,
-        0,
-      ];
-      table.holders[row] = change.holders;
-      stored.related.add(change.tree.database);
-      table.marks[row] =
-        run.isProven || run.agreements >= minAgreements || change.holders !== 0
-          ? mark.verified
-          : mark.verified | mark.replayed;
-      if (rows.lease[row] !== change.row.lease) {
-        rows.lease[row] = change.row.lease;
-        table.replay.leases.grant(change.row.lease);
-      }
-    }
-    stored.advance();
-    run.agreements++;
-    return true;
-  }
-
-  /** Returns true if a database has applied this entry last, and is at the same revision. Ends the run if it is at an earlier one. */
-  private passDatabases(run: Run, log: JoinedLog, index: number): boolean {
-    let isAgreed = false;
-    for (const tree of this.compacted) {
-      if (tree.index !== index || !tree.hasEnded || !log.reaches(tree)) {
-        continue;
-      }
-      const isCertain = run.isProven && run.agreed.isExact && this.doubts.length === run.agreed.doubts;
-      if (tree.revision === this.revision) {
-        isAgreed = run.isProven = true;
-        this.startedFrom.add(tree);
-      } else if (tree.revision < this.revision && isCertain) {
-        // A copy of a file that etcd was writing to can lack its newest revisions.
-        this.contradiction ??= tree.revision + 1;
-      } else {
-        // Only its compaction can be at a later revision, since it has no further change.
-        this.contradiction ??= isCertain ? this.revision + 1 : undefined;
-        run.isOver = true;
-      }
-    }
-    return isAgreed && !run.isOver;
-  }
-
-  /** The numbering is right up to here, so the requests since the last agreement had the outcomes that were replayed. */
-  private agree(run: Run): void {
-    const { table, guarded } = this;
-    for (let row = run.agreed.rows; row < table.rows.count; row++) {
-      const hasKnownNumbers =
-        run.agreed.isExact || table.rows.isDeletion[row] === 1 || (guarded.has(row) && table.rows.isLikely[row] === 0);
-      if (hasKnownNumbers) {
-        table.marks[row] = (table.marks[row] as number) & ~mark.estimated;
-      } else if (table.has(row, mark.estimated)) {
-        table.rows.isLikely[row] = 1;
-      }
-    }
-    guarded.clear();
-    for (const doubt of this.doubts.splice(run.agreed.doubts)) {
-      this.doubts.push(...(doubt.isLasting ? [doubt] : []));
-    }
-    run.agreed = this.state();
-  }
-
-  private takeBack(state: Run['agreed']): void {
+  takeBack(state: HistoryState): void {
     this.table.takeBack(state.rows);
     this.table.replay.revision = BigInt(state.revision);
     this.table.replay.compactRevision = state.compactRevision;
     this.doubts.length = state.doubts;
     this.compactions.length = state.compactions;
     this.exactAt.length = state.exactAt;
-    this.guarded.clear();
     ({
       isExact: this.isExact,
       passed: this.passed,
