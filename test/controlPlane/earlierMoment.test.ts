@@ -69,7 +69,7 @@ describe('a cluster that returns to the moment before a namespace was deleted', 
       // As on any member that has run for some hours.
       await shell(`rm '${directory}'/member/wal/0000000000000000-*`);
       const printed = async (command: string) =>
-        /etcdscope snapshot rebuild .*/.exec(
+        /(?<=shop.*\s+)etcdscope snapshot rebuild .*/.exec(
           await shell(`etcdscope ${command} --wal '${directory}' --snapshot backup.db`),
         )?.[0];
       const rebuild = (await printed('wal')) ?? '';

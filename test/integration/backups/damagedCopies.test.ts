@@ -66,7 +66,10 @@ function assertHonest(account: RebuildAccount, found: Keyspace, member: DeadMemb
     [],
   );
   assert.ok(
-    account.revision >= member.revision || account.isEndLost || account.log?.missingEntries,
+    account.revision >= member.revision ||
+      account.isEndLost ||
+      account.log?.missingEntries ||
+      account.log?.uncommitted.requests,
     'The lost end is not named.',
   );
   const last = member.keysAt(member.revision);
@@ -123,7 +126,7 @@ describe('damaged copies of a member @anyEtcd @slow', function () {
           await assertWorks(path, account.revision, found);
         } catch (error) {
           if (!hasCode(error, 'snapshot.notRebuilt') || error.facts.reason !== 'nothingReadable' || backup !== 'none') {
-            throw Object.assign(error as Error, { message: `${what}: ${(error as Error).message}` });
+            throw new Error(what, { cause: error });
           }
           refused++;
           shares[backup].push(0);

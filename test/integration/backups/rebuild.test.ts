@@ -322,10 +322,9 @@ describe('a rebuilt snapshot @anyEtcd @newEtcd', function () {
     ]) {
       await certain(sources, '--at=90');
     }
-    // The log no longer shows that this member was the only one, so that its last entry was committed.
-    const before = [...(await keysIn(await certain([directory])))].filter(([key]) => key !== '/key/89');
-    const path = await certain([log, backup], '--at=90');
-    assert.deepEqual([await keysIn(path), (await describeSnapshot(path)).leases], [new Map(before), []]);
+    const before = await keysIn(await certain([directory]));
+    const path = await certain([log, backup]);
+    assert.deepEqual([await keysIn(path), (await describeSnapshot(path)).leases], [before, []]);
   });
 
   it('is as etcd for a read before a compaction, and for a lease that is too long @slow', async () => {

@@ -259,7 +259,7 @@ function otherFindings(rebuilt: Rebuilt): readonly (ReportFinding | false)[] {
           'The end of the log or of the database is cut off or unreadable. After a power cut, the last record of a log is often incomplete, and was never acknowledged.',
         ),
       ),
-    (log?.uncommitted.count ?? 0) > 0 &&
+    (log?.uncommitted.requests ?? 0) > 0 &&
       finding(
         'warning',
         l10n.t('Writes that may not have been committed are left out'),

@@ -129,6 +129,7 @@ function wholeLogActivity(content: LogActivityContent): ReportView {
         ];
   });
   const moments = groups
+    .toSorted((a, b) => Number(namespaces.includes(b.keys)) - Number(namespaces.includes(a.keys)))
     .slice(0, maxNamespaces)
     .map(({ name, keys }) => ({
       name: l10n.t('The deletions in {0}', name),

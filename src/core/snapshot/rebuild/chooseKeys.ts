@@ -159,7 +159,13 @@ export function chooseKeys(history: JoinedHistory, revision: number, choices: Ke
     compactRevision = compacted <= revision ? Math.max(compactRevision, compacted) : compactRevision;
   }
   for (let row = 0; row < rows.count; row++) {
-    if (table.has(row, mark.estimated) && !table.has(row, mark.void) && table.revisionOf(row) <= revision) {
+    const before = table.before[row] as number;
+    const followsGap = before >= 0 && rows.isDeletion[before] === 0 && history.lastUntil(before) < lastGap;
+    if (
+      (followsGap || table.has(row, mark.estimated)) &&
+      !table.has(row, mark.void) &&
+      table.revisionOf(row) <= revision
+    ) {
       compactRevision = Math.max(compactRevision, table.revisionOf(row));
     }
   }

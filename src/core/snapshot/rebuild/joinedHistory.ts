@@ -23,8 +23,6 @@ export interface Doubt {
   readonly key: number;
   /** The revision before the request. */
   readonly revision: number;
-  /** True if the revisions after it cannot show its outcome, because it has a choice between writes. */
-  readonly isLasting: boolean;
 }
 
 export interface Origin {
@@ -264,7 +262,7 @@ export class JoinedHistory {
     this.doubtedUpTo = Math.max(this.doubtedUpTo, hole ? entry - 1 : 0);
     yield* log.requests.visit({ first, last: entry - 1 }, (_index, request, source) => {
       for (const { key } of request ? putsIn(request) : []) {
-        this.doubts.push({ key: keys.numberOf(source, key), revision: this.gaps.at(-1)?.from ?? 0, isLasting: true });
+        this.doubts.push({ key: keys.numberOf(source, key), revision: this.gaps.at(-1)?.from ?? 0 });
       }
     });
   }

@@ -90,9 +90,14 @@ export class JoinedLog {
     return bytes.subarray(start, end);
   }
 
-  /** What a database has applied was committed. */
+  /** What a database has applied was committed. So was everything after it, if it shows that the member was the only one. */
   confirmBy(trees: readonly StoredTree[]): void {
-    this.last = Math.max(this.last, ...trees.filter(tree => this.reaches(tree)).map(({ index }) => index));
+    const { memberId, voters, holes, last } = this.entries;
+    for (const { index, facts } of trees.filter(tree => this.reaches(tree))) {
+      const isAlone = facts.members.length === 1 && facts.members[0]?.id === memberId;
+      const staysAlone = !voters.changeAfter(index) && holes.every(({ to }) => to <= index);
+      this.last = Math.max(this.last, isAlone && staysAlone ? last : index);
+    }
   }
 
   /** Reads all entries. Call it once. */

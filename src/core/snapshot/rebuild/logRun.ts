@@ -18,6 +18,8 @@ export class LogRun {
   private agreements = 0;
   private agreed: HistoryState;
   private isOver = false;
+  /** True after a request whose outcome depends on missing keys. Two wrong ones can add up to the right number of revisions. */
+  private isUnsettled = false;
   /** The rows since the last agreement that `guessWrite` has decided. */
   private readonly guarded = new Set<number>();
 
@@ -62,7 +64,9 @@ export class LogRun {
       },
       () => this.isOver,
     );
-    if (this.isOver || !(this.isProven || this.agreements >= minAgreements)) {
+    // If a database continues where the log ends, a wrong count of revisions would hide those that neither has.
+    const hidesGap = !this.agreed.isExact && this.history.stored.current !== undefined;
+    if (this.isOver || hidesGap || !(this.isProven || this.agreements >= minAgreements)) {
       this.history.takeBack(this.agreed);
     }
   }
@@ -83,12 +87,16 @@ export class LogRun {
       ? auth.judge(new SmallMessage(this.log.wholeRequest(index, source.bytes)), request, source.bytes)
       : 'permitted';
     if (verdict !== 'permitted' || !this.history.isExact) {
-      const isLasting = !this.history.isExact && request.kind === 'transaction' && !guardOf(request, source.bytes);
+      const hasChoice =
+        request.kind === 'put'
+          ? request.keepsValue || request.keepsLease
+          : request.kind === 'transaction' && !guardOf(request, source.bytes);
+      this.isUnsettled ||= !this.history.isExact && (hasChoice || request.kind === 'delete');
       for (const change of changesIn(request)) {
         const key = replay.keys.numberOf(source, change.key);
         // Deleting a key that is missing loses nothing.
         if (change.kind === 'put' || replay.keys.rowOf(key) !== undefined) {
-          this.history.doubts.push({ key, revision, isLasting });
+          this.history.doubts.push({ key, revision });
         }
       }
     }
@@ -218,21 +226,23 @@ export class LogRun {
 
   /** The numbering is right up to here, so the requests since the last agreement had the outcomes that were replayed. */
   private agree(): void {
-    const { guarded } = this;
-    const { table } = this.history;
-    for (let row = this.agreed.rows; row < table.rows.count; row++) {
-      const hasKnownNumbers =
-        this.agreed.isExact || table.rows.isDeletion[row] === 1 || (guarded.has(row) && table.rows.isLikely[row] === 0);
-      if (hasKnownNumbers) {
+    const { guarded, agreed, isUnsettled } = this;
+    const { table, doubts } = this.history;
+    for (let row = agreed.rows; row < table.rows.count; row++) {
+      // A key can have been deleted with a lease that it did not really have.
+      const isKnown =
+        table.rows.isDeletion[row] === 1
+          ? guarded.has(row) || !table.has(table.before[row] as number, mark.estimated)
+          : guarded.has(row) && table.rows.isLikely[row] === 0;
+      if (agreed.isExact || (isKnown && !isUnsettled)) {
         table.marks[row] = (table.marks[row] as number) & ~mark.estimated;
       } else if (table.has(row, mark.estimated)) {
         table.rows.isLikely[row] = 1;
       }
     }
     guarded.clear();
-    for (const doubt of this.history.doubts.splice(this.agreed.doubts)) {
-      this.history.doubts.push(...(doubt.isLasting ? [doubt] : []));
-    }
+    doubts.length = isUnsettled ? doubts.length : agreed.doubts;
+    this.isUnsettled = false;
     this.agreed = this.history.state();
   }
 }

@@ -42,7 +42,7 @@ export interface LogAccount {
   readonly missingEntries: RevisionRange | undefined;
   readonly isCorrupted: boolean;
   /** The keys of requests at its end that may not have been committed. They are left out. */
-  readonly uncommitted: KeyList;
+  readonly uncommitted: KeyList & { readonly requests: number };
   /** The keys of the requests after `missingEntries`. */
   readonly unapplied: KeyList;
   /** True if the cluster has removed the member, and has continued without it. */
@@ -230,17 +230,27 @@ function entriesMissingAfter({ entries, last }: JoinedLog, index: number): Revis
 }
 
 /** Returns the keys that some entries write or delete, whether or not they succeed. */
-function* keysInEntries({ requests, entries }: JoinedLog, first: number, last: number): Generator<number, KeyList> {
+function* keysInEntries(
+  { requests, entries, authChanges }: JoinedLog,
+  first: number,
+  last: number,
+): Generator<number, LogAccount['uncommitted']> {
   const keys = new ReplayedKeys();
+  // The revocation of a lease and a change of users name no key.
+  let count = authChanges.filter(({ index }) => index >= first && index <= last).length;
   yield* requests.visit({ first: Math.max(entries.first, first), last }, (_index, request, source) => {
+    count += request && (request.kind === 'revoke' || !changesIn(request).next().done) ? 1 : 0;
     for (const { key } of request ? changesIn(request) : []) {
       keys.numberOf(source, key);
     }
   });
-  return keyListOf(
-    keys,
-    Array.from({ length: keys.table.count }, (_, key) => key),
-  );
+  return {
+    ...keyListOf(
+      keys,
+      Array.from({ length: keys.table.count }, (_, key) => key),
+    ),
+    requests: count,
+  };
 }
 
 /** Returns true if the result is exactly what the cluster had at its revision, as far as the sources can show. */
@@ -261,7 +271,7 @@ export function isCertain(account: RebuildAccount): boolean {
     account.usersFrom,
     account.usersWithoutPassword.length,
     log?.missingEntries,
-    log?.uncommitted.count,
+    log?.uncommitted.requests,
     log?.isOfRemovedMember,
     log?.origin !== undefined,
   ];

@@ -38,8 +38,8 @@ interface AuthBase {
 export class SideState {
   /** For each lease of any database, its entry there. */
   private readonly storedLeases = new Map<bigint, Uint8Array>();
-  /** True if a lease that neither a database nor the log knows does not exist. */
-  private readonly knowsLeases: boolean;
+  /** The entries after which all leases are known, in order. */
+  private readonly leaseBases: readonly { readonly index: number; readonly leases: ReadonlySet<bigint> }[];
   private readonly authBases: readonly AuthBase[];
   private auth: { readonly base: AuthBase; readonly state: UsersAndRoles; index: number; next: number } | undefined;
 
@@ -57,21 +57,37 @@ export class SideState {
     for (const { key, value } of trees.flatMap(({ buckets }) => buckets.get('lease') ?? [])) {
       this.storedLeases.set(leaseId(key), value);
     }
-    this.knowsLeases =
-      log?.entries.holes.length === 0 && (isFromBeginning || reached.some(({ buckets }) => buckets.has('lease')));
+    this.leaseBases = [
+      ...(isFromBeginning ? [{ index: 0, leases: new Set<bigint>() }] : []),
+      ...reached.flatMap(({ index, buckets }) =>
+        buckets.has('lease') ? { index, leases: new Set(idsIn(buckets.get('lease') ?? [])) } : [],
+      ),
+    ];
     this.authBases = [...(isFromBeginning ? [{ index: 0, buckets: new Map() }] : []), ...reached.filter(hasAuth)];
   }
 
   /** Returns true if a lease exists after an entry. */
   hasLease(lease: bigint, index: number): boolean {
-    const events = this.log?.leaseEvents.get(lease);
-    if (!events) {
-      return !this.knowsLeases || this.storedLeases.has(lease);
+    const events = this.log?.leaseEvents.get(lease) ?? [];
+    const next = firstNotBefore(at => (events[at]?.index ?? 0) <= index, events.length);
+    const [before, after] = [events[next - 1], events[next]];
+    // The nearest event or database decides, unless a hole in the log is in between.
+    if (before && !this.hasHole(before.index, index)) {
+      return before.timeToLive !== undefined;
     }
-    const last = events[firstNotBefore(at => (events[at]?.index ?? 0) <= index, events.length) - 1];
-    return last
-      ? last.timeToLive !== undefined
-      : events[0]?.timeToLive === undefined && !this.log?.entries.isFromBeginning;
+    const base = this.leaseBases.find(
+      each => !this.hasHole(each.index, index) && each.index < (after?.index ?? Number.POSITIVE_INFINITY),
+    );
+    if (base) {
+      return base.leases.has(lease);
+    }
+    // Clients rarely name a lease that does not exist.
+    return after ? after.timeToLive === undefined : !before || before.timeToLive !== undefined;
+  }
+
+  private hasHole(one: number, other: number): boolean {
+    const holes = this.log?.entries.holes ?? [];
+    return holes.some(({ from, to }) => to > Math.min(one, other) && from <= Math.max(one, other));
   }
 
   /** Returns users and roles after an entry; those of the oldest database if the entry is before it. Valid until the next call. */
@@ -139,26 +155,17 @@ export class SideState {
   /** @param nearest The entries of the database that is nearest to the result. */
   private leasesAt(index: number | undefined, used: ReadonlySet<bigint>, nearest: readonly BucketEntry[]) {
     const { log } = this;
-    const idsIn = (entries: readonly BucketEntry[]) => entries.map(({ key }) => leaseId(key));
-    // A hole in the log can hide any grant or revocation, so only what follows the last database counts then.
-    const base = log?.entries.holes.length
-      ? this.trees.findLast(tree => log.reaches(tree) && tree.index <= (index ?? 0) && tree.buckets.has('lease'))
-      : undefined;
-    const inBase = new Set(idsIn(base?.buckets.get('lease') ?? []));
-    const eventsOf = (lease: bigint) =>
-      (log?.leaseEvents.get(lease) ?? []).filter(
-        event => event.index > (base?.index ?? 0) && event.index <= (index ?? event.index),
-      );
-    const existing =
-      index === undefined
-        ? idsIn(nearest)
-        : [...inBase, ...idsIn(nearest), ...(log?.leaseEvents.keys() ?? [])].filter(lease =>
-            base && eventsOf(lease).length === 0 ? inBase.has(lease) : this.hasLease(lease, index),
-          );
+    const known = [...this.storedLeases.keys(), ...(log?.leaseEvents.keys() ?? [])];
+    const existing = index === undefined ? idsIn(nearest) : known.filter(lease => this.hasLease(lease, index));
     let assumedLeases = 0;
     const leases = Array.from(new Set([...used, ...existing]), lease => {
-      const granted = eventsOf(lease).findLast(event => event.timeToLive !== undefined)?.timeToLive;
+      const grant = log?.leaseEvents
+        .get(lease)
+        ?.findLast(event => event.timeToLive !== undefined && event.index <= (index ?? event.index));
       const stored = this.storedLeases.get(lease);
+      // A hole can hide that the lease was granted again.
+      const granted =
+        stored && grant && this.hasHole(grant.index, index ?? Number.POSITIVE_INFINITY) ? undefined : grant?.timeToLive;
       assumedLeases += stored || granted !== undefined ? 0 : 1;
       // The log has checksums. A checkpoint adds the remaining time to what is stored.
       const isStored = stored && (granted === undefined || new SmallMessage(stored).number(2) === granted);
@@ -170,16 +177,16 @@ export class SideState {
   /** @param stored The database with users and roles that is nearest to the result. */
   private usersAt(revision: number, index: number | undefined, stored: StoredTree | undefined) {
     const { log } = this;
-    const hasHole = (from: number, to: number) =>
-      log?.entries.holes.some(hole => hole.to > Math.min(from, to) && hole.from <= Math.max(from, to));
     const base = this.authBases.findLast(each => each.index <= (index ?? 0)) ?? this.authBases[0];
     const isReplayed =
       index !== undefined &&
       base !== undefined &&
-      !hasHole(base.index, index) &&
+      !this.hasHole(base.index, index) &&
       !log?.authChanges.some(each => each.index > index && each.index <= base.index);
     let auth = isReplayed ? this.authAt(index) : stored && new UsersAndRoles(stored.buckets);
-    const checking = this.authBases.find(each => isReplayed && each.index < base.index && !hasHole(each.index, index));
+    const checking = this.authBases.find(
+      each => isReplayed && each.index < base.index && !this.hasHole(each.index, index),
+    );
     const logged = checking && new UsersAndRoles(checking.buckets);
     for (const change of log?.authChanges ?? []) {
       if (checking && change.index > checking.index && change.index <= (index ?? 0)) {
@@ -199,6 +206,10 @@ export class SideState {
       usersFrom: !auth ? ('lost' as const) : isOfOtherRevision ? stored?.revision : undefined,
     };
   }
+}
+
+function idsIn(entries: readonly BucketEntry[]): readonly bigint[] {
+  return entries.map(({ key }) => leaseId(key));
 }
 
 function hasAuth({ buckets }: StoredTree): boolean {

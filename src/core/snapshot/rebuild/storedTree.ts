@@ -197,14 +197,9 @@ export class StoredTree {
       if (!Number.isSafeInteger(revision) || (valueEnd > end && !(hasKey && (isDeleted || isPut)))) {
         return;
       }
-      let hasEmptyPage = false;
-      // Many values end with a zero or two, and some consist of zeros. Neither begins exactly with a page.
-      for (
-        let at = end + pageSize - ((end - page.start) % pageSize);
-        at + 2 < valueEnd && !hasEmptyPage;
-        at += pageSize
-      ) {
-        hasEmptyPage = bytes[at] === 0 && isEmpty(bytes, at, at + pageSize) && !isEmpty(bytes, at - 16, at);
+      const emptyPage = this.database.digest === 'right' ? undefined : emptyPageIn(page, pageSize, end, valueEnd);
+      if (emptyPage !== undefined && emptyPage < record.keyEnd) {
+        return;
       }
       rows[index] = {
         source: page,
@@ -217,12 +212,24 @@ export class StoredTree {
         version: signed64(record.versionLow, record.versionHigh),
         lease: signed64(record.leaseLow, record.leaseHigh),
         isDeletion: isDeleted,
-        hasEmptyPage: hasEmptyPage && this.database.digest !== 'right',
+        hasEmptyPage: emptyPage !== undefined,
         isAfterHole: false,
       };
     });
     return rows;
   }
+}
+
+/** Returns the position of the first page of zeros that begins within a record. */
+function emptyPageIn({ bytes, start }: Page, pageSize: number, from: number, to: number): number | undefined {
+  for (let at = from + pageSize - ((from - start) % pageSize); at < to; at += pageSize) {
+    // Some values consist of zeros. Every protobuf object of Kubernetes ends with an empty field 4, whose length can be alone in a page.
+    const isUsual = bytes[at] !== 0 || isEmpty(bytes, at - 16, at) || (at === to - 1 && bytes[at - 1] === 4 * 8 + 2);
+    if (!isUsual && isEmpty(bytes, at, at + pageSize)) {
+      return at;
+    }
+  }
+  return undefined;
 }
 
 function isEmpty(bytes: Uint8Array, start: number, end: number): boolean {

@@ -41,6 +41,11 @@ export class LoggedVoters {
     );
   }
 
+  /** Returns true if the log changes the members after an entry. */
+  changeAfter(index: number): boolean {
+    return this.changedAt > index;
+  }
+
   /** Forgets the members, because entries are missing or unknown, until a later state names them. */
   forget(changedAt = 0): void {
     this.ids = undefined;
