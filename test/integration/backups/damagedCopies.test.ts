@@ -69,7 +69,9 @@ function assertHonest(account: RebuildAccount, found: Keyspace, member: DeadMemb
     account.revision >= member.revision ||
       account.isEndLost ||
       account.log?.missingEntries ||
-      account.log?.uncommitted.requests,
+      account.log?.uncommitted.requests ||
+      // Then the report says that the last revisions can be different.
+      account.keys.estimated.count > 0,
     'The lost end is not named.',
   );
   const last = member.keysAt(member.revision);
