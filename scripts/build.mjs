@@ -127,6 +127,7 @@ const core = {
 const snapshotThread = {
   ...bundle,
   entryPoints: { snapshot: 'src/core/snapshot/jobs/snapshotWorker.ts' },
+  keepNames: false,
   format: 'cjs',
   outdir: 'dist',
   metafile: production,
@@ -136,6 +137,7 @@ const snapshotThread = {
 const kubernetesThread = {
   ...snapshotThread,
   entryPoints: { kubernetesThread: 'src/core/kubernetes/thread/textWorker.ts' },
+  keepNames: true,
   // Only a save packs values, and never in this thread.
   external: ['@hpcc-js/wasm-zstd'],
 };
@@ -269,7 +271,7 @@ cpSync(join(root, 'node_modules/etcd3/proto'), join(root, 'proto'), { recursive:
 writeCompressed('node_modules/node-sqlite3-wasm/dist/node-sqlite3-wasm.wasm', 'node-sqlite3-wasm.wasm', 11);
 
 // What Explore a Sample Cluster opens.
-writeCompressed('test/fixtures/kubernetes-a/snapshot.db.gz', 'sample-cluster.db', 10);
+writeCompressed('test/fixtures/kubernetes-a/snapshot.db.gz', 'sample-cluster.db', 11);
 writeCompressed('test/fixtures/incidents/bad-rollout.tar.gz', 'sample-incident.tar', 9);
 cpSync(join(root, 'test/fixtures/trouble/sample.tar.gz'), join(root, 'dist/sample-diagnosis.tar.gz'));
 
