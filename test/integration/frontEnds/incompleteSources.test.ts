@@ -35,6 +35,7 @@ const calls: Partial<Record<CapabilityName, readonly string[]>> = {
   'upgrade-check kubernetes': ['1.37'],
   export: ['/'],
   manifests: ['/registry/'],
+  'snapshot restore-plan': ['--system=kubeadm'],
 };
 
 describe('an answer from an incomplete source @anyEtcd', function () {
@@ -114,7 +115,16 @@ describe('an answer from an incomplete source @anyEtcd', function () {
   it('says so and ends with 1 if a log begins late, unless the answer is about one key that it has @slow', async () => {
     const aboutWrites = ['get', 'history', 'blame'];
     const options = ['--wal', path('late/wal')];
-    assert.deepEqual(await silentOn(options, /Keys can be missing/, name => !aboutWrites.includes(name)), []);
+    assert.deepEqual(
+      await silentOn(
+        options,
+        /Keys can be missing/,
+        name => !aboutWrites.includes(name) && name !== 'snapshot restore-plan',
+      ),
+      [],
+    );
+    const plan = await runCommandLine(['snapshot', 'restore-plan', '--system=kubeadm', ...options]);
+    assert.match(plan.stderr, /The log lacks its beginning/);
     assert.equal((await runCommandLine(['get', recent, ...options])).code, 0);
     assert.match((await runCommandLine(['get', '/app/early/1.', ...options])).stderr, /not in this file/);
   });
@@ -212,7 +222,7 @@ describe('an answer from an incomplete source @anyEtcd', function () {
     });
 
     it('says so and ends with 1, unless all keys of the answer are readable @slow', async () => {
-      const unaffected = ['get', 'history', 'blame', 'wal'];
+      const unaffected = ['get', 'history', 'blame', 'wal', 'snapshot restore-plan'];
       assert.deepEqual(await silentOn(options, /can read only a part/, name => !unaffected.includes(name)), []);
       for (const args of [
         ['get', recent],

@@ -37,7 +37,8 @@ describe('the revision of a time', () => {
     const { reader, renewals } = history();
     const compacted = (renewals[58] ?? 0n) + 4n;
     reader.compact(compacted);
-    const first = { revision: compacted, time: start + 58 * minute };
+    // This is the first time for which a revision is found: the renewal after it.
+    const first = { revision: compacted, time: start + 59 * minute };
     assert.deepEqual(await revisionAtTime(reader, start + 55 * minute), { kind: 'tooEarly', first });
   });
 

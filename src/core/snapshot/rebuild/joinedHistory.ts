@@ -1,16 +1,5 @@
-/**
- * Puts one history together from what the databases still have and what the log replays.
- *
- * The changes in databases are facts. The log has requests without revisions, so a replay must begin at a known place: the first entry of
- * the cluster, the last entry that a database has applied, or an entry that writes exactly what a database has at some revision. From there
- * it is compared with the databases wherever they have a change. What it has produced since the last agreement is taken back if they
- * disagree. Revisions that neither provides are gaps.
- */
-
-import { putsIn } from '../wal/loggedRequest';
 import { type ChangeTable, mark } from './changeTable';
 import type { JoinedLog } from './joinedLog';
-import { LogRun } from './logRun';
 import { appendRange, commonRanges, type RevisionRange, rangeWith } from './revisionRanges';
 import type { SideState } from './sideState';
 import { otherHistory, type StoredRevision, StoredRevisions } from './storedRevisions';
@@ -31,9 +20,7 @@ export interface Origin {
   readonly revision: number;
 }
 
-/** The number of revisions between two yields. */
-const step = 256;
-
+/** What is known so far about the history of a cluster. `buildHistory` fills it. */
 export class JoinedHistory {
   /** The revisions of which no source has all changes, because they are compacted or unreadable. */
   gaps: RevisionRange[] = [];
@@ -58,7 +45,8 @@ export class JoinedHistory {
   /** The trees in the order of their compactions, and the number of those that were passed. */
   readonly compacted: readonly StoredTree[];
   private passed = 0;
-  private doubtedUpTo = 0;
+  /** The last entry whose keys were named because it follows a hole in the log. */
+  doubtedUpTo = 0;
   /** The trees from whose last entry the log was replayed, or need not be. */
   readonly startedFrom = new Set<StoredTree>();
   /** The entries that runs may still waste, so that the work stays linear. */
@@ -67,7 +55,7 @@ export class JoinedHistory {
   constructor(
     readonly table: ChangeTable,
     readonly trees: readonly StoredTree[],
-    private readonly log: JoinedLog | undefined,
+    readonly log: JoinedLog | undefined,
     readonly side: SideState,
     readonly target: number,
     /** The snapshot that the cluster is assumed to be restored from. */
@@ -85,54 +73,6 @@ export class JoinedHistory {
   /** Returns true if a database has a change in common with a different one or with the log. */
   isRelated(database: DatabaseFile): boolean {
     return this.stored.related.has(database);
-  }
-
-  /** @throws EtcdscopeError `snapshot.notRebuilt` with the reason `otherHistory`; the errors of reading files. */
-  *build(): Generator<number, void> {
-    const { log, stored, table } = this;
-    if (log?.entries.isFromBeginning) {
-      yield* new LogRun(this, log, true).from(1, []);
-    }
-    for (let [steps, tried] = [0, 0]; ; ) {
-      const next = stored.current;
-      const ended = this.compacted.find(
-        tree =>
-          tree.hasEnded && !this.startedFrom.has(tree) && tree.revision < (next?.revision ?? Number.POSITIVE_INFINITY),
-      );
-      const entry =
-        log && next && next.revision > tried ? log.entryOf(next.changes.find(({ hash }) => hash !== 0)?.hash ?? 0) : 0;
-      if (ended) {
-        this.startedFrom.add(ended);
-        this.skipTo(ended.revision);
-        if (log?.reaches(ended) && this.revision === ended.revision) {
-          table.replay.compactRevision = BigInt(ended.compactRevision);
-          if (ended === this.origin?.tree && this.origin.revision > ended.revision) {
-            this.compactions.push(this.origin.revision);
-            this.moveTo(this.origin.revision, true);
-          }
-          yield* new LogRun(this, log, true).from(
-            ended.index + 1,
-            ended.facts.alarms.map(({ alarm }) => alarm),
-          );
-        }
-      } else if (log && next && entry > this.lastIndex && this.entriesLeft > 0) {
-        tried = next.revision;
-        this.skipTo(next.revision - 1);
-        yield* this.doubtAfterHole(log, entry);
-        yield* new LogRun(this, log, false).from(entry, []);
-      } else if (next) {
-        this.take(next);
-      } else {
-        this.skipTo(Math.max(1, ...this.compacted.map(({ revision }) => revision)));
-        for (const key of stored.changedValues) {
-          this.disputed.add(key);
-        }
-        return;
-      }
-      if (++steps % step === 0) {
-        yield table.rows.count / (table.rows.count + 100_000);
-      }
-    }
   }
 
   /** Returns the gaps up to a revision in which keys can be lost: those that no database bridges with the keys that its compaction has left. */
@@ -160,7 +100,7 @@ export class JoinedHistory {
     return until;
   }
 
-  private take({ revision, changes, isWhole }: StoredRevision): void {
+  take({ revision, changes, isWhole }: StoredRevision): void {
     this.skipTo(revision - 1);
     this.passCompactions(revision - 1);
     for (const change of changes) {
@@ -176,7 +116,7 @@ export class JoinedHistory {
   }
 
   /** Moves on over revisions that nothing is known about. */
-  private skipTo(revision: number): void {
+  skipTo(revision: number): void {
     for (
       let next = this.compacted[this.passed];
       next && next.compactRevision <= revision;
@@ -188,7 +128,7 @@ export class JoinedHistory {
     this.moveTo(revision, false);
   }
 
-  private moveTo(revision: number, isKnown: boolean): void {
+  moveTo(revision: number, isKnown: boolean): void {
     if (revision > this.revision) {
       if (!isKnown) {
         appendRange(this.gaps, this.revision + 1, revision);
@@ -252,19 +192,6 @@ export class JoinedHistory {
     return holders === 0
       ? undefined
       : this.trees.find((tree, number) => (holders >> number) & 1 && tree.finishedCompaction >= revision);
-  }
-
-  /** Names the keys of the entries between a hole in the log and one at which a replay can begin. Their revisions are in a gap. */
-  private *doubtAfterHole(log: JoinedLog, entry: number): Generator<number, void> {
-    const hole = log.entries.holes.find(({ from, to }) => from === this.lastIndex + 1 && to < entry);
-    const { keys } = this.table.replay;
-    const first = Math.max(this.doubtedUpTo, hole?.to ?? entry) + 1;
-    this.doubtedUpTo = Math.max(this.doubtedUpTo, hole ? entry - 1 : 0);
-    yield* log.requests.visit({ first, last: entry - 1 }, (_index, request, source) => {
-      for (const { key } of request ? putsIn(request) : []) {
-        this.doubts.push({ key: keys.numberOf(source, key), revision: this.gaps.at(-1)?.from ?? 0 });
-      }
-    });
   }
 
   takeBack(state: HistoryState): void {

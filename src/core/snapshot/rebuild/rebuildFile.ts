@@ -1,9 +1,11 @@
 /** The job that rebuilds a snapshot from open files. */
+
 import { EtcdscopeError } from '../../base/errors';
 import { scaled } from '../jobs/withProgress';
 import { hasNewTransaction } from '../pages/databaseLayout';
 import { changesIn } from '../wal/loggedRequest';
 import { ReplayedKeys } from '../wal/replayedKeys';
+import { buildHistory } from './buildHistory';
 import { ChangeTable } from './changeTable';
 import { chooseKeys, type KeyAccount, type KeyChoices, type KeyList, keyListOf } from './chooseKeys';
 import { JoinedHistory } from './joinedHistory';
@@ -205,7 +207,7 @@ function* readSources(files: RebuildFiles, log: JoinedLog | undefined) {
       revision,
       origin,
     );
-    yield* history.build();
+    yield* buildHistory(history);
     if (log && origin && history.updates.failed > history.updates.succeeded + maxConflicts) {
       throw otherHistory(log.source, origin.tree.database.source);
     }

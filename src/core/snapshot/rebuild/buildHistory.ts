@@ -1,0 +1,77 @@
+/**
+ * Puts one history together from what the databases still have and what the log replays.
+ *
+ * The changes in databases are facts. The log has requests without revisions, so a replay must begin at a known place: the first entry of
+ * the cluster, the last entry that a database has applied, or an entry that writes exactly what a database has at some revision. From there
+ * it is compared with the databases wherever they have a change. What it has produced since the last agreement is taken back if they
+ * disagree. Revisions that neither provides are gaps.
+ */
+
+import { putsIn } from '../wal/loggedRequest';
+import type { JoinedHistory } from './joinedHistory';
+import type { JoinedLog } from './joinedLog';
+import { LogRun } from './logRun';
+
+/** The number of revisions between two yields. */
+const step = 256;
+
+/** @throws EtcdscopeError `snapshot.notRebuilt` with the reason `otherHistory`; the errors of reading files. */
+export function* buildHistory(history: JoinedHistory): Generator<number, void> {
+  const { log, stored, table } = history;
+  if (log?.entries.isFromBeginning) {
+    yield* new LogRun(history, log, true).from(1, []);
+  }
+  for (let [steps, tried] = [0, 0]; ; ) {
+    const next = stored.current;
+    const ended = history.compacted.find(
+      tree =>
+        tree.hasEnded && !history.startedFrom.has(tree) && tree.revision < (next?.revision ?? Number.POSITIVE_INFINITY),
+    );
+    const entry =
+      log && next && next.revision > tried ? log.entryOf(next.changes.find(({ hash }) => hash !== 0)?.hash ?? 0) : 0;
+    if (ended) {
+      history.startedFrom.add(ended);
+      history.skipTo(ended.revision);
+      if (log?.reaches(ended) && history.revision === ended.revision) {
+        table.replay.compactRevision = BigInt(ended.compactRevision);
+        if (ended === history.origin?.tree && history.origin.revision > ended.revision) {
+          history.compactions.push(history.origin.revision);
+          history.moveTo(history.origin.revision, true);
+        }
+        yield* new LogRun(history, log, true).from(
+          ended.index + 1,
+          ended.facts.alarms.map(({ alarm }) => alarm),
+        );
+      }
+    } else if (log && next && entry > history.lastIndex && history.entriesLeft > 0) {
+      tried = next.revision;
+      history.skipTo(next.revision - 1);
+      yield* doubtAfterHole(history, log, entry);
+      yield* new LogRun(history, log, false).from(entry, []);
+    } else if (next) {
+      history.take(next);
+    } else {
+      history.skipTo(Math.max(1, ...history.compacted.map(({ revision }) => revision)));
+      for (const key of stored.changedValues) {
+        history.disputed.add(key);
+      }
+      return;
+    }
+    if (++steps % step === 0) {
+      yield table.rows.count / (table.rows.count + 100_000);
+    }
+  }
+}
+
+/** Names the keys of the entries between a hole in the log and one at which a replay can begin. Their revisions are in a gap. */
+function* doubtAfterHole(history: JoinedHistory, log: JoinedLog, entry: number): Generator<number, void> {
+  const hole = log.entries.holes.find(({ from, to }) => from === history.lastIndex + 1 && to < entry);
+  const { keys } = history.table.replay;
+  const first = Math.max(history.doubtedUpTo, hole?.to ?? entry) + 1;
+  history.doubtedUpTo = Math.max(history.doubtedUpTo, hole ? entry - 1 : 0);
+  yield* log.requests.visit({ first, last: entry - 1 }, (_index, request, source) => {
+    for (const { key } of request ? putsIn(request) : []) {
+      history.doubts.push({ key: keys.numberOf(source, key), revision: history.gaps.at(-1)?.from ?? 0 });
+    }
+  });
+}
