@@ -271,7 +271,7 @@ describe('a rebuilt snapshot @anyEtcd @newEtcd', function () {
     });
     const keys = await keysIn(await certain([dataDirectory, member.oldBackup]));
     const assumed = await rebuild([await copyOf(dataDirectory, 'snap'), member.oldBackup]);
-    assert.match(assumed.text, /▲ The cluster is assumed to have been restored from/);
+    assert.match(assumed.text, /▲ The cluster is assumed to have been restored from[\s\S]*Certain: 0\./);
     assert.deepEqual([assumed.code, await keysIn(assumed.path), keys.has('/after')], [1, keys, true]);
     await refused(/different writes/, [dataDirectory, member.newBackup]);
     await refused(/Give only the snapshot that was restored/, [

@@ -133,7 +133,8 @@ export function* rebuildFile(files: RebuildFiles): Generator<number, RebuildAcco
     revision,
     lastRevision,
     compactRevision: chosen.compactRevision,
-    keys: chosen.account,
+    // Every key depends on the assumption that the log continues this snapshot.
+    keys: origin ? { ...chosen.account, certain: 0 } : chosen.account,
     lostRevisions: history.lostUpTo(revision),
     isEndLost:
       isLatest && !missingEntries && (isLogShort || (files.logs.length > 0 && !log) || !databases.every(isEndKnown)),
