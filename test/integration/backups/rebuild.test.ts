@@ -464,4 +464,11 @@ describe('a rebuilt snapshot @anyEtcd @newEtcd', function () {
       assert.ok(stdout.includes(`--cluster-reset-restore-path=./${words[2].split('/').at(-1)}`));
     }
   });
+
+  it('takes the backup that was given beside a log into its plan', async () => {
+    const backup = member.newBackup;
+    const given = ['--wal', member.directory, '--snapshot', backup];
+    const { stdout, stderr } = await runCommandLine(['snapshot', 'restore-plan', ...given, '--system=k3s']);
+    assert.ok(/snapshot rebuild .*/.exec(stdout)?.[0].endsWith(` --from ${backup}`), stdout + stderr);
+  });
 });

@@ -11,11 +11,12 @@ import { readFormat } from '../../../core/snapshot/archive/unpacking';
 import type { JobOptions } from '../../../core/snapshot/jobs/runJob';
 import { describeSnapshot } from '../../../core/snapshot/openSnapshot';
 import { isCertain } from '../../../core/snapshot/rebuild/rebuildFile';
-import { rebuildSnapshot } from '../../../core/snapshot/rebuild/rebuildSnapshot';
+import { type RebuildSource, rebuildSnapshot } from '../../../core/snapshot/rebuild/rebuildSnapshot';
 import { type Capability, field, inputOf, required } from '../../capability';
 import { storesKubernetes } from '../../knownRegistries';
 import { areDifferentClusters } from '../../sameCluster';
 import type { ClusterSource, FileSource, Source } from '../../source';
+import { filesOf } from '../rebuild/earlierMoment';
 import { type ClusterRestoreGuide, type DamagedCluster, restoreGuideView } from './restoreGuideView';
 import { restoreSystems, usualDataDirectory } from './restoreSteps';
 
@@ -107,7 +108,11 @@ async function planForMember(
   if (source.kind === 'wal' && source.file.report.isFromBackups) {
     throw new EtcdscopeError('input.wrongSource', { needs: 'snapshot', name: source.configuration.name });
   }
-  const account = await rebuildSnapshot([{ name: path, ...files }], options);
+  const others = filesOf(source.configuration)
+    .slice(1)
+    .map(other => resolve(fullPath(other)));
+  const more = await Promise.all(others.map(unpackedSources));
+  const account = await rebuildSnapshot([{ name: path, ...files }, ...more.flat()], options);
   const { revision, members, isAuthEnabled } = account;
   // The log alone would lose the database beside it.
   const from =
@@ -117,8 +122,17 @@ async function planForMember(
     description: { status: { revision: BigInt(revision) }, members, isAuthEnabled, digest: 'right' },
     folder: dirname(from),
     fileName: `${token}.db`,
-    rebuild: { from, copy, isCertain: isCertain(account) },
+    rebuild: { from, copy, others, isCertain: isCertain(account) },
   };
+}
+
+/** Returns nothing for an archive. The step that rebuilds the snapshot unpacks it, and can only be more certain than the plan. */
+async function unpackedSources(name: string): Promise<readonly RebuildSource[]> {
+  if ((await stat(name)).isDirectory()) {
+    return [{ name, ...(await findMemberFiles(name)) }];
+  }
+  const { format, content } = await readFormat(name);
+  return format === content && content === 'database' ? [{ name, database: name }] : [];
 }
 
 export async function examineCluster(

@@ -38,7 +38,9 @@ export interface RestoreFacts {
   readonly hasNoDigest: boolean;
   readonly isAuthEnabled?: boolean;
   /** Present if the snapshot must first be rebuilt from a data directory, or from an archive, which needs no copy. */
-  readonly rebuild?: { readonly from: string; readonly copy: string | undefined } | undefined;
+  readonly rebuild?:
+    | { readonly from: string; readonly copy: string | undefined; readonly others: readonly string[] }
+    | undefined;
 }
 
 export interface RestoreStep {
@@ -76,14 +78,14 @@ export function restoreSteps(facts: RestoreFacts): readonly RestoreStep[] {
 
 function rebuildSteps(
   { folder, fileName }: RestoreFacts,
-  { from, copy }: NonNullable<RestoreFacts['rebuild']>,
+  { from, copy, others }: NonNullable<RestoreFacts['rebuild']>,
 ): readonly RestoreStep[] {
   const rebuilding = {
     title: l10n.t('Rebuild a snapshot from the database and the log'),
     text: l10n.t(
       'On this machine. Add --from for each backup, and for the data directory of each other member. Read what it says is not certain before you continue.',
     ),
-    commands: [rebuildCommand(`${folder}/${fileName}`, copy ?? from)],
+    commands: [rebuildCommand(`${folder}/${fileName}`, copy ?? from, ...others)],
   };
   const copying = {
     title: l10n.t('Copy the data directory'),
@@ -93,8 +95,8 @@ function rebuildSteps(
   return copy === undefined ? [rebuilding] : [copying, rebuilding];
 }
 
-function rebuildCommand(file: string, from: string): string {
-  return `etcdscope snapshot rebuild ${shellWord(file)} --from ${shellWord(from)}`;
+function rebuildCommand(file: string, ...sources: readonly string[]): string {
+  return `etcdscope snapshot rebuild ${shellWord(file)} ${sources.map(path => `--from ${shellWord(path)}`).join(' ')}`;
 }
 
 /** Always ends with `.db`, so that it is never the name of a folder that was unpacked before. */
