@@ -652,6 +652,11 @@ export const commandList = {
     palette: [hasConnections],
     menus: [inSearch('2_deleted@1', is('connected')), inSearch('2_deleted@1', is('prefix'), one)],
   },
+  rebuildBeforeDeletion: {
+    title: 'Rebuild as It Was Before This…',
+    palette: false,
+    menus: [differences.row('3_edit@4', is('rebuildable'))],
+  },
   exportDifferenceManifests: {
     title: 'Export as YAML for kubectl apply…',
     palette: false,

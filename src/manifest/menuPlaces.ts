@@ -54,6 +54,7 @@ type RowToken =
   | 'put'
   | 'removable'
   | 'restorable'
+  | 'rebuildable'
   | 'revision'
   | 'snapshot'
   | 'tunneled'

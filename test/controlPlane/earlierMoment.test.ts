@@ -68,12 +68,13 @@ describe('a cluster that returns to the moment before a namespace was deleted', 
       await etcd.kill();
       // As on any member that has run for some hours.
       await shell(`rm '${directory}'/member/wal/0000000000000000-*`);
-      const printed = async (command: string) =>
-        /(?<=shop.*\s+)etcdscope snapshot rebuild .*/.exec(
+      const printed = async (command: string, above = 'shop') =>
+        new RegExp(`(?<=${above}.*\\s+)etcdscope snapshot rebuild .*`).exec(
           await shell(`etcdscope ${command} --wal '${directory}' --snapshot backup.db`),
         )?.[0];
       const rebuild = (await printed('wal')) ?? '';
       assert.equal(await printed('changes'), rebuild);
+      assert.equal(await printed(`deleted 'cm -n shop'`, 'was deleted'), rebuild);
       const account = await shell(rebuild);
       assert.match(account, /all certain[\s\S]*What Is Discarded/);
       const next = /etcdscope snapshot restore-plan .*/.exec(account)?.[0].replace('SYSTEM', 'systemd');

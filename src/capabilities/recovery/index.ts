@@ -21,6 +21,7 @@ export {
 export { deletedCapability } from './deleted/deletedCapability';
 export { findDeleted, type SearchedHistory } from './deleted/findDeleted';
 export { type ExistingKeys, findExisting, locateDeleted, type SearchedSource } from './deleted/locateDeleted';
+export { revisionBeforeDeletions } from './deleted/revisionBeforeDeletions';
 export { lostIn } from './logActivity/logActivity';
 export { logActivityCapability } from './logActivity/logActivityCapability';
 export {

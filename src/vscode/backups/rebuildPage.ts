@@ -38,6 +38,13 @@ export function rebuildPage(services: SnapshotServices): ReportKind<Shown> {
       const more = await askSources(services, paths);
       return more && { paths: [...paths, ...more], input };
     },
+    remove: async ({ paths, input }) => {
+      const chosen = await showQuickPick(
+        paths.map(path => ({ label: shortened(basename(path)), detail: shortened(path), path })),
+        { title, placeHolder: l10n.t('The source to rebuild without. No file is deleted.') },
+      );
+      return chosen && { paths: paths.filter(path => path !== chosen.path), input };
+    },
     moment: async ({ paths, input }) => {
       const at = await askMoment(input.at);
       return at === undefined ? undefined : { paths, input: { ...input, at: at.trim() || undefined } };
@@ -68,7 +75,7 @@ export function rebuildPage(services: SnapshotServices): ReportKind<Shown> {
       suffix: 'rebuild',
       formats: rebuildCapability.formats?.map(format => ({ ...format, write: ({ rebuilt }) => format.write(rebuilt) })),
     },
-    view: ({ content }) => viewOf(content.rebuilt),
+    view: ({ content }) => viewOf(content),
     run: async target => {
       const { connectionId, revision, paths: given } = isRecord(target) ? target : {};
       const { configuration } = services.connections.find(String(connectionId)) ?? {};
@@ -115,7 +122,7 @@ function rebuild({ paths, input }: Request, output: Request['input'] = {}): Prom
   );
 }
 
-function viewOf(rebuilt: Rebuilt): ReportView {
+function viewOf({ rebuilt, paths }: Shown): ReportView {
   return {
     ...rebuildCapability.report(rebuilt),
     verdictActions: [
@@ -125,6 +132,7 @@ function viewOf(rebuilt: Rebuilt): ReportView {
     ],
     actions: [
       { id: 'add', label: l10n.t('Add Source…') },
+      ...(paths.length > 1 ? [{ id: 'remove', label: l10n.t('Remove Source…') }] : []),
       { id: 'moment', label: l10n.t('Choose Moment…') },
       { id: 'smaller', label: l10n.t('Make Smaller…') },
       { id: exportAction, label: l10n.t('Export…') },

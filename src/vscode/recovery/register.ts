@@ -18,6 +18,7 @@ const comparisonCommands = [
   'copyToRight',
   'restoreFrom',
   'showDeletedKeys',
+  'rebuildBeforeDeletion',
   'exportDifferenceManifests',
   'restoreRevision',
   'refreshComparison',

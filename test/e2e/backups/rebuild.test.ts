@@ -1,12 +1,15 @@
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import { withoutPagesOf } from '../../support/etcd/damagedFiles';
 import { type DeadMember, recordDeadMember } from '../../support/etcd/deadMember';
+import { repositoryRoot } from '../../support/repositoryRoot';
 import { assertAccessible } from '../support/accessibility';
 import { useWorkbench } from '../support/journey';
 import { panelPage } from '../support/panel';
 import { enterPath, enterText, pick, runCommand } from '../support/quickInput';
+import { chooseFromContextMenu, treeRow } from '../support/tree';
 
 describe('a member whose database is corrupted', () => {
   let folder: string;
@@ -46,6 +49,24 @@ describe('a member whose database is corrupted', () => {
     await screenshot('rebuild at an earlier revision');
   });
 
+  it('is made smaller, and forgets a source', async () => {
+    const { page } = workbench();
+    await press('Make Smaller…');
+    await pick(page, 'Without History and a Prefix…');
+    await enterText(page, '/registry/configmaps/large/');
+    await panel().getByText('Left out on request').waitFor();
+    await press('Make Smaller…');
+    await pick(page, 'Keep Everything');
+    await panel().getByText('The history of the revisions').waitFor();
+    await press('Add Source…');
+    await pick(page, 'Snapshot or Archive…');
+    await enterPath(page, folder, 'old.db');
+    await panel().getByText('old.db').waitFor();
+    await press('Remove Source…');
+    await pick(page, 'old.db');
+    await panel().getByText('old.db').waitFor({ state: 'detached' });
+  });
+
   it('writes the snapshot, and plans its restore', async () => {
     const { page, screenshot } = workbench();
     await press('Write Snapshot…');
@@ -55,5 +76,18 @@ describe('a member whose database is corrupted', () => {
     await pick(page, /^No Member/);
     await panel().getByText('etcdutl snapshot restore ./rebuilt.db').waitFor();
     await screenshot('plan for a rebuilt snapshot');
+  });
+
+  it('opens the database of k3s like a snapshot, and rebuilds it from its row', async () => {
+    const { page } = workbench();
+    const packed = await readFile(join(repositoryRoot, 'test/fixtures/programs/kine-0.17.sqlite.gz'));
+    await writeFile(join(folder, 'state.db'), gunzipSync(packed));
+    await runCommand(page, 'etcd: Open Snapshot File…');
+    await pick(page, 'Choose a File…');
+    await enterPath(page, folder, 'state.db');
+    await treeRow(page, 'configmaps').waitFor();
+    await chooseFromContextMenu(treeRow(page, 'state.db'), 'Rebuild Snapshot…');
+    await page.getByRole('tab', { name: 'Rebuild: state.db' }).waitFor();
+    await panel().getByText('Nothing was written yet.').waitFor();
   });
 });

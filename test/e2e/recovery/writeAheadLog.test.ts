@@ -16,7 +16,7 @@ import { dialogText, pressDialogButton } from '../support/messages';
 import { panelPage } from '../support/panel';
 import { enterText, pick, quickInput, runCommand } from '../support/quickInput';
 import { isLeftToControllers, linesWithoutUids } from '../support/restoredObjects';
-import { chooseFromContextMenu, openViewContainer, treeRow } from '../support/tree';
+import { chooseFromContextMenu, openViewContainer, treeRow, treeRows } from '../support/tree';
 
 const namespace = 'data-platform';
 
@@ -105,6 +105,33 @@ describe('a namespace that was deleted, after its history was compacted', () => 
     await page.getByRole('tab', { name: 'Recover: kubernetes-a' }).click();
     await panel().getByText('Write-ahead log member.tgz').waitFor();
     await page.getByRole('tab', { name: /^Timeline/ }).click();
+  });
+
+  it('offers the whole cluster as it was before, on the timeline and in the list of deletions', async () => {
+    const { page } = workbench();
+    const title = 'Rebuild as It Was Before This…';
+    const offered = async () => {
+      await panel().getByText('What Is Discarded').waitFor();
+      const headline = await panel()
+        .getByText(/ at revision [\d,]+, all certain/)
+        .first()
+        .textContent();
+      await runCommand(page, 'View: Close Editor');
+      await page.getByRole('tab', { name: /^Timeline/ }).click();
+      return headline;
+    };
+    await panel().getByRole('button', { name: title }).click();
+    const onTimeline = await offered();
+    await panel()
+      .getByRole('button', { name: `Show the deleted keys of ${namespace}` })
+      .click();
+    await chooseFromContextMenu(
+      treeRows(page)
+        .filter({ hasText: `${objects.length} deleted` })
+        .first(),
+      title,
+    );
+    assert.equal(await offered(), onTimeline);
   });
 
   it('comes back with everything in it', async () => {

@@ -7,6 +7,7 @@ import { keysText, numberText } from '../../../report/messageText';
 import type { ReportView } from '../../../report/reportView';
 import { revisionText } from '../../../report/revisionText';
 import { jsonText } from '../../../report/writers/dataFormats';
+import { beforeThisSections, filesOf } from '../../backups/rebuild/earlierMoment';
 import { argument, type Capability, field, inputOf } from '../../capability';
 import { timeOfRevision } from '../../history/revisionTimes';
 import { utcSpanText } from '../../history/timeSpanTexts';
@@ -15,6 +16,7 @@ import { type Listed, pageFields, pageOf, pageText } from '../../listed';
 import { keyQuery } from '../../search/keyQuery';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../../sourceFacts';
 import { findDeleted } from './findDeleted';
+import { revisionBeforeDeletions } from './revisionBeforeDeletions';
 
 const input = inputOf({
   text: argument(
@@ -47,6 +49,8 @@ export interface DeletedKeys {
   readonly expired: number;
   /** The number of all keys with `isRemnant`. */
   readonly remnants: number;
+  /** The last revision before the first of the listed keys was deleted or marked for deletion, and the files to rebuild it from. */
+  readonly before?: { readonly revision: bigint; readonly files: readonly string[] } | undefined;
 }
 
 export const deletedCapability: Capability<'keyspace', ShapeType<typeof input>, DeletedKeys> = {
@@ -85,7 +89,13 @@ export const deletedCapability: Capability<'keyspace', ShapeType<typeof input>, 
     );
     const { since, revision, isComplete } = searched;
     const time = first && last && { from: first.from, to: last.to };
+    const before = await revisionBeforeDeletions(
+      source,
+      inHistory.map(({ key, lastRevision }) => ({ key, leftRevision: lastRevision })),
+      { signal },
+    );
     return {
+      before: before === undefined ? undefined : { revision: before, files: filesOf(source.configuration) },
       source: sourceFacts(source, revision),
       keys,
       since,
@@ -99,7 +109,7 @@ export const deletedCapability: Capability<'keyspace', ShapeType<typeof input>, 
   formats: [{ ending: 'json', description: l10n.t('the keys, with their last revisions'), write: jsonText }],
 };
 
-function deletedReport({ source, keys, since, isComplete, time, expired, remnants }: DeletedKeys): ReportView {
+function deletedReport({ source, keys, since, isComplete, time, expired, remnants, before }: DeletedKeys): ReportView {
   const names = { keys: keysText(keys.total - remnants), revision: numberText(since) };
   return {
     ...sourceHeader(source),
@@ -120,9 +130,6 @@ function deletedReport({ source, keys, since, isComplete, time, expired, remnant
         ...(since > 1n && !source.isKine
           ? [l10n.t('For earlier deletions, read a write-ahead log, or compare with a snapshot.')]
           : []),
-        ...(keys.total > 0 && !source.isKine
-          ? [l10n.t('For the whole cluster as it was before a deletion, see etcdscope changes.')]
-          : []),
         ...(expired > 0 ? [l10n.t('Not listed, because they expire by design: {0}.', keysText(expired))] : []),
       ].join(' '),
     },
@@ -139,6 +146,11 @@ function deletedReport({ source, keys, since, isComplete, time, expired, remnant
           numbers: [0],
         },
       },
+      ...(before
+        ? beforeThisSections(source, before.files, [
+            { name: l10n.t('Before the first of these keys was deleted'), revision: before.revision },
+          ])
+        : []),
     ].filter(() => keys.items.length > 0),
   };
 }

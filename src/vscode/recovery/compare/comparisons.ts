@@ -10,6 +10,7 @@ import {
   limitedText,
   mappingFrom,
   noFilter,
+  revisionBeforeDeletions,
   type Side,
   unlistedText,
 } from '../../../capabilities/recovery';
@@ -239,6 +240,24 @@ export class Comparisons implements Disposable {
     if (request) {
       await this.start(request, { ...noFilter, text: (isDeletionTarget(given) && given.text) || '' });
     }
+  }
+
+  /** Offers a snapshot of the whole cluster as it was before the first of the selected keys was deleted. */
+  async rebuildBeforeDeletion(node: unknown, selected: unknown): Promise<void> {
+    await this.untilCurrent();
+    if (!this.current) {
+      return;
+    }
+    const { connectionId } = this.current.request.left;
+    const source = await connectedSource(this.services.connections, connectionId);
+    const revision = await revisionBeforeDeletions(source, this.differencesOf(rowsOf(node, selected)));
+    if (revision === undefined) {
+      void showInformationMessage(
+        l10n.t('The deletion was requested before the history begins. Open a write-ahead log or an earlier snapshot.'),
+      );
+      return;
+    }
+    await vscode.commands.executeCommand(commands.rebuildSnapshot, { connectionId, revision: String(revision) });
   }
 
   /** Exports the selected rows, or all that match the filter, as they are on the left side. */

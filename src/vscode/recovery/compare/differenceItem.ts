@@ -142,7 +142,7 @@ export function differenceItem(node: DifferenceTreeNode, context: ItemContext): 
 
 function directoryItem(
   { prefix, name, counts }: DirectoryNode,
-  { opensDirectories, isWritable, places }: ItemContext,
+  { opensDirectories, isWritable, places, showsDeletion }: ItemContext,
 ): vscode.TreeItem {
   const text = countsText(counts, places);
   const { Expanded, Collapsed } = vscode.TreeItemCollapsibleState;
@@ -152,7 +152,7 @@ function directoryItem(
   item.description = text;
   item.tooltip = `${shortened(keyText(prefix))}\n${text}`;
   const has = { left: counts.deleted + counts.changed > 0, right: counts.created + counts.changed > 0 };
-  item.contextValue = ['directory', ...writingTokens(has, { isWritable, places })].join(' ');
+  item.contextValue = ['directory', ...writingTokens(has, { isWritable, places, showsDeletion })].join(' ');
   item.accessibilityInformation = { label: [name, l10n.t('directory'), text].join(', ') };
   return item;
 }
@@ -160,13 +160,11 @@ function directoryItem(
 /** Returns what can be written, for the `when` clauses in package.json. */
 function writingTokens(
   has: Readonly<Record<Side, boolean>>,
-  { isWritable, places }: Pick<ItemContext, 'isWritable' | 'places'>,
+  { isWritable, places, showsDeletion }: Pick<ItemContext, 'isWritable' | 'places' | 'showsDeletion'>,
 ): readonly string[] {
   return places
     ? [...(has.left && isWritable.right ? ['toRight'] : []), ...(has.right && isWritable.left ? ['toLeft'] : [])]
-    : has.left && isWritable.right
-      ? ['restorable']
-      : [];
+    : [...(has.left && isWritable.right ? ['restorable'] : []), ...(showsDeletion ? ['rebuildable'] : [])];
 }
 
 function keyItem(node: DifferenceNode, context: ItemContext): vscode.TreeItem {
