@@ -121,8 +121,8 @@ export abstract class IndexedStore implements KeyspaceReader, HistoryReader {
     if (key.length === 0) {
       throw new EtcdscopeError('key.invalid', { reason: 'empty' });
     }
-    const view = this.index.viewAt(revision);
     const [from, to] = this.index.placesIn(key, rangeEnd);
+    const view = this.index.viewAt(revision, [from, to]);
     const count = view.count(from, to);
     const result = { count, revision: this.revision, more: false };
     if (countOnly || count === 0) {

@@ -34,8 +34,8 @@ export interface ReadWrites {
   readonly gap?: 'compacted' | 'limit' | 'unconfirmed' | undefined;
 }
 
-/** A source of writes: the history of a cluster or a snapshot, a write-ahead log, or the difference of two keyspaces. */
-export interface WriteHistory extends Pick<KeyspaceReader, 'clock' | 'etcdPrefixes'> {
+/** A source of writes: the history of a cluster or a snapshot, a write-ahead log, or the difference of two keyspaces. Its keys are those of the later one. */
+export interface WriteHistory extends KeyspaceReader {
   /** True if each key has at most one write, and their order is not that of time. */
   readonly isDifference?: boolean;
   /**

@@ -8,6 +8,8 @@ import { currentRows } from './sortShare';
 
 /** The number of earlier revisions whose state is cached, because a tree at a revision requests the same one repeatedly. */
 const maxViews = 3;
+/** A range with at most this many rows gets a view of only these. A view of a million rows takes 4 MB and 7 ms. */
+const maxPartial = 4096;
 
 /** Looks up keys and revisions in the arrays of {@link KeyIndexData}, without reading the file. */
 export class KeyIndex {
@@ -28,9 +30,10 @@ export class KeyIndex {
 
   /**
    * Returns the keys as they were at a revision, or the current ones for 0n or less, as etcd does.
+   * @param places A result of `placesIn`. The view can be valid only for these.
    * @throws EtcdscopeError `revision.future`, `revision.compacted`.
    */
-  viewAt(revision: bigint): RevisionView {
+  viewAt(revision: bigint, [from, to]: readonly [number, number] = [0, this.keys.count]): RevisionView {
     const { data } = this;
     if (revision > data.revision) {
       throw new EtcdscopeError('revision.future', { revision, current: data.revision });
@@ -45,8 +48,11 @@ export class KeyIndex {
     if (rows === data.order.length) {
       return this.newest;
     }
-    const view =
-      this.views.get(rows) ?? new RevisionView(currentRows(data.order, row => this.rows.isDeletion(row), rows));
+    const isDeletion = (row: number) => this.rows.isDeletion(row);
+    if (to - from <= maxPartial) {
+      return new RevisionView(currentRows(data.order.subarray(from, to), isDeletion, rows), from);
+    }
+    const view = this.views.get(rows) ?? new RevisionView(currentRows(data.order, isDeletion, rows));
     this.views.set(rows, view);
     return view;
   }
@@ -113,8 +119,11 @@ class RevisionView {
   /** The number of existing keys before each block. */
   private readonly before: Uint32Array;
 
-  /** @param rows For each place, the row plus 1 if the key has its value from this row, otherwise 0. */
-  constructor(private readonly rows: Uint32Array) {
+  /** @param rows For each place from `first` on, the row plus 1 if the key has its value from this row, otherwise 0. */
+  constructor(
+    private readonly rows: Uint32Array,
+    private readonly first = 0,
+  ) {
     this.before = new Uint32Array(Math.ceil(rows.length / blockSize) + 1);
     let count = 0;
     for (let block = 1; block < this.before.length; block++) {
@@ -128,7 +137,7 @@ class RevisionView {
 
   /** Returns the number of existing keys at the places from `from` up to, but not including, `to`. */
   count(from: number, to: number): number {
-    return to > from ? this.countBefore(to) - this.countBefore(from) : 0;
+    return to > from ? this.countBefore(to - this.first) - this.countBefore(from - this.first) : 0;
   }
 
   private countBefore(place: number): number {
@@ -151,7 +160,7 @@ class RevisionView {
   /** Returns the first `most` existing keys in a range of places, each with its row. */
   take(from: number, to: number, most: number): { readonly place: number; readonly row: number }[] {
     const found: { readonly place: number; readonly row: number }[] = [];
-    for (let place = from; place < to && found.length < most; place++) {
+    for (let place = from - this.first; place < to - this.first && found.length < most; place++) {
       const block = place / blockSize;
       if (Number.isInteger(block) && this.before[block] === this.before[block + 1]) {
         // The block contains only rows that were overwritten.
@@ -160,7 +169,7 @@ class RevisionView {
       }
       const row = this.rows[place] as number;
       if (row !== 0) {
-        found.push({ place, row: row - 1 });
+        found.push({ place: this.first + place, row: row - 1 });
       }
     }
     return found;
