@@ -4,6 +4,7 @@ import { EtcdscopeError } from '../core/base/errors';
 import { count, flag, list, oneOf, optional, record, type Shape, text } from '../core/base/shape';
 import type { MaterialFile } from '../core/diagnosis/readMaterial';
 import type { ReadOptions } from '../core/inspection/inspect';
+import type { AuditLog } from '../core/kubernetes/audit/auditLog';
 import type { RebuildSource } from '../core/snapshot/rebuild/rebuildSnapshot';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import type { ReportView } from '../report/reportView';
@@ -50,6 +51,8 @@ export interface RunContext extends Pick<ReadOptions, 'signal' | 'decrypt'> {
   readonly completeness?: Completeness;
   /** Present if the reader of the result must not see secrets. Capabilities apply it through `keyContent.ts`. */
   readonly conceal?: Concealer;
+  /** The audit logs that the user has given, for a capability with `usesAuditLog`. */
+  readonly auditLog?: AuditLog | undefined;
   /** Encrypts what a change writes, and decrypts what it must read for that: see `openAtRest`. */
   readonly atRest?: AtRest;
   /** Asks for a new password, twice. It is no input field, because those appear in lists of processes and in the history of a shell. */
@@ -90,7 +93,9 @@ export interface Capability<Needs extends keyof Sources = keyof Sources, Input =
   fails?(result: Result): boolean;
   /** The gaps of a source that cannot affect its answer. With any other, the command line ends with 1. */
   readonly ignoredGaps?: readonly SourceGap[];
-  readonly formats?: readonly DataFormat<Result>[];
+  /** True if it names the users of writes from `RunContext.auditLog`. */
+  readonly usesAuditLog?: boolean;
+  readonly formats?: readonly DataFormat<Result>[] | undefined;
   /** Output that is written while it is read, instead of a result, by the name of its format. */
   readonly streams?: Readonly<Record<string, Stream<Sources[Needs], Input>>>;
   /** The stream that a terminal prints instead of the report, unless the user chooses. */

@@ -29,7 +29,7 @@ import { markdownOfReport } from '../report/writers/reportMarkdown';
 import { textOfReport } from '../report/writers/reportText';
 import { applyChange, reportInterrupted } from './applyChange';
 import { checkOutputs } from './checkOutputs';
-import { areDataDirectories, materialOf } from './material';
+import { areDataDirectories, auditLogOf, materialOf } from './material';
 import { exitCodes, type Session } from './session';
 import { type Terminal, UsageError } from './terminal';
 
@@ -43,6 +43,7 @@ interface Options extends Readonly<Record<string, unknown>> {
   readonly yes?: boolean;
   readonly confirm?: string;
   readonly from?: readonly string[];
+  readonly auditLog?: readonly string[];
 }
 
 /** Returns the values of `--output`. */
@@ -79,6 +80,9 @@ export function defineCommand(name: CapabilityName, command: Command, capability
   for (const [name, field] of fields.filter(([, { isArgument }]) => !isArgument)) {
     command.addOption(optionOf(name, field));
   }
+  if (capability.usesAuditLog) {
+    command.addOption(auditLogOption());
+  }
   const outputs = outputsOf(capability);
   command.addOption(
     new Option('-o, --output <format>', 'The format of the output.')
@@ -112,11 +116,19 @@ export function defineCommand(name: CapabilityName, command: Command, capability
 
 function optionOf(name: string, { type, description, choices, isRequired = false }: InputField): Option {
   const value = { flag: '', texts: ' <text>', count: ' <number>' }[type as string] ?? ` <${type}>`;
-  const option = new Option(`${optionName(name)}${value}`, description).makeOptionMandatory(isRequired);
+  // As in kubectl.
+  const short = name === 'namespace' ? '-n, ' : '';
+  const option = new Option(`${short}${optionName(name)}${value}`, description).makeOptionMandatory(isRequired);
   if (type === 'texts' || type === 'source') {
     option.argParser(collect);
   }
   return choices ? option.choices(choices) : option;
+}
+
+export function auditLogOption(): Option {
+  const description =
+    'An audit log of an API server, for the users of writes. Also several, compressed, or in an archive.';
+  return new Option('--audit-log <file>', description).argParser(collect);
 }
 
 export function collect(value: string, earlier: readonly string[] = []): readonly string[] {
@@ -209,6 +221,7 @@ async function run(
     progress: share => terminal.progress(capability.title, share),
     warn: terminal.warn,
     completeness,
+    auditLog: options.auditLog && (await auditLogOf(options.auditLog, signal)),
     askNewPassword: user => newPassword(terminal, user),
     openSource: async name => {
       const names = Object.values(values).find(value => Array.isArray(value) && value[0] === name) ?? name;

@@ -1,6 +1,6 @@
 /** Turns the arguments and options of a command into the material of a diagnosis. */
 import { addAbortSignal } from 'node:stream';
-import type { Sources } from '../capabilities/capability';
+import type { RunContext, Sources } from '../capabilities/capability';
 import type { Session } from './session';
 import { flagConnection, settingsConnection } from './sourceOptions';
 import { UsageError } from './terminal';
@@ -9,6 +9,10 @@ const load = () => import('../sources/material');
 
 export async function areDataDirectories(paths: readonly string[]): Promise<boolean> {
   return (await Promise.all(paths.map((await load()).isDataDirectory))).every(Boolean);
+}
+
+export async function auditLogOf(paths: readonly string[], signal: AbortSignal): Promise<RunContext['auditLog']> {
+  return (await load()).openAuditLog(paths, signal);
 }
 
 /**

@@ -17,20 +17,28 @@ import { connectionNamed } from '../sources/settings/connectionNamed';
 import { makeConnectionId } from '../sources/settings/parseConnections';
 import { connectionsOfCluster } from '../sources/settings/protection';
 import type { SettingsFile } from '../sources/settings/userSettings';
+import { auditLogOf } from './material';
 import { type OpenedSource, OpenedSources } from './openedSources';
 import type { Session } from './session';
 import { flagConnection, namesCluster, type SourceOptions, settingsConnection, settingsOf } from './sourceOptions';
 import { UsageError } from './terminal';
 
 /** Serves the tools until the client closes the input. */
-export async function serveMcp(session: Session, paths: readonly string[]): Promise<void> {
+export async function serveMcp(
+  session: Session,
+  paths: readonly string[],
+  auditLogs?: readonly string[],
+): Promise<void> {
   // An agent passes on the environment of whichever shell has started it.
   session.options = { ...session.options, ignoresVariables: true };
   const { options, signal } = session;
   // The standard input carries the protocol, so the server cannot ask for passwords.
   const sources = new OpenedSources(options, { askSecret: async () => undefined }, signal);
   await session.cleanUp();
-  const host = await hostOf(session, sources, paths);
+  const host: AgentHost = {
+    ...(await hostOf(session, sources, paths)),
+    auditLogOf: async (_source, signal) => auditLogs && auditLogOf(auditLogs, signal),
+  };
   const annotations = { readOnlyHint: true, openWorldHint: false };
   const definitions = (await toolDefinitions()).map(tool => ({ ...tool, annotations }));
   // The transport closes without an event after a message that is too large.
@@ -61,7 +69,11 @@ export async function serveMcp(session: Session, paths: readonly string[]): Prom
 }
 
 /** Returns the connections that the options name, or else those of VS Code. The settings are read again for each call. */
-async function hostOf(session: Session, sources: OpenedSources, paths: readonly string[]): Promise<AgentHost> {
+async function hostOf(
+  session: Session,
+  sources: OpenedSources,
+  paths: readonly string[],
+): Promise<Omit<AgentHost, 'auditLogOf'>> {
   const { options } = session;
   const { connection: names = [] } = options;
   await Promise.all(names.map(name => settingsConnection(name, options)));

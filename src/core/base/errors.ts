@@ -95,6 +95,7 @@ export type ErrorCode =
   | 'input.badCondition'
   | 'input.noEarlierState'
   | 'input.noMaterial'
+  | 'input.notOneObject'
   | 'input.severalRegistries'
   | 'input.wrongSource'
   | 'cancelled';

@@ -1,4 +1,5 @@
-/** Gathers what a diagnosis reads. Loaded on first use. */
+/** Gathers what a diagnosis reads, and audit logs. Loaded on first use. */
 
+export { openAuditLog } from './auditLogFiles';
 export { gatherMaterial, type MaterialSources, sourcesOfConnection } from './gatherMaterial';
 export { isDataDirectory } from './localMaterial';

@@ -15,6 +15,8 @@ import { type TemporaryFolder, temporaryFolder } from '../files/temporaryFolder'
 
 export interface LocalOptions {
   readonly signal: AbortSignal;
+  /** True if the data directories in archives are not needed. */
+  readonly omitsMembers?: boolean;
   /** Receives the path of each text, for a front end that opens it at a line. Texts that are no files are then copied into `folder`. */
   readonly opens?: { readonly folder: string; readonly paths: Map<string, string> };
 }
@@ -135,6 +137,9 @@ async function* archiveMaterial(
       const entry = inner.replace(/^\.?\//, '');
       const name = `${archive}/${entry}`;
       const [, place = '', file] = memberFile.exec(entry) ?? [];
+      if (options.omitsMembers && file !== undefined) {
+        continue;
+      }
       if (isSparse) {
         yield {
           name,

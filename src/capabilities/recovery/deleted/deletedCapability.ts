@@ -2,6 +2,8 @@ import * as l10n from '@vscode/l10n';
 import type { ShapeType } from '../../../core/base/shape';
 import type { TimeSpan } from '../../../core/keyspace/history/revisionClock';
 import { keyText } from '../../../core/keyspace/keyText';
+import type { FoundUser } from '../../../core/kubernetes/audit/auditLog';
+import { userWords } from '../../../report/changeWords';
 import { prefixFromInput } from '../../../report/keyInput';
 import { keysText, numberText } from '../../../report/messageText';
 import type { ReportView } from '../../../report/reportView';
@@ -9,6 +11,7 @@ import { revisionText } from '../../../report/revisionText';
 import { jsonText } from '../../../report/writers/dataFormats';
 import { beforeThisSections, filesOf } from '../../backups/rebuild/earlierMoment';
 import { argument, type Capability, field, inputOf } from '../../capability';
+import { usersOf } from '../../history/auditUsers';
 import { timeOfRevision } from '../../history/revisionTimes';
 import { utcSpanText } from '../../history/timeSpanTexts';
 import { prefixesOfSources } from '../../knownRegistries';
@@ -34,6 +37,8 @@ interface Deleted {
   readonly hasValue: boolean;
   /** True if only unused parts of a snapshot have the key. Later values of it can be missing. */
   readonly isRemnant: boolean;
+  /** Who has deleted it, according to an audit log. */
+  readonly user?: FoundUser | undefined;
 }
 
 export interface DeletedKeys {
@@ -60,8 +65,10 @@ export const deletedCapability: Capability<'keyspace', ShapeType<typeof input>, 
   ),
   needs: 'keyspace',
   effect: 'reads',
+  usesAuditLog: true,
   input,
-  run: async (source, input, { signal }) => {
+  run: async (source, input, context) => {
+    const { signal } = context;
     const { searched, keys: found } = await findDeleted(source, {
       prefix: prefixFromInput(input.prefix ?? ''),
       includes: keyQuery(input.text ?? '', await prefixesOfSources(source)).matches,
@@ -89,6 +96,11 @@ export const deletedCapability: Capability<'keyspace', ShapeType<typeof input>, 
     );
     const { since, revision, isComplete } = searched;
     const time = first && last && { from: first.from, to: last.to };
+    const users = await usersOf(
+      keys.items.map(({ key }) => ({ key, action: 'deleted', to: time?.to })),
+      source.etcdPrefixes,
+      context,
+    );
     const before = await revisionBeforeDeletions(
       source,
       inHistory.map(({ key, lastRevision }) => ({ key, leftRevision: lastRevision })),
@@ -97,7 +109,7 @@ export const deletedCapability: Capability<'keyspace', ShapeType<typeof input>, 
     return {
       before: before === undefined ? undefined : { revision: before, files: filesOf(source.configuration) },
       source: sourceFacts(source, revision),
-      keys,
+      keys: { ...keys, items: keys.items.map((each, index) => ({ ...each, user: users[index] })) },
       since,
       isComplete,
       time,
@@ -139,9 +151,13 @@ function deletedReport({ source, keys, since, isComplete, time, expired, remnant
         text: pageText(keys),
         table: {
           head: [[l10n.t('Last value at')], [l10n.t('Key')]],
-          rows: keys.items.map(({ key, lastRevision, isEstimate, hasValue, isRemnant }) => [
+          rows: keys.items.map(({ key, lastRevision, isEstimate, hasValue, isRemnant, user }) => [
             [hasValue ? revisionText(lastRevision, isEstimate) : l10n.t('no value')],
-            [{ code: keyText(key) }, ...(isRemnant ? [` (${l10n.t('in an unused part of the file')})`] : [])],
+            [
+              { code: keyText(key) },
+              ...(isRemnant ? [` (${l10n.t('in an unused part of the file')})`] : []),
+              ...(user ? [` (${userWords(user)})`] : []),
+            ],
           ]),
           numbers: [0],
         },

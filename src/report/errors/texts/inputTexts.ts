@@ -51,6 +51,19 @@ export function inputTexts(): ErrorTexts<'input'> {
           'There is nothing to compare with. Name a snapshot, a write-ahead log or a connection, or give a revision or a time.',
         ),
     },
+    'input.notOneObject': {
+      summary: l10n.t('not one object'),
+      sentence: ({ fact }) =>
+        fact('found')
+          ? l10n.t(
+              'Several objects have this name. Add a namespace, or use one of these keys: {0}',
+              fact('found') ?? '',
+            )
+          : l10n.t(
+              "No Kubernetes object is named '{0}'. Write it as TYPE/NAME, such as deploy/web. If it was deleted, see What Changed.",
+              fact('name') ?? '',
+            ),
+    },
     'input.noMaterial': {
       summary: l10n.t('nothing to diagnose'),
       sentence: ({ fact }) =>

@@ -1,0 +1,30 @@
+/** Adds the users of an audit log to writes, for histories, blame and deletions. */
+import * as l10n from '@vscode/l10n';
+import { groupBy } from '../../core/base/collections';
+import { type FoundUser, idOfEntry, idsOfKey, type SoughtWrite, userOf } from '../../core/kubernetes/audit/auditLog';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
+import type { RunContext } from '../capability';
+
+export type AuditContext = Pick<RunContext, 'auditLog' | 'signal' | 'completeness'>;
+
+/**
+ * Returns the user of each write, in their order; none without an audit log.
+ * @throws EtcdscopeError as `AuditLog.read`.
+ */
+export async function usersOf(
+  writes: readonly SoughtWrite[],
+  etcdPrefixes: EtcdPrefixes,
+  context: AuditContext,
+): Promise<readonly (FoundUser | undefined)[]> {
+  const ids = new Set(writes.flatMap(({ key }) => idsOfKey(key, etcdPrefixes)));
+  const entries = await context.auditLog?.read(entry => ids.has(idOfEntry(entry)), context);
+  context.completeness?.omit(...auditGaps(context));
+  const byId = groupBy(entries ?? [], idOfEntry);
+  return entries ? writes.map(write => userOf(byId, write, etcdPrefixes)) : [];
+}
+
+export function auditGaps({ auditLog }: AuditContext): readonly string[] {
+  return auditLog?.isCut
+    ? [l10n.t('Users can be missing: an audit log is cut off or corrupted, or has too many requests for this span.')]
+    : [];
+}

@@ -1,0 +1,13 @@
+import { AuditLog } from '../../core/kubernetes/audit/auditLog';
+import { pathMaterial } from './localMaterial';
+
+/** Returns the audit logs in files, folders and archives, which can be compressed. Nothing is read before the first question. */
+export function openAuditLog(paths: readonly string[], signal: AbortSignal): AuditLog {
+  return new AuditLog(async function* () {
+    for (const path of paths) {
+      for await (const file of pathMaterial(path, { signal, omitsMembers: true })) {
+        yield* file.kind === 'text' ? [file] : [];
+      }
+    }
+  }, paths);
+}

@@ -1,0 +1,33 @@
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import { shortened } from '../../report/messageText';
+import { openAuditLog as auditLogIn } from '../../sources/material';
+import { setAuditLogs } from '../shared/connections/auditLogs';
+import { chooseConnection } from '../shared/dialogs/chooseConnection';
+import { showInformationMessage, withCancellableProgress } from '../shared/dialogs/dialogs';
+import type { Services } from '../shared/services';
+
+/**
+ * Gives a connection its audit logs, in place of earlier ones. Returns false if the user closes a question.
+ * @param given A connection, or a file in the Explorer.
+ */
+export async function openAuditLog(services: Services, given: unknown): Promise<boolean> {
+  const title = l10n.t('Open Audit Log');
+  const file = given instanceof vscode.Uri ? given : undefined;
+  const connection = await chooseConnection(services, file ? undefined : given, { title });
+  const files = connection && (file ? [file] : await vscode.window.showOpenDialog({ title, canSelectMany: true }));
+  if (!connection || !files) {
+    return false;
+  }
+  const paths = files.map(({ fsPath }) => fsPath);
+  // A wrong file is reported now, and not with each later question.
+  await withCancellableProgress(title, undefined, (_report, signal) =>
+    auditLogIn(paths, signal).read(() => false, { signal }),
+  );
+  const { id, name } = connection.configuration;
+  setAuditLogs(id, paths);
+  void showInformationMessage(
+    l10n.t("What Changed, histories, blame and deleted keys of '{0}' now name users.", shortened(name)),
+  );
+  return true;
+}

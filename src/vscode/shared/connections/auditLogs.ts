@@ -1,0 +1,19 @@
+/** The audit logs that the user has opened for each connection. They are forgotten with the window. */
+import type { RunContext } from '../../../capabilities/capability';
+import { RecentMap } from '../../../core/base/collections';
+
+const maxConnections = 100;
+const opened = new RecentMap<string, readonly string[]>(maxConnections);
+
+export function setAuditLogs(connectionId: string, paths: readonly string[]): void {
+  opened.set(connectionId, paths);
+}
+
+/** Returns undefined if the connection has none. */
+export async function auditLogOf(
+  connectionId: string,
+  signal = new AbortController().signal,
+): Promise<RunContext['auditLog']> {
+  const paths = opened.get(connectionId);
+  return paths && (await import('../../../sources/material')).openAuditLog(paths, signal);
+}

@@ -1,0 +1,104 @@
+import assert from 'node:assert/strict';
+import { groupBy } from '../../../../src/core/base/collections';
+import { AuditLog, idOfEntry, type SoughtWrite, userOf } from '../../../../src/core/kubernetes/audit/auditLog';
+
+const start = Date.parse('2026-12-27T12:00:00Z');
+
+function event(second: number, username: string, verb: string, more: object = {}): string {
+  const time = new Date(start + second * 1000 + 200).toISOString();
+  return JSON.stringify({
+    ...{
+      apiVersion: 'audit.k8s.io/v1',
+      auditID: 'a',
+      stage: 'ResponseComplete',
+      requestURI: '/x',
+      verb,
+      user: { username },
+    },
+    ...{
+      userAgent: 'kubectl/v1.34',
+      responseStatus: { code: 200 },
+      requestReceivedTimestamp: time,
+      stageTimestamp: time,
+    },
+    objectRef: { resource: 'secrets', namespace: 'shop', name: 'db' },
+    ...more,
+  });
+}
+
+async function entriesOf(lines: readonly string[]) {
+  const bytes = Buffer.from(lines.join('\n'));
+  // Every line spans several chunks.
+  const content = Array.from({ length: Math.ceil(bytes.length / 100) }, (_, at) =>
+    bytes.subarray(at * 100, at * 100 + 100),
+  );
+  return new AuditLog(async function* () {
+    yield { content };
+  }, []).read(() => true);
+}
+
+async function namesOf(
+  lines: readonly string[],
+  write: Partial<SoughtWrite>,
+  second?: number,
+): Promise<string | undefined> {
+  const time = second === undefined ? undefined : start + second * 1000;
+  const sought = { key: Buffer.from('/registry/secrets/shop/db'), action: 'changed', from: time, to: time, ...write };
+  const user = userOf(groupBy(await entriesOf(lines), idOfEntry), sought, undefined);
+  return user && `${user.names}${user.isCertain ? '!' : '?'}`;
+}
+
+describe('the user of a write', () => {
+  it('is not that of a request that has written nothing', async () => {
+    const others = [
+      event(5, 'denied', 'patch', { responseStatus: { code: 403 } }),
+      event(5, 'dry', 'patch', { requestURI: '/x?dryRun=All' }),
+      event(5, 'dry', 'patch', { requestObject: { dryRun: ['All'] } }),
+      event(5, 'reader', 'get'),
+      event(5, 'elsewhere', 'patch', {
+        objectRef: { resource: 'secrets', apiGroup: 'x.io', namespace: 'shop', name: 'db' },
+      }),
+      event(60, 'later', 'patch'),
+      '{"apiVersion":"audit.k8s.io/v1","verb":"patch", cut off',
+    ];
+    assert.equal(await namesOf(others, {}, 5), undefined);
+    assert.equal(await namesOf([...others, `node-1 ${event(5, 'alice', 'patch')}`], {}, 5), 'alice?');
+  });
+
+  it('is one of several unless the manager or the revision decides', async () => {
+    const response = (resourceVersion: string) => ({
+      responseObject: { metadata: { resourceVersion }, data: { a: 'hush' } },
+    });
+    const lines = [
+      event(5, 'alice', 'patch', response('7')),
+      event(5, 'bob', 'update', { userAgent: 'helm/3', ...response('8') }),
+    ];
+    assert.deepEqual(
+      [
+        await namesOf(lines, {}, 5),
+        await namesOf(lines, { writer: 'helm' }, 5),
+        await namesOf(lines, { revision: 7n }, 5),
+      ],
+      ['alice,bob?', 'bob?', 'alice!'],
+    );
+    const repeated = [event(5, 'alice', 'patch'), event(25, 'unchanged', 'patch', response('7'))];
+    assert.deepEqual(
+      [await namesOf(repeated, { revision: 7n }, 5), await namesOf(repeated, {})],
+      ['alice?', undefined],
+    );
+    const timedOut = event(5, 'slow', 'patch', { responseStatus: { code: 504 } });
+    const after = [timedOut, event(5.5, 'unchanged', 'patch', response('7'))];
+    assert.equal(await namesOf(after, { revision: 7n }, 5), 'slow,unchanged?');
+    assert.doesNotMatch(JSON.stringify(await entriesOf(lines)), /hush/);
+  });
+
+  it('is who has begun the last deletion', async () => {
+    const lines = [
+      event(1, 'first', 'delete'),
+      event(2, 'ci', 'create'),
+      event(3, 'alice', 'delete'),
+      event(4, 'kubelet', 'delete'),
+    ];
+    assert.equal(await namesOf(lines, { action: 'deleted' }), 'alice?');
+  });
+});
