@@ -1,11 +1,12 @@
 /** Converts the text of a document to the bytes that a save writes. */
 
 import { randomUUID } from 'node:crypto';
-import { bytesFromText, emptyBytes, textFromBytes } from '../../core/base/bytes';
+import { bytesFromText, emptyBytes, equalBytes, textFromBytes } from '../../core/base/bytes';
 import { EtcdscopeError } from '../../core/base/errors';
 import { lineEndAt } from '../../core/base/lines';
 import { keyText } from '../../core/keyspace/keyText';
 import type { DecodedValue, LayerKind } from '../../core/kubernetes';
+import { withManager } from '../../core/kubernetes/blame/withManager';
 import { entriesOf, type ShownEntry, withEntry } from '../../core/kubernetes/dataEntries';
 import { decodeValue } from '../../core/kubernetes/decodeValue';
 import { type MergedChanges, mergeChanges } from '../../core/kubernetes/diff/mergeChanges';
@@ -14,6 +15,7 @@ import { isJsonObject } from '../../core/kubernetes/json';
 import { packValue, unpackValue } from '../../core/kubernetes/layers/unpackValue';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { renderJson } from '../../core/kubernetes/render/renderValue';
+import { wholeObject } from '../../core/kubernetes/secrets/shownValue';
 import type { BrokenText } from '../../core/kubernetes/text/findBrokenText';
 import {
   encodeEditInThread,
@@ -62,7 +64,7 @@ export interface DocumentText {
  * rendered from or, if the user chose to overwrite the change of a different client, the value of that client. So fields that the
  * user did not see are never reset to an earlier state.
  *
- * An object without a uid gets one, and a new object everything else that the API server sets when it creates one.
+ * The changed fields of an object get the manager `etcdscope`. An object without a uid gets one, and a new object everything else that the API server sets when it creates one.
  *
  * @param stored Undefined for a key that does not exist.
  * @throws EditError for the text of an object that cannot be stored; EtcdscopeError `edit.invalid` with a `reason` (`notText`,
@@ -70,6 +72,34 @@ export interface DocumentText {
  * values.
  */
 export async function encodeDocument(
+  text: DocumentText,
+  stored: Uint8Array | undefined,
+  etcdPrefixes: EtcdPrefixes,
+  tools: EncodeTools = {},
+): Promise<Uint8Array> {
+  return recorded(text.target.key, stored, await encodeUnrecorded(text, stored, etcdPrefixes, tools), etcdPrefixes);
+}
+
+/** Returns an edited object with the edit in its managedFields, and any other value as it is. */
+async function recorded(
+  key: Uint8Array,
+  stored: Uint8Array | undefined,
+  edited: Uint8Array,
+  etcdPrefixes: EtcdPrefixes,
+): Promise<Uint8Array> {
+  if (!stored || !isObjectKey(key, etcdPrefixes) || equalBytes(stored, edited)) {
+    return edited;
+  }
+  const decoded = decodeValue(key, edited);
+  const [before, after] = [wholeObject(decodeValue(key, stored)), wholeObject(decoded)];
+  const object = before && after && withManager(before, after, newCreation().time);
+  return !object || object === after
+    ? edited
+    : encodeEditInThread(decoded, renderJson({ ...decoded, object }), 'json', { key, etcdPrefixes });
+}
+
+/** As {@link encodeDocument}, without the manager: for a value that is only checked or compared. */
+export async function encodeUnrecorded(
   text: DocumentText,
   stored: Uint8Array | undefined,
   etcdPrefixes: EtcdPrefixes,
@@ -209,7 +239,7 @@ export async function mergeDocument(
   if (editModeOf(key, before, etcdPrefixes) !== 'object' || editModeOf(key, theirs, etcdPrefixes) !== 'object') {
     return undefined;
   }
-  const mine = decode(await encodeDocument(text, base, etcdPrefixes));
+  const mine = decode(await encodeUnrecorded(text, base, etcdPrefixes));
   if (!isJsonObject(before.object) || !isJsonObject(mine.object) || !isJsonObject(theirs.object)) {
     return undefined;
   }
@@ -218,7 +248,10 @@ export async function mergeDocument(
     return changes;
   }
   const value = await encodeEditInThread(theirs, renderJson({ ...theirs, object }), 'json', { key, etcdPrefixes });
-  return { ...changes, value: layers ? await packValue(value, layers, current) : value };
+  return {
+    ...changes,
+    value: await (layers ? packValue(value, layers, current) : recorded(key, current, value, etcdPrefixes)),
+  };
 }
 
 /** Returns the language of a text that was typed or pasted, and not rendered from an object. */

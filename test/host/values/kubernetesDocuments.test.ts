@@ -92,8 +92,12 @@ describe('documents of Kubernetes', function () {
       await setReplicas(document, 7);
       await answering(this, [], async () => assert.equal(await document.save(), true));
       assert.equal(document.isDirty, false);
-      assert.deepEqual(await objectOf(deployment), {
+      const after = await objectOf(deployment);
+      const { managedFields } = after.metadata as JsonObject;
+      assert.match(JSON.stringify(managedFields), /"manager":"etcdscope"/);
+      assert.deepEqual(after, {
         ...before,
+        metadata: { ...(before.metadata as JsonObject), managedFields },
         spec: { ...(before.spec as JsonObject), replicas: 7 },
       });
       assert.equal((await get(deployment)).value[0], 'k'.charCodeAt(0));

@@ -6,6 +6,7 @@ import type { KeyValue } from '../../../src/core/base/keyValue';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import * as kubernetes from '../../../src/core/kubernetes';
 import { decodeValue, isEditError, type JsonObject, renderYaml } from '../../../src/core/kubernetes';
+import { listAt, objectAt } from '../../../src/core/kubernetes/json';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import type { KeyTarget } from '../../../src/vscode/shared/targets/keyTarget';
 import { DocumentStates } from '../../../src/vscode/values/documentStates';
@@ -318,13 +319,22 @@ describe('saving a document @anyEtcd', function () {
     const saveObject = (name: string, text: string, request: Partial<SaveRequest> = {}) =>
       save(text, { target: targetOf(name), ...request });
 
+    /** Returns an object with the managedFields of a saved one, in which only `spec.replicas` must belong to etcdscope. */
+    const withEntriesOf = (saved: JsonObject, object: JsonObject): JsonObject => {
+      const managedFields = listAt(saved, 'metadata', 'managedFields');
+      const { manager, fieldsV1 } = objectAt(managedFields.at(-1));
+      assert.deepEqual([manager, fieldsV1], ['etcdscope', { 'f:spec': { 'f:replicas': {} } }]);
+      return { ...object, metadata: { ...objectAt(object, 'metadata'), managedFields } };
+    };
+
     it('changes what was edited and nothing else', async () => {
       const text = await open(deployment);
       const before = await objectOf(deployment);
       assert.match(text, /^ {2}replicas: 3$/m);
       assert.equal((await saveObject(deployment, text.replace(/^ {2}replicas: 3$/m, '  replicas: 5'))).kind, 'written');
-      assert.deepEqual(await objectOf(deployment), {
-        ...before,
+      const after = await objectOf(deployment);
+      assert.deepEqual(after, {
+        ...withEntriesOf(after, before),
         spec: { ...(before.spec as JsonObject), replicas: 5 },
       });
     });
@@ -370,8 +380,9 @@ describe('saving a document @anyEtcd', function () {
         [merged?.mine, merged?.theirs, merged?.conflicts],
         [['spec.replicas'], ['metadata.annotations.note'], []],
       );
-      const metadata = before.metadata as JsonObject;
-      assert.deepEqual(await objectOf(deployment), {
+      const after = await objectOf(deployment);
+      const metadata = withEntriesOf(after, before).metadata as JsonObject;
+      assert.deepEqual(after, {
         ...before,
         metadata: { ...metadata, annotations: { ...(metadata.annotations as JsonObject), note: 'theirs' } },
         spec: { ...(before.spec as JsonObject), replicas: 4 },

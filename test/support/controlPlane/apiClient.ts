@@ -42,6 +42,15 @@ export class ApiClient {
     return JSON.parse((await this.send('POST', path, { object })) ?? '');
   }
 
+  async replace(path: string, object: object): Promise<void> {
+    await this.send('PUT', path, { object });
+  }
+
+  /** A server-side apply. The path must have a `fieldManager`. */
+  async apply(path: string, object: object): Promise<void> {
+    await this.send('PATCH', path, { object, patch: 'apply-patch+yaml' });
+  }
+
   /** Does nothing if the object does not exist. */
   async patch(path: string, object: object): Promise<void> {
     await this.send('PATCH', path, { object, canBeMissing: true });
@@ -63,12 +72,16 @@ export class ApiClient {
   private send(
     method: string,
     path: string,
-    { object, canBeMissing }: { object?: object; canBeMissing?: boolean } = {},
+    {
+      object,
+      canBeMissing,
+      patch = 'merge-patch+json',
+    }: { object?: object; canBeMissing?: boolean; patch?: string } = {},
   ): Promise<string | undefined> {
     const body = object ? JSON.stringify(object) : '';
     const headers = {
       authorization: `Bearer ${this.token}`,
-      'content-type': method === 'PATCH' ? 'application/merge-patch+json' : 'application/json',
+      'content-type': method === 'PATCH' ? `application/${patch}` : 'application/json',
       'content-length': Buffer.byteLength(body),
     };
     const options = { method, headers, agent: this.agent, signal: AbortSignal.timeout(timeoutMilliseconds) };

@@ -15,6 +15,8 @@ export interface ControlPlane {
   readonly etcd: RunningEtcd;
   /** With all permissions. */
   readonly api: ApiClient;
+  /** The path of the audit log, if one was asked for. It has the writes of Deployments, with their bodies. */
+  readonly auditLog: string;
   /** The new controllers have no caches, and check every object again. */
   restartControllers(): Promise<void>;
   /** Kills the programs of Kubernetes, and starts them again after some work. */
@@ -24,7 +26,7 @@ export interface ControlPlane {
 }
 
 /** Resolves when the API server is ready and the controllers work. @throws {UnavailableError} */
-export async function startControlPlane(): Promise<ControlPlane> {
+export async function startControlPlane({ hasAuditLog = false } = {}): Promise<ControlPlane> {
   const programs = await findKubernetes();
   const folder = await mkdtemp(join(tmpdir(), 'etcdscope-control-plane-'));
   const undo: (() => unknown)[] = [() => rm(folder, { recursive: true, force: true })];
@@ -45,8 +47,12 @@ export async function startControlPlane(): Promise<ControlPlane> {
     const [port] = await freePorts(1);
     const url = `https://127.0.0.1:${port}`;
     const { token, ca, files } = await writeCredentials(folder, url);
+    const [auditLog, policy] = [join(folder, 'audit.log'), join(folder, 'audit-policy.json')];
+    const rules = [{ level: 'RequestResponse', verbs: ['create', 'update', 'patch'], resources: [{ group: 'apps' }] }];
+    await writeFile(policy, JSON.stringify({ apiVersion: 'audit.k8s.io/v1', kind: 'Policy', rules }));
     const startApiServer = () =>
       start('kube-apiserver', {
+        ...(hasAuditLog && { 'audit-log-path': auditLog, 'audit-policy-file': policy }),
         'etcd-servers': etcd.endpoints.join(),
         'bind-address': '127.0.0.1',
         'secure-port': port,
@@ -96,7 +102,7 @@ export async function startControlPlane(): Promise<ControlPlane> {
       [controllers, scheduler] = [await startControllers(), await start('kube-scheduler', client)];
       stopNode = await startSimulatedNode(api);
     };
-    return { etcd, api, restartControllers, whileStopped, stop };
+    return { etcd, api, auditLog, restartControllers, whileStopped, stop };
   } catch (error) {
     await stop();
     throw error;

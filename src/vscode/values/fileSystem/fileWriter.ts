@@ -198,7 +198,7 @@ export class FileWriter extends DisposableOwner {
       };
       (await this.services.recentWrites()).add(write);
       if (isFromDocument) {
-        void this.services.incidents().then(journal => journal.did(target.connectionId, write.sentence));
+        void this.services.journal().then(journal => journal.did(target.connectionId, write.sentence));
       }
       if (isFromDocument && result.before) {
         // The save is complete before the user answers.

@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import type { AtRestValues } from '../../../capabilities/encryption/atRest/atRestValues';
 import { brokenSentence, editProblemSentence } from '../../../capabilities/values';
 import { isObjectKey } from '../../../capabilities/values/documentFormat';
-import { encodeDocument } from '../../../capabilities/values/encodeDocument';
+import { encodeUnrecorded } from '../../../capabilities/values/encodeDocument';
 import { type Remark, reviewWrite } from '../../../capabilities/values/reviewWrite';
 import { bytesFromText } from '../../../core/base/bytes';
 import { RecentMap } from '../../../core/base/collections';
@@ -126,7 +126,10 @@ export class EditCheck implements Disposable {
             : [];
           return remarkDiagnostics(remarks, target.entry ? undefined : text);
         };
-        const found = await encodeDocument(edited, stored.value, etcdPrefixes, { toEncoding }).then(review, problemsOf);
+        const found = await encodeUnrecorded(edited, stored.value, etcdPrefixes, { toEncoding }).then(
+          review,
+          problemsOf,
+        );
         if (isCurrent()) {
           problems.show(uri, found);
         }
