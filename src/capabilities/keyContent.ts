@@ -3,7 +3,12 @@ import * as l10n from '@vscode/l10n';
 import type { KeyValue } from '../core/base/keyValue';
 import { type KeyspaceReader, readerAtRevision } from '../core/keyspace/keyspaceReader';
 import { isEncryptedAtRest } from '../core/kubernetes/atRest/atRestNames';
-import { type DescribedChange, describeChange, describeDecryptedChange } from '../core/kubernetes/diff/describeChange';
+import {
+  type DescribedChange,
+  type DescribeOptions,
+  describeChange,
+  describeDecryptedChange,
+} from '../core/kubernetes/diff/describeChange';
 import type { EtcdPrefixes } from '../core/kubernetes/registryPath';
 import { numberText } from '../report/messageText';
 import { field, type RunContext } from './capability';
@@ -64,8 +69,9 @@ export async function describeWrite(
   after: Uint8Array | undefined,
   etcdPrefixes: EtcdPrefixes,
   context: RunContext,
+  options: DescribeOptions = {},
 ): Promise<DescribedChange> {
-  const stored = describing(context)({ key, before, after }, etcdPrefixes, { most: maxFields });
+  const stored = describing(context)({ key, before, after }, etcdPrefixes, { most: maxFields, ...options });
   const [old, current] = await Promise.all(
     [before, after].map(value => (value && isEncryptedAtRest(value) ? context.decrypt?.({ key, value }) : undefined)),
   );

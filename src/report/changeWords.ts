@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import type { FoundUser } from '../core/kubernetes/audit/auditLog';
 import type {
   AtRestNames,
   DescribedChange,
@@ -8,6 +9,7 @@ import type {
   ValueChange,
   WriteOrigin,
 } from '../core/kubernetes/diff';
+import { isCompanion, isRestart } from '../core/kubernetes/diff/fieldNames';
 import { nameText, numberText, shortened } from './messageText';
 
 /** The maximum number of fields that a row names. */
@@ -21,6 +23,15 @@ export function changeWords({ change, kind }: DescribedChange, isShort = false):
   return words.length > maxWords ? `${words.slice(0, maxWords)}…` : words;
 }
 
+/** Returns a change without the status and the counters that have changed along with other fields. */
+export function withoutCompanions(change: ValueChange): ValueChange {
+  const fields = change.what === 'fields' ? change.fields.filter(({ path }) => !isCompanion(path)) : [];
+  // The other fields come first, so the omitted ones are companions too if one is listed.
+  return change.what === 'fields' && fields.length > 0 && fields.length < change.fields.length
+    ? { ...change, fields, omitted: 0 }
+    : change;
+}
+
 /** Returns the text for an event whose previous value could not be read. */
 export function unreadText(): string {
   return l10n.t('the previous value could not be read');
@@ -29,13 +40,16 @@ export function unreadText(): string {
 function wordsOf(change: ValueChange, kind: string | undefined): string {
   switch (change.what) {
     case 'created':
+      if (change.text !== undefined) {
+        return l10n.t('created: {0}', change.text);
+      }
       return kind === undefined ? '' : l10n.t('new {kind}', { kind: nameText(kind) });
     case 'deleted':
       return kind === undefined ? '' : l10n.t('{kind} deleted', { kind: nameText(kind) });
     case 'same':
       return l10n.t('written without changes');
     case 'fields':
-      return fieldsText(change);
+      return isRestart(change.fields) ? l10n.t('restarted') : fieldsText(change);
     case 'text':
       return `${change.before} → ${change.after}`;
     case 'encrypted':
@@ -93,14 +107,28 @@ export function withPathEnds(change: ValueChange): ValueChange {
     const end = field.path.length >= longPath ? pathEnd.exec(field.path) : null;
     return end?.index ? { ...field, path: `…${end[0]}` } : field;
   };
-  return change.what === 'fields' ? { ...change, fields: change.fields.map(shorten) } : change;
+  return change.what === 'fields' && !isRestart(change.fields)
+    ? {
+        ...change,
+        fields: change.fields.map(field =>
+          isCompanion(field.path) && !field.path.startsWith('status') ? field : shorten(field),
+        ),
+      }
+    : change;
 }
 
 function fieldsText({ fields, omitted }: FieldChanges): string {
   if (fields.length === 0) {
     return l10n.t('no field changed');
   }
-  const named = fields.slice(0, maxNamed).map(field => fieldText(field));
+  // A manager is named after the last of its fields in a row.
+  const named = fields
+    .slice(0, maxNamed)
+    .map((field, index, all) =>
+      field.manager === undefined || field.manager === all[index + 1]?.manager
+        ? fieldText(field)
+        : `${fieldText(field)} (${l10n.t('managed by {0}', nameText(field.manager))})`,
+    );
   const others = fields.length - named.length + omitted;
   return [...named, ...(others > 0 ? [l10n.t('{count} more', { count: numberText(others) })] : [])].join(' · ');
 }
@@ -124,14 +152,36 @@ export function writerWords(origin: WriteOrigin | undefined): string {
     case 'writer':
       return nameText(origin.manager.name);
     case 'lastManager':
-      return l10n.t('unknown (last manager: {manager})', { manager: nameText(origin.manager.name) });
+      return l10n.t('not recorded (last manager: {manager})', { manager: nameText(origin.manager.name) });
     case 'thisWindow':
       return l10n.t('etcdscope (this window)');
     case 'unknown':
-      return l10n.t('unknown');
+      return l10n.t('not recorded');
     case undefined:
       return '';
   }
+}
+
+/** Returns the user of a write. A match by object, verb and time alone is called probable. */
+export function userWords({ names, impersonator, isCertain }: FoundUser): string {
+  const users = names.map(nameText).join(' | ');
+  const user = impersonator === undefined ? users : l10n.t('{0}, impersonated by {1}', users, nameText(impersonator));
+  return isCertain ? l10n.t('user {0}', user) : l10n.t('probably user {0}', user);
+}
+
+/** Returns why a write of these fields can have left no manager in `managedFields`. Observed with Kubernetes 1.34.3. */
+export function unrecordedReason(fields: readonly FieldChange[]): string {
+  const own = fields.filter(({ path }) => !isCompanion(path));
+  if (own.length > 0 && own.every(({ path }) => path === 'spec.replicas')) {
+    return l10n.t(
+      'Kubernetes records no manager for a scale to zero or any scaling after it, nor for the same client scaling again.',
+    );
+  }
+  return own.length > 0 && own.every(({ what }) => what === 'removed')
+    ? l10n.t('Kubernetes records no manager for the removal of a field.')
+    : l10n.t(
+        'Kubernetes records no manager for a direct write to etcd, a second write within a second, or an object that was created with only a name.',
+      );
 }
 
 interface WriterFact {

@@ -53,6 +53,12 @@ export function timeAt(value: JsonValue | undefined, ...path: FieldPath): number
   return Number.isNaN(time) ? undefined : time;
 }
 
+/** Returns the number at a path; undefined if there is none. A large integer is rounded. */
+export function numberAt(value: JsonValue | undefined, ...path: FieldPath): number | undefined {
+  const found = fieldAt(value, path);
+  return typeof found === 'number' || typeof found === 'bigint' ? Number(found) : undefined;
+}
+
 /** Sets a property whose name comes from a cluster. `__proto__` is treated like any other name. */
 export function setProperty(object: Record<string, unknown>, name: string, value: unknown): void {
   if (name === '__proto__') {

@@ -97,15 +97,15 @@ describe('encrypted events of a watch', () => {
       ['data.password changed', 'vault-agent'],
       ['new Secret', 'vault-agent'],
       ['Secret deleted', ''],
-      ['encrypted: aescbc v1 one → aescbc v1 two', 'unknown'],
-      ['written without changes', 'unknown'],
+      ['encrypted: aescbc v1 one → aescbc v1 two', 'not recorded'],
+      ['written without changes', 'not recorded'],
     ]);
   });
 
   it('name fields and no values, whatever the object is', async () => {
     const of = (color: string) => under(configMap(color), 'one', configMapKey);
     const event = entry(configMapKey, of('crimson'), of('teal'));
-    assert.deepEqual((await rowsOf(event)).later, [['data.color changed', 'unknown']]);
+    assert.deepEqual((await rowsOf(event)).later, [['data.color changed', 'not recorded']]);
     const details = await eventDetails(event, false, tools, registryPrefixes);
     assert.deepEqual(details.fields, [{ path: 'data.color', what: 'changed' }]);
     for await (const line of exportLines([event], tools, registryPrefixes)) {

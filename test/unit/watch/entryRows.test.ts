@@ -177,7 +177,7 @@ describe('the rows of a watch', () => {
       exported: { ...unknown, manager: 'kubectl-edit' },
     });
     assert.deepEqual(await told(object(2, 1)), {
-      by: 'unknown (last manager: kubectl-edit)',
+      by: 'not recorded (last manager: kubectl-edit)',
       facts: [
         'written by: unknown',
         'last manager: kubectl-edit of spec.replicas',
@@ -186,7 +186,7 @@ describe('the rows of a watch', () => {
       exported: { ...unknown, lastManager: 'kubectl-edit', lastManagerOf: 'spec.replicas' },
     });
     assert.deepEqual(await told(object(1, 1, { deletionTimestamp: '2026-01-01T00:00:05Z' })), {
-      by: 'unknown',
+      by: 'not recorded',
       facts: ['written by: unknown', 'not before: 2026-01-01T00:00:01.000Z'],
       exported: unknown,
     });

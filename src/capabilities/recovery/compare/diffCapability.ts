@@ -10,7 +10,7 @@ import type { DescribedChange } from '../../../core/kubernetes';
 import { isEncryptedAtRest } from '../../../core/kubernetes/atRest/atRestNames';
 import { isShortLived } from '../../../core/kubernetes/registryObjects';
 import { describeRegistryKey, type EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { changeWords, writerWords } from '../../../report/changeWords';
+import { changeWords, withoutCompanions } from '../../../report/changeWords';
 import { prefixFromInput } from '../../../report/keyInput';
 import { atRevision, keysText, nameText, numberText, numberTexts } from '../../../report/messageText';
 import type { ReportView } from '../../../report/reportView';
@@ -140,7 +140,11 @@ export const diffCapability: Capability<'keyspace', ShapeType<typeof input>, Dif
       items.push({
         kind,
         key,
-        ...(areRead && { write: await describeWrite(key, before.value, after.value, etcdPrefixes, context) }),
+        ...(areRead && {
+          write: withoutOrigin(
+            await describeWrite(key, before.value, after.value, etcdPrefixes, context, { namesManagers: true }),
+          ),
+        }),
       });
     }
     return {
@@ -235,12 +239,14 @@ function differencesReport({
         items: keys.items.map(({ kind, key, write }) => [
           `${kinds[kind]} `,
           { code: keyText(key) },
-          ...(write ? [`: ${changeWords(write)}`] : []),
-          ...(write?.origin?.kind === 'writer'
-            ? [` (${l10n.t('last written by {0}', writerWords(write.origin))})`]
-            : []),
+          ...(write ? [`: ${changeWords({ ...write, change: withoutCompanions(write.change) })}`] : []),
         ]),
       },
     ].filter(({ table, items }) => (table?.rows ?? items ?? []).length > 0),
   };
+}
+
+/** The last writer has usually only updated the status. Each field names its own manager instead. */
+function withoutOrigin({ origin: _, ...described }: DescribedChange): DescribedChange {
+  return described;
 }

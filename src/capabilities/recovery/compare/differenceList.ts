@@ -3,6 +3,7 @@ import { firstNotBefore } from '../../../core/base/collections';
 import type { DifferenceKind, KeyDifference } from '../../../core/keyspace/compare/compareKeyspaces';
 import type { KeyNumbers } from '../../../core/keyspace/compare/sharedHistory';
 import { keyText } from '../../../core/keyspace/keyText';
+import type { FoundUser } from '../../../core/kubernetes/audit/auditLog';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { keyQuery } from '../../search/keyQuery';
 
@@ -16,6 +17,8 @@ export interface ListedDifference extends KeyDifference {
   readonly isAfterEnd?: boolean;
   /** As in `DeletedKey`. */
   readonly isRemnant?: boolean;
+  /** Who has deleted it, according to an audit log. */
+  user?: FoundUser | undefined;
 }
 
 export interface DifferenceFilter {

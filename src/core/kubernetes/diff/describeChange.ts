@@ -9,7 +9,7 @@ import { isSecretPath } from '../secrets/secretNames';
 import { shownPair, wholeObject } from '../secrets/shownValue';
 import { compareObjects, type FieldChanges } from './fieldChanges';
 import { changedLines, hasLines, withoutLastBreaks } from './lineChanges';
-import { type WriteOrigin, writeOrigin } from './writeOrigin';
+import { managerOf, type WriteOrigin, writeOrigin } from './writeOrigin';
 
 /** A key's value before and after a write. `before` is absent if the write created the key, `after` if it deleted the key. */
 export interface ChangedValue {
@@ -20,7 +20,8 @@ export interface ChangedValue {
 
 /** What a write did. The UI layer puts it into words. */
 export type ValueChange =
-  | { readonly what: 'created' | 'deleted' }
+  | { readonly what: 'created'; readonly text?: string }
+  | { readonly what: 'deleted' }
   /** Written again with the same bytes. */
   | { readonly what: 'same' }
   /**
@@ -48,6 +49,10 @@ export interface DescribeOptions {
   readonly most?: number;
   /** Shows only which fields changed, without any values. Used for values that were encrypted. */
   readonly hidesValues?: boolean;
+  /** Sets `FieldChange.manager`. Used between two states that are many writes apart, where the last writer says nothing. */
+  readonly namesManagers?: boolean;
+  /** Adds the value of a new key, if it is a short text. */
+  readonly showsNewText?: boolean;
 }
 
 /**
@@ -63,14 +68,14 @@ const maxCompared = 256 * 1024;
 export function describeChange(
   { key, before, after }: ChangedValue,
   etcdPrefixes: EtcdPrefixes,
-  { most = 20, hidesValues = false }: DescribeOptions = {},
+  options: DescribeOptions = {},
 ): DescribedChange {
   const value = { key, ...(before && { before }), ...(after && { after }) };
   const decoded = { before: decodeBounded(key, before, etcdPrefixes), after: decodeBounded(key, after, etcdPrefixes) };
   const { kind } = decoded.after ?? decoded.before ?? {};
   const origin = writeOrigin({ ...decoded, isNew: before === undefined });
   return {
-    change: changeOf(value, decoded, { most, hidesValues }, etcdPrefixes),
+    change: changeOf(value, decoded, options, etcdPrefixes),
     ...(kind !== undefined && { kind }),
     ...(origin && { origin }),
   };
@@ -110,9 +115,15 @@ interface DecodedPair {
 function changeOf(
   { key, before, after }: ChangedValue,
   decoded: DecodedPair,
-  { most, hidesValues }: Required<DescribeOptions>,
+  { most = 20, hidesValues = false, namesManagers, showsNewText }: DescribeOptions,
   etcdPrefixes: EtcdPrefixes,
 ): ValueChange {
+  if (showsNewText && !hidesValues && before === undefined && after !== undefined) {
+    const isSecret =
+      isSecretPath(key) || isSecretByName(key, etcdPrefixes, after) || describeRegistryKey(key, etcdPrefixes);
+    const { after: text } = isSecret ? {} : shownPair(undefined, textOf(decoded.after)?.replace(/\r?\n$/, ''));
+    return { what: 'created', ...(text !== undefined && { text }) };
+  }
   if (before === undefined || after === undefined) {
     return { what: after === undefined ? 'deleted' : 'created' };
   }
@@ -140,14 +151,20 @@ function changeOf(
   }
   const objects = { before: wholeObject(decoded.before), after: wholeObject(decoded.after) };
   if (objects.before && objects.after) {
-    const { fields, omitted } = compareObjects({
+    const { fields, omitted, places } = compareObjects({
       before: objects.before,
       after: objects.after,
       isSecret,
       hidesAll: hidesValues,
       most,
     });
-    return { what: 'fields', fields, omitted };
+    const current = objects.after;
+    const named = fields.map((field, index) => {
+      const place = namesManagers && !hidesValues ? places[index] : undefined;
+      const manager = place && place.what !== 'removed' ? managerOf(current, place.path) : undefined;
+      return manager === undefined ? field : { ...field, manager };
+    });
+    return { what: 'fields', fields: named, omitted };
   }
   const texts = { before: textOf(decoded.before), after: textOf(decoded.after) };
   // The same text can be packed in different bytes.

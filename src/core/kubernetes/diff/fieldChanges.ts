@@ -22,8 +22,8 @@ export interface FieldChanges {
 }
 
 export interface ComparedFields extends FieldChanges {
-  /** The position of the first of the fields. */
-  readonly first?: { readonly path: Path; readonly what: FieldChange['what'] };
+  /** The position of each of the fields. */
+  readonly places: readonly { readonly path: Path; readonly what: FieldChange['what'] }[];
 }
 
 export interface ComparedObjects {
@@ -86,18 +86,25 @@ export function compareObjects({ before, after, isSecret, hidesAll = false, most
   };
   compareMembers(walk, [], before, after);
   const ordered = [...walk.found].sort((a, b) => a.rank - b.rank);
-  const [first] = ordered;
   return {
     fields: ordered.slice(0, most).map(({ rank: _rank, parts: _parts, ...field }) => withoutCopies(field, walk.hidden)),
     omitted: walk.omitted + Math.max(0, ordered.length - most),
-    ...(first && { first: { path: first.parts, what: first.line === undefined ? first.what : 'changed' } }),
+    places: ordered
+      .slice(0, most)
+      .map(({ parts, line, what }) => ({ path: parts, what: line === undefined ? what : 'changed' })),
   };
 }
 
+/** Maps that appear with their first entry and disappear with their last one. The entry is the news. */
+const smallMaps: ReadonlySet<unknown> = new Set(['annotations', 'labels', 'nodeSelector']);
+
 function compare(walk: Walk, path: Path, before: JsonValue | undefined, after: JsonValue | undefined): void {
-  if (before === undefined || after === undefined) {
+  const only = (before === undefined) === (after === undefined) ? undefined : (before ?? after);
+  if (isJsonObject(only) && Object.keys(only).length > 0 && smallMaps.has(path.at(-1)) && path.length < maxDepth) {
+    compareMembers(walk, path, before === undefined ? {} : only, after === undefined ? {} : only);
+  } else if (before === undefined || after === undefined) {
     report(walk, path, before, after);
-  } else if (equalJson(before, after) || isManagedFields(path)) {
+  } else if (isManagedFields(path)) {
     return;
   } else if (path.length < maxDepth && isJsonObject(before) && isJsonObject(after)) {
     compareMembers(walk, path, before, after);
@@ -117,7 +124,8 @@ function compareChild(
   isSecret: () => boolean,
 ): void {
   const { hidesAll } = walk;
-  if (before !== after) {
+  // Searching a value for credentials takes much longer than comparing it.
+  if (before !== after && !equalJson(before, after)) {
     walk.hidesAll ||= isSecret();
     compare(walk, path, before, after);
     walk.hidesAll = hidesAll;

@@ -10,6 +10,7 @@ export {
   type ValueChange,
 } from './describeChange';
 export type { FieldChanges } from './fieldChanges';
+export { isCompanion, isRestart } from './fieldNames';
 export type { FieldChange } from './lineChanges';
 export { type MergedChanges, mergeChanges } from './mergeChanges';
 export type { FieldManager } from './writeOrigin';

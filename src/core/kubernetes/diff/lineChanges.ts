@@ -10,6 +10,8 @@ export interface FieldChange {
   /** Present only if the value may be shown and is short enough. */
   readonly before?: string;
   readonly after?: string;
+  /** The manager that owns the field now, if that was asked for. A removed field has none. */
+  readonly manager?: string;
 }
 
 /**

@@ -109,11 +109,16 @@ function newestManager(entries: readonly FieldsEntry[]): LastManager | undefined
 
 /** Returns the owner of the most informative changed field. If the field was removed, returns its previous owner. */
 export function lastManager(before: JsonObject, after: JsonObject): LastManager | undefined {
-  const { first } = compareObjects({ before, after, isSecret: true, most: 1 });
+  const [first] = compareObjects({ before, after, isSecret: true, most: 1 }).places;
   const owner =
     first &&
     newest(fieldsEntries(first.what === 'removed' ? before : after).filter(entry => ownsField(entry, first.path)));
   return owner && { manager: owner.manager, field: pathText(first.path) };
+}
+
+/** Returns the name of the manager that owns a field. Of several, the newest. */
+export function managerOf(object: JsonObject, path: ChangePath): string | undefined {
+  return newest(fieldsEntries(object).filter(entry => ownsField(entry, path)))?.manager.name;
 }
 
 export interface FieldManager {
@@ -159,7 +164,7 @@ function entryOf({ manager, operation, apiVersion, subresource, time, fieldsV1 }
     manager: part === '' ? { name } : { name, subresource: part },
     time: textAt(time) ?? '',
     // The entry of an apply stays the same across API versions.
-    identity: [name, operation, part, operation === 'Apply' ? '' : apiVersion].join('\n'),
+    identity: [name, textAt(operation), part, operation === 'Apply' ? '' : textAt(apiVersion)].join('\n'),
     fields: fieldsV1 !== undefined && isJsonObject(fieldsV1) ? fieldsV1 : {},
   };
 }

@@ -1,8 +1,8 @@
 import { textFromBytes } from '../../base/bytes';
 import type { DecodedValue } from '../decodedValue';
 import { isJsonObject, type JsonObject, type JsonValue } from '../json';
-import { hasCredential } from './credentials';
-import { hasOpaque, looksRandom } from './opaqueText';
+import { credentialsIn, hasCredential } from './credentials';
+import { hasOpaque, looksRandom, replaceOpaque } from './opaqueText';
 import { containsSecretObject } from './secretKeys';
 import { isSecretName, mentionsSecret } from './secretNames';
 
@@ -54,6 +54,20 @@ export function shownPair(
     ...(isWhole && shown.before !== undefined && { before: shown.before }),
     ...(isWhole && shown.after !== undefined && { after: shown.after }),
   };
+}
+
+const maxMessage = 300;
+
+/** Returns the message of a condition or an Event for one line, without what can be a credential and without known secrets. */
+export function shownMessage(message: string, secrets: readonly string[]): string {
+  const credentials = [...secrets, ...credentialsIn(message)].sort((a, b) => b.length - a.length);
+  const safe = replaceOpaque(
+    credentials.reduce((text, each) => (each ? text.replaceAll(each, '…') : text), message),
+    '',
+    () => '…',
+  );
+  const line = safe.replace(/\s+/g, ' ').trim();
+  return (line.length > maxMessage ? `${line.slice(0, maxMessage)}…` : line).replace(unseen, spelled);
 }
 
 function shownText(text: string): string {

@@ -13,6 +13,7 @@ import {
   maxListed,
   type SearchedHistory,
   type Side,
+  usersOf,
 } from '../../../capabilities/recovery';
 import { type Source, sourceAt } from '../../../capabilities/source';
 import { RecentMap } from '../../../core/base/collections';
@@ -25,6 +26,7 @@ import type { CompareProgress } from '../../../core/keyspace/compare/compareKeys
 import { mappedKey } from '../../../core/keyspace/compare/prefixMapping';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { ValueCodec } from '../../../core/writes/restoration/valueCodec';
+import { auditLogOf } from '../../shared/connections/auditLogs';
 
 export type ComparisonState =
   | { readonly kind: 'running' | 'done' | 'cancelled' }
@@ -151,6 +153,19 @@ export class Comparison implements Disposable {
     this.isLimited = found.isLimited;
     this.searchedHistory = found.searched;
     await this.list.addAll(found.keys);
+    const { signal } = this.controller;
+    const { listed, etcdPrefixes } = this.list;
+    const auditLog = await auditLogOf(this.request.left.connectionId, signal);
+    const users = auditLog
+      ? await usersOf(
+          listed.map(({ key }) => ({ key, action: 'deleted' })),
+          etcdPrefixes,
+          { auditLog, signal },
+        )
+      : [];
+    for (const [index, user] of users.entries()) {
+      (listed[index] as ListedDifference).user = user;
+    }
   }
 
   private async updateDifference(key: Uint8Array): Promise<void> {

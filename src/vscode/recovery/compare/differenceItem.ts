@@ -6,6 +6,7 @@ import type { DifferenceKind } from '../../../core/keyspace/compare/compareKeysp
 import { pathFromKey } from '../../../core/keyspace/keyPath';
 import { keyText } from '../../../core/keyspace/keyText';
 import { commands } from '../../../manifest/commands';
+import { userWords } from '../../../report/changeWords';
 import { numberText, shortened } from '../../../report/messageText';
 import type { DifferenceNode, DifferenceTreeNode, DirectoryNode, KindCounts, MoreNode } from './differenceTree';
 
@@ -174,12 +175,13 @@ function keyItem(node: DifferenceNode, context: ItemContext): vscode.TreeItem {
   const item = new vscode.TreeItem(shortened(node.name), vscode.TreeItemCollapsibleState.None);
   item.id = `key ${hexFromBytes(node.difference.key)}`;
   item.iconPath = new vscode.ThemeIcon(icon, new vscode.ThemeColor(color));
-  const { isAfterEnd, isValueMissing, leftRevision } = node.difference;
+  const { isAfterEnd, isValueMissing, leftRevision, user } = node.difference;
   const deletion = isAfterEnd
     ? l10n.t('after revision {0}', revisionOn('left', leftRevision))
     : l10n.t('at revision {0}', revisionOn('left', leftRevision + 1n));
   item.description = [
     ...(isValueMissing ? [l10n.t('value not available')] : []),
+    ...(user ? [userWords(user)] : []),
     ...(showsDeletion ? [deletion] : []),
   ].join(' · ');
   item.resourceUri = decoratedUri(node.difference, node.connectionId, places !== undefined);
